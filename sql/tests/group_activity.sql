@@ -104,6 +104,15 @@ BEGIN
     ASSERT NOT EXISTS (SELECT FROM queen.group_activity), 'F099: and so is a deleted queue';
 END $$;
 
+-- Of the rows of a group one is written, and no other is held: each session that finds none free adds one for good.
+DO $$
+BEGIN
+    PERFORM queen.push_v1('slots', '1');
+    INSERT INTO queen.group_activity SELECT q.id, 'many', i, 'epoch', 'epoch' FROM queen.queues q, generate_series(1, 5) i WHERE q.name = 'slots';
+    PERFORM queen.pop_v1('slots', 1, 'many');
+    ASSERT (SELECT count(*) FROM queen.group_activity a WHERE a.consumer_group = 'many' AND (a.last_active_at > 'epoch' OR a.xmax <> '0')) = 1, 'one row';
+END $$;
+
 -- Who pins this (F085).
 DO $$
 DECLARE

@@ -28,13 +28,12 @@ BEGIN
     END IF;
     UPDATE queen.group_activity a
     SET last_active_at = greatest(a.last_active_at, v_now), leased_until = greatest(a.leased_until, v_until)
-    FROM (
+    WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.slot = (
+        -- Not joined: a join may run it once for each row of the group, and so take them all.
         SELECT x.slot FROM queen.group_activity x
         WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group
         LIMIT 1
-        FOR NO KEY UPDATE SKIP LOCKED
-    ) l
-    WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.slot = l.slot;
+        FOR NO KEY UPDATE SKIP LOCKED);
     IF NOT FOUND THEN
         INSERT INTO queen.group_activity (queue_id, consumer_group, slot, last_active_at, leased_until)
         VALUES (p_queue_id, p_group, queen._draw_nonce(), v_now, coalesce(v_until, v_now));
@@ -62,9 +61,9 @@ BEGIN
     END IF;
     PERFORM queen._touch_group(g.queue_id, g.grp, p_lease_seconds)
     FROM (
-        SELECT DISTINCT p.queue_id, u.grp
+        SELECT DISTINCT o.queue_id, u.grp
         FROM (SELECT DISTINCT i.id, i.grp FROM unnest(p_partition_ids, p_groups) i (id, grp) WHERE i.grp IS NOT NULL) u
-        JOIN queen.log_partitions p ON p.id = u.id
+        CROSS JOIN LATERAL queen._owner(u.id) o
     ) g;
 END $$;
 REVOKE ALL ON FUNCTION queen._touch_lanes(uuid[], text[], integer) FROM PUBLIC;
