@@ -1,6 +1,6 @@
 /*
  * Purpose:     lock the one partition of a push if nobody holds it, so that _push_lane does not wait: true when that is done.
- *              A partition that is missing or held is left to _push, which tells the one from the other.
+ *              A partition that is missing, held or of an encrypted queue is left to _push, which tells them apart.
  * Locks:       the partition, FOR NO KEY UPDATE SKIP LOCKED.
  * Isolation:   any: the row is read by the statements after it.
  * Volatility:  VOLATILE: locks.
@@ -12,10 +12,9 @@
 CREATE OR REPLACE FUNCTION queen._lock_lane(p_queue text, p_partition text, p_tenant_id uuid) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    PERFORM FROM queen.queues q
-    JOIN queen.log_partitions p ON p.queue_id = q.id AND p.name = p_partition
-    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL
-    FOR NO KEY UPDATE OF p SKIP LOCKED;
+    PERFORM FROM queen.log_partitions p
+    WHERE p.queue_id = (SELECT q.id FROM queen._plain_queue(p_queue, p_tenant_id) q) AND p.name = p_partition
+    FOR NO KEY UPDATE SKIP LOCKED;
     RETURN FOUND;
 END $$;
 REVOKE ALL ON FUNCTION queen._lock_lane(text, text, uuid) FROM PUBLIC;

@@ -37,31 +37,36 @@ BEGIN
                           FROM generate_series(c.upto - c.cnt + 1, c.upto) k) END AS bytes,
                greatest(clock_timestamp(), now(), p.last_stamp + interval '1 microsecond', l.created_at + interval '1 microsecond',
                    (SELECT m.marked_at FROM queen.clock_marks m ORDER BY m.marked_at DESC LIMIT 1)) AS stamp,
-               p.settled OR p.oldest_live_at IS NULL OR p.oldest_txn_at IS NULL AS asleep, p.last_write_at
+               p.asleep, p.last_write_at
         FROM (
             SELECT g.ord, g.grp, p_lanes[g.grp] AS lane, p_counts[g.grp] AS cnt, p_ends[g.grp] AS upto,
                    p_lanes[p_groups[g.ord - 1]] IS DISTINCT FROM p_lanes[g.grp] AS first
             FROM unnest(p_groups) WITH ORDINALITY g (grp, ord)
         ) c
-        JOIN queen.log_partitions p ON p.id = c.lane
+        CROSS JOIN LATERAL (
+            SELECT x.id, x.last_offset, x.last_cum, x.last_stamp, x.last_write_at, x.log_start, x.txns_start,
+                   x.settled OR x.oldest_live_at IS NULL OR x.oldest_txn_at IS NULL AS asleep
+            FROM queen.log_partitions x WHERE x.id = c.lane
+            OFFSET 0 -- a probe for each row, whatever the statistics say
+        ) p
         LEFT JOIN LATERAL (
-            SELECT s.end_offset, s.created_at, s.cum_bytes FROM queen.log_segments s
+            SELECT s.base_offset, s.end_offset, s.created_at, s.cum_bytes FROM queen.log_segments s
             WHERE s.partition_id = p.id AND s.base_offset >= p.log_start
             ORDER BY s.base_offset DESC LIMIT 1
         ) l ON true
         LEFT JOIN LATERAL (
             SELECT t.high FROM queen.log_txns t
-            WHERE t.partition_id = p.id AND t.base_offset >= p.txns_start
+            WHERE t.partition_id = p.id AND t.base_offset >= greatest(p.txns_start, l.base_offset)
             ORDER BY t.base_offset DESC LIMIT 1
         ) x ON true
         WHERE c.first AND c.cnt <= 1000
     ), fit AS MATERIALIZED (
-        SELECT k.*, v.id::text AS id,
+        SELECT k.*, v.id AS id_base, v.id::text AS id,
                coalesce(left(p_ids[k.item], 64), v.id::text) COLLATE "C" AS lo,
                CASE WHEN p_ids[k.upto] IS NOT NULL THEN left(p_ids[k.upto], 64) WHEN k.cnt = 1 THEN v.id::text
                     ELSE left(v.id::text, 31) || lpad(to_hex(k.cnt - 1), 5, '0') END COLLATE "C" AS hi
         FROM look k
-        CROSS JOIN LATERAL (SELECT CASE WHEN p_nonces[k.grp] IS NULL THEN queen._draw_id_base(k.stamp) ELSE queen._id_base(k.stamp, p_nonces[k.grp]) END AS id OFFSET 0) v
+        CROSS JOIN LATERAL (SELECT queen._id_base(k.stamp, coalesce(p_nonces[k.grp], queen._draw_nonce())) AS id OFFSET 0) v
         WHERE (k.bytes <= 1048576 OR k.cnt = 1)
           AND CASE WHEN p_ids IS NULL THEN true
                    WHEN k.cnt = 1 THEN coalesce(left(p_ids[k.upto], 64) COLLATE "C" > k.high, true)
@@ -70,7 +75,7 @@ BEGIN
         INSERT INTO queen.log_segments (
             partition_id, base_offset, end_offset, created_at, id_base, frames, bytes, orig_bytes, cum_bytes,
             payloads, transaction_ids, keys, trace_ids, producer_subs)
-        SELECT f.lane, f.first, f.first + f.cnt - 1, f.stamp, f.id::uuid, f.cnt, f.bytes, f.bytes, f.cum + f.bytes,
+        SELECT f.lane, f.first, f.first + f.cnt - 1, f.stamp, f.id_base, f.cnt, f.bytes, f.bytes, f.cum + f.bytes,
                CASE WHEN f.cnt = 1 THEN ARRAY[p_payloads[f.upto]] ELSE ARRAY(SELECT p_payloads[i] FROM generate_series(f.item, f.upto) i) END,
                queen._elements(p_ids, f.item, f.upto), queen._elements(p_keys, f.item, f.upto),
                queen._elements(p_trace_ids, f.item, f.upto)::uuid[], queen._elements(p_producer_subs, f.item, f.upto)
@@ -94,7 +99,7 @@ BEGIN
         FROM fit f
         WHERE p.id = f.lane AND (f.asleep OR f.last_write_at < f.stamp - interval '1 second')
     )
-    SELECT array_agg(ROW(f.grp - 1, 'queued', f.lane, f.first, f.id, f.stamp, f.cnt, 0, NULL, NULL, NULL, NULL, NULL)::queen.push_row ORDER BY f.ord)
+    SELECT array_agg(ROW(f.grp - 1, 'queued', f.lane, f.first, f.id_base, f.stamp, f.cnt, 0, NULL, NULL, NULL, NULL, NULL)::queen.push_row ORDER BY f.ord)
     INTO v_rows FROM fit f;
     RETURN v_rows;
 END $$;
@@ -120,11 +125,9 @@ REVOKE ALL ON FUNCTION queen._ascend_or_minted(text[], text) FROM PUBLIC;
  * Source:      design 3 (log_segments).
  */
 CREATE OR REPLACE FUNCTION queen._elements(p_from text[], p_item integer, p_upto integer) RETURNS text[]
-LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE AS $$
+LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE AS $$
 BEGIN
-    IF p_from IS NULL THEN
-        RETURN NULL;
-    ELSIF p_item = p_upto THEN
+    IF p_item = p_upto THEN
         RETURN CASE WHEN p_from[p_upto] IS NOT NULL THEN ARRAY[p_from[p_upto]] END;
     END IF;
     RETURN queen._unless_all_null(ARRAY(SELECT p_from[i] FROM generate_series(p_item, p_upto) i));

@@ -1,5 +1,5 @@
 /*
- * Purpose:     true, or refuse a push whose arrays do not fit together or whose names or ids are out of contract, before anything
+ * Purpose:     true, or refuse a push whose arrays do not fit together or whose trace ids are out of contract, before anything
  *              is written. Items of the set face were scanned by the server; the human face has _check_items.
  * Locks:       none.  Isolation: any.  Volatility: STABLE.
  * Bounds:      the arrays given.  Idempotency: yes.
@@ -22,7 +22,6 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_items integer := cardinality(p_payloads);
     v_groups integer := cardinality(p_queues);
-    v_name text;
 BEGIN
     IF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_counts) AND queen._is_list(p_payloads)
         AND queen._is_list(p_ids) AND queen._is_list(p_keys) AND queen._is_list(p_trace_ids) AND queen._is_list(p_producer_subs)
@@ -45,16 +44,6 @@ BEGIN
        AND EXISTS (SELECT FROM unnest(p_trace_ids) t WHERE t !~* '^([0-9a-f]{4}-?){7}[0-9a-f]{4}$|^\{([0-9a-f]{4}-?){7}[0-9a-f]{4}\}$') THEN
         PERFORM queen._raise('QN400', 'a trace id must be a UUID', 'p_trace_ids');
     END IF;
-    FOREACH v_name IN ARRAY p_queues LOOP
-        IF queen._is_bad_name(v_name) THEN
-            PERFORM queen._check_name(v_name, 'queue');
-        END IF;
-    END LOOP;
-    FOREACH v_name IN ARRAY p_partitions LOOP
-        IF queen._is_bad_name(v_name) THEN
-            PERFORM queen._check_name(v_name, 'partition');
-        END IF;
-    END LOOP;
     RETURN true;
 END $$;
 REVOKE ALL ON FUNCTION queen._check_push(text[], text[], integer[], text[], text[], text[], text[], text[], bigint[], boolean[]) FROM PUBLIC;

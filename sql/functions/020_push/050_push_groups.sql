@@ -43,6 +43,9 @@ BEGIN
     END IF;
     r_lanes := queen._resolve_lanes(p_queues, p_partitions, p_tenant_id);
     IF array_position(r_lanes.ids, NULL) IS NOT NULL THEN
+        -- Names that were found were checked when they were made.
+        PERFORM queen._check_name(n, 'queue') FROM unnest(p_queues) n WHERE queen._is_bad_name(n);
+        PERFORM queen._check_name(n, 'partition') FROM unnest(p_partitions) n WHERE queen._is_bad_name(n);
         IF p_skip_locked THEN
             PERFORM queen._provision_unless_busy(p_queues, p_partitions, p_tenant_id);
         ELSE
@@ -53,31 +56,30 @@ BEGIN
             PERFORM queen._raise('40001', 'a queue was deleted meanwhile; retry the call');
         END IF;
     END IF;
-    SELECT array_agg(c.upto ORDER BY c.ord) INTO v_ends
-    FROM (SELECT n.ord, sum(n.cnt) OVER (ORDER BY n.ord)::integer AS upto FROM unnest(p_counts) WITH ORDINALITY n (cnt, ord)) c;
-
-    FOR v_i IN SELECT u.ord FROM unnest(r_lanes.ids) WITH ORDINALITY u (id, ord) ORDER BY u.id, u.ord
-    LOOP
-        v_to := v_ends[v_i];
-        v_from := v_to - p_counts[v_i] + 1;
-        CONTINUE WHEN v_to < v_from;
-        IF coalesce(p_sealed[v_i], r_lanes.encrypted[v_i]) <> r_lanes.encrypted[v_i]
-           OR r_lanes.encrypted[v_i] AND NOT queen._are_envelopes(p_payloads[v_from : v_to]) THEN
-            r_out := queen._refusal(v_i - 1, 'failed');
-            r_out.code := 'QN409';
-            r_out.error := CASE WHEN r_lanes.encrypted[v_i] THEN 'the queue is encrypted: only envelopes of a server may be stored in it, so push over HTTP'
-                                ELSE 'the queue is not encrypted: its payloads are stored as they are' END;
-            v_rows := v_rows || r_out;
-            CONTINUE;
-        END IF;
-        v_groups := v_groups || v_i;
-    END LOOP;
+    v_ends := queen._running_sums(p_counts);
+    v_groups := ARRAY(SELECT u.ord::integer FROM unnest(r_lanes.ids) WITH ORDINALITY u (id, ord) WHERE p_counts[u.ord] > 0 ORDER BY u.id, u.ord);
+    IF true = ANY (r_lanes.encrypted || p_sealed) THEN
+        FOREACH v_i IN ARRAY v_groups LOOP
+            IF coalesce(p_sealed[v_i], r_lanes.encrypted[v_i]) <> r_lanes.encrypted[v_i]
+               OR r_lanes.encrypted[v_i] AND NOT queen._are_envelopes(p_payloads[v_ends[v_i] - p_counts[v_i] + 1 : v_ends[v_i]]) THEN
+                r_out := queen._refusal(v_i - 1, 'failed');
+                r_out.code := 'QN409';
+                r_out.error := CASE WHEN r_lanes.encrypted[v_i] THEN 'the queue is encrypted: only envelopes of a server may be stored in it, so push over HTTP'
+                                    ELSE 'the queue is not encrypted: its payloads are stored as they are' END;
+                v_rows := v_rows || r_out;
+                v_groups := array_remove(v_groups, v_i);
+            END IF;
+        END LOOP;
+    END IF;
     v_held := queen._lock_lanes(r_lanes.ids, v_groups, p_skip_locked);
     IF cardinality(v_held) > 0 THEN
         v_wide := queen._push_wide(v_held, r_lanes.ids, p_counts, v_ends, p_payloads, queen._unless_all_null(p_ids), p_keys,
             p_trace_ids, p_producer_subs, p_nonces);
     END IF;
-    FOREACH v_i IN ARRAY coalesce(v_groups, '{}')
+    IF cardinality(v_wide) = cardinality(v_groups) THEN
+        RETURN v_wide || v_rows;
+    END IF;
+    FOREACH v_i IN ARRAY v_groups
     LOOP
         IF v_i = (v_wide[v_at]).grp + 1 THEN
             v_at := v_at + 1;
@@ -110,21 +112,22 @@ REVOKE ALL ON FUNCTION queen._push_groups(text[], text[], integer[], text[], tex
 CREATE OR REPLACE FUNCTION queen._lock_lanes(p_lanes uuid[], p_groups integer[], p_skip_locked boolean) RETURNS integer[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_i integer;
     v_ids uuid[];
 BEGIN
     IF p_skip_locked THEN
+        -- Each partition is tried once: tried for each group, a later one could get what an earlier one did not, and overtake it.
         v_ids := ARRAY(SELECT id FROM queen.log_partitions WHERE id = ANY (ARRAY(SELECT p_lanes[g.i] FROM unnest(p_groups) g (i)))
                        ORDER BY id FOR NO KEY UPDATE SKIP LOCKED);
-        RETURN ARRAY(SELECT g.i FROM unnest(p_groups) WITH ORDINALITY g (i, ord) WHERE p_lanes[g.i] = ANY (v_ids) ORDER BY g.ord);
-    END IF;
-    -- A loop, so that the order is that of the ids whatever the plan (set-based forms deadlocked).
-    FOREACH v_i IN ARRAY coalesce(p_groups, '{}') LOOP
-        PERFORM FROM queen.log_partitions WHERE id = p_lanes[v_i] FOR NO KEY UPDATE;
-        IF NOT FOUND THEN
-            PERFORM queen._raise('40001', 'the partition was removed meanwhile; retry the call');
+        IF cardinality(v_ids) < cardinality(p_groups) THEN
+            RETURN ARRAY(SELECT g.i FROM unnest(p_groups) WITH ORDINALITY g (i, ord) WHERE p_lanes[g.i] = ANY (v_ids) ORDER BY g.ord);
         END IF;
-    END LOOP;
+    -- A subquery for each element is a loop in the order of the ids, whatever the plan (joins deadlocked).
+    ELSIF EXISTS (
+        SELECT FROM unnest(p_groups) g (i)
+        WHERE (SELECT true FROM queen.log_partitions p WHERE p.id = p_lanes[g.i] FOR NO KEY UPDATE) IS NULL
+    ) THEN
+        PERFORM queen._raise('40001', 'the partition was removed meanwhile; retry the call');
+    END IF;
     RETURN p_groups;
 END $$;
 REVOKE ALL ON FUNCTION queen._lock_lanes(uuid[], integer[], boolean) FROM PUBLIC;
@@ -149,16 +152,18 @@ BEGIN
     SELECT array_agg(r.id), array_agg(r.dedup_window_seconds), array_agg(r.encryption_enabled)
     INTO ids, windows, encrypted
     FROM (
-        SELECT p.id, q.dedup_window_seconds, q.encryption_enabled
+        SELECT q.dedup_window_seconds, q.encryption_enabled, (
+                   -- A range in the order of the key, so that no plan walks all partitions of the queue by another index.
+                   SELECT p.id FROM queen.log_partitions p
+                   WHERE p.queue_id = q.id AND p.name BETWEEN g.part AND g.part
+                   ORDER BY p.name
+                   LIMIT 1) AS id
         FROM unnest(p_queues, p_partitions) WITH ORDINALITY g (queue, part, ord)
-        LEFT JOIN queen.queues q ON q.tenant_id = p_tenant_id AND q.name = g.queue AND q.deleted_at IS NULL
-        -- The first key at or above, so that no plan walks all partitions of the queue by another index.
         LEFT JOIN LATERAL (
-            SELECT l.id, l.queue_id, l.name FROM queen.log_partitions l
-            WHERE (l.queue_id, l.name) >= (q.id, g.part)
-            ORDER BY l.queue_id, l.name
-            LIMIT 1
-        ) p ON p.queue_id = q.id AND p.name = g.part
+            SELECT x.id, x.dedup_window_seconds, x.encryption_enabled FROM queen.queues x
+            WHERE x.tenant_id = p_tenant_id AND x.name = g.queue AND x.deleted_at IS NULL
+            OFFSET 0 -- a probe for each row, whatever the statistics say
+        ) q ON true
         ORDER BY g.ord
     ) r;
 END $$;

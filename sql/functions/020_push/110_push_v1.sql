@@ -24,49 +24,39 @@ AS $$
 DECLARE
     r_lane record;
     r_tail record;
-    v_id text;
+    v_id uuid;
+    v_text text COLLATE "C";
+    v_stamp timestamptz;
+    v_offset bigint;
     v_payload text := p_payload;
 BEGIN
     -- The common message is stored by the statements of _push_lane, less what one message without an id does not need. A call of
     -- it would cost more than the statements do, which shows where a transaction is one message.
-    IF p_transaction_id IS NULL AND p_key IS NULL AND strpos(v_payload, '\u') = 0 THEN
+    IF p_transaction_id IS NULL AND p_key IS NULL AND strpos(v_payload, '\u') = 0
+       AND current_setting('transaction_isolation') = 'read committed' THEN
         SELECT p.id, p.last_offset, p.last_stamp, p.log_start, p.txns_start, p.last_write_at,
-               p.settled OR p.oldest_live_at IS NULL OR p.oldest_txn_at IS NULL AS asleep, octet_length(v_payload) AS bytes,
-               NOT q.encryption_enabled AND current_setting('transaction_isolation') = 'read committed' AS common
+               p.settled OR p.oldest_live_at IS NULL OR p.oldest_txn_at IS NULL AS asleep, octet_length(v_payload)::bigint AS bytes
         INTO r_lane
-        FROM queen.queues q
-        JOIN queen.log_partitions p ON p.queue_id = q.id AND p.name = p_partition
-        WHERE q.tenant_id = coalesce((
-                  SELECT t.tenant_id FROM queen.tenant_roles t WHERE t.role = pg_catalog.to_regrole(pg_catalog.quote_ident(session_user))
-              ), '00000000-0000-0000-0000-000000000001')
-          AND q.name = p_queue AND q.deleted_at IS NULL
-        FOR NO KEY UPDATE OF p;
-        IF r_lane.common THEN
-            SELECT l.end_offset AS last, l.created_at, l.cum_bytes,
-                   greatest(clock_timestamp(), now(), (SELECT m.marked_at FROM queen.clock_marks m ORDER BY m.marked_at DESC LIMIT 1)) AS stamp,
-                   (SELECT x.high FROM queen.log_txns x
-                    WHERE x.partition_id = r_lane.id AND x.base_offset >= r_lane.txns_start
-                    ORDER BY x.base_offset DESC LIMIT 1) AS high
-            INTO r_tail
-            FROM queen.log_segments l
-            WHERE l.partition_id = r_lane.id AND l.base_offset >= r_lane.log_start
-            ORDER BY l.base_offset DESC LIMIT 1;
-            IF r_tail.last >= r_lane.last_offset AND r_tail.stamp > r_tail.created_at AND r_tail.stamp > r_lane.last_stamp
-               AND NOT r_lane.asleep AND r_lane.last_write_at >= r_tail.stamp - interval '1 second' AND r_tail.high IS NOT NULL THEN
-                v_id := queen._draw_id_base(r_tail.stamp)::text;
-                WITH segment AS (
-                    INSERT INTO queen.log_segments (
-                        partition_id, base_offset, end_offset, created_at, id_base, frames, bytes, orig_bytes, cum_bytes, payloads)
-                    VALUES (r_lane.id, r_tail.last + 1, r_tail.last + 1, r_tail.stamp, v_id::uuid, 1, r_lane.bytes, r_lane.bytes,
-                            r_tail.cum_bytes + r_lane.bytes, ARRAY[v_payload])
-                )
-                INSERT INTO queen.log_txns (partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high, out_of_order)
-                VALUES (r_lane.id, r_tail.last + 1, r_tail.last + 1, r_tail.stamp,
-                        ARRAY[hashtextextended(v_id COLLATE "C", queen._id_seed(r_lane.id))],
-                        v_id, v_id, greatest(r_tail.high COLLATE "C", v_id), v_id COLLATE "C" <= r_tail.high);
-                RETURN NEXT ROW(0, 'queued', v_id, v_id, r_tail.last + 1, p_partition)::queen.pushed_message;
-                RETURN;
-            END IF;
+        FROM queen.log_partitions p
+        WHERE p.queue_id = (SELECT q.id FROM queen._plain_queue(p_queue, NULL) q) AND p.name = p_partition
+        FOR NO KEY UPDATE;
+        SELECT * INTO r_tail FROM queen._lane_tail(r_lane.id, r_lane.log_start, r_lane.txns_start);
+        v_stamp := greatest(clock_timestamp(), r_tail.earliest);
+        IF r_tail.last >= r_lane.last_offset AND v_stamp > r_tail.created_at AND v_stamp > r_lane.last_stamp
+           AND NOT r_lane.asleep AND r_lane.last_write_at >= v_stamp - interval '1 second' AND r_tail.high IS NOT NULL THEN
+            v_id := queen._draw_id_base(v_stamp);
+            v_text := v_id::text;
+            v_offset := r_tail.last + 1;
+            WITH segment AS (
+                INSERT INTO queen.log_segments (
+                    partition_id, base_offset, end_offset, created_at, id_base, frames, bytes, orig_bytes, cum_bytes, payloads)
+                VALUES (r_lane.id, v_offset, v_offset, v_stamp, v_id, 1, r_lane.bytes, r_lane.bytes, r_tail.cum_bytes + r_lane.bytes, ARRAY[v_payload])
+            )
+            INSERT INTO queen.log_txns (partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high, out_of_order)
+            VALUES (r_lane.id, v_offset, v_offset, v_stamp, ARRAY[hashtextextended(v_text, queen._id_seed(r_lane.id))],
+                    v_text, v_text, greatest(r_tail.high COLLATE "C", v_text), v_text <= r_tail.high COLLATE "C");
+            RETURN NEXT ROW(0, 'queued', v_id, v_text, v_offset, p_partition)::queen.pushed_message;
+            RETURN;
         END IF;
     END IF;
     RETURN QUERY SELECT * FROM queen.push_many_v1(

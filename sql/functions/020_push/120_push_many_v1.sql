@@ -99,8 +99,7 @@ BEGIN
     IF FOUND THEN
         PERFORM queen._raise(r_bad.code, r_bad.error);
     END IF;
-    SELECT array_agg(c.upto - c.cnt ORDER BY c.ord) INTO v_starts
-    FROM (SELECT n.ord, n.cnt, sum(n.cnt) OVER (ORDER BY n.ord)::integer AS upto FROM unnest(r_in.counts) WITH ORDINALITY n (cnt, ord)) c;
+    v_starts := 0 || queen._running_sums(r_in.counts);
     RETURN QUERY
     SELECT v.item, v.status, v.id::uuid, coalesce(p_transaction_ids[v.item + 1], v.id), v."offset", v.partition
     FROM (
