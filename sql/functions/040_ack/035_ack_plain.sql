@@ -2,7 +2,7 @@
  * Purpose:     apply, for many cursors at once, the acks that are as ordinary as can be: the whole of a leased batch, in the
  *              order it was delivered, all completed, one group of items for the cursor. What they do is what _ack_group does
  *              with them. Answers the positions (from 1) of the groups that were carried out; the others were not touched.
- * Locks:       consumer rows, FOR UPDATE SKIP LOCKED; never a partition row.
+ * Locks:       consumer rows, FOR UPDATE SKIP LOCKED; never a partition row. See also _touch_group.
  * Isolation:   READ COMMITTED: the sidecar is read after the cursors are locked.
  * Volatility:  VOLATILE: writes.
  * Bounds:      a few key probes a group.
@@ -22,60 +22,61 @@ CREATE OR REPLACE FUNCTION queen._ack_plain(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_held record;
-    v_done integer[];
+    r_done record;
+    v_ends integer[] := queen._running_sums(p_counts);
+    v_completed boolean := 'completed' = ALL (p_statuses);
 BEGIN
-    SELECT array_agg(g.ord) AS ords, array_agg(g.id) AS ids, array_agg(g.start) AS starts, array_agg(c.committed) AS committed,
-           array_agg(c.batch_end) AS batch_ends
+    SELECT array_agg(g.ord) AS ords, array_agg(c.ctid) AS places, array_agg(o.queue_id) AS queues, array_agg(c.committed + 1) AS firsts
     INTO r_held
     FROM (
-        SELECT w.*, count(*) OVER (PARTITION BY w.id, w.grp COLLATE "C") AS same
-        FROM (
-            SELECT x.id, x.grp, x.lease, x.cnt, x.ord::integer AS ord, (sum(x.cnt) OVER (ORDER BY x.ord))::integer - x.cnt AS start
-            FROM unnest(p_partition_ids, p_consumer_groups, p_lease_ids, p_counts) WITH ORDINALITY x (id, grp, lease, cnt, ord)
-        ) w
+        SELECT x.id, x.grp COLLATE "C" AS grp, min(x.ord)::integer AS ord
+        FROM unnest(p_partition_ids, p_consumer_groups) WITH ORDINALITY x (id, grp, ord)
+        GROUP BY 1, 2
+        HAVING count(*) = 1
     ) g
-    JOIN queen.log_partitions p ON p.id = g.id
-    JOIN queen.queues q ON q.id = p.queue_id AND q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
+    CROSS JOIN LATERAL queen._owner(g.id) o
     CROSS JOIN LATERAL (
-        -- The limit keeps it a probe for each row, whatever the statistics say.
-        SELECT k.committed, k.batch_end FROM queen.log_consumers k
-        WHERE k.partition_id = g.id AND k.consumer_group = g.grp
-          AND k.worker_id = g.lease COLLATE "C" AND k.lease_expires_at > clock_timestamp()
-          AND NOT k.lease_conflated AND k.batch_end - k.committed = g.cnt
-        LIMIT 1
+        SELECT k.ctid, k.committed FROM queen.log_consumers k
+        WHERE k.partition_id = g.id AND k.consumer_group = g.grp AND o.tenant_id = p_tenant_id
+          AND k.worker_id = p_lease_ids[g.ord] COLLATE "C" AND k.lease_expires_at > clock_timestamp()
+          AND NOT k.lease_conflated AND k.batch_end - k.committed = p_counts[g.ord]
         FOR UPDATE SKIP LOCKED
     ) c
-    WHERE g.same = 1 AND g.cnt > 0 AND g.lease <> ''
-      AND 'completed' = ALL (p_statuses[g.start + 1 : g.start + g.cnt]);
+    WHERE p_counts[g.ord] > 0 AND p_lease_ids[g.ord] <> ''
+      AND (v_completed OR 'completed' = ALL (p_statuses[v_ends[g.ord] - p_counts[g.ord] + 1 : v_ends[g.ord]]));
 
-    WITH whole AS (
-        SELECT h.ord, h.id, h.batch_end
-        FROM unnest(r_held.ords, r_held.ids, r_held.starts, r_held.committed, r_held.batch_ends) h (ord, id, start, committed, batch_end)
-        CROSS JOIN LATERAL (
-            SELECT x.base_offset, x.end_offset, x.hashes FROM queen.log_txns x
-            WHERE x.partition_id = h.id AND x.base_offset <= h.committed + 1
+    SELECT array_agg(h.ord) AS ords, array_agg(h.place) AS places, array_agg(h.queue_id) AS queues INTO r_done
+    FROM (
+        SELECT u.*, p_partition_ids[u.ord] AS id, p_counts[u.ord] AS cnt, v_ends[u.ord] AS upto
+        FROM unnest(r_held.ords, r_held.places, r_held.queues, r_held.firsts) u (ord, place, queue_id, first)
+    ) h
+    WHERE CASE
+        -- One message needs neither a call nor a slice, which copies its whole array first.
+        WHEN h.cnt = 1 THEN hashtextextended(p_transaction_ids[h.upto] COLLATE "C", queen._id_seed(h.id)) = (
+            SELECT x.hashes[h.first - x.base_offset + 1] FROM queen.log_txns x
+            WHERE x.partition_id = h.id AND x.base_offset BETWEEN h.first - 999 AND h.first
             ORDER BY x.base_offset DESC
-            LIMIT 1
-        ) t
-        WHERE CASE
-            WHEN t.end_offset >= h.batch_end THEN t.hashes[h.committed - t.base_offset + 2 : h.batch_end - t.base_offset + 1]
-            ELSE ARRAY(
-                SELECT e.hash FROM queen.log_txns x
-                CROSS JOIN LATERAL unnest(x.hashes[greatest(h.committed - x.base_offset + 2, 1) : h.batch_end - x.base_offset + 1])
-                    WITH ORDINALITY e (hash, ord)
-                WHERE x.partition_id = h.id AND x.base_offset BETWEEN t.base_offset AND h.batch_end
-                ORDER BY x.base_offset, e.ord) END
-            = queen._id_hashes(h.id, p_transaction_ids[h.start + 1 : h.start + (h.batch_end - h.committed)::integer])
-    ), moved AS (
-        UPDATE queen.log_consumers c
-        SET committed = greatest(c.committed, w.batch_end), total_consumed = c.total_consumed + w.batch_end - c.committed,
-            batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0
-        FROM whole w
-        WHERE c.partition_id = w.id AND c.consumer_group = p_consumer_groups[w.ord]
-        RETURNING w.ord
-    )
-    SELECT coalesce(array_agg(m.ord), '{}'::integer[]) INTO v_done FROM moved m;
-    RETURN v_done;
+            LIMIT 1)
+        ELSE queen._id_hashes(h.id, p_transaction_ids[h.upto - h.cnt + 1 : h.upto]) = ARRAY(
+            -- As _span_hashes, whose call would cost more than it does. Where a row is purged the array is short, and so differs.
+            SELECT unnest(x.hashes[h.first - x.base_offset + 1 : h.first + h.cnt - x.base_offset])
+            FROM queen.log_txns x
+            WHERE x.partition_id = h.id AND x.base_offset < h.first + h.cnt AND x.base_offset >= (
+                SELECT y.base_offset FROM queen.log_txns y
+                WHERE y.partition_id = h.id AND y.base_offset BETWEEN h.first - 999 AND h.first
+                ORDER BY y.base_offset DESC
+                LIMIT 1)
+            ORDER BY x.base_offset) END;
+
+    -- A row that is locked stays in its place.
+    UPDATE queen.log_consumers c
+    SET committed = greatest(c.committed, c.batch_end), total_consumed = c.total_consumed + c.batch_end - c.committed,
+        batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0
+    WHERE c.ctid = ANY (r_done.places);
+    PERFORM queen._touch_group(u.queue_id, p_consumer_groups[u.ord])
+    FROM unnest(r_done.queues, r_done.ords) u (queue_id, ord)
+    GROUP BY u.queue_id, p_consumer_groups[u.ord];
+    RETURN coalesce(r_done.ords, '{}');
 END $$;
 REVOKE ALL ON FUNCTION queen._ack_plain(uuid, uuid[], text[], text[], integer[], text[], text[]) FROM PUBLIC;
 
@@ -99,10 +100,10 @@ CREATE OR REPLACE FUNCTION queen._ack_batch(
 ) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_queue_id uuid := (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id);
+    v_queue_id uuid;
     r_cur record;
 BEGIN
-    PERFORM FROM queen.queues q WHERE q.id = v_queue_id AND q.tenant_id = p_tenant_id AND q.deleted_at IS NULL;
+    SELECT o.queue_id INTO v_queue_id FROM queen._owner(p_partition_id) o WHERE o.tenant_id = p_tenant_id;
     IF NOT FOUND OR NOT 'completed' = ALL (p_statuses) THEN
         RETURN false;
     END IF;

@@ -32,6 +32,7 @@ DECLARE
     r_grp record;
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_items integer := cardinality(p_transaction_ids);
+    v_ends integer[];
     v_busy_id uuid;
     v_busy_group text;
     v_touched_ids uuid[] := '{}'::uuid[];
@@ -40,6 +41,7 @@ DECLARE
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_ack(p_partition_ids, p_consumer_groups, p_lease_ids, p_counts, p_transaction_ids, p_statuses, p_errors);
+    v_ends := queen._running_sums(p_counts);
     IF cardinality(p_partition_ids) = 1 AND v_items > 0 THEN
         IF queen._ack_batch(v_tenant, p_partition_ids[1], p_consumer_groups[1], p_lease_ids[1], p_transaction_ids, p_statuses) THEN
             RETURN QUERY SELECT g, true, NULL::text, true, false, false, NULL::bigint FROM generate_series(0, v_items - 1) g;
@@ -48,20 +50,15 @@ BEGIN
     ELSIF p_skip_locked AND cardinality(p_partition_ids) > 1 THEN
         v_done := queen._ack_plain(v_tenant, p_partition_ids, p_consumer_groups, p_lease_ids, p_counts, p_transaction_ids, p_statuses);
         RETURN QUERY
-        SELECT (w.upto - i)::integer, true, NULL::text, true, false, false, NULL::bigint
-        FROM (SELECT x.ord, x.cnt, sum(x.cnt) OVER (ORDER BY x.ord) AS upto FROM unnest(p_counts) WITH ORDINALITY x (cnt, ord)) w
-        CROSS JOIN LATERAL generate_series(1, w.cnt) i
-        WHERE w.ord = ANY (v_done);
-        SELECT coalesce(array_agg(p_partition_ids[d]), '{}'), coalesce(array_agg(p_consumer_groups[d]), '{}')
-        INTO v_touched_ids, v_touched_groups FROM unnest(v_done) d;
+        SELECT generate_series(v_ends[d] - p_counts[d], v_ends[d] - 1), true, NULL::text, true, false, false, NULL::bigint
+        FROM unnest(v_done) d;
+        IF cardinality(v_done) = cardinality(p_partition_ids) THEN
+            RETURN;
+        END IF;
     END IF;
     FOR r_grp IN
-        SELECT u.id, u.grp, u.lease, u.upto - u.cnt AS start, u.upto::integer AS upto,
-               queen._owns_partition(v_tenant, u.id) AS owned
-        FROM (
-            SELECT w.*, (sum(w.cnt) OVER (ORDER BY w.ord))::integer AS upto
-            FROM unnest(p_partition_ids, p_consumer_groups, p_lease_ids, p_counts) WITH ORDINALITY w (id, grp, lease, cnt, ord)
-        ) u
+        SELECT u.id, u.grp, u.lease, u.upto - u.cnt AS start, u.upto, queen._owns_partition(v_tenant, u.id) AS owned
+        FROM unnest(p_partition_ids, p_consumer_groups, p_lease_ids, p_counts, v_ends) WITH ORDINALITY u (id, grp, lease, cnt, upto, ord)
         WHERE u.ord <> ALL (v_done)
         ORDER BY u.id, u.grp COLLATE "C", u.ord
     LOOP
@@ -130,7 +127,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'a consumer group must not be null', 'p_consumer_groups');
     ELSIF array_position(p_transaction_ids, NULL) IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'a transaction id must not be null', 'p_transaction_ids');
-    ELSIF EXISTS (SELECT FROM unnest(p_statuses) s WHERE s IS NULL OR s NOT IN ('completed', 'failed', 'retry', 'dlq')) THEN
+    ELSIF NOT p_statuses <@ '{completed,failed,retry,dlq}' THEN
         PERFORM queen._raise('QN400', 'a status must be completed, failed, retry or dlq', 'p_statuses');
     END IF;
 END $$;
@@ -151,15 +148,13 @@ CREATE OR REPLACE FUNCTION queen._owns_partition(
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_owner uuid;
-    v_hidden boolean;
 BEGIN
-    SELECT q.tenant_id, q.deleted_at IS NOT NULL INTO v_owner, v_hidden
-    FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE p.id = p_partition_id;
-    IF v_owner = p_tenant_id AND NOT v_hidden THEN
+    SELECT o.tenant_id INTO v_owner FROM queen._owner(p_partition_id) o;
+    IF v_owner = p_tenant_id THEN
         RETURN true;
     ELSIF p_tenant_id <> '00000000-0000-0000-0000-000000000001' THEN
         RETURN false;
     END IF;
-    RETURN CASE WHEN v_owner IS NULL THEN true END;
+    RETURN CASE WHEN NOT FOUND THEN true END;
 END $$;
 REVOKE ALL ON FUNCTION queen._owns_partition(uuid, uuid) FROM PUBLIC;

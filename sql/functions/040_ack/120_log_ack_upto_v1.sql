@@ -53,7 +53,7 @@ BEGIN
         SELECT * INTO r_cur FROM queen.log_consumers c
         WHERE c.partition_id = p_partition_ids[v_i] AND c.consumer_group = p_consumer_groups[v_i]
         FOR UPDATE;
-        IF EXISTS (SELECT FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE p.id = r_cur.partition_id AND q.deleted_at IS NOT NULL) THEN
+        IF EXISTS (SELECT FROM queen._owner(r_cur.partition_id) o WHERE o.tenant_id IS NULL) THEN
             r_cur := NULL;
         END IF;
         v_upto := p_offsets[v_i];
@@ -110,14 +110,14 @@ DECLARE
     r_part record;
 BEGIN
     SELECT p.queue_id,
-           (SELECT true FROM queen.queues q WHERE q.id = p.queue_id AND q.deleted_at IS NULL) AS lives,
+           (SELECT q.deleted_at IS NULL FROM queen.queues q WHERE q.id = p.queue_id) AS lives,
            -- As _touch_group, which has nothing to do then.
            (SELECT true FROM queen.group_activity a
             WHERE a.queue_id = p.queue_id AND a.consumer_group = p_group AND a.last_active_at > v_now - interval '1 second'
             LIMIT 1) AS active
     INTO r_part
     FROM queen.log_partitions p WHERE p.id = p_partition_id;
-    IF r_part.lives IS NULL THEN
+    IF r_part.lives IS NOT TRUE THEN
         RETURN false;
     END IF;
     UPDATE queen.log_consumers c
