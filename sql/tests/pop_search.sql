@@ -76,7 +76,11 @@ BEGIN
     r := queen._newest_free(v_queue, 'g', 0, 0, '-infinity', c_first, 2);
     ASSERT cardinality(r.ids) = 2 AND r.seen = 99 AND r.newest = date_trunc('second', now()) AND NOT r.complete, 'two of 99: ' || r::text;
     PERFORM pg_temp.write('newest', '0', '60');
-    UPDATE queen.log_partitions p SET last_offset = 0, last_stamp = last_stamp - interval '1 minute' WHERE p.queue_id = v_queue AND p.name = '60'; -- not noted
+    BEGIN -- under a transaction id of its own, as the push before would have had
+        UPDATE queen.log_partitions p SET last_stamp = last_stamp - interval '1 minute' WHERE p.queue_id = v_queue AND p.name = '60';
+    EXCEPTION WHEN no_data_found THEN RAISE;
+    END;
+    PERFORM FROM queen.log_partitions p WHERE p.queue_id = v_queue AND p.name = '60' FOR NO KEY UPDATE; -- all that a push does which is not noted
     r := queen._newest_free(v_queue, 'g', 0, 0, '-infinity', c_first, 2);
     ASSERT cardinality(r.ids) = 2 AND r.seen = 99, 'no more than two: ' || r::text;
     UPDATE queen.log_consumers c SET committed = 1 FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue AND p.name = '50';

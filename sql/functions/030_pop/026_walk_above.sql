@@ -68,10 +68,10 @@ REVOKE ALL ON FUNCTION queen._walk_above(uuid, text, integer, integer, timestamp
 /*
  * Purpose:     which of the p_rows last written above a floor are free for a group and due. Of a second with more than these it
  *              takes those with the newest stamps that pushes noted, so that what was written just now is found among many, and those
- *              that got more than was noted: pushes of the same second leave the row alone. For more than 64 all of the second count.
+ *              that may have got more than was noted: pushes of the same second leave the row alone. For more than 64 all of the second count.
  *              complete: there are no others. seen: how many it met.
  * Locks:       none.  Isolation: READ COMMITTED.  Volatility: VOLATILE: fresh snapshots.
- * Bounds:      4096 rows, one key probe each; p_rows of them (all, for more than 64), and those that got more, as _free_of.  Idempotency: reads only.  Raises: nothing.
+ * Bounds:      4096 rows; p_rows of them (all, for more than 64), and those that were locked since, as _free_of.  Idempotency: reads only.  Raises: nothing.
  * Source:      O-6, design 3.2 rule 2; perf 4 (100,000 partitions, 2 pending).
  */
 CREATE OR REPLACE FUNCTION queen._newest_free(
@@ -89,15 +89,14 @@ CREATE OR REPLACE FUNCTION queen._newest_free(
 )
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    v_again uuid[];
     r_look record;
 BEGIN
-    SELECT (array_agg(n.id ORDER BY n.last_stamp DESC NULLS LAST))[1 : CASE WHEN p_rows > 64 THEN 4096 ELSE p_rows END] || coalesce(array_agg(n.id) FILTER (WHERE n.behind), '{}'),
-           count(*), max(n.last_write_at)
-    INTO ids, seen, newest
+    SELECT array_agg(n.id ORDER BY n.last_stamp DESC NULLS LAST), array_agg(n.id) FILTER (WHERE n.locked), count(*), max(n.last_write_at)
+    INTO ids, v_again, seen, newest
     FROM (
-        SELECT p.id, p.last_write_at, p.last_stamp, NOT p.settled AND EXISTS (
-                   SELECT FROM queen.log_segments s
-                   WHERE s.partition_id = p.id AND s.base_offset >= greatest(p.last_offset + 1, p.log_start)) AS behind
+        -- A push that leaves the row alone still locks it, which shows in xmax. A hint that costs no probe: what it misses, the walk finds.
+        SELECT p.id, p.last_write_at, p.last_stamp, p.xmax <> '0' AND p.xmax <> p.xmin AS locked
         FROM queen.log_partitions p
         WHERE p.queue_id = p_queue_id AND (p.last_write_at, p.id) > (p_low, p_low_id)
           AND p.last_write_at = (SELECT max(x.last_write_at) FROM queen.log_partitions x WHERE x.queue_id = p_queue_id)
@@ -105,7 +104,7 @@ BEGIN
         LIMIT 4096
     ) n;
     IF seen >= p_rows THEN
-        ids := queen._free_of(ids, p_group, p_window, p_delay, p_rows);
+        ids := queen._free_of(CASE WHEN p_rows > 64 THEN ids ELSE ids[: p_rows] || v_again END, p_group, p_window, p_delay, p_rows);
         complete := false;
         RETURN;
     END IF;
