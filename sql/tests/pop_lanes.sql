@@ -59,8 +59,9 @@ BEGIN
     ASSERT (SELECT a.success FROM queen.log_ack_v1(ARRAY[r[1].partition_id], '{g}', ARRAY[r[1].lease_id], '{1}', ARRAY[r[1].id_base::text], '{completed}') a), 'A-6: acked under it';
     -- A partition that is new to the group begins where log_pop_v1 would begin.
     PERFORM pg_temp.push('q', 'c', '{7}');
-    ASSERT pg_temp.take('q', '{c}', 1, 1) = '', 'one without a cursor is left to log_pop_v1';
-    ASSERT pg_temp.take('q', '{a,c}', 1, 2) = 'c:7#1', 'E-29: first contact';
+    ASSERT pg_temp.take('q', '{c}', 1, 1) = 'c:7#1', 'E-29: first contact';
+    DELETE FROM queen.log_consumers x USING queen.log_partitions p WHERE p.id = x.partition_id AND p.name = 'c';
+    ASSERT pg_temp.take('q', '{a,c}', 1, 2) = 'c:7#1', 'E-29: also among others';
     PERFORM pg_temp.free();
     ASSERT pg_temp.take('q', '{b}', 0, 0) = 'b:4#4', 'less than 1 acts as 1';
     ASSERT (SELECT count(*) FROM queen.log_pop_lanes_v1('q', NULL, 'g')) + (SELECT count(*) FROM queen.log_pop_lanes_v1('q', '{}', 'g')) = 0, 'nothing named';

@@ -71,10 +71,9 @@ LANGUAGE sql STABLE AS $$
            p.log_start, c.committed
     FROM queen.log_partitions p
     LEFT JOIN LATERAL (
-        -- The limit keeps it a probe for each row, whatever the statistics say.
         SELECT x.committed, x.worker_id, x.lease_expires_at FROM queen.log_consumers x
         WHERE x.partition_id = p.id AND x.consumer_group = p_group
-        LIMIT 1
+        OFFSET 0 -- a probe for each row, whatever the statistics say
     ) c ON true
 $$;
 REVOKE ALL ON FUNCTION queen._owing(text) FROM PUBLIC;

@@ -27,7 +27,6 @@ CREATE OR REPLACE FUNCTION queen._pop_apart(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_claim record;
-    r_next record;
     r_out queen.pop_row;
     v_now timestamptz;
     v_expires timestamptz;
@@ -36,7 +35,6 @@ DECLARE
     v_leases text[] := '{}'::text[];
     v_starts bigint[] := '{}'::bigint[];
     v_ends bigint[] := '{}'::bigint[];
-    v_attempts integer[] := '{}'::integer[];
     v_id uuid;
 BEGIN
     -- Each once: a row that this transaction has locked can be locked by it again, and would be dealt twice.
@@ -61,48 +59,38 @@ BEGIN
     v_expires := v_now + make_interval(secs => p_lease_seconds);
     -- The slices are cut here, so that each array is fetched and decompressed once; of large segments none, because rows are
     -- read ahead of the bound.
-    FOR r_next IN
-        SELECT u.id, p.name, w.wanted, u.attempt_offset, u.attempt_count, s.created_at, s.id_base, s.base_offset, l.lo,
-               s.frames, s.offsets IS NOT NULL AS compacted,
-               s.payloads[l.lo : l.lo + p_budget - 1] AS payloads, s.transaction_ids[l.lo : l.lo + p_budget - 1] AS transaction_ids,
-               s.keys[l.lo : l.lo + p_budget - 1] AS keys, s.trace_ids[l.lo : l.lo + p_budget - 1]::text[] AS trace_ids,
-               s.producer_subs[l.lo : l.lo + p_budget - 1] AS producer_subs,
-               CASE WHEN l.lo + p_budget - 1 > s.frames AND NOT EXISTS (
-                   SELECT FROM queen.log_segments n WHERE n.partition_id = u.id AND n.base_offset > s.base_offset)
-                   THEN greatest(s.frames - l.lo + 1, 1) ELSE p_budget END AS due
+    FOR r_out IN
+        SELECT u.id, p.name, queen._draw_lease_id(u.id, v_now), v_expires, CASE WHEN u.attempt_offset = p.wanted THEN u.attempt_count + 1 ELSE 1 END,
+               s.created_at, s.id_base, s.base_offset, p.wanted, least(s.end_offset, p.wanted + p_budget - 1),
+               s.payloads[s.lo : s.hi], s.transaction_ids[s.lo : s.hi], s.keys[s.lo : s.hi], s.trace_ids[s.lo : s.hi]::text[],
+               s.producer_subs[s.lo : s.hi], NULL::bigint[], NULL::boolean, NULL::boolean
         FROM unnest(r_claim.ids, r_claim.committed, r_claim.attempt_offset, r_claim.attempt_count)
             u (id, committed, attempt_offset, attempt_count)
-        JOIN queen.log_partitions p ON p.id = u.id
-        CROSS JOIN LATERAL (SELECT greatest(u.committed + 1, p.log_start) AS wanted) w
         CROSS JOIN LATERAL (
-            SELECT x.* FROM queen.log_segments x
-            WHERE x.partition_id = u.id AND x.base_offset >= p.log_start AND x.base_offset <= w.wanted
+            SELECT x.name, x.log_start, greatest(u.committed + 1, x.log_start) AS wanted FROM queen.log_partitions x WHERE x.id = u.id
+            OFFSET 0 -- a probe for each row, whatever the statistics say
+        ) p
+        CROSS JOIN LATERAL (
+            SELECT x.*, (p.wanted - x.base_offset + 1)::integer AS lo, (p.wanted - x.base_offset + p_budget)::integer AS hi
+            FROM queen.log_segments x
+            WHERE x.partition_id = u.id AND x.base_offset BETWEEN greatest(p.log_start, p.wanted - 999) AND p.wanted -- no segment spans more
             ORDER BY x.base_offset DESC
             LIMIT 1
         ) s
-        CROSS JOIN LATERAL (SELECT least(w.wanted - s.base_offset + 1, 1001)::integer AS lo) l
-        WHERE s.bytes <= 1048576
+        WHERE s.bytes <= 1048576 AND s.offsets IS NULL AND (s.hi <= s.frames OR NOT EXISTS (
+            SELECT FROM queen.log_segments n WHERE n.partition_id = u.id AND n.base_offset > s.base_offset))
     LOOP
-        CONTINUE WHEN NOT queen._is_ordinary(r_next.payloads, r_next.lo, r_next.frames, r_next.compacted, r_next.due);
+        CONTINUE WHEN NOT queen._is_ordinary(r_out.payloads, r_out.first_offset, r_out.last_offset);
         EXIT WHEN p_bytes > 16777216;
-        r_out := ROW(r_next.id, r_next.name, queen._draw_lease_id(r_next.id, v_now), v_expires,
-            CASE WHEN r_next.attempt_offset = r_next.wanted THEN r_next.attempt_count + 1 ELSE 1 END,
-            r_next.created_at, r_next.id_base, r_next.base_offset, r_next.wanted, r_next.wanted + r_next.due - 1,
-            r_next.payloads, r_next.transaction_ids, r_next.keys, r_next.trace_ids, r_next.producer_subs, NULL, NULL, NULL)::queen.pop_row;
         v_done := v_done + 1;
-        v_ids[v_done] := r_next.id;
+        v_ids[v_done] := r_out.partition_id;
         v_leases[v_done] := r_out.lease_id;
         v_starts[v_done] := r_out.first_offset;
         v_ends[v_done] := r_out.last_offset;
-        v_attempts[v_done] := r_out.delivery_attempt;
         p_bytes := p_bytes + queen._payload_bytes(r_out.payloads);
         RETURN NEXT r_out;
     END LOOP;
-    UPDATE queen.log_consumers c
-    SET batch_end = u.last, worker_id = u.lease, lease_expires_at = v_expires, lease_acquired_at = clock_timestamp(),
-        lease_conflated = false, attempt_offset = u.first, attempt_count = u.attempt
-    FROM unnest(v_ids, v_leases, v_starts, v_ends, v_attempts) u (id, lease, first, last, attempt)
-    WHERE c.partition_id = u.id AND c.consumer_group = p_group;
+    PERFORM queen._note_leases(v_ids, p_group, v_leases, v_starts, v_ends, v_expires);
 
     IF v_done = p_cap OR p_bytes > 16777216 THEN
         RETURN;
@@ -110,9 +98,9 @@ BEGIN
     -- A loop over what is rare: it ends when the pops have what they wanted.
     FOREACH v_id IN ARRAY ARRAY(
         SELECT u.id FROM unnest(p_ids) u (id)
-        WHERE u.id <> ALL (v_ids) AND NOT EXISTS (
-            SELECT FROM queen.log_consumers c
-            WHERE c.partition_id = u.id AND c.consumer_group = p_group AND c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp()))
+        WHERE u.id <> ALL (v_ids) AND (
+            SELECT true FROM queen.log_consumers c
+            WHERE c.partition_id = u.id AND c.consumer_group = p_group AND c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp()) IS NULL)
     LOOP
         EXIT WHEN v_done = p_cap OR p_bytes > 16777216;
         FOR r_out IN SELECT * FROM queen._pop_partition(v_id, r_queue, p_group, p_budget, NULL, p_lease_seconds, false, p_mode, p_from) LOOP
@@ -139,20 +127,13 @@ $$;
 REVOKE ALL ON FUNCTION queen._payload_bytes(text[]) FROM PUBLIC;
 
 /*
- * Purpose:     whether frames cut from place p_lo of a segment on are an ordinary slice: as many as wanted, all there, and at
- *              the offsets that their places say. False for what is unknown or was damaged by hand.
+ * Purpose:     whether frames cut from a segment that was not compacted are an ordinary slice: one for each offset from p_first to
+ *              p_last, all there. False for none, for what is unknown, and for what was damaged by hand.
  * Locks:       none.  Isolation: any.  Volatility: IMMUTABLE; it is inlined.  Bounds: one slice.  Idempotency: yes.  Raises: nothing.
- * Source:      O-31, F079, design 5 item 1 (offsets after compaction).
+ * Source:      O-31, F079.
  */
-CREATE OR REPLACE FUNCTION queen._is_ordinary(
-    p_payloads text[],
-    p_lo integer,
-    p_frames integer,
-    p_compacted boolean,
-    p_budget integer
-) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._is_ordinary(p_payloads text[], p_first bigint, p_last bigint) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT (NOT p_compacted AND cardinality(p_payloads) = p_budget AND p_lo + p_budget - 1 <= p_frames
-        AND array_position(p_payloads, NULL) IS NULL) IS TRUE
+    SELECT (p_first <= p_last AND cardinality(p_payloads) = p_last - p_first + 1 AND array_position(p_payloads, NULL) IS NULL) IS TRUE
 $$;
-REVOKE ALL ON FUNCTION queen._is_ordinary(text[], integer, integer, boolean, integer) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._is_ordinary(text[], bigint, bigint) FROM PUBLIC;

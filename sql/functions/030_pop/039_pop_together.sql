@@ -33,7 +33,7 @@ DECLARE
     v_ids uuid[] := '{}'::uuid[];
     v_starts bigint[] := '{}'::bigint[];
     v_ends bigint[] := '{}'::bigint[];
-    v_attempts integer[] := '{}'::integer[];
+    v_attempt integer;
     v_done integer := 0;
     v_at integer := 0;
     v_id uuid;
@@ -70,7 +70,7 @@ BEGIN
                    s.trace_ids[s.lo : s.lo + p_budget - 1]::text[] AS trace_ids, s.producer_subs[s.lo : s.lo + p_budget - 1] AS producer_subs
             FROM unnest(r_claim.ids, r_claim.committed, r_claim.attempt_offset, r_claim.attempt_count)
                 u (id, committed, attempt_offset, attempt_count)
-            JOIN queen.log_partitions p ON p.id = u.id
+            CROSS JOIN LATERAL (SELECT x.name, x.log_start FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p -- a probe for each row
             CROSS JOIN LATERAL (SELECT greatest(u.committed + 1, p.log_start) AS wanted) w
             CROSS JOIN LATERAL (
                 SELECT x.*, least(greatest(w.wanted - x.base_offset + 1, 1), 1001)::integer AS lo FROM queen.log_segments x
@@ -110,18 +110,14 @@ BEGIN
                 v_done := v_done + 1;
                 v_ids[v_done] := v_id;
                 v_starts[v_done] := r_out.first_offset;
-                v_attempts[v_done] := CASE WHEN r_next.attempt_offset = r_out.first_offset THEN r_next.attempt_count + 1 ELSE 1 END;
+                v_attempt := CASE WHEN r_next.attempt_offset = r_out.first_offset THEN r_next.attempt_count + 1 ELSE 1 END;
             END IF;
             v_ends[v_done] := r_out.last_offset;
             v_left := v_left - cardinality(r_out.payloads);
-            r_out.delivery_attempt := v_attempts[v_done];
+            r_out.delivery_attempt := v_attempt;
             RETURN NEXT r_out;
         END LOOP;
     END LOOP;
-    UPDATE queen.log_consumers c
-    SET batch_end = u.last, worker_id = v_lease_id, lease_expires_at = v_expires, lease_acquired_at = clock_timestamp(),
-        lease_conflated = false, attempt_offset = u.first, attempt_count = u.attempt
-    FROM unnest(v_ids, v_starts, v_ends, v_attempts) u (id, first, last, attempt)
-    WHERE c.partition_id = u.id AND c.consumer_group = p_group;
+    PERFORM queen._note_leases(v_ids, p_group, array_fill(v_lease_id, ARRAY[v_done]), v_starts, v_ends, v_expires);
 END $$;
 REVOKE ALL ON FUNCTION queen._pop_together(uuid[], integer, text, integer, text, integer) FROM PUBLIC;

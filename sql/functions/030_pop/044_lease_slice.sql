@@ -21,57 +21,57 @@ CREATE OR REPLACE FUNCTION queen._lease_slice(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_part record;
-    r_seg record;
-    v_wanted bigint;
-    v_hi bigint; -- the first offset behind the budget
-    v_due integer := least(p_budget, 1001);
-    v_lease_id text := '';
-    v_attempt integer := 1;
+    r_out queen.pop_row;
+    v_lo bigint; -- less the base of a segment, these two are the places of the slice in its arrays
+    v_hi bigint;
+    v_attempt integer;
     v_now timestamptz := clock_timestamp();
-    v_until timestamptz;
 BEGIN
-    SELECT p.name, p.log_start INTO r_part FROM queen.log_partitions p WHERE p.id = p_partition_id;
-    v_wanted := greatest(p_committed + 1, r_part.log_start);
-    v_hi := v_wanted + v_due;
-    -- The slices are cut here, so that each array is fetched and decompressed once.
-    SELECT s.created_at, s.id_base, s.base_offset, s.frames, s.offsets IS NOT NULL AS compacted,
-           least(v_wanted - s.base_offset + 1, 1001)::integer AS lo,
-           s.payloads[least(v_wanted - s.base_offset + 1, 1001) : least(v_hi - s.base_offset, 2001)] AS payloads,
-           s.transaction_ids[least(v_wanted - s.base_offset + 1, 1001) : least(v_hi - s.base_offset, 2001)] AS transaction_ids,
-           s.keys[least(v_wanted - s.base_offset + 1, 1001) : least(v_hi - s.base_offset, 2001)] AS keys,
-           s.trace_ids[least(v_wanted - s.base_offset + 1, 1001) : least(v_hi - s.base_offset, 2001)]::text[] AS trace_ids,
-           s.producer_subs[least(v_wanted - s.base_offset + 1, 1001) : least(v_hi - s.base_offset, 2001)] AS producer_subs
-    INTO r_seg
+    SELECT p.name, p.log_start, greatest(p_committed + 1, p.log_start) AS wanted INTO r_part
+    FROM queen.log_partitions p WHERE p.id = p_partition_id;
+    v_lo := r_part.wanted + 1;
+    v_hi := r_part.wanted + least(p_budget, 1001);
+    -- The answer is made here, whole: a row that is built or changed later is copied with its payloads, which costs more than to
+    -- read them. For the same reason a whole segment is not sliced; appending nothing to it decompresses it, once.
+    SELECT p_partition_id, r_part.name, CASE WHEN p_auto_ack THEN '' ELSE queen._draw_lease_id(p_partition_id, v_now) END,
+           CASE WHEN NOT p_auto_ack THEN v_now + make_interval(secs => p_lease_seconds) END, 1,
+           s.created_at, s.id_base, s.base_offset, r_part.wanted, least(s.end_offset, v_hi - 1),
+           CASE WHEN s.offsets IS NOT NULL OR s.end_offset < r_part.wanted THEN NULL
+                WHEN s.base_offset = r_part.wanted AND s.end_offset < v_hi THEN s.payloads || '{}'::text[]
+                ELSE s.payloads[v_lo - s.base_offset : v_hi - s.base_offset] END,
+           s.transaction_ids[v_lo - s.base_offset : v_hi - s.base_offset], s.keys[v_lo - s.base_offset : v_hi - s.base_offset],
+           s.trace_ids[v_lo - s.base_offset : v_hi - s.base_offset]::text[], s.producer_subs[v_lo - s.base_offset : v_hi - s.base_offset],
+           NULL::bigint[], NULL::boolean, NULL::boolean
+    INTO r_out
     FROM queen.log_segments s
-    WHERE s.partition_id = p_partition_id AND s.base_offset >= r_part.log_start AND s.base_offset <= v_wanted
+    WHERE s.partition_id = p_partition_id
+      AND s.base_offset BETWEEN greatest(r_part.log_start, r_part.wanted - 999) AND r_part.wanted -- no segment spans more
     ORDER BY s.base_offset DESC
     LIMIT 1;
-    IF r_seg.lo + v_due - 1 > r_seg.frames THEN
-        PERFORM FROM queen.log_segments n WHERE n.partition_id = p_partition_id AND n.base_offset > r_seg.base_offset LIMIT 1;
-        IF NOT FOUND THEN
-            v_due := greatest(r_seg.frames - r_seg.lo + 1, 1);
-        END IF;
-    END IF;
-    IF NOT queen._is_ordinary(r_seg.payloads, r_seg.lo, r_seg.frames, r_seg.compacted, v_due) THEN
+    IF NOT queen._is_ordinary(r_out.payloads, r_out.first_offset, r_out.last_offset) THEN
         RETURN NULL;
+    ELSIF cardinality(r_out.payloads) < p_budget THEN
+        PERFORM FROM queen.log_segments n WHERE n.partition_id = p_partition_id AND n.base_offset > r_out.segment_base LIMIT 1;
+        IF FOUND THEN
+            RETURN NULL;
+        END IF;
     END IF;
     IF p_auto_ack THEN
         UPDATE queen.log_consumers c
-        SET committed = greatest(c.committed, v_wanted + v_due - 1), batch_end = NULL, worker_id = NULL, lease_expires_at = NULL,
-            lease_acquired_at = NULL, lease_conflated = false, total_consumed = c.total_consumed + v_due
+        SET committed = greatest(c.committed, r_out.last_offset), batch_end = NULL, worker_id = NULL, lease_expires_at = NULL,
+            lease_acquired_at = NULL, lease_conflated = false, total_consumed = c.total_consumed + cardinality(r_out.payloads)
         WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group;
     ELSE
-        v_lease_id := queen._draw_lease_id(p_partition_id, v_now);
-        v_until := v_now + make_interval(secs => p_lease_seconds);
         UPDATE queen.log_consumers c
-        SET batch_end = v_wanted + v_due - 1, worker_id = v_lease_id, lease_expires_at = v_until, lease_acquired_at = v_now,
-            lease_conflated = false, attempt_offset = v_wanted,
-            attempt_count = CASE WHEN c.attempt_offset = v_wanted THEN c.attempt_count + 1 ELSE 1 END
+        SET batch_end = r_out.last_offset, worker_id = r_out.lease_id, lease_expires_at = r_out.lease_expires_at, lease_acquired_at = v_now,
+            lease_conflated = false, attempt_offset = r_out.first_offset,
+            attempt_count = CASE WHEN c.attempt_offset = r_out.first_offset THEN c.attempt_count + 1 ELSE 1 END
         WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group
         RETURNING c.attempt_count INTO v_attempt;
+        IF v_attempt > 1 THEN
+            r_out.delivery_attempt := v_attempt;
+        END IF;
     END IF;
-    RETURN ROW(p_partition_id, r_part.name, v_lease_id, v_until, v_attempt, r_seg.created_at, r_seg.id_base, r_seg.base_offset,
-        v_wanted, v_wanted + v_due - 1, r_seg.payloads, r_seg.transaction_ids, r_seg.keys, r_seg.trace_ids, r_seg.producer_subs,
-        NULL, NULL, NULL)::queen.pop_row;
+    RETURN r_out;
 END $$;
 REVOKE ALL ON FUNCTION queen._lease_slice(uuid, text, bigint, integer, integer, boolean) FROM PUBLIC;

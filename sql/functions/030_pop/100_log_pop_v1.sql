@@ -61,10 +61,6 @@ BEGIN
     END IF;
     p_conflation := coalesce(p_conflation, false);
     p_auto_ack := coalesce(p_auto_ack, false);
-    IF queen._is_bad_name(p_queue) OR queen._is_bad_name(v_group) OR p_conflation OR current_setting('transaction_isolation') <> 'read committed' THEN
-        PERFORM queen._check_name(p_queue, 'queue');
-        PERFORM queen._check_pop(v_group, p_auto_ack, p_conflation);
-    END IF;
     SELECT q.id, q.min_pop_wait_time, queen._lease_seconds(p_lease_seconds, q.lease_time) AS seconds,
            coalesce(q.window_buffer, 0) <= 0 AND coalesce(q.delayed_processing, 0) <= 0 AS open,
            (SELECT m.conflation FROM queen.consumer_groups_metadata m
@@ -81,6 +77,11 @@ BEGIN
     INTO r_found
     FROM queen.queues q
     WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL;
+    -- The names of a group that is registered were checked then.
+    IF r_found.policy IS NULL OR p_conflation OR current_setting('transaction_isolation') <> 'read committed' THEN
+        PERFORM queen._check_name(p_queue, 'queue');
+        PERFORM queen._check_pop(v_group, p_auto_ack, p_conflation);
+    END IF;
     IF r_found.own IS DISTINCT FROM v_tenant THEN
         v_tenant := queen._tenant(p_tenant_id);
     END IF;
