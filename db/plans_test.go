@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
@@ -67,4 +69,77 @@ func TestPlansDoNotFlip_F191(t *testing.T) {
 			require.LessOrEqual(t, generic, 3*early+20, "%s of %s: %d buffers, %d with the generic plan", name, queue, early, generic)
 		}
 	}
+}
+
+// F191: a connection keeps the plans that it made while the tables were all but
+// empty, until somebody analyses them. They must go by keys even so: a hot call
+// reads no more rows when queues, partitions and groups have become many.
+func TestEarlyPlansGoByKeys_F191(t *testing.T) {
+	t.Parallel()
+	const apart = `queen.log_pop_lanes_v1('q', '$lanes', 'g', 1, 3) p`
+	const one = `queen.log_pop_v1('q', 'x', 'g', 1) p`
+	const ack = `SELECT queen.log_ack_v1(array_agg(p.partition_id), array_agg('g'::text), array_agg(p.lease_id), array_agg(1),
+		array_agg(p.id_base::text), array_agg('completed'::text), p_skip_locked => true) FROM `
+	const upto = `SELECT queen.log_ack_upto_v1(array_agg(p.partition_id), array_agg('g'::text), array_agg(p.lease_id), array_agg(p.last_offset)) FROM `
+	calls := map[string]string{
+		"push of one":         `SELECT queen.push_v1('q', '1', 'x')`,
+		"push of many":        `SELECT queen.push_many_v1('q', '{1,2}', '{x}')`,
+		"push of a group":     `SELECT queen.log_push_v1('{q}', '{x}', '{1}', '{1}', p_skip_locked => true)`,
+		"push of a bundle":    `SELECT queen.log_push_v1('{q,q}', '{x,y}', '{1,1}', '{1,2}', p_skip_locked => true)`,
+		"pop of a partition":  `SELECT FROM ` + one,
+		"pop of any":          `SELECT queen.log_pop_v1('few', NULL, 'g', 1)`,
+		"pop of several":      `SELECT queen.log_pop_v1('few', NULL, 'g', 3, 3)`,
+		"pop that was woken":  `SELECT queen.log_pop_lanes_v1('q', ('$lanes'::uuid[])[:1], 'g', 1)`,
+		"pops that share one": `SELECT FROM ` + apart,
+		"ack":                 ack + one,
+		"ack of a bundle":     ack + apart,
+		"ack by position":     upto + one,
+		"acks by position":    upto + apart,
+	}
+	for name, statistics := range map[string]string{"no statistics": `SELECT`, "those of few rows": `ANALYZE`} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			db := dbtest.New(t)
+			conn := db.Conn(t)
+			_, err := conn.Exec(t.Context(), `
+				SELECT queen.push_many_v1(q, '{1,2,3,4,5,6}', '{x,y,z,x,y,z}') FROM unnest('{q,few}'::text[]) q;
+				SELECT queen._register_unless_busy(q, queen._tenant(NULL), 'g', 'all', NULL) FROM unnest('{q,few}'::text[]) q;`+statistics)
+			require.NoError(t, err)
+			lanes := scalar[string](t, db, `SELECT array_agg(p.id)::text FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'q'`)
+			early := map[string]int{}
+			for name, sql := range calls {
+				early[name] = rowsRead(t, conn, strings.ReplaceAll(sql, "$lanes", lanes))
+			}
+			_, err = conn.Exec(t.Context(), `
+				INSERT INTO queen.queues (name, namespace) SELECT 'a' || i, 'a' FROM generate_series(1, 1000) i;
+				INSERT INTO queen.consumer_groups_metadata (consumer_group, queue_id, subscription_mode, subscription_timestamp)
+					SELECT 'g', id, 'all', now() FROM queen.queues WHERE namespace = 'a';
+				INSERT INTO queen.log_partitions (queue_id, name, last_write_at)
+					SELECT id, 'a' || i, 'epoch' FROM queen.queues, generate_series(1, 1000) i WHERE name = 'q';
+				INSERT INTO queen.log_consumers (partition_id, consumer_group) SELECT id, 'g' FROM queen.log_partitions WHERE name LIKE 'a%'`)
+			require.NoError(t, err)
+			for name, sql := range calls {
+				assert.LessOrEqual(t, rowsRead(t, conn, strings.ReplaceAll(sql, "$lanes", lanes)), early[name]+200, name)
+			}
+		})
+	}
+}
+
+// rowsRead counts the rows and index entries that a statement reads in schema
+// queen. The statement must answer a row, and is rolled back.
+func rowsRead(t *testing.T, conn *pgx.Conn, sql string) int {
+	t.Helper()
+	tx, err := conn.Begin(t.Context())
+	require.NoError(t, err)
+	defer tx.Rollback(t.Context())
+	read := func() (n int) {
+		require.NoError(t, tx.QueryRow(t.Context(),
+			`SELECT sum(pg_stat_get_xact_tuples_returned(oid))::integer FROM pg_class WHERE relnamespace = 'queen'::regnamespace`).Scan(&n))
+		return n
+	}
+	before := read()
+	tag, err := tx.Exec(t.Context(), sql)
+	require.NoError(t, err, sql)
+	require.Positive(t, tag.RowsAffected(), sql)
+	return read() - before
 }
