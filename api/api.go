@@ -15,6 +15,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -59,6 +60,7 @@ type Server struct {
 	count      counters
 	collect    collector
 	popTurn    atomic.Uint32
+	traffic    traffic
 	dbBlock    kept[[]byte]   // of /metrics/prometheus
 	standing   kept[standing] // a part of it
 	minutes    kept[minutes]  // another part
@@ -105,6 +107,7 @@ func New(cfg Config, pool *pgxpool.Pool, log *slog.Logger) (*Server, error) {
 			log.Warn("the maintenance switches cannot be read", "error", clip(err.Error(), 300))
 		}
 	}
+	s.traffic.dense = int32(max(cfg.Flushers, runtime.GOMAXPROCS(0)))
 	s.route()
 	return s, nil
 }

@@ -3,6 +3,7 @@ package api
 import (
 	"container/list"
 	"context"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -84,9 +85,15 @@ type lane[W any] struct {
 	busy    bool // a call is under way; then it is not on the ready list
 }
 
+// traffic is the calls that all coalescers of a server have under way.
+type traffic struct {
+	calls atomic.Int32
+	dense int32 // from so many on, one more adds cost and no speed
+}
+
 // coalescer gathers the parcels of many callers into few calls. There is no
-// linger: a parcel that finds a free flusher leaves at once, and while all are
-// busy the running commits are the linger. A lane has one call under way at most,
+// linger: a parcel that finds no call under way leaves at once, and else
+// the running commits are the linger. A lane has one call under way at most,
 // and takes its parcels in arrival order (P-6).
 type coalescer[W any] struct {
 	// flush makes one call of batches of one tenant and settles each in the end;
@@ -98,10 +105,15 @@ type coalescer[W any] struct {
 	flushers, maxLanes, maxItems, maxBytes int
 	patience                               time.Duration // wait for a flusher; then the parcel fails, undone
 
+	traffic *traffic
+	hold    time.Duration // longest wait of small parcels for the running call while a flusher is free; see holdsBack
+	submits atomic.Uint64
+
 	mu      sync.Mutex
 	lanes   map[laneKey]*lane[W]
 	ready   list.List // of *lane[W], oldest first
 	flights int
+	alarm   *time.Timer // ends a hold
 	running *sync.WaitGroup
 }
 
@@ -111,6 +123,7 @@ var errBusy = &Error{Text: "the server is busy, try again", Code: "QN503", Retry
 // submit queues parcels and returns at once. Parcels of one lane keep their order.
 func (c *coalescer[W]) submit(parcels []*parcel[W]) {
 	now := time.Now()
+	c.submits.Add(1)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, p := range parcels {
@@ -144,7 +157,7 @@ func (c *coalescer[W]) leave(p *parcel[W]) {
 
 // launch starts a flusher when one is free and something is ready.
 func (c *coalescer[W]) launch() {
-	if c.ready.Len() == 0 || c.flights >= c.flushers {
+	if c.ready.Len() == 0 || c.flights >= c.flushers || c.flights > 0 && c.holdsBack() {
 		return
 	}
 	c.flights++
@@ -152,10 +165,37 @@ func (c *coalescer[W]) launch() {
 	go c.run()
 }
 
+// smallParcel is the number of items up to which a call costs more than they do.
+const smallParcel = 16
+
+// holdsBack reports whether what is ready had better wait for the flusher that runs
+// than get another: in dense traffic two calls of a few small parcels cost nearly twice
+// what one of them all does. A call that hangs must not keep them, so it sets the alarm.
+func (c *coalescer[W]) holdsBack() bool {
+	if c.ready.Len() == 0 || c.traffic.calls.Load() < c.traffic.dense {
+		return false
+	}
+	first := c.ready.Front().Value.(*lane[W]).waiting[0]
+	left := c.hold - time.Since(first.queued)
+	if left <= 0 || first.items > smallParcel {
+		return false
+	}
+	if c.alarm == nil {
+		c.alarm = time.AfterFunc(left, func() {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.alarm = nil
+			c.launch()
+		})
+	}
+	return true
+}
+
 // run flushes until nothing is ready.
 func (c *coalescer[W]) run() {
 	defer c.running.Done()
 	for {
+		c.gather()
 		bundle, expired := c.take()
 		for _, p := range expired {
 			p.err = errBusy
@@ -163,8 +203,25 @@ func (c *coalescer[W]) run() {
 		}
 		switch {
 		case len(bundle) > 0:
+			c.traffic.calls.Add(1)
 			c.flush(bundle)
+			c.traffic.calls.Add(-1)
 		case len(expired) == 0:
+			return
+		}
+	}
+}
+
+// maxYields bounds how often a flusher lets others run first.
+const maxYields = 8
+
+// gather lets the callers that can run bring their parcels first. A new goroutine runs
+// before them, and would leave with the first parcel of a burst alone. Where nobody
+// waits for a processor it takes no time.
+func (c *coalescer[W]) gather() {
+	for range maxYields {
+		before := c.submits.Load()
+		if runtime.Gosched(); c.submits.Load() == before {
 			return
 		}
 	}
@@ -175,6 +232,10 @@ func (c *coalescer[W]) run() {
 func (c *coalescer[W]) take() (bundle []*batch[W], expired []*parcel[W]) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.flights > 1 && c.holdsBack() {
+		c.flights--
+		return nil, nil
+	}
 	oldest := time.Now().Add(-c.patience)
 	items, bytes := 0, 0
 	for e := c.ready.Front(); e != nil && len(bundle) < c.maxLanes; {

@@ -24,7 +24,7 @@ func newDesk(t *testing.T, change func(*coalescer[int])) *desk {
 	d.coalescer = &coalescer[int]{
 		flush: func(b []*batch[int]) { d.calls <- b }, joins: func(*batch[int], *parcel[int]) bool { return true },
 		flushers: 2, maxLanes: 10, maxItems: 100, maxBytes: 1000, patience: time.Minute,
-		lanes: map[laneKey]*lane[int]{}, running: &d.running,
+		lanes: map[laneKey]*lane[int]{}, running: &d.running, traffic: &traffic{},
 	}
 	if change != nil {
 		change(d.coalescer)
@@ -203,4 +203,44 @@ func TestClashingIdsTravelApart(t *testing.T) {
 	require.True(t, joinsPush(b, group("d", "e", "f")))
 	require.True(t, joinsPush(b, group()))
 	require.False(t, joinsPush(b, group("x", "c")))
+}
+
+// In dense traffic small parcels wait for the call under way, though a flusher is
+// free; but not for long, and nothing else does.
+func TestWhatWaitsForTheRunningCall(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		others int32 // calls of other coalescers
+		items  int
+		hold   time.Duration
+		waits  bool
+	}{
+		"small, in dense traffic": {others: 2, items: 1, hold: time.Minute, waits: true},
+		"in light traffic":        {others: 0, items: 1, hold: time.Minute},
+		"large":                   {others: 2, items: smallParcel + 1, hold: time.Minute},
+		"behind one that hangs":   {others: 2, items: 1, hold: 20 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			commit := make(chan struct{})
+			defer close(commit)
+			d := newDesk(t, func(k *coalescer[int]) {
+				send := k.flush
+				k.flush = func(b []*batch[int]) { send(b); <-commit }
+				k.hold, k.traffic.dense = c.hold, 2
+				k.traffic.calls.Store(c.others)
+			})
+			d.send(uuid.Nil, "a", 1)
+			require.Equal(t, "a1 ", numbers(d.call(t)), "the first leaves in any traffic")
+			d.submit([]*parcel[int]{{key: laneKey{name: "b"}, items: c.items, work: 2, order: newOrder(1)}})
+			if !c.waits {
+				require.Equal(t, "b2 ", numbers(d.call(t)))
+				return
+			}
+			d.quiet(t)
+			d.send(uuid.Nil, "c", 3)
+			commit <- struct{}{}
+			require.Equal(t, "b2 c3 ", numbers(d.call(t)))
+		})
+	}
 }

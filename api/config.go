@@ -78,7 +78,7 @@ type Config struct {
 	StatsEvery    time.Duration // STATS_INTERVAL_MS: time between two counts of all queues, over all servers
 	RetainedEvery time.Duration // RETAINED_BYTES_INTERVAL_MS: time between two measurements of what they keep on disk
 
-	Flushers  int    // REGENT_FLUSHERS: calls that carry pushes (and as many that carry acks) at a time
+	Flushers  int    // REGENT_FLUSHERS: most calls that carry pushes (and as many that carry acks) at a time
 	Listen    bool   // REGENT_LISTEN: hear and tell other servers of pushes; without it the watcher finds them
 	ListenURL string // REGENT_LISTEN: the connection to hear on, where DatabaseURL leads to a transaction-mode pooler
 

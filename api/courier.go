@@ -2,6 +2,7 @@ package api
 
 import (
 	"errors"
+	"time"
 
 	"regent.local/regent/db/dberr"
 )
@@ -13,6 +14,9 @@ const (
 	maxCallLanes = 256
 	itemOverhead = 16
 )
+
+// maxHold is how long a push or an ack waits for the running call before it gets one beside it.
+const maxHold = 30 * time.Millisecond
 
 // courier carries the batches of a coalescer to the database. A failing batch
 // never fails its neighbours, and one that waits for somebody's lock is waited
@@ -39,6 +43,7 @@ func newCourier[W any](s *Server, joins func(*batch[W], *parcel[W]) bool) *couri
 		flush: c.flush, joins: joins,
 		flushers: s.cfg.Flushers, maxLanes: maxCallLanes, maxItems: maxCallItems, maxBytes: maxCallBytes,
 		patience: s.cfg.AcquireTimeout, lanes: map[laneKey]*lane[W]{}, running: &s.loops,
+		traffic: &s.traffic, hold: min(maxHold, s.cfg.AcquireTimeout/2),
 	}
 	return c
 }

@@ -100,7 +100,7 @@ func (s *Server) popper() *coalescer[*claim] {
 	return &coalescer[*claim]{
 		flush: s.popTogether, joins: func(*batch[*claim], *parcel[*claim]) bool { return true },
 		flushers: 4 * s.quarter(), maxLanes: 1, maxItems: maxShared, maxBytes: maxShared,
-		patience: math.MaxInt64, lanes: map[laneKey]*lane[*claim]{}, running: &s.loops,
+		patience: math.MaxInt64, lanes: map[laneKey]*lane[*claim]{}, running: &s.loops, traffic: &s.traffic,
 	}
 }
 
