@@ -169,6 +169,10 @@ var groups = []group{
 			faster("SQL push, take, ack 8 x 100, snapshot of 20 s", oldCell, regentCell, 0.5),
 		},
 	}, {
+		// Three groups reach twice the deliveries of one only where a delivery costs a third of a push, which depends on the batch.
+		cells: []cell{push(regentCell, "e2e", 8, 1000), push(threeCell, "e2e", 8, 1000, "--groups", "3")},
+		rows:  []row{faster("SQL push, take, ack 8 x 1000, 3 groups", threeCell, regentCell, 2)},
+	}, {
 		once:  true,
 		cells: []cell{{name: regentCell, args: []string{"--op", "pop-sparse"}}},
 		rows:  []row{{name: "pop, 2 of 100,000 partitions pending, p99", cell: regentCell, figure: p99, unit: "ms", target: 5, atMost: true}},
