@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -314,4 +316,34 @@ pool_mode = %s
 func TestBadConnectionString(t *testing.T) {
 	t.Parallel()
 	require.ErrorContains(t, Up(t.Context(), "port=banana", nil), "parse connection string")
+}
+
+// F187: the upgrade of tables that every call uses waits for an open transaction,
+// but neither keeps others waiting behind it nor meets that one in a deadlock.
+func TestUpgradeBesideAnOpenTransaction(t *testing.T) {
+	t.Parallel()
+	b := setup(t)
+	old, err := builtin()
+	require.NoError(t, err)
+	names, err := fs.Glob(old.migrations, "*.sql")
+	require.NoError(t, err)
+	before := fstest.MapFS{}
+	for _, name := range names[:13] {
+		text, err := fs.ReadFile(old.migrations, name)
+		require.NoError(t, err)
+		before[name] = &fstest.MapFile{Data: text}
+	}
+	old.migrations, old.functions = before, fstest.MapFS{}
+	require.NoError(t, up(t.Context(), b.dsn, nil, old))
+
+	app := connect(t, b.dsn)
+	execSQL(t, app, `BEGIN; SELECT FROM queen.log_consumers`)
+	upgraded := make(chan error, 1)
+	go func() { upgraded <- Up(t.Context(), b.dsn, nil) }()
+	eventually(t, "the upgrade waits", func() bool {
+		return scalar[bool](t, b.conn, `SELECT count(*) > 0 FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`)
+	})
+	execSQL(t, b.conn, `SET lock_timeout = '5s'; SELECT FROM queen.queues`)
+	execSQL(t, app, `SELECT FROM queen.queues; COMMIT`)
+	require.NoError(t, <-upgraded)
 }
