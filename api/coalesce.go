@@ -259,6 +259,7 @@ func (c *coalescer[W]) take() (bundle []*batch[W], expired []*parcel[W]) {
 	if len(bundle) == 0 && len(expired) == 0 {
 		c.flights--
 	}
+	c.launch() // for what did not fit
 	return bundle, expired
 }
 

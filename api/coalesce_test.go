@@ -244,3 +244,21 @@ func TestWhatWaitsForTheRunningCall(t *testing.T) {
 		})
 	}
 }
+
+// Of what was held back, what one call cannot carry gets the next free flusher.
+func TestAllThatWasHeldBackLeaves(t *testing.T) {
+	t.Parallel()
+	commit := make(chan struct{})
+	defer close(commit)
+	d := newDesk(t, func(k *coalescer[int]) {
+		send := k.flush
+		k.flush = func(b []*batch[int]) { send(b); <-commit }
+		k.flushers, k.hold = 3, 20*time.Millisecond
+	})
+	for range 3 {
+		d.send(uuid.New(), "a", 1)
+	}
+	for range 3 {
+		require.Len(t, d.call(t), 1)
+	}
+}
