@@ -133,4 +133,19 @@ BEGIN
     ASSERT pg_temp.tx('', ARRAY['l1 g ' || v || ' 3 completed', 'l2 g  1 completed']) = '+R +', 'named by another op; no holder here';
 END $$;
 
+-- It makes no partition of a name that a push refuses (F004).
+DO $$
+DECLARE
+    v_name text;
+BEGIN
+    FOREACH v_name IN ARRAY ARRAY[E'a\nb', repeat('x', 256), NULL] LOOP
+        BEGIN
+            PERFORM queen.log_transaction_v1('{names}', ARRAY[v_name], '{1}', '{1}', NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+            ASSERT false, format('stored in %L', v_name);
+        EXCEPTION WHEN SQLSTATE 'QN400' THEN
+            ASSERT SQLERRM LIKE 'partition %', SQLERRM;
+        END;
+    END LOOP;
+END $$;
+
 ROLLBACK;

@@ -5,7 +5,7 @@
  * Volatility:  VOLATILE: writes.
  * Bounds:      the pairs given; runs only when something is missing (P-14).
  * Idempotency: yes.
- * Raises:      40001 when a queue is deleted meanwhile.
+ * Raises:      QN400 for a bad name (detail: queue or partition); 40001 when a queue is deleted meanwhile.
  * Source:      P-11, P-12, E-8, F026, F027.
  */
 CREATE OR REPLACE FUNCTION queen._provision(
@@ -17,6 +17,9 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_queue text;
 BEGIN
+    -- Only here: a name that a push finds was checked when it was made.
+    PERFORM queen._check_name(n, 'queue') FROM unnest(p_queues) n WHERE queen._is_bad_name(n);
+    PERFORM queen._check_name(n, 'partition') FROM unnest(p_partitions) n WHERE queen._is_bad_name(n);
     FOR v_queue IN SELECT DISTINCT u.name COLLATE "C" FROM unnest(p_queues) u (name) ORDER BY 1
     LOOP
         PERFORM queen._ensure_queue(v_queue, p_tenant_id);
@@ -24,7 +27,7 @@ BEGIN
     INSERT INTO queen.log_partitions (queue_id, name)
     SELECT DISTINCT q.id, g.part COLLATE "C"
     FROM unnest(p_queues, p_partitions) g (queue, part)
-    JOIN queen.queues q ON q.tenant_id = p_tenant_id AND q.name = g.queue AND q.deleted_at IS NULL
+    CROSS JOIN LATERAL queen._named_queue(p_tenant_id, g.queue) q
     ORDER BY 1, 2
     ON CONFLICT (queue_id, name) DO NOTHING;
 EXCEPTION WHEN foreign_key_violation THEN

@@ -43,9 +43,6 @@ BEGIN
     END IF;
     r_lanes := queen._resolve_lanes(p_queues, p_partitions, p_tenant_id);
     IF array_position(r_lanes.ids, NULL) IS NOT NULL THEN
-        -- Names that were found were checked when they were made.
-        PERFORM queen._check_name(n, 'queue') FROM unnest(p_queues) n WHERE queen._is_bad_name(n);
-        PERFORM queen._check_name(n, 'partition') FROM unnest(p_partitions) n WHERE queen._is_bad_name(n);
         IF p_skip_locked THEN
             PERFORM queen._provision_unless_busy(p_queues, p_partitions, p_tenant_id);
         ELSE
@@ -159,11 +156,7 @@ BEGIN
                    ORDER BY p.name
                    LIMIT 1) AS id
         FROM unnest(p_queues, p_partitions) WITH ORDINALITY g (queue, part, ord)
-        LEFT JOIN LATERAL (
-            SELECT x.id, x.dedup_window_seconds, x.encryption_enabled FROM queen.queues x
-            WHERE x.tenant_id = p_tenant_id AND x.name = g.queue AND x.deleted_at IS NULL
-            OFFSET 0 -- a probe for each row, whatever the statistics say
-        ) q ON true
+        LEFT JOIN LATERAL queen._named_queue(p_tenant_id, g.queue) q ON true
         ORDER BY g.ord
     ) r;
 END $$;

@@ -31,7 +31,7 @@ BEGIN
     RETURN QUERY
     SELECT (w.ord - 1)::integer
     FROM unnest(p_queues, p_partitions, p_consumer_groups, p_tenant_ids) WITH ORDINALITY w (queue, part, grp, tenant, ord)
-    LEFT JOIN queen.queues q ON q.tenant_id = queen._tenant(w.tenant) AND q.name = w.queue AND q.deleted_at IS NULL
+    LEFT JOIN LATERAL queen._named_queue(queen._tenant(w.tenant), w.queue) q ON true
     WHERE w.part IS NOT NULL AND EXISTS (
         SELECT FROM queen._standing(w.grp) s
         WHERE s.queue_id = q.id AND s.name = w.part AND s.owed AND coalesce(s.leased_until <= clock_timestamp(), true)

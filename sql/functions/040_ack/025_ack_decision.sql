@@ -57,8 +57,8 @@ BEGIN
         SELECT coalesce(q.retry_limit, 3) AS budget,
                coalesce(q.dead_letter_queue, true) OR coalesce(q.dlq_after_max_retries, true) AS files
         INTO r_rule
-        FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
-        WHERE p.id = r_cur.partition_id;
+        FROM queen.queues q
+        WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = r_cur.partition_id);
         IF r_cur.batch_retry_count < r_rule.budget THEN
             retries := r_cur.batch_retry_count + 1;
             RETURN;

@@ -9,7 +9,7 @@
  * Volatility:  VOLATILE: locks, and creates.
  * Bounds:      the partitions of the call.
  * Idempotency: yes.
- * Raises:      40001 when a queue or a partition that is pushed to was removed meanwhile.
+ * Raises:      as _provision; 40001 when a queue or a partition that is pushed to was removed meanwhile.
  * Source:      A-31, design 3.3, L-2, L-8.
  */
 CREATE OR REPLACE FUNCTION queen._lock_transaction(
