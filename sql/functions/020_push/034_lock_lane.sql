@@ -13,7 +13,8 @@ CREATE OR REPLACE FUNCTION queen._lock_lane(p_queue text, p_partition text, p_te
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM FROM queen.log_partitions p
-    WHERE p.queue_id = (SELECT q.id FROM queen._plain_queue(p_queue, p_tenant_id) q) AND p.name = p_partition
+    WHERE p.queue_id = (SELECT q.id FROM queen._plain_queue(p_queue, p_tenant_id) q) AND p.name BETWEEN p_partition AND p_partition
+    ORDER BY p.name -- by the key, as in _resolve_lanes
     FOR NO KEY UPDATE SKIP LOCKED;
     RETURN FOUND;
 END $$;

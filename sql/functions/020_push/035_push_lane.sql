@@ -45,7 +45,8 @@ BEGIN
                AND current_setting('transaction_isolation') = 'read committed' AS common
     INTO r_lane
     FROM queen.log_partitions p
-    WHERE p.queue_id = (SELECT q.id FROM queen._plain_queue(p_queue, p_tenant_id) q) AND p.name = p_partition
+    WHERE p.queue_id = (SELECT q.id FROM queen._plain_queue(p_queue, p_tenant_id) q) AND p.name BETWEEN p_partition AND p_partition
+    ORDER BY p.name -- by the key, as in _resolve_lanes
     FOR NO KEY UPDATE;
     IF r_lane.common IS NOT TRUE THEN
         RETURN NULL;

@@ -38,7 +38,8 @@ BEGIN
                p.settled OR p.oldest_live_at IS NULL OR p.oldest_txn_at IS NULL AS asleep, octet_length(v_payload)::bigint AS bytes
         INTO r_lane
         FROM queen.log_partitions p
-        WHERE p.queue_id = (SELECT q.id FROM queen._plain_queue(p_queue, NULL) q) AND p.name = p_partition
+        WHERE p.queue_id = (SELECT q.id FROM queen._plain_queue(p_queue, NULL) q) AND p.name BETWEEN p_partition AND p_partition
+        ORDER BY p.name -- by the key, as in _resolve_lanes
         FOR NO KEY UPDATE;
         SELECT * INTO r_tail FROM queen._lane_tail(r_lane.id, r_lane.log_start, r_lane.txns_start);
         v_stamp := greatest(clock_timestamp(), r_tail.earliest);

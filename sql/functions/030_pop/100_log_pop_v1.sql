@@ -112,10 +112,13 @@ BEGIN
         SELECT * INTO r_queue FROM queen.queues q WHERE q.id = r_found.id;
         PERFORM queen._check_name(p_partition, 'partition');
         RETURN QUERY
-        SELECT r.* FROM queen.log_partitions p
+        SELECT r.* FROM (
+            SELECT x.id FROM queen.log_partitions x
+            WHERE x.queue_id = r_found.id AND x.name BETWEEN p_partition AND p_partition
+            ORDER BY x.name -- by the key, as in _resolve_lanes
+        ) p
         CROSS JOIN LATERAL queen._pop_partition(p.id, r_queue, v_group, v_left, NULL,
-            r_found.seconds, p_auto_ack, p_subscription_mode, v_from, coalesce(v_policy, false)) r
-        WHERE p.queue_id = r_found.id AND p.name = p_partition;
+            r_found.seconds, p_auto_ack, p_subscription_mode, v_from, coalesce(v_policy, false)) r;
         RETURN;
     ELSIF coalesce(p_max_partitions, 1) = 1 AND NOT p_apart AND NOT v_policy AND r_found.open THEN
         r_row := queen._pop_again(r_found.id, v_group, v_left, r_found.seconds, p_auto_ack);
