@@ -54,7 +54,8 @@ func (r *modelRun) sweep() {
 }
 
 // ageGroups makes it long ago that some groups did anything on the queue, and
-// answers those of which that is known: no row means active now.
+// answers all of which that is known, those of an earlier sweep that did nothing
+// since included: no row means active now.
 func (r *modelRun) ageGroups(p *modelPart) map[string]bool {
 	var some []string
 	for _, g := range sortedKeys(p.cursors) {
@@ -62,8 +63,11 @@ func (r *modelRun) ageGroups(p *modelPart) map[string]bool {
 			some = append(some, g)
 		}
 	}
-	rows, err := r.conn.Query(r.ctx, `UPDATE queen.group_activity a SET last_active_at = clock_timestamp() - interval '2 hours', leased_until = clock_timestamp() - interval '2 hours'
-		FROM queen.log_partitions p WHERE p.id = $1 AND a.queue_id = p.queue_id AND a.consumer_group = ANY ($2) RETURNING a.consumer_group`, p.id, some)
+	_, err := r.conn.Exec(r.ctx, `UPDATE queen.group_activity a SET last_active_at = clock_timestamp() - interval '2 hours', leased_until = clock_timestamp() - interval '2 hours'
+		FROM queen.log_partitions p WHERE p.id = $1 AND a.queue_id = p.queue_id AND a.consumer_group = ANY ($2)`, p.id, some)
+	require.NoError(r.t, err)
+	rows, err := r.conn.Query(r.ctx, `SELECT a.consumer_group FROM queen.group_activity a JOIN queen.log_partitions p ON p.queue_id = a.queue_id
+		WHERE p.id = $1 GROUP BY 1 HAVING max(a.last_active_at) < clock_timestamp() - interval '1 hour'`, p.id)
 	require.NoError(r.t, err)
 	aged, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	require.NoError(r.t, err)

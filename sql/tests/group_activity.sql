@@ -113,6 +113,21 @@ BEGIN
     ASSERT (SELECT count(*) FROM queen.group_activity a WHERE a.consumer_group = 'many' AND (a.last_active_at > 'epoch' OR a.xmax <> '0')) = 1, 'one row';
 END $$;
 
+-- Woken pops count, and so does a bundle of ordinary acks, for each of its groups and queues.
+DO $$
+BEGIN
+    PERFORM queen.push_v1(q, '1', p_transaction_id => 't') FROM unnest('{one,two}'::text[]) q;
+    PERFORM queen.pop_v1(q, 1, g) FROM unnest('{one,two}'::text[]) q, unnest('{x,y}'::text[]) g;
+    PERFORM pg_temp.age();
+    PERFORM queen.log_ack_v1(array_agg(c.partition_id), array_agg(c.consumer_group::text COLLATE "default"), array_agg(c.worker_id COLLATE "default"),
+        array_agg(1), array_agg('t'::text), array_agg('completed'::text), p_skip_locked => true)
+    FROM queen.log_consumers c WHERE c.consumer_group IN ('x', 'y');
+    ASSERT pg_temp.active('x', 'one') AND pg_temp.active('y', 'one') AND pg_temp.active('x', 'two') AND pg_temp.active('y', 'two'), 'a bundle';
+    PERFORM pg_temp.age();
+    PERFORM queen.log_pop_lanes_v1('one', ARRAY[gen_random_uuid()], 'x');
+    ASSERT pg_temp.active('x', 'one') AND NOT pg_temp.active('y', 'one'), 'a woken pop that finds nothing';
+END $$;
+
 -- Who pins this (F085).
 DO $$
 DECLARE
