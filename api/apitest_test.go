@@ -58,6 +58,9 @@ func newTestServer(t testing.TB, change ...func(*Config)) *testServer {
 	return newTestServerOn(t, dbtest.New(t), change...)
 }
 
+// notListening is for a test that replaces parts of a running server: its listener would read them meanwhile.
+func notListening(c *Config) { c.Listen = false }
+
 // newTestServerOn starts another server on the database of a test.
 func newTestServerOn(t testing.TB, db *dbtest.Database, change ...func(*Config)) *testServer {
 	t.Helper()
