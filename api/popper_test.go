@@ -325,10 +325,11 @@ func TestPopThatHoldsBackIsSubscribed_O24(t *testing.T) {
 	require.Eventually(t, func() bool {
 		return ts.count(`SELECT count(*)::int FROM queen.consumer_groups_metadata`) == 1
 	}, 20*time.Second, time.Millisecond)
-	ts.pushOne("q", "p", `"new"`)
-	ts.pushOne("q", "p", `"newer"`)
+	// In one push: a pop that found nothing to wait beside does not hold back, and may take the first alone.
+	ts.push(`{"items":[{"queue":"q","partition":"p","payload":"new"},{"queue":"q","partition":"p","payload":"newer"}]}`)
 	r := <-got
 	require.Equal(t, 200, r.Status, "%s", r.Body)
+	require.Contains(t, string(r.Body), `"new"`)
 	require.Contains(t, string(r.Body), `"newer"`)
 	require.NotContains(t, string(r.Body), `"old"`)
 }
