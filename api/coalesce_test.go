@@ -154,13 +154,13 @@ func TestTenantsNeverShareACall(t *testing.T) {
 
 func TestParcelThatWaitedTooLongFailsUndone(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, func(c *coalescer[int]) { c.patience = 50 * time.Millisecond })
+	d := newDesk(t, func(c *coalescer[int]) { c.patience = time.Second })
 	d.send(defaultTenant, "a", 1)
 	first := d.call(t)
 	late := newOrder(1)
 	p := &parcel[int]{key: laneKey{tenant: defaultTenant, name: "a"}, items: 1, work: 2, order: late}
 	d.submit([]*parcel[int]{p})
-	time.Sleep(80 * time.Millisecond)
+	time.Sleep(d.patience + time.Millisecond)
 	d.settleAll(first)
 	require.NoError(t, late.wait(context.Background()))
 	require.ErrorIs(t, p.err, errBusy)

@@ -206,9 +206,10 @@ func TestDatabaseAwayGives503AndParkedPopsStay(t *testing.T) {
 	t.Parallel()
 	ts, wire := newCutServer(t)
 	ts.pushOne("q", "p", `1`)
-	waiting := ts.popLater("/api/v1/pop/queue/parked?wait=true&timeout=15000")
+	// A listener that connects makes parked pops look, and one that looks in the outage gets 503.
+	require.Eventually(t, func() bool { return ts.teller.heard.Load() > 0 }, 20*time.Second, time.Millisecond)
+	waiting := ts.popLater("/api/v1/pop/queue/parked?wait=true&timeout=60000")
 	ts.parked(1)
-	time.Sleep(100 * time.Millisecond)
 
 	wire.set(true)
 	for range 3 {

@@ -98,7 +98,7 @@ func TestWakeUpsBehindATransactionPooler(t *testing.T) {
 			for range rounds {
 				waiting := one.popLater("/api/v1/pop/queue/" + name + "?wait=true&timeout=20000&autoAck=true")
 				one.parked(1)
-				one.asked(2) // the first claim is over, and the throttle of notifications
+				one.asked(2) // past the throttle of notifications
 				two.pushOne(name, "p", `1`)
 				pushed := time.Now()
 				got := <-waiting

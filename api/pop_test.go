@@ -67,17 +67,28 @@ func inLongForm[T any](short, long T) T {
 	return short
 }
 
-// parked waits until n pops are enrolled.
+// enrolled counts the pops that wait, and those of them that have looked and
+// were not woken since.
+func (ts *testServer) enrolled() (all, idle int) {
+	ts.room.mu.Lock()
+	defer ts.room.mu.Unlock()
+	for _, l := range ts.room.lines {
+		for e := l.waiters.Front(); e != nil; e = e.Next() {
+			all++
+			if w := e.Value.(*waiter); w.idle && len(w.signal) == 0 {
+				idle++
+			}
+		}
+	}
+	return all, idle
+}
+
+// parked waits until there are n pops, and each has looked and found nothing.
 func (ts *testServer) parked(n int) {
 	ts.t.Helper()
 	require.Eventually(ts.t, func() bool {
-		ts.room.mu.Lock()
-		defer ts.room.mu.Unlock()
-		total := 0
-		for _, l := range ts.room.lines {
-			total += l.waiters.Len()
-		}
-		return total == n
+		all, idle := ts.enrolled()
+		return all == n && idle == n
 	}, time.Minute, time.Millisecond, "%d parked pops", n)
 }
 
@@ -364,14 +375,16 @@ func TestOneMessageWakesNoHerd(t *testing.T) {
 	ts := newTestServer(t)
 	var waiting []<-chan timed
 	for range 50 {
-		waiting = append(waiting, ts.popLater("/api/v1/pop/queue/q?wait=true&timeout=1500&consumerGroup=g"))
+		waiting = append(waiting, ts.popLater("/api/v1/pop/queue/q?wait=true&timeout=60000&consumerGroup=g"))
 	}
 	ts.parked(50)
 	ts.calm()
-	before := ts.pool.Stat().AcquireCount()
+	began, before := time.Now(), ts.pool.Stat().AcquireCount()
 	ts.pushOne("q", "p", `1`)
-	time.Sleep(200 * time.Millisecond)
-	require.Less(t, ts.pool.Stat().AcquireCount()-before, int64(8))
+	ts.parked(49)
+	cost := ts.pool.Stat().AcquireCount() - before
+	require.Less(t, cost, int64(8+time.Since(began)/watchEvery))
+	ts.drain()
 	served := 0
 	for _, w := range waiting {
 		if got := <-w; got.Status == http.StatusOK {
@@ -413,7 +426,6 @@ func TestAckThatFreesAPartitionWakes(t *testing.T) {
 			got := ts.pop(queue, "batch=1")
 			waiting := ts.popLater("/api/v1/pop/queue/" + queue + "?wait=true&timeout=5000")
 			ts.parked(1)
-			time.Sleep(20 * time.Millisecond)
 			ts.ackAll(got, status)
 			acked := time.Now()
 			next := <-waiting
@@ -453,10 +465,12 @@ func TestDelayedMessageAppearsByItself_F051(t *testing.T) {
 func TestStaleWaiterTakesNothing_F047(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
-	ctx, cancel := context.WithTimeout(context.Background(), 200*time.Millisecond)
-	defer cancel()
-	_, err := ts.try(ctx, "GET", "/api/v1/pop/queue/q?wait=true&timeout=30000&leaseSeconds=30", "")
-	require.ErrorIs(t, err, context.DeadlineExceeded)
+	ctx, leave := context.WithCancel(t.Context())
+	defer leave()
+	waiting := ts.popUntil(ctx, "/api/v1/pop/queue/q?wait=true&timeout=30000&leaseSeconds=30")
+	ts.parked(1)
+	leave()
+	require.ErrorIs(t, (<-waiting).err, context.Canceled)
 	ts.parked(0)
 	ts.pushOne("q", "p", `1`)
 	got := ts.pop("q", "")
@@ -660,11 +674,12 @@ func TestMinPopWaitTimeHoldsForAFullerBatch_O24(t *testing.T) {
 	}
 
 	ts.pop("q", "batch=10&autoAck=true")
+	ts.configure(`{"queue":"q","options":{"minPopWaitTime":60000}}`)
 	inTime(t, 500*time.Millisecond, func() time.Duration { // a full batch ends the hold
 		ts.pushOne("q", "p", `1`)
 		waiting := ts.popLater("/api/v1/pop/queue/q?wait=true&batch=3&autoAck=true")
-		ts.parked(1)
-		time.Sleep(50 * time.Millisecond)
+		require.Eventually(t, func() bool { all, _ := ts.enrolled(); return all == 1 }, time.Minute, time.Millisecond)
+		time.Sleep(50 * time.Millisecond) // it holds back; without that the test only sees less
 		ts.push(`{"items":[{"queue":"q","partition":"p","payload":2},{"queue":"q","partition":"p","payload":3}]}`)
 		got := <-waiting
 		var full PopResponse

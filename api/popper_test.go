@@ -281,11 +281,7 @@ func TestPopsBehindASlowCall_F047(t *testing.T) {
 	ts.popRuns()
 	leave()
 	require.Error(t, (<-left).err)
-	require.Eventually(t, func() bool { // the server has noticed
-		ts.room.mu.Lock()
-		defer ts.room.mu.Unlock()
-		return len(ts.room.lines) == 0
-	}, 20*time.Second, time.Millisecond)
+	ts.parked(0) // the server has noticed
 	release()
 	again := 0
 	require.Eventually(t, func() bool {

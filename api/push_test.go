@@ -310,7 +310,7 @@ func TestWaitingPushGoesThroughWhenTheHolderCommits(t *testing.T) {
 		defer close(done)
 		done <- ts.pushOne("q", "held", `"after"`).Status
 	}()
-	time.Sleep(100 * time.Millisecond)
+	ts.blocked()
 	release()
 	require.Equal(t, "queued", <-done)
 	require.Equal(t, []string{"0", "held", "after"}, payloads(ts.pop("q", "subscriptionMode=all")))
@@ -429,7 +429,7 @@ func TestCallerThatLeavesDoesNotCancelOthers(t *testing.T) {
 			t.Error("the caller left")
 		}
 	})
-	time.Sleep(50 * time.Millisecond)
+	ts.blocked()
 	stayed := make(chan string)
 	go func() {
 		defer close(stayed)

@@ -46,7 +46,6 @@ func TestPushAtOneServerWakesAPopAtTheOther(t *testing.T) {
 					inTime(t, 500*time.Millisecond, func() time.Duration {
 						waiting := pair[0].popLater(target)
 						pair[0].parked(1)
-						pair[0].asked(2) // the first claim is over
 						pair[1].pushOne("q", "p", `1`)
 						pushed := time.Now()
 						got := <-waiting
@@ -70,7 +69,6 @@ func TestPopsParkedElsewhereDoNotMakeADeletedQueueAgain_F143(t *testing.T) {
 		waiting := two.popLater("/api/v1/pop/queue/q?wait=true&timeout=20000")
 		pinned := two.popLater("/api/v1/pop/queue/q/partition/p?wait=true&timeout=20000")
 		two.parked(2)
-		require.Eventually(t, func() bool { return one.count(`SELECT count(*) FROM queen.queues`) == 1 }, 20*time.Second, 5*time.Millisecond)
 		require.Equal(t, http.StatusOK, one.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 		for _, ended := range []<-chan timed{waiting, pinned} {
 			got := <-ended
@@ -85,7 +83,6 @@ func TestPopsParkedElsewhereDoNotMakeADeletedQueueAgain_F143(t *testing.T) {
 		one, two := twoServers(t, deaf, func(c *Config) { c.SubscriptionMode = "new" })
 		waiting := two.popLater("/api/v1/pop/queue/q?wait=true&timeout=20000&batch=10&consumerGroup=g")
 		two.parked(1)
-		require.Eventually(t, func() bool { return one.count(`SELECT count(*) FROM queen.consumer_groups_metadata`) == 1 }, 20*time.Second, 5*time.Millisecond)
 		require.Equal(t, http.StatusOK, one.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 		two.asked(3)
 		two.room.told("") // somebody says look
@@ -105,7 +102,6 @@ func TestParkedPinnedPopGetsThePushThatMakesItsPartition(t *testing.T) {
 	for _, c := range []struct{ partition, query string }{{"a", "subscriptionMode=new"}, {"b", "subscriptionFrom=now"}, {"c", ""}} {
 		waiting := one.popLater("/api/v1/pop/queue/q/partition/" + c.partition + "?wait=true&timeout=5000&consumerGroup=g&" + c.query)
 		one.parked(1)
-		one.asked(2) // the first claim is over, it found no partition
 		two.pushOne("q", c.partition, `"made it"`)
 		got := <-waiting
 		require.Equal(t, http.StatusOK, got.Status, c.query)

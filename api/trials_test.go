@@ -545,7 +545,6 @@ func TestDeleteEndsParkedPops_F143(t *testing.T) {
 		waiting = append(waiting, ts.popLater(fmt.Sprintf("/api/v1/pop/queue/q?wait=true&timeout=60000&consumerGroup=g%d", i)))
 	}
 	ts.parked(5)
-	time.Sleep(100 * time.Millisecond)
 	require.Equal(t, http.StatusOK, ts.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 	for _, w := range waiting {
 		got := <-w

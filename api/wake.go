@@ -73,6 +73,7 @@ type waiter struct {
 	place  *list.Element
 	signal chan struct{}
 	gone   bool // the queue was deleted
+	idle   bool // its last claim found nothing, and no other has begun
 }
 
 // waitroom holds the parked pops of this process. They hold no connection.
@@ -139,6 +140,7 @@ func (r *waitroom) leave(w *waiter, took bool) {
 func (r *waitroom) mark(w *waiter) (told uint64, gone bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	w.idle = false
 	return w.line.told, w.gone
 }
 
@@ -196,6 +198,7 @@ func (r *waitroom) searchedSince(key lineKey, moment time.Time) bool {
 func (r *waitroom) nothing(w *waiter, mark uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	w.idle = true
 	if w.line.told == mark {
 		w.line.owed = 0
 	}
