@@ -58,8 +58,8 @@ func newTestServer(t testing.TB, change ...func(*Config)) *testServer {
 	return newTestServerOn(t, dbtest.New(t), change...)
 }
 
-// notListening is for a test that replaces parts of a running server: its listener would read them meanwhile.
-func notListening(c *Config) { c.Listen = false }
+// deaf runs no listener. A test that replaces parts of a running server needs it, too: the listener would read them meanwhile.
+func deaf(c *Config) { c.Listen = false }
 
 // newTestServerOn starts another server on the database of a test.
 func newTestServerOn(t testing.TB, db *dbtest.Database, change ...func(*Config)) *testServer {

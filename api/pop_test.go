@@ -344,7 +344,7 @@ func TestNoWakeIsLostBetweenTheEmptyCheckAndThePark_F045(t *testing.T) {
 
 func TestPushByPsqlWakesWithin500ms(t *testing.T) {
 	t.Parallel()
-	ts := newTestServer(t, func(c *Config) { c.Listen = false })
+	ts := newTestServer(t, deaf)
 	for range 3 {
 		inTime(t, 500*time.Millisecond, func() time.Duration {
 			waiting := ts.popLater("/api/v1/pop/queue/q?wait=true&timeout=10000&autoAck=true")
@@ -417,7 +417,7 @@ func TestManyPartitionsWakeManyPops(t *testing.T) {
 
 func TestAckThatFreesAPartitionWakes(t *testing.T) {
 	t.Parallel()
-	ts := newTestServer(t, func(c *Config) { c.Listen = false })
+	ts := newTestServer(t, deaf)
 	for _, status := range []string{"completed", "retry"} {
 		queue := status
 		inTime(t, 100*time.Millisecond, func() time.Duration {

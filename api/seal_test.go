@@ -210,7 +210,7 @@ func TestMissingOrBadKeyRefusesThePush(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var log lockedLog
-			ts := newTestServer(t, withKeys(key, "old:"+keyB), notListening)
+			ts := newTestServer(t, withKeys(key, "old:"+keyB), deaf)
 			ts.seals, _ = newSealer(key, "old:"+keyB, slog.New(slog.NewTextHandler(&log, nil)))
 			ts.encrypt("q", true)
 

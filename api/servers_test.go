@@ -20,8 +20,6 @@ func twoServers(t *testing.T, change ...func(*Config)) (one, two *testServer) {
 	return one, two
 }
 
-func deaf(c *Config) { c.Listen = false }
-
 // asked waits until the server's watcher has asked the database n more times.
 func (ts *testServer) asked(n int64) {
 	ts.t.Helper()

@@ -415,7 +415,7 @@ func TestDamagedSpoolFiles(t *testing.T) {
 func TestRefusedRecordIsSetAside_P34(t *testing.T) {
 	t.Parallel()
 	log := &lockedBuffer{}
-	ts, _ := newSpoolServer(t, t.TempDir(), notListening)
+	ts, _ := newSpoolServer(t, t.TempDir(), deaf)
 	ts.Server.log, ts.spool.log = slog.New(slog.NewTextHandler(log, nil)), slog.New(slog.NewTextHandler(log, nil))
 	ts.sql(`ALTER TABLE queen.queues ADD CONSTRAINT never CHECK (name <> 'never')`)
 	ts.turnSwitch(pushSwitch, true)
@@ -502,7 +502,7 @@ func TestSpooledPushWaitsForTheKey(t *testing.T) {
 // could not ask spools for none.
 func TestServerWithoutKeySpoolsNothingForEncryptedQueues(t *testing.T) {
 	t.Parallel()
-	ts, wire := newSpoolServer(t, t.TempDir(), notListening)
+	ts, wire := newSpoolServer(t, t.TempDir(), deaf)
 	ts.sql(`SELECT queen.configure_queue_v1('secret', '{"encryptionEnabled": true}'), queen.configure_queue_v1('gone', '{"encryptionEnabled": true}')`)
 	ts.sql(`SELECT queen.delete_queue_v1('gone')`)
 	ts.switches.seen.Store(0)
