@@ -188,7 +188,7 @@ func newCutServer(t *testing.T, change ...func(*Config)) (*testServer, *cable) {
 	t.Helper()
 	database, wire := dbtest.New(t), &cable{}
 	cfg := DefaultConfig()
-	cfg.DatabaseURL, cfg.PoolSize, cfg.AcquireTimeout = database.DSN, 4, 500*time.Millisecond
+	cfg.DatabaseURL, cfg.PoolSize = database.DSN, 4
 	for _, c := range change {
 		c(&cfg)
 	}
