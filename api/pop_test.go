@@ -379,11 +379,12 @@ func TestOneMessageWakesNoHerd(t *testing.T) {
 	}
 	ts.parked(50)
 	ts.calm()
-	began, before := time.Now(), ts.pool.Stat().AcquireCount()
+	began, before, claims := time.Now(), ts.pool.Stat().AcquireCount(), ts.Server.count.get(popWildcard)
 	ts.pushOne("q", "p", `1`)
 	ts.parked(49)
 	cost := ts.pool.Stat().AcquireCount() - before
 	require.Less(t, cost, int64(8+time.Since(began)/watchEvery))
+	require.Less(t, int(ts.Server.count.get(popWildcard)-claims), 10, "a herd may share its calls, so the claims count too")
 	ts.drain()
 	served := 0
 	for _, w := range waiting {
