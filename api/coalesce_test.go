@@ -205,6 +205,18 @@ func TestClashingIdsTravelApart(t *testing.T) {
 	require.False(t, joinsPush(b, group("x", "c")))
 }
 
+// newSlowDesk is a desk whose calls run until commit gets a word, or the test ends.
+func newSlowDesk(t *testing.T, change func(*coalescer[int])) (d *desk, commit chan struct{}) {
+	commit = make(chan struct{})
+	d = newDesk(t, func(k *coalescer[int]) {
+		send := k.flush
+		k.flush = func(b []*batch[int]) { send(b); <-commit }
+		change(k)
+	})
+	t.Cleanup(func() { close(commit) })
+	return d, commit
+}
+
 // In dense traffic small parcels wait for the call under way, though a flusher is
 // free; but not for long, and nothing else does.
 func TestWhatWaitsForTheRunningCall(t *testing.T) {
@@ -222,11 +234,7 @@ func TestWhatWaitsForTheRunningCall(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			commit := make(chan struct{})
-			defer close(commit)
-			d := newDesk(t, func(k *coalescer[int]) {
-				send := k.flush
-				k.flush = func(b []*batch[int]) { send(b); <-commit }
+			d, commit := newSlowDesk(t, func(k *coalescer[int]) {
 				k.hold, k.traffic.dense = c.hold, 2
 				k.traffic.calls.Store(c.others)
 			})
@@ -248,11 +256,7 @@ func TestWhatWaitsForTheRunningCall(t *testing.T) {
 // Of what was held back, what one call cannot carry gets the next free flusher.
 func TestAllThatWasHeldBackLeaves(t *testing.T) {
 	t.Parallel()
-	commit := make(chan struct{})
-	defer close(commit)
-	d := newDesk(t, func(k *coalescer[int]) {
-		send := k.flush
-		k.flush = func(b []*batch[int]) { send(b); <-commit }
+	d, _ := newSlowDesk(t, func(k *coalescer[int]) {
 		k.flushers, k.hold = 3, 20*time.Millisecond
 	})
 	for range 3 {
