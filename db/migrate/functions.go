@@ -80,6 +80,7 @@ const (
 	// Bodies are not checked while files are applied, so that their order does
 	// not matter; sqlValidate makes up for it.
 	sqlBeforeFiles = `SET LOCAL check_function_bodies = off;
+` + sqlLockViews + `
 SET LOCAL lock_timeout = '30s';
 CREATE TABLE IF NOT EXISTS queen.schema_functions (
     release int PRIMARY KEY,
@@ -89,6 +90,34 @@ CREATE TABLE IF NOT EXISTS queen.schema_functions (
 );
 COMMENT ON TABLE queen.schema_functions IS 'Which function files are in the database: one row a release.';
 COMMENT ON TABLE queen.schema_migrations IS 'Which migrations have made the tables: one row a migration, as goose keeps it.';`
+
+	// The files replace every view. Locked one by one as they come, the views would
+	// deadlock with their readers, and calls would wait as long as the loader does.
+	// So they are taken first, all or none, in tries that begin short and grow, for
+	// some 45 s; the newest first, since they read the older ones. Giving a view to
+	// its owner locks it alone; LOCK would take the tables under it, too.
+	sqlLockViews = `DO $regent$
+DECLARE
+    r record;
+BEGIN
+    FOR v_try IN 0..17 LOOP
+        BEGIN
+            PERFORM set_config('lock_timeout', round(100 * 1.3 ^ v_try)::text, true);
+            FOR r IN
+                SELECT c.oid, c.relowner FROM pg_catalog.pg_class c
+                WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind = 'v' AND pg_has_role(c.relowner, 'USAGE')
+                ORDER BY c.oid DESC
+            LOOP
+                EXECUTE format('ALTER VIEW %s OWNER TO %s', r.oid::regclass, r.relowner::regrole);
+            END LOOP;
+            RETURN;
+        EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+            PERFORM pg_sleep(0.4);
+        END;
+    END LOOP;
+    RAISE lock_not_available USING MESSAGE = 'open transactions keep views of schema queen in use; migrate again when they have ended';
+END
+$regent$;`
 
 	sqlValidate = `SET LOCAL check_function_bodies = on;
 DO $regent$

@@ -347,3 +347,22 @@ func TestUpgradeBesideAnOpenTransaction(t *testing.T) {
 	execSQL(t, app, `SELECT FROM queen.queues; COMMIT`)
 	require.NoError(t, <-upgraded)
 }
+
+// F187: the same for the function files, which replace every view, beside a reader of one.
+func TestFunctionsLoadBesideAReaderOfAView(t *testing.T) {
+	t.Parallel()
+	b := setup(t)
+	require.NoError(t, Up(t.Context(), b.dsn, nil))
+	execSQL(t, b.conn, `UPDATE queen.schema_functions SET hash = 'of other files'`)
+
+	reader, producer := connect(t, b.dsn), connect(t, b.dsn)
+	execSQL(t, reader, `BEGIN; SELECT FROM queen.queue_status`)
+	loaded := make(chan error, 1)
+	go func() { loaded <- Up(t.Context(), b.dsn, nil) }()
+	eventually(t, "the loader waits", func() bool {
+		return scalar[bool](t, b.conn, `SELECT count(*) > 0 FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`)
+	})
+	execSQL(t, producer, `SET lock_timeout = '10s'; SELECT queen.push_v1('q', '1')`)
+	execSQL(t, reader, `SELECT FROM queen.partition_head, queen.pop_row; COMMIT`)
+	require.NoError(t, <-loaded)
+}
