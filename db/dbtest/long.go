@@ -1,0 +1,17 @@
+package dbtest
+
+import (
+	"os"
+	"testing"
+)
+
+// IsLong reports whether long tests are enabled. "make test-long" enables them by setting REGENT_TEST_LONG.
+func IsLong() bool { return os.Getenv("REGENT_TEST_LONG") != "" }
+
+// Long skips the test unless long tests are enabled.
+func Long(t testing.TB) {
+	t.Helper()
+	if !IsLong() {
+		t.Skip("long test: run make test-long")
+	}
+}
