@@ -39,9 +39,10 @@ func TestBundlesOfManyClients(t *testing.T) {
 	feeder := New(db.Conn(t))
 	var done atomic.Int64
 	var all sync.WaitGroup
+	seed := testSeed(t)
 	workers := make([]*bundleClient, clients)
 	for i := range workers {
-		w := &bundleClient{q: New(db.Conn(t)), rng: randv2.New(randv2.NewPCG(uint64(i), drawSeed())), apart: i > 0, done: &done}
+		w := &bundleClient{q: New(db.Conn(t)), rng: randv2.New(randv2.NewPCG(uint64(i), seed)), apart: i > 0, done: &done}
 		workers[i] = w
 		all.Go(func() {
 			for done.Load() < lanes*each && len(w.refused) == 0 {

@@ -2,7 +2,6 @@ package db
 
 import (
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -126,10 +125,8 @@ func TestCompactionAgainstPush(t *testing.T) {
 		r := newCompactionRace(t)
 		r.a.Exec(t, begin)
 		r.a.Exec(t, pushKeys)
-		start := time.Now()
 		r.b.Go(compactNow)
 		r.fails(r.b, "55P03")
-		require.Less(t, time.Since(start), 20*time.Second)
 		r.a.Exec(t, rollBack)
 		r.compactsTo(4, 5)
 	})

@@ -1,16 +1,11 @@
 package db
 
 import (
-	"context"
-	"errors"
 	"fmt"
-	"sync"
 	"testing"
-	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
@@ -309,9 +304,9 @@ func TestReplayDiesHalfWay(t *testing.T) {
 // Many at once: redrives, replays, deletes, the purge, and consumers that give up again.
 func TestDeadLettersUnderStress(t *testing.T) {
 	t.Parallel()
+	seed := testSeed(t)
 	db := dbtest.New(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Second)
-	defer cancel()
+	ctx := t.Context()
 	for p := range 4 {
 		for q := range 2 {
 			_, err := db.Pool.Exec(ctx, `SELECT queen.push_many_v1($1, (SELECT array_agg(to_json(n)) FROM generate_series(1, 50) n), ARRAY[$2])`, fmt.Sprintf("q%d", q), fmt.Sprintf("p%d", p))
@@ -325,25 +320,20 @@ func TestDeadLettersUnderStress(t *testing.T) {
 	END $$`
 	oneOf := `SELECT r.result FROM (SELECT id FROM queen.log_dlq ORDER BY random() LIMIT 1) d, queen.replay_dead_letter_v1(d.id, CASE WHEN random() < 0.3 THEN 'q0' END) r`
 	purge := `SELECT queen.delete_message_v1(d.partition_id, d.transaction_id) FROM queen.log_dlq d ORDER BY random() LIMIT 1`
-	var crowd sync.WaitGroup
-	for _, sql := range []string{giveUp, giveUp, redriveAll, redriveAll, oneOf, oneOf, purge, `SELECT queen.delete_dead_letters_v1('q1', NULL, 5)`} {
-		crowd.Go(func() {
-			conn, err := pgx.Connect(ctx, db.DSN)
-			if err != nil {
-				return
+	statements := []string{giveUp, giveUp, redriveAll, redriveAll, oneOf, oneOf, purge, `SELECT queen.delete_dead_letters_v1('q1', NULL, 5)`}
+	seeded := make([]bool, len(statements))
+	runStress(t, db, len(statements), sized(50, 500), func(conn *pgx.Conn, client int) error {
+		if !seeded[client] {
+			seeded[client] = true
+			if _, err := conn.Exec(ctx, "SELECT setseed($1)", float64((seed+uint64(client))%1000)/1000); err != nil {
+				return err
 			}
-			defer conn.Close(context.WithoutCancel(ctx))
-			for ctx.Err() == nil {
-				_, err := conn.Exec(ctx, sql)
-				var pg *pgconn.PgError
-				if errors.As(err, &pg) && pg.Code != "57014" && pg.Code != "40001" {
-					t.Errorf("%s: %s %s", sql, pg.Code, pg.Message)
-					return
-				}
-			}
-		})
-	}
-	crowd.Wait()
+		}
+		if _, err := conn.Exec(ctx, statements[client]); sqlState(err) != "40001" {
+			return err
+		}
+		return nil
+	})
 	r := race{t: t, db: db}
 	require.NotZero(t, scalar[int64](t, db, replayedFrom))
 	require.Empty(t, column[string](t, db, `SELECT i FROM queen.log_segments s, unnest(s.transaction_ids) i WHERE i LIKE 'dlq:%' GROUP BY i HAVING count(*) > 1`), "none was moved twice")

@@ -91,6 +91,10 @@ func invariantBreaches(ctx context.Context, conn *pgx.Conn) error {
 
 // breachesIn is invariantBreaches inside a snapshot that the caller holds.
 func breachesIn(ctx context.Context, tx pgx.Tx) error {
+	// Without statistics these queries look expensive, and compiling them would take longer than running them.
+	if _, err := tx.Exec(ctx, "SET LOCAL jit = off"); err != nil {
+		return err
+	}
 	var batch pgx.Batch
 	for _, i := range logInvariants {
 		batch.Queue(liveParts + "SELECT b FROM (" + i.query + ") x (b) LIMIT 5")

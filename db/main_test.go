@@ -6,4 +6,4 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-func TestMain(m *testing.M) { dbtest.Main(m) }
+func TestMain(m *testing.M) { dbtest.Main(m, dbtest.WithParallelism(5)) }

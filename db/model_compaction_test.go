@@ -4,12 +4,10 @@ import (
 	"context"
 	"fmt"
 	randv2 "math/rand/v2"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -18,10 +16,7 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-const (
-	compactionSteps     = 120
-	compactionShortTime = 4 * time.Second
-)
+const compactionSteps = 120
 
 // TestModelCompaction runs random pushes, pops, acks, prefix deletions and steps of
 // compaction against a log in memory. After each, what is there is as it was
@@ -31,23 +26,7 @@ const (
 // F105..F117). It prints the seed of a run that fails.
 func TestModelCompaction(t *testing.T) {
 	t.Parallel()
-	if text := os.Getenv(modelSeedEnv); text != "" {
-		seed, err := strconv.ParseUint(text, 10, 64)
-		require.NoError(t, err, modelSeedEnv)
-		runCompaction(t, seed)
-		return
-	}
-	limit := compactionShortTime
-	if os.Getenv(modelLongEnv) != "" {
-		limit = modelLongTime
-	}
-	for began := time.Now(); ; {
-		seed := drawSeed()
-		require.True(t, t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) { runCompaction(t, seed) }))
-		if time.Since(began) > limit {
-			return
-		}
-	}
+	forSeeds(t, sized(2, 80), runCompaction)
 }
 
 // compactionRun is one run on one partition.
@@ -84,7 +63,7 @@ func runCompaction(t *testing.T, seed uint64) {
 	r.q = New(r.conn)
 	defer func() {
 		if t.Failed() {
-			t.Logf("replay with %s=%d; the last steps were:\n%s", modelSeedEnv, seed, strings.Join(r.trace[max(0, len(r.trace)-25):], "\n"))
+			t.Logf("the last steps were:\n%s", strings.Join(r.trace[max(0, len(r.trace)-25):], "\n"))
 		}
 	}()
 	_, err := r.conn.Exec(r.ctx, `SELECT queen.configure_queue_v1('c', '{"cleanupPolicy": "compact,delete", "deleteRetentionSeconds": 0}')`)

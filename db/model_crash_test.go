@@ -22,7 +22,7 @@ func (r *modelRun) crash() {
 		done := make(chan error, 1)
 		go func() { done <- call.run(New(victim)) }()
 		time.Sleep(time.Duration(r.rng.IntN(12000)) * time.Microsecond)
-		r.terminate(pid)
+		terminate(r.t, r.conn, pid)
 		if err := <-done; err != nil {
 			call.doubt()
 			return
@@ -41,7 +41,7 @@ func (r *modelRun) crash() {
 	go func() { done <- call.run(New(victim)) }()
 	outcome, ended := r.untilBlocked(pid, done)
 	if !ended {
-		r.terminate(pid)
+		terminate(r.t, r.conn, pid)
 		if <-done == nil {
 			r.note("it had given up waiting before, and done nothing")
 		}
@@ -78,13 +78,4 @@ func (r *modelRun) untilBlocked(pid uint32, done chan error) (outcome error, end
 		case <-tick.C:
 		}
 	}
-}
-
-// terminate ends a backend and waits until it is gone, so that the outcome of
-// what it did is settled.
-func (r *modelRun) terminate(pid uint32) {
-	r.t.Helper()
-	var gone bool
-	require.NoError(r.t, r.conn.QueryRow(r.ctx, "SELECT coalesce((SELECT pg_terminate_backend(pid, 20000) FROM pg_stat_activity WHERE pid = $1), true)", int32(pid)).Scan(&gone))
-	require.True(r.t, gone, "the backend ends")
 }

@@ -288,7 +288,7 @@ func (r *modelRun) transaction() {
 		r.pushMany(conn)
 	}
 	if end == "terminate" {
-		r.terminate(conn.PgConn().PID())
+		terminate(r.t, r.conn, conn.PgConn().PID())
 		_ = conn.Close(r.ctx)
 	} else {
 		_, err = conn.Exec(r.ctx, end)

@@ -2,18 +2,12 @@ package db
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	randv2 "math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -22,60 +16,16 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// Environment of the model test: a seed to replay, and the long form.
-const (
-	modelSeedEnv = "REGENT_MODEL_SEED"
-	modelLongEnv = "REGENT_MODEL_LONG"
-)
-
-// One run is so many steps on a fresh database; runs follow each other until
-// the time is over, or the seed's only one is done.
-const (
-	modelSteps     = 250
-	modelShortTime = 9 * time.Second
-	modelLongTime  = 6 * time.Minute
-	modelWorkers   = 3
-)
+// modelSteps is the number of operations in one run. Each run has its own database.
+const modelSteps = 250
 
 var modelTenant = uuid.MustParse("00000000-0000-0000-0000-000000000001")
 
-// TestModel runs random operations against the database and a log in memory,
-// and compares the two, with every invariant, after each. It prints the seed
-// of a run that fails; REGENT_MODEL_SEED repeats it.
+// TestModel applies random operations to the database and to an in-memory log. After each operation it compares the
+// two and checks every invariant.
 func TestModel(t *testing.T) {
 	t.Parallel()
-	if text := os.Getenv(modelSeedEnv); text != "" {
-		seed, err := strconv.ParseUint(text, 10, 64)
-		require.NoError(t, err, modelSeedEnv)
-		runModel(t, seed)
-		return
-	}
-	limit, workers := modelShortTime, 1
-	if os.Getenv(modelLongEnv) != "" {
-		limit, workers = modelLongTime, modelWorkers
-	}
-	var runs atomic.Int32
-	t.Run("workers", func(t *testing.T) {
-		for w := range workers {
-			t.Run(strconv.Itoa(w), func(t *testing.T) {
-				t.Parallel()
-				end := time.Now().Add(limit) // here, because the slot may be long in coming
-				for time.Now().Before(end) {
-					seed := drawSeed()
-					require.True(t, t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) { runModel(t, seed) }))
-					runs.Add(1)
-				}
-			})
-		}
-	})
-	require.GreaterOrEqual(t, int(runs.Load()), workers)
-	t.Logf("%d runs of %d steps", runs.Load(), modelSteps)
-}
-
-func drawSeed() uint64 {
-	var raw [8]byte
-	_, _ = rand.Read(raw[:]) // never fails
-	return binary.LittleEndian.Uint64(raw[:]) >> 1
+	forSeeds(t, sized(2, 80), runModel)
 }
 
 // modelRun is one run: a database, the model of it, and what was done so far.
@@ -100,7 +50,7 @@ func runModel(t *testing.T, seed uint64) {
 	r.q = New(r.conn)
 	defer func() {
 		if t.Failed() {
-			t.Logf("replay with %s=%d; the last steps were:\n%s", modelSeedEnv, seed, strings.Join(r.trace[max(0, len(r.trace)-25):], "\n"))
+			t.Logf("the last steps were:\n%s", strings.Join(r.trace[max(0, len(r.trace)-25):], "\n"))
 		}
 	}()
 	_, err := r.conn.Exec(r.ctx, "SELECT setseed($1)", float64(seed%1000)/1000) // the order of candidates

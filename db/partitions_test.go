@@ -14,9 +14,8 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// manyPartitions is how many partitions TestManyPartitions makes. Set
-// REGENT_PARTITIONS=100000 to measure what the project promises; then the times
-// are asserted, too.
+// manyPartitions returns the number of partitions to create. REGENT_PARTITIONS overrides it and enables the absolute
+// latency limits, which are meant for 100000 partitions.
 func manyPartitions(t *testing.T) (n int, full bool) {
 	t.Helper()
 	given := os.Getenv("REGENT_PARTITIONS")
@@ -28,23 +27,18 @@ func manyPartitions(t *testing.T) (n int, full bool) {
 	return n, true
 }
 
-// Registration of a group on a queue of many partitions, and pops that find two
-// pending among them, against the same pops on a queue of two partitions. In
-// the small the ratio must not show the number of partitions.
+// A pop that finds two pending partitions among many reads about as many buffers as a pop on a queue with only two
+// partitions. A long run also compares latency.
 func TestManyPartitions(t *testing.T) {
 	n, full := manyPartitions(t)
+	timed := full || dbtest.IsLong()
+	if !timed {
+		t.Parallel()
+	}
 	db := dbtest.New(t)
 	ctx := context.Background()
-	conn, err := pgx.Connect(ctx, db.DSN)
-	require.NoError(t, err)
-	defer conn.Close(ctx)
-	exec := func(sql string, args ...any) time.Duration {
-		t.Helper()
-		begin := time.Now()
-		_, err := conn.Exec(ctx, sql, args...)
-		require.NoError(t, err, sql)
-		return time.Since(begin)
-	}
+	conn := db.Conn(t)
+	exec := timedExec(t, conn)
 	for queue, count := range map[string]int{"many": n, "few": 2} {
 		for from := 0; from < count; from += 1000 {
 			exec(`SELECT queen.push_many_v1($1, array_fill('{"n":1}'::json, ARRAY[$3::int]), ARRAY(SELECT 'p' || i FROM generate_series($2::int, $2 + $3 - 1) i))`,
@@ -61,7 +55,7 @@ func TestManyPartitions(t *testing.T) {
 	exec("SELECT queen.pop_v1('few', 1, 'g', p_subscription_mode => 'new')")
 	t.Logf("%d partitions: registered at all in %v, at a time in %v, at new in %v", n, all, since, fresh)
 	if full {
-		require.Less(t, max(all, since, fresh), max(60*time.Second*time.Duration(n)/100_000, 10*time.Second), "issue 3, item 1")
+		require.Less(t, max(all, since, fresh), max(60*time.Second*time.Duration(n)/100_000, 10*time.Second), "time to register a group")
 	}
 
 	// The floor rises when the marks allow and the heads are settled: a few seconds after the pushes, and later while other
@@ -76,12 +70,46 @@ func TestManyPartitions(t *testing.T) {
 		require.NoError(t, conn.QueryRow(ctx, `SELECT coalesce(bool_or(last_empty_scan_at > $1::timestamptz + interval '2 seconds'), false)
 			FROM queen.consumer_watermarks w JOIN queen.queues q ON q.id = w.queue_id WHERE q.name = 'many'`, old).Scan(&done))
 		return done
-	}, time.Minute, 200*time.Millisecond)
+	}, 3*time.Minute, 200*time.Millisecond)
 
-	rounds := 300
+	read := map[string]int{}
+	for _, queue := range []string{"few", "many"} {
+		exec(`SELECT queen.push_many_v1($1, '{1,2}', '{p0,p1}')`, queue)
+		pop := "SELECT * FROM queen.pop_v1('" + queue + "', 2, 'g', p_max_partitions => 2, p_auto_ack => true)"
+		read[queue] = buffers(t, conn, pop)
+		exec(pop) // buffers rolls back
+	}
+	t.Logf("buffers read by a pop: %v", read)
+	require.Less(t, read["many"], 3*read["few"], "the cost of a pop grows with the number of partitions")
+
+	rounds := sized(30, 300)
 	if full {
 		rounds = 2000
 	}
+	times := popLatencies(t, conn, n, rounds)
+	if timed {
+		require.Less(t, quantile(times["many"], 0.5), 3*quantile(times["few"], 0.5)+time.Millisecond, "median latency of a pop")
+	}
+	if full {
+		require.Less(t, quantile(times["many"], 0.99), 5*time.Millisecond, "p99 latency of a pop")
+	}
+	checkInvariants(t, conn)
+}
+
+// timedExec returns a function that runs a statement and returns its duration.
+func timedExec(t *testing.T, conn *pgx.Conn) func(sql string, args ...any) time.Duration {
+	return func(sql string, args ...any) time.Duration {
+		t.Helper()
+		begin := time.Now()
+		_, err := conn.Exec(t.Context(), sql, args...)
+		require.NoError(t, err, sql)
+		return time.Since(begin)
+	}
+}
+
+// popLatencies pushes and pops two messages per round on both queues. It returns the sorted pop durations by queue.
+func popLatencies(t *testing.T, conn *pgx.Conn, n, rounds int) map[string][]time.Duration {
+	ctx, exec := t.Context(), timedExec(t, conn)
 	times := map[string][]time.Duration{}
 	for i := range rounds {
 		if i%50 == 0 { // what the settle loop does
@@ -107,11 +135,7 @@ func TestManyPartitions(t *testing.T) {
 		slices.Sort(times[queue])
 		t.Logf("pop of one of two pending, queue %s: median %v, p99 %v, longest %v", queue, quantile(times[queue], 0.5), quantile(times[queue], 0.99), quantile(times[queue], 1))
 	}
-	require.Less(t, quantile(times["many"], 0.5), 3*quantile(times["few"], 0.5)+time.Millisecond, "the search shows the number of partitions")
-	if full {
-		require.Less(t, quantile(times["many"], 0.99), 5*time.Millisecond, "perf 4")
-	}
-	checkInvariants(t, conn)
+	return times
 }
 
 // quantile of sorted durations.

@@ -281,12 +281,10 @@ func TestPopDoesNotWaitForWhoMakesTheQueue(t *testing.T) {
 	r.a.Exec(t, begin)
 	r.a.Exec(t, "SELECT queen.push_v1('made meanwhile', '1', 'p')")
 	const pop = `SELECT "offset" FROM queen.pop_v1('made meanwhile', 9, 'g', p_subscription_mode => 'new')`
-	r.b.Exec(t, "SET lock_timeout = '30s'")
-	began := time.Now()
+	r.b.Exec(t, "SET lock_timeout = '1h'") // a pop that used this timeout would not return
 	r.wants(r.b, pop)
-	require.Less(t, time.Since(began), 15*time.Second)
 	r.b.Exec(t, "SHOW lock_timeout")
-	require.Equal(t, "30s", r.b.Rows()[0][0])
+	require.Equal(t, "1h", r.b.Rows()[0][0])
 	r.a.Exec(t, commit)
 	r.wants(r.b, `SELECT "offset" FROM queen.pop_v1('made meanwhile', 9, 'g', p_subscription_mode => 'all')`, int64(0))
 	r.check()

@@ -117,6 +117,17 @@ func (r race) fails(s *dbtest.Session, state string) {
 	require.Equal(r.t, state, sqlState(err), "%v", err)
 }
 
+// terminate kills a backend and waits until its transaction has ended. It polls, because the timeout argument of
+// pg_terminate_backend makes every call take at least 100 ms.
+func terminate(t testing.TB, conn DBTX, pid uint32) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	for running := true; running; time.Sleep(time.Millisecond) {
+		require.NoError(t, conn.QueryRow(ctx, "SELECT pg_terminate_backend($1)", int32(pid)).Scan(&running))
+	}
+}
+
 func sqlState(err error) string {
 	var pgErr *pgconn.PgError
 	if errors.As(err, &pgErr) {

@@ -2,7 +2,6 @@ package db
 
 import (
 	"context"
-	"os"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -32,7 +31,7 @@ CROSS JOIN LATERAL unnest(xpath('/table/row', query_to_xml('SELECT to_jsonb(y) A
 func TestReclaimCrash(t *testing.T) {
 	t.Parallel()
 	sizes := map[string]int32{"six rows": 6, "all": 10000}
-	if os.Getenv(modelLongEnv) != "" {
+	if dbtest.IsLong() {
 		sizes["three rows"], sizes["one row"] = 3, 1
 	}
 	for name, rows := range sizes {

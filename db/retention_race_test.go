@@ -296,7 +296,7 @@ func (r race) cutEverywhere(t *testing.T, step string) (cuts int, done bool) {
 		if through {
 			return cuts, done
 		}
-		r.exec("SELECT pg_terminate_backend($1, 20000)", pid)
+		terminate(t, r.db.Pool, uint32(pid))
 		require.Error(t, <-ended)
 		cuts++
 		require.Equal(t, before, scalar[string](t, r.db, logState), "cut %d: the state of before", cuts)

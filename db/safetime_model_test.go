@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	randv2 "math/rand/v2"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -27,12 +26,8 @@ const (
 	maskedSuffix      = "_masked"
 )
 
-const (
-	safeTimeShort    = 8 * time.Second
-	safeTimeLong     = 10 * time.Minute
-	safeTimeBroken   = time.Minute     // in which a broken variant must be found out
-	safeTimePatience = 2 * time.Minute // other tests hold ids in other databases
-)
+// safeTimeTimeout is generous because open transactions of other tests also hold the safe time back.
+const safeTimeTimeout = 2 * time.Minute
 
 // edit replaces pieces of a stored function by its own source. Every piece must be there.
 func edit(t *testing.T, db *dbtest.Database, function string, pieces ...string) {
@@ -79,7 +74,7 @@ func onlyTheGuard(t *testing.T, db *dbtest.Database) {
 // queue by the safe time alone.
 type safeTimeTrial struct {
 	change []func(*testing.T, *dbtest.Database)
-	length time.Duration
+	steps  int           // long transactions per writer
 	hold   time.Duration // longest step of a long transaction
 	pause  time.Duration // between the caller's snapshot and the function
 	masked bool          // a second consumer whose function may not see others
@@ -88,17 +83,12 @@ type safeTimeTrial struct {
 
 // TestModelSafeTime lets consumers mirror a queue by lastOffset, with each answer's
 // safeTime as the next since, while writers push in short, long, rolled back and
-// prepared transactions. Nothing may ever appear below a safe time (T-14). With
-// REGENT_MODEL_LONG it takes ten minutes.
+// prepared transactions. Nothing may ever appear below a safe time (T-14).
 func TestModelSafeTime(t *testing.T) {
 	t.Parallel()
-	length, hold, bare := safeTimeShort, 6*time.Second, safeTimeShort
-	if os.Getenv(modelLongEnv) != "" {
-		length, hold, bare = safeTimeLong, 12*time.Second, safeTimeLong/5
-	}
 	for name, trial := range map[string]safeTimeTrial{
-		"as it is":      {length: length, hold: hold, pause: 100 * time.Millisecond, masked: true, pages: true},
-		"without guard": {change: []func(*testing.T, *dbtest.Database){withoutGuard, slowly}, length: bare, hold: 400 * time.Millisecond, pause: 30 * time.Millisecond, masked: true, pages: true},
+		"as it is":      {steps: sized(1, 12), hold: sized(6*time.Second, 12*time.Second), pause: 100 * time.Millisecond, masked: true, pages: true},
+		"without guard": {change: []func(*testing.T, *dbtest.Database){withoutGuard, slowly}, steps: sized(8, 150), hold: 400 * time.Millisecond, pause: 30 * time.Millisecond, masked: true, pages: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -108,12 +98,12 @@ func TestModelSafeTime(t *testing.T) {
 }
 
 // TestModelSafeTimeFindsFaults shows that the test above can fail: each variant is
-// found out within a minute. The long form leaves the guard in.
+// detected. The long form leaves the guard in.
 func TestModelSafeTimeFindsFaults(t *testing.T) {
 	t.Parallel()
-	trial := safeTimeTrial{length: safeTimeBroken, hold: 7 * time.Second}
+	trial := safeTimeTrial{steps: sized(300, 30), hold: 7 * time.Second}
 	gap := time.Second
-	if os.Getenv(modelLongEnv) == "" {
+	if !dbtest.IsLong() {
 		trial.change, trial.hold, gap = append(trial.change, withoutGuard), 400*time.Millisecond, gap/5
 	}
 	for name, variant := range map[string]struct {
@@ -129,7 +119,7 @@ func TestModelSafeTimeFindsFaults(t *testing.T) {
 			trial := trial
 			trial.change, trial.pause = append(slices.Clone(trial.change), variant.broken), variant.pause
 			found := trial.run(t)
-			require.NotEmpty(t, found, "the variant was not found out in %v", safeTimeBroken)
+			require.NotEmpty(t, found, "the broken variant was not detected in %d steps", trial.steps)
 			t.Log("found", found)
 		})
 	}
@@ -140,7 +130,7 @@ type safeTimeRun struct {
 	safeTimeTrial
 	t     *testing.T
 	db    *dbtest.Database
-	ctx   context.Context // ends with the time, or at the first fault
+	ctx   context.Context // canceled after the last step, or at the first violation
 	found atomic.Pointer[string]
 	stop  context.CancelFunc
 	began time.Time
@@ -149,6 +139,7 @@ type safeTimeRun struct {
 
 // run answers what was missed, "" when nothing was.
 func (trial safeTimeTrial) run(t *testing.T) string {
+	seed := testSeed(t)
 	r := &safeTimeRun{safeTimeTrial: trial, t: t, db: dbtest.New(t)}
 	for _, change := range trial.change {
 		change(t, r.db)
@@ -159,25 +150,31 @@ func (trial safeTimeTrial) run(t *testing.T) string {
 		functions = append(functions, changedFunction+maskedSuffix)
 	}
 	r.began = time.Now()
-	r.ctx, r.stop = context.WithTimeout(context.Background(), trial.length)
+	r.ctx, r.stop = context.WithCancel(context.Background())
 	defer r.stop()
 	_, err := r.db.Pool.Exec(r.ctx, `SELECT queen.push_v1('q', '0', 's' || i) FROM generate_series(0, 9) i`)
 	require.NoError(t, err)
-	seed := randv2.Uint64()
-	t.Log("seed", seed)
-	var writers, others sync.WaitGroup
+	var writers, longWriters, others sync.WaitGroup
 	for i := range 7 {
 		rng, conn := randv2.New(randv2.NewPCG(seed, uint64(i))), r.db.Conn(t)
-		writers.Go(func() {
-			for n := 0; r.ctx.Err() == nil; n++ {
-				if i < 3 {
+		if i < 3 {
+			writers.Go(func() {
+				for r.ctx.Err() == nil {
 					r.writeShort(conn, rng)
-				} else {
-					r.writeLong(conn, rng, fmt.Sprintf("w%d-%d", i, n%20))
 				}
+			})
+			continue
+		}
+		longWriters.Go(func() {
+			for n := 0; n < trial.steps && r.ctx.Err() == nil; n++ {
+				r.writeLong(conn, rng, fmt.Sprintf("w%d-%d", i, n%20))
 			}
 		})
 	}
+	writers.Go(func() {
+		longWriters.Wait()
+		r.stop()
+	})
 	maintaining, enough := context.WithCancel(context.Background())
 	defer enough()
 	others.Go(func() { r.maintain(maintaining) })
@@ -342,7 +339,7 @@ func (m *mirror) follow(writers *sync.WaitGroup) {
 	writers.Wait()
 	var last time.Time
 	err := m.conn.QueryRow(context.Background(), `SELECT clock_timestamp()`).Scan(&last)
-	for end := time.Now().Add(safeTimePatience); err == nil && m.since.Before(last); {
+	for end := time.Now().Add(safeTimeTimeout); err == nil && m.since.Before(last); {
 		if time.Now().After(end) {
 			err = errors.New("the safe time does not reach the end of the writers")
 		} else {

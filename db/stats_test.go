@@ -90,8 +90,7 @@ SELECT concat_ws(' ', 'a row of no queue', s) FROM queen.stats s WHERE s.stat_ty
 // S-30, F112, F121, F131).
 func TestStatsEqualARecount(t *testing.T) {
 	t.Parallel()
-	seed := drawSeed()
-	t.Logf("seed %d", seed)
+	seed := testSeed(t)
 	h := history{t: t, rng: rand.New(rand.NewPCG(seed, 1)), conn: dbtest.New(t).Conn(t)}
 	for range 8 {
 		for range 25 {

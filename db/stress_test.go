@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	randv2 "math/rand/v2"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -14,17 +13,17 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
 )
 
 const (
-	stressQueue     = "stress"
-	stressParts     = 4
-	stressShortTime = 8 * time.Second
-	stressLongTime  = 60 * time.Second
+	stressQueue = "stress"
+	stressParts = 4
+	// stressBurst is the number of steps that a client takes before it waits for the others. Without that wait, fast
+	// clients would finish before the slow ones had done much.
+	stressBurst = 5
 )
 
 // stressPush is one segment as it was answered to a client that committed.
@@ -50,7 +49,6 @@ func (p stressPush) bytes() (n int64) {
 type stress struct {
 	t     *testing.T
 	db    *dbtest.Database
-	until time.Time
 	parts [stressParts]uuid.UUID // ids ascend
 
 	mu      sync.Mutex
@@ -59,7 +57,6 @@ type stress struct {
 	gaps    []stressGap
 	// heads and floors are lower bounds that a later reader must see.
 	heads, floors [stressParts]atomic.Int64
-	done          [10]atomic.Int64
 }
 
 // stressGap is a delivery that skipped offsets: it must begin at a log start.
@@ -86,7 +83,7 @@ func TestStressMix(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newStress(t, open(t))
-			s.run([]func(*stressClient) error{
+			s.run(testSeed(t), []func(*stressClient) error{
 				(*stressClient).pushOne, (*stressClient).pushWide, (*stressClient).pushTwice, (*stressClient).pushSavepoint,
 				(*stressClient).pushRollback, (*stressClient).settle, (*stressClient).deletePrefix, (*stressClient).readHeads,
 				(*stressClient).consume, (*stressClient).consume,
@@ -115,39 +112,31 @@ func newStress(t *testing.T, db *dbtest.Database) *stress {
 	return s
 }
 
-// run repeats every client's step until the time is over. Any error ends the
-// test: at READ COMMITTED, with locks in order, none is to be expected.
-func (s *stress) run(steps []func(*stressClient) error) {
-	limit := stressShortTime
-	if os.Getenv(modelLongEnv) != "" {
-		limit = stressLongTime
+// run gives each step function a client and repeats it a fixed number of times. Any error fails the test: none is
+// expected at READ COMMITTED when locks are taken in order.
+func (s *stress) run(seed uint64, steps []func(*stressClient) error) {
+	clients := make([]*stressClient, len(steps))
+	for i := range clients {
+		clients[i] = &stressClient{stress: s, name: fmt.Sprint("c", i), rng: randv2.New(randv2.NewPCG(uint64(i), seed))}
 	}
-	s.until = time.Now().Add(limit)
-	var wg sync.WaitGroup
-	failures := make(chan error, len(steps))
-	for i, step := range steps {
-		c := &stressClient{stress: s, name: fmt.Sprint("c", i), conn: s.db.Conn(s.t), rng: randv2.New(randv2.NewPCG(uint64(i), drawSeed()))}
-		wg.Go(func() {
-			for time.Now().Before(s.until) {
-				if err := step(c); err != nil {
-					failures <- fmt.Errorf("client %d: %w", i, err)
-					return
-				}
-				s.done[i].Add(1)
+	runStress(s.t, s.db, len(steps), sized(100, 2000), func(conn *pgx.Conn, client int) error {
+		clients[client].conn = conn
+		return steps[client](clients[client])
+	})
+	s.t.Logf("%d segments in the journal", len(s.journal))
+}
+
+// runStress runs concurrent clients, each of which calls step the given number of times on its own connection.
+func runStress(t *testing.T, db *dbtest.Database, clients, steps int, step func(conn *pgx.Conn, client int) error) {
+	t.Helper()
+	together(t, db, clients, steps/stressBurst, func(conn *pgx.Conn, client, _ int) error {
+		for range stressBurst {
+			if err := step(conn, client); err != nil {
+				return fmt.Errorf("client %d: %w", client, err)
 			}
-		})
-	}
-	wg.Wait()
-	close(failures)
-	for err := range failures {
-		s.t.Error(err)
-	}
-	counts := make([]int64, len(steps))
-	for i := range steps {
-		counts[i] = s.done[i].Load()
-		require.Positive(s.t, counts[i], "client %d did nothing", i)
-	}
-	s.t.Logf("steps of each client: %v, segments in the journal: %d", counts, len(s.journal))
+		}
+		return nil
+	}, nil)
 }
 
 // push stores up to five messages in a partition and returns what was stored;
@@ -592,33 +581,22 @@ func (s *stress) compareStored(tx pgx.Tx, part int, start int64, own []stressPus
 // call may be told to try again; nothing else, and no row stays behind.
 func TestStressDelete(t *testing.T) {
 	t.Parallel()
+	seed := testSeed(t)
 	db := dbtest.New(t)
-	until := time.Now().Add(4 * time.Second)
-	var wg sync.WaitGroup
-	failures := make(chan error, 8)
+	var rngs [8]*randv2.Rand
+	for i := range rngs {
+		rngs[i] = randv2.New(randv2.NewPCG(uint64(i), seed))
+	}
 	var retries atomic.Int64
-	for i := range 8 {
-		conn := db.Conn(t)
-		rng := randv2.New(randv2.NewPCG(uint64(i), drawSeed()))
-		wg.Go(func() {
-			for time.Now().Before(until) {
-				err := deleteStep(conn, rng, i)
-				var pgErr *pgconn.PgError
-				if errors.As(err, &pgErr) && (pgErr.Code == "40001" || pgErr.Code == "55P03") {
-					retries.Add(1)
-				} else if err != nil {
-					failures <- fmt.Errorf("client %d: %w", i, err)
-					return
-				}
-			}
-		})
-	}
-	wg.Wait()
-	close(failures)
-	for err := range failures {
-		t.Error(err)
-	}
-	t.Logf("%d calls were told to try again", retries.Load())
+	runStress(t, db, len(rngs), sized(80, 1000), func(conn *pgx.Conn, client int) error {
+		err := deleteStep(conn, rngs[client], client)
+		if state := sqlState(err); state == "40001" || state == "55P03" {
+			retries.Add(1)
+			return nil
+		}
+		return err
+	})
+	t.Logf("%d calls returned a retryable error", retries.Load())
 	checkInvariants(t, db.Conn(t))
 	for done := false; !done; {
 		done = scalar[bool](t, db, `SELECT done FROM queen.log_reclaim_step_v1(100)`)

@@ -144,7 +144,9 @@ func TestVerifyAfterCompaction(t *testing.T) {
 	conn := dbtest.New(t).Conn(t)
 	_, err := conn.Exec(ctx, `SELECT queen.configure_queue_v1('q', '{"cleanupPolicy": "compact,delete", "deleteRetentionSeconds": 0}')`)
 	require.NoError(t, err)
-	seed := drawSeed()
+	seed := testSeed(t)
+	_, err = conn.Exec(ctx, "SELECT setseed($1)", float64(seed%1000)/1000)
+	require.NoError(t, err)
 	rng := randv2.New(randv2.NewPCG(seed, 2))
 	for n := range 60 {
 		sql := `SELECT queen.push_v1('q', CASE WHEN random() < 0.2 THEN 'null' ELSE to_json(random()) END, 'p' || $1 % 2,

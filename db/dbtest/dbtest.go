@@ -9,9 +9,12 @@ package dbtest
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"log/slog"
 	"os"
+	"runtime"
+	"strconv"
 	"testing"
 	"time"
 
@@ -44,6 +47,14 @@ func WithMigrate(up func(ctx context.Context, dsn string, log *slog.Logger) erro
 // effect on the server that REGENT_TEST_DSN names.
 func WithSetting(name, value string) Option {
 	return func(h *harness) { h.settings[name] = value }
+}
+
+// WithParallelism raises the default of the -parallel flag to at least n, for packages whose tests mostly wait.
+func WithParallelism(n int) Option {
+	return func(*harness) {
+		// The command line is parsed later, so an explicit flag still wins.
+		_ = flag.Set("test.parallel", strconv.Itoa(max(n, runtime.GOMAXPROCS(0))))
+	}
 }
 
 // WithLeakOptions adds options to the goroutine-leak check.

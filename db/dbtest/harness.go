@@ -15,6 +15,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
 	"go.uber.org/goleak"
 
 	"regent.local/regent/db/embedded"
@@ -48,6 +49,7 @@ type harness struct {
 	dir       string
 	server    *embedded.Server
 	admin     *pgx.Conn
+	monitor   *pgxpool.Pool // observes the sessions of all test databases
 	templates map[string]template
 }
 
@@ -93,6 +95,9 @@ func (h *harness) start(ctx context.Context) error {
 		return fmt.Errorf("connect to the test server: %w", err)
 	}
 	h.admin = conn
+	if h.monitor, err = pgxpool.New(ctx, h.baseDSN); err != nil {
+		return fmt.Errorf("connect to the test server: %w", err)
+	}
 	return nil
 }
 
@@ -121,6 +126,9 @@ func (h *harness) close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	var errs []error
+	if h.monitor != nil {
+		h.monitor.Close()
+	}
 	if h.admin != nil {
 		for _, tmpl := range h.templates {
 			errs = append(errs, h.dropLocked(ctx, tmpl.name))
@@ -198,6 +206,9 @@ func (h *harness) makeTemplate(ctx context.Context, how string) template {
 	if err == nil {
 		err = h.migrate(ctx, dsn, slog.New(slog.DiscardHandler))
 	}
+	if err == nil {
+		err = freezeCatalogs(ctx, dsn)
+	}
 	if err != nil {
 		tmpl.err = fmt.Errorf("migrate the template database: %w", err)
 		return tmpl
@@ -206,6 +217,18 @@ func (h *harness) makeTemplate(ctx context.Context, how string) template {
 		tmpl.err = fmt.Errorf("close the template database: %w", err)
 	}
 	return tmpl
+}
+
+// freezeCatalogs vacuums the catalogs that a migration fills, so that each clone does not have to prune them and set
+// their hint bits again. Other tables are left alone, because a vacuum would change their query plans.
+func freezeCatalogs(ctx context.Context, dsn string) error {
+	conn, err := pgx.Connect(ctx, dsn)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = conn.Close(ctx) }()
+	_, err = conn.Exec(ctx, "VACUUM (FREEZE) pg_proc, pg_class, pg_attribute, pg_type, pg_index, pg_constraint, pg_rewrite")
+	return err
 }
 
 func (h *harness) hasICU(ctx context.Context) (has bool, err error) {

@@ -6,7 +6,10 @@ import (
 )
 
 // IsLong reports whether long tests are enabled. "make test-long" enables them by setting REGENT_TEST_LONG.
-func IsLong() bool { return os.Getenv("REGENT_TEST_LONG") != "" }
+// REGENT_MODEL_LONG is a synonym.
+func IsLong() bool {
+	return os.Getenv("REGENT_TEST_LONG") != "" || os.Getenv("REGENT_MODEL_LONG") != ""
+}
 
 // Long skips the test unless long tests are enabled.
 func Long(t testing.TB) {

@@ -19,7 +19,6 @@ const pollEvery = 5 * time.Millisecond
 type Session struct {
 	name   string
 	conn   *pgx.Conn
-	watch  *pgx.Conn
 	cancel context.CancelFunc
 	ctx    context.Context
 	// running holds the statement that Go started, until Wait.
@@ -32,7 +31,7 @@ type Session struct {
 // failures. It is closed when the test ends, with what it still runs.
 func (db *Database) Session(t testing.TB, name string) *Session {
 	t.Helper()
-	s := &Session{name: name, conn: db.connect(t, name), watch: db.connect(t, name+" (watched)")}
+	s := &Session{name: name, conn: db.connect(t, name)}
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	t.Cleanup(s.close)
 	return s
@@ -110,7 +109,7 @@ func (s *Session) awaitBlocked(ctx context.Context) error {
 	for {
 		var blocked bool
 		// By a session or a prepared transaction (0): autovacuum takes a lock for a moment, too.
-		err := s.watch.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_stat_activity
+		err := shared.monitor.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_stat_activity
 			WHERE pid = $1 AND state = 'active' AND wait_event_type = 'Lock') AND EXISTS (
 			SELECT FROM unnest(pg_blocking_pids($1)) b (pid)
 			WHERE b.pid = 0 OR b.pid IN (SELECT a.pid FROM pg_stat_activity a WHERE a.backend_type = 'client backend'))`, int32(s.PID())).Scan(&blocked)
