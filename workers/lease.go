@@ -54,9 +54,9 @@ func Singleton(q db.Querier, task string, period time.Duration, loop *Loop) *Loo
 
 // claim is a claim that was won.
 type claim struct {
-	lease *Lease
-	fence int64
-	keeps time.Duration
+	lease    *Lease
+	fence    int64
+	duration time.Duration
 }
 
 // claim tries for the task. It answers nil when it is not due here and now.
@@ -74,7 +74,7 @@ func (l *Lease) claim(ctx context.Context) (*claim, error) {
 	if len(rows) == 0 {
 		return nil, nil
 	}
-	return &claim{lease: l, fence: rows[0].Fence, keeps: time.Duration(rows[0].LeaseMs) * time.Millisecond}, nil
+	return &claim{lease: l, fence: rows[0].Fence, duration: time.Duration(rows[0].LeaseMs) * time.Millisecond}, nil
 }
 
 // holder names the instance for people.
@@ -91,19 +91,19 @@ func (l *Lease) holder() string {
 
 // keep renews the claim again and again until done is called. It ends the
 // context that it returns when the claim is lost.
-func (c *claim) keep(ctx context.Context) (kept context.Context, done func()) {
-	kept, cancel := context.WithCancel(ctx)
+func (c *claim) keepAlive(ctx context.Context) (claimCtx context.Context, done func()) {
+	claimCtx, cancel := context.WithCancel(ctx)
 	stopped := make(chan struct{})
 	go func() {
 		defer close(stopped)
-		for wait(kept, cmp.Or(c.lease.Renew, c.keeps/3)) {
-			held, err := c.lease.Queries.RenewTask(kept, c.lease.Task, c.fence)
+		for wait(claimCtx, cmp.Or(c.lease.Renew, c.duration/3)) {
+			held, err := c.lease.Queries.RenewTask(claimCtx, c.lease.Task, c.fence)
 			if err == nil && !held {
 				cancel()
 			}
 		}
 	}()
-	return kept, func() { cancel(); <-stopped }
+	return claimCtx, func() { cancel(); <-stopped }
 }
 
 // release ends the claim. A failure is harmless: the claim runs out.

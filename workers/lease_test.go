@@ -81,27 +81,38 @@ func TestSingletonAfterAnError(t *testing.T) {
 	poll(t, d, `SELECT runs = 0 AND fence = 3 AND lease_until IS NULL AND next_due_at <= clock_timestamp() FROM queen.maintenance_leases`)
 }
 
+// claimCounter is a Querier that counts attempts to claim a task.
+type claimCounter struct {
+	db.Querier
+	attempts atomic.Int32
+}
+
+func (c *claimCounter) ClaimTask(ctx context.Context, task, holder string) ([]db.TaskClaimRow, error) {
+	c.attempts.Add(1)
+	return c.Querier.ClaimTask(ctx, task, holder)
+}
+
 // TestSingletonPausesAndRecovers: a paused task runs nowhere (S-9); a claim whose
 // holder was killed runs out (S-7).
 func TestSingletonPausesAndRecovers(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
-	q := db.New(d.Pool)
+	counter := &claimCounter{Querier: db.New(d.Pool)}
 	for _, sql := range []string{
 		`SELECT queen.log_register_task_v1('t', 3600000)`,
 		`SELECT queen.log_claim_task_v1('t', 'killed')`,
-		`UPDATE queen.maintenance_leases SET enabled = false, lease_until = clock_timestamp() + interval '200 ms'`,
+		`UPDATE queen.maintenance_leases SET enabled = false, lease_until = clock_timestamp() - interval '1 ms'`,
 	} {
 		_, err := d.Pool.Exec(t.Context(), sql)
 		require.NoError(t, err, sql)
 	}
 	var runs atomic.Int32
-	stop := workers.Start(t.Context(), task(q, "a", time.Hour, func(context.Context) (workers.Result, error) {
+	stop := workers.Start(t.Context(), task(counter, "a", time.Hour, func(context.Context) (workers.Result, error) {
 		runs.Add(1)
 		return workers.Result{Done: true}, nil
 	}))
 	defer stop()
-	time.Sleep(300 * time.Millisecond)
+	require.Eventually(t, func() bool { return counter.attempts.Load() > 2 }, 30*time.Second, 5*time.Millisecond)
 	require.Zero(t, runs.Load(), "paused")
 	_, err := d.Pool.Exec(t.Context(), `UPDATE queen.maintenance_leases SET enabled = true`)
 	require.NoError(t, err)

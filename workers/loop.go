@@ -12,6 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sethvargo/go-retry"
+
 	"regent.local/regent/db"
 )
 
@@ -69,35 +71,36 @@ const maxBackoff = 30 * time.Second
 // Run runs the loop until ctx ends. It returns when the running step has
 // returned; it never returns an error, since a failed step is retried later.
 func (l *Loop) Run(ctx context.Context) {
-	pause := l.jitter()
-	failures := 0
-	for wait(ctx, pause) {
-		if err := l.turn(ctx); err != nil && ctx.Err() == nil {
-			failures++
-			l.Log.Warn("maintenance step failed", "loop", l.Name, "failures", failures, "error", err)
-		} else {
-			failures = 0
-		}
-		pause = l.pause(failures) + l.jitter()
+	for pause := l.jitter(); wait(ctx, pause); pause = l.Every + l.jitter() {
+		failures := 0
+		// Retries are unlimited, so Do fails only when ctx ends.
+		_ = retry.Do(ctx, l.backoff(), func(ctx context.Context) error {
+			err := l.runIfDue(ctx)
+			if err != nil && ctx.Err() == nil {
+				failures++
+				l.Log.Warn("maintenance step failed", "loop", l.Name, "failures", failures, "error", err)
+			}
+			return retry.RetryableError(err)
+		})
 	}
 }
 
 // turn drains the step; where the loop has a lease, only if it wins the claim.
-func (l *Loop) turn(ctx context.Context) error {
+func (l *Loop) runIfDue(ctx context.Context) error {
 	if l.Lease == nil {
 		return l.drain(ctx)
 	}
-	won, err := l.Lease.claim(ctx)
-	if won == nil {
+	claimed, err := l.Lease.claim(ctx)
+	if claimed == nil {
 		return err
 	}
-	kept, done := won.keep(ctx)
-	err = l.drain(kept)
-	lost := kept.Err() != nil
+	claimCtx, done := claimed.keepAlive(ctx)
+	err = l.drain(claimCtx)
+	lost := claimCtx.Err() != nil
 	done()
 	// A run that was broken off leaves the task due.
-	if held, failed := won.release(ctx, err == nil && !lost); failed != nil || !held {
-		l.Log.Warn("maintenance claim was not released", "loop", l.Name, "task", l.Lease.Task, "error", failed)
+	if held, releaseErr := claimed.release(ctx, err == nil && !lost); releaseErr != nil || !held {
+		l.Log.Warn("maintenance claim was not released", "loop", l.Name, "task", l.Lease.Task, "error", releaseErr)
 	}
 	if lost {
 		return nil
@@ -130,16 +133,13 @@ func (l *Loop) once(ctx context.Context) (Result, error) {
 	return l.Step(ctx)
 }
 
-// pause doubles with every failure in a row, up to maxBackoff.
-func (l *Loop) pause(failures int) time.Duration {
-	pause := l.Every
-	for range failures {
-		if pause >= maxBackoff {
-			return maxBackoff
-		}
-		pause *= 2
-	}
-	return pause
+// backoff doubles the interval after each consecutive failure, up to maxBackoff, and adds the loop's jitter.
+func (l *Loop) backoff() retry.Backoff {
+	doubling := retry.WithCappedDuration(maxBackoff, retry.NewExponential(max(2*l.Every, time.Nanosecond)))
+	return retry.BackoffFunc(func() (time.Duration, bool) {
+		pause, stop := doubling.Next()
+		return pause + l.jitter(), stop
+	})
 }
 
 func (l *Loop) jitter() time.Duration {

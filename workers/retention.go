@@ -1,48 +1,54 @@
 package workers
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
 	"time"
 
 	"github.com/google/uuid"
+	"golang.org/x/sync/errgroup"
 
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
 )
 
-// RetentionConfig are the knobs of the sweep. The zero value of a field is its
-// default.
+// RetentionConfig configures the retention loop. A zero field selects its default.
 type RetentionConfig struct {
-	Every       time.Duration // time between two sweeps over all servers; 5 s
-	BatchSize   int           // segments a step takes at most, 1 to 10000; 1000
-	Parallelism int           // partitions swept side by side, 1 to 16; 1
-	DueCap      int           // partitions of a kind that one sweep lists; BatchSize * Parallelism * 5
-	KeepEmpty   bool          // leave empty partitions alone
-	CleanupDays int           // days without use after which an empty partition goes, at least 1; 30
-	MetricsDays int           // days after which metrics and audit rows go, at least 1; 90
+	Every       time.Duration // interval between sweeps across all servers; default 5 s
+	BatchSize   int           // maximum segments per step, 1 to 10000; default 1000
+	Parallelism int           // partitions processed concurrently, 1 to 16; default 1
+	DueCap      int           // maximum partitions of each kind listed per sweep; default BatchSize * Parallelism * 5
+	KeepEmpty   bool          // never delete empty partitions
+	CleanupDays int           // days without use before an empty partition is deleted; default 30
+	MetricsDays int           // days before metrics and audit rows are deleted; default 90
 }
 
+// The phases of a sweep, as numbered by the Phase column of db.RetentionDueRow.
 const (
-	cleanupEvery = time.Minute
-	// A limit of size that was lowered reaches a partition that nobody pushes to
-	// within sizeLookEvery.
-	sizeLookEvery = time.Minute
-	maxSkip       = 1 << 10 // most sweeps that a partition without anything to take is passed over
-	// A partition gets sweepSteps steps before the others have their turn, however much it holds.
+	phaseRetention    = 1 // delete segments by age, completion or size
+	phasePurgeHashes  = 2 // delete expired rows of the deduplication index
+	phaseEvictMaxWait = 3 // evict segments older than maxWaitTimeSeconds
+)
+
+const (
+	// fullScanEvery is how soon a lowered size limit is applied to a partition that receives no pushes.
+	fullScanEvery = time.Minute
+	// sweepSteps is the maximum number of steps for one partition in one sweep.
 	sweepSteps = 100
+	// maxSkip is the maximum number of sweeps that skip a partition with nothing to delete.
+	maxSkip = 1 << 10
+	// maxSkipped limits how many such partitions are tracked.
 	maxSkipped = 100_000
 )
 
-// Retention is the loop that deletes what the rules of the queues let go, old
-// hash rows, partitions that nobody uses, and old metrics. One server of all
-// sweeps at a time. A partition that fails is logged and tried again by the next
-// sweep; it stops no other.
+// Retention returns the loop that applies the queues' retention rules and deletes expired deduplication rows, unused
+// partitions and old metrics. It runs on one server at a time. A partition that fails is logged and retried by the
+// next sweep, and does not affect the others.
 func Retention(q db.Querier, cfg RetentionConfig, log *slog.Logger) *Loop {
-	s := &sweeper{q: q, cfg: cfg.withDefaults(), log: log, fruitless: map[uuid.UUID]skipped{}}
+	s := &sweeper{q: q, cfg: cfg.withDefaults(), log: log, backoffs: map[uuid.UUID]partitionBackoff{}}
 	s.cleanup = Lease{Task: "partition_cleanup", Period: cleanupEvery, Queries: q}
 	return Singleton(q, "retention", s.cfg.Every, &Loop{Name: "retention", Log: log, Step: s.sweep})
 }
@@ -68,76 +74,74 @@ func (c RetentionConfig) withDefaults() RetentionConfig {
 	return c
 }
 
-// skipped is a partition that is due by its age but held nothing that may go,
-// as when a group has not consumed it: it is passed over for a while.
-type skipped struct {
-	until int // number of the sweep that looks again
+// partitionBackoff is the backoff state of a partition that is due by age but had nothing to delete, for example because a
+// group has not consumed it.
+type partitionBackoff struct {
+	until int // the next sweep that visits the partition
 	pause int
 }
 
-// sweeper carries from one sweep to the next what saves useless looks. Losing it
-// costs nothing but those looks.
+// sweeper holds state that avoids unnecessary scans in later sweeps. Losing it does not affect correctness.
 type sweeper struct {
-	q         db.Querier
-	cfg       RetentionConfig
-	log       *slog.Logger
-	cleanup   Lease
-	number    int
-	fruitless map[uuid.UUID]skipped
-	written   *time.Time // limits of size look at what was written since
-	lookedAll time.Time
+	q            db.Querier
+	cfg          RetentionConfig
+	log          *slog.Logger
+	cleanup      Lease
+	number       int
+	backoffs     map[uuid.UUID]partitionBackoff
+	written      *time.Time // size limits are checked for partitions written after this time
+	lastFullScan time.Time
 }
 
-// swept is the account of one sweep.
-type swept struct {
+// sweepTotals holds the totals of one sweep.
+type sweepTotals struct {
 	mu         sync.Mutex
 	queues     map[uuid.UUID]bool
 	due        int
 	backedOff  int
-	again      bool // a partition had more than its turn
+	again      bool // a partition reached sweepSteps
 	segments   int64
 	txns       int64
 	evicted    int64
 	partitions int64
 	metrics    int64
 	failed     int
-	firstFault error
+	firstErr   error
 }
 
-// sweep is one cycle: the work list, its three phases, partition cleanup and the
-// purge of metrics, each step a transaction of its own.
+// sweep lists the due partitions, runs the three phases and cleans up. Each step is its own transaction.
 func (s *sweeper) sweep(ctx context.Context) (Result, error) {
 	began := time.Now()
 	s.number++
 	due, sum, err := s.list(ctx)
 	if err != nil {
-		return Result{}, fmt.Errorf("list what is due: %w", err)
+		return Result{}, fmt.Errorf("list due partitions: %w", err)
 	}
-	for phase := int32(1); phase <= 3; phase++ {
-		s.phase(ctx, due, phase, sum)
+	for _, phase := range []int32{phaseRetention, phasePurgeHashes, phaseEvictMaxWait} {
+		s.runPhase(ctx, due, phase, sum)
 	}
-	s.tidy(ctx, sum)
-	s.tell(sum, time.Since(began))
+	s.cleanUp(ctx, sum)
+	s.logSummary(sum, time.Since(began))
 	if ctx.Err() != nil {
 		return Result{}, ctx.Err()
 	}
 	worked := int(sum.segments + sum.txns + sum.evicted + sum.partitions + sum.metrics)
-	// What was cut short is followed by the next sweep at once, while it helps.
+	// A sweep that reached a limit is repeated immediately, as long as it makes progress.
 	return Result{Worked: worked, Done: sum.failed > 0 || sum.due < s.cfg.DueCap && !sum.again || worked == 0}, nil
 }
 
-// list asks for the work, without the partitions that are passed over.
-func (s *sweeper) list(ctx context.Context) ([]db.RetentionDueRow, *swept, error) {
+// list returns the due partitions, except those in backoff.
+func (s *sweeper) list(ctx context.Context) ([]db.RetentionDueRow, *sweepTotals, error) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	skip := []uuid.UUID{}
-	for id, f := range s.fruitless {
+	for id, f := range s.backoffs {
 		if f.until > s.number {
 			skip = append(skip, id)
 		}
 	}
 	since := s.written
-	if time.Since(s.lookedAll) > sizeLookEvery {
+	if time.Since(s.lastFullScan) > fullScanEvery {
 		since = nil
 	}
 	due, err := s.q.RetentionDue(ctx, db.RetentionDueParams{MaxRows: int32(s.cfg.DueCap), Skip: skip, WrittenSince: since})
@@ -145,52 +149,44 @@ func (s *sweeper) list(ctx context.Context) ([]db.RetentionDueRow, *swept, error
 		return nil, nil, err
 	}
 	if since == nil {
-		s.lookedAll = time.Now()
+		s.lastFullScan = time.Now()
 	}
 	if len(due) > 0 {
 		s.written = &due[0].At
 	}
-	return due, &swept{queues: map[uuid.UUID]bool{}, due: len(due), backedOff: len(skip)}, nil
+	return due, &sweepTotals{queues: map[uuid.UUID]bool{}, due: len(due), backedOff: len(skip)}, nil
 }
 
-// phase runs the steps of one phase, some partitions side by side.
-func (s *sweeper) phase(ctx context.Context, due []db.RetentionDueRow, phase int32, sum *swept) {
-	work := make(chan db.RetentionDueRow)
-	var running sync.WaitGroup
-	for range s.cfg.Parallelism {
-		running.Go(func() {
-			for row := range work {
-				s.partition(ctx, row, sum)
-			}
-		})
-	}
+// runPhase processes the due partitions of one phase, Parallelism at a time.
+func (s *sweeper) runPhase(ctx context.Context, due []db.RetentionDueRow, phase int32, sum *sweepTotals) {
+	var group errgroup.Group
+	group.SetLimit(s.cfg.Parallelism)
 	for _, row := range due {
 		if row.Phase == phase && ctx.Err() == nil {
-			work <- row
+			group.Go(func() error { return s.sweepPartition(ctx, row, sum) })
 		}
 	}
-	close(work)
-	running.Wait()
+	// The group has no context, so a failed partition does not cancel the others.
+	sum.firstErr = cmp.Or(sum.firstErr, group.Wait())
 }
 
-// partition takes steps on one partition until nothing is left, or only what
-// came since: where somebody pushes all the time, a limit of size always finds
-// a little more, and the other partitions would wait for ever.
-func (s *sweeper) partition(ctx context.Context, row db.RetentionDueRow, sum *swept) {
+// sweepPartition runs steps on one partition until it has caught up. It does not always wait for Done: under
+// constant pushes a size limit finds more to delete each time, which would starve the other partitions.
+func (s *sweeper) sweepPartition(ctx context.Context, row db.RetentionDueRow, sum *sweepTotals) error {
 	taken, idle, caughtUp := int64(0), 0, 0
 	for n := 1; ctx.Err() == nil; n++ {
 		step, err := s.step(ctx, row)
 		if err != nil {
-			sum.fault(row, err)
-			return
+			sum.addFailure()
+			return fmt.Errorf("queue %q, partition %s: %w", row.Queue, row.PartitionID, dberr.From(err))
 		}
 		taken += int64(step.Segments)
 		sum.add(row, step)
-		// Twice nothing though not done: somebody else holds it.
+		// Two steps without progress mean that another transaction holds the partition.
 		if step.Segments+step.Reclaimed == 0 {
 			idle++
 		}
-		// What one step hid the next one deletes.
+		// A step deletes the rows that the previous one hid, so catching up takes two.
 		if max(step.Segments, step.Reclaimed) < int32(s.cfg.BatchSize) {
 			caughtUp++
 		}
@@ -198,13 +194,14 @@ func (s *sweeper) partition(ctx context.Context, row db.RetentionDueRow, sum *sw
 			break
 		}
 		if n >= sweepSteps {
-			sum.hurry()
+			sum.requestRepeat()
 			break
 		}
 	}
-	if row.Phase == 1 && ctx.Err() == nil {
-		s.remember(row.PartitionID, taken > 0, sum)
+	if row.Phase == phaseRetention && ctx.Err() == nil {
+		s.updateBackoff(row.PartitionID, taken > 0, sum)
 	}
+	return nil
 }
 
 func (s *sweeper) step(ctx context.Context, row db.RetentionDueRow) (db.RetentionStepRow, error) {
@@ -212,121 +209,63 @@ func (s *sweeper) step(ctx context.Context, row db.RetentionDueRow) (db.Retentio
 	defer cancel()
 	rows := int32(s.cfg.BatchSize)
 	switch row.Phase {
-	case 1:
+	case phaseRetention:
 		return s.q.RetentionStep(ctx, db.RetentionStepParams{
 			PartitionID: row.PartitionID, AgeBefore: row.AgeBefore, CompletedBefore: row.CompletedBefore, MaxBytes: row.MaxBytes,
 			MaxMessages: row.MaxMessages, IdleGroups: row.IdleGroups, IdleBefore: row.IdleBefore, MaxRows: rows,
 		})
-	case 2:
+	case phasePurgeHashes:
 		return s.q.PurgeHashesStep(ctx, db.PurgeHashesStepParams{PartitionID: row.PartitionID, Before: *row.Before, MaxRows: rows})
-	default:
+	default: // phaseEvictMaxWait
 		return s.q.EvictMaxWaitStep(ctx, db.EvictMaxWaitStepParams{PartitionID: row.PartitionID, Before: *row.Before, MaxRows: rows})
 	}
 }
 
-// remember doubles the pause of a partition that was visited for nothing.
-func (s *sweeper) remember(id uuid.UUID, fruitful bool, sum *swept) {
+// updateBackoff doubles the backoff of a partition that had nothing to delete, and otherwise clears it.
+func (s *sweeper) updateBackoff(id uuid.UUID, deleted bool, sum *sweepTotals) {
 	sum.mu.Lock()
 	defer sum.mu.Unlock()
-	f, known := s.fruitless[id]
+	f, known := s.backoffs[id]
 	switch {
-	case fruitful:
-		delete(s.fruitless, id)
-	case known || len(s.fruitless) < maxSkipped:
+	case deleted:
+		delete(s.backoffs, id)
+	case known || len(s.backoffs) < maxSkipped:
 		f.pause = min(max(2*f.pause, 1), maxSkip)
 		f.until = s.number + 1 + f.pause
-		s.fruitless[id] = f
+		s.backoffs[id] = f
 	}
 }
 
-// tidy deletes partitions that nobody uses, at most once a minute over all
-// servers, and old metrics. Neither may fail the sweep, whose deletes stand.
-func (s *sweeper) tidy(ctx context.Context, sum *swept) {
-	if err := s.cleanUp(ctx, sum); err != nil && ctx.Err() == nil {
-		s.log.Warn("partition cleanup failed", "error", err)
-	}
-	n, err := drainSteps(ctx, func(ctx context.Context) (db.StepRow, error) {
-		return s.q.PurgeMetricsStep(ctx, int32(s.cfg.MetricsDays), int32(s.cfg.BatchSize))
-	})
-	sum.metrics = n
-	if err != nil && ctx.Err() == nil {
-		s.log.Warn("metrics purge failed", "error", err)
-	}
-}
-
-// cleanUp is what runs once a minute: partition cleanup, where it is on, and old
-// notes of the activity of groups.
-func (s *sweeper) cleanUp(ctx context.Context, sum *swept) error {
-	won, err := s.cleanup.claim(ctx)
-	if won == nil {
-		return err
-	}
-	kept, done := won.keep(ctx)
-	if !s.cfg.KeepEmpty {
-		sum.partitions, err = drainSteps(kept, func(ctx context.Context) (db.StepRow, error) {
-			return s.q.CleanupPartitionsStep(ctx, int32(s.cfg.CleanupDays), int32(min(s.cfg.BatchSize, 1000)))
-		})
-	}
-	_, forgot := drainSteps(kept, func(ctx context.Context) (db.StepRow, error) {
-		return s.q.ForgetGroupsStep(ctx, int32(s.cfg.BatchSize))
-	})
-	done()
-	// A failed cleanup waits its minute, too: it must not slow every sweep down.
-	_, failed := won.release(ctx, true)
-	return errors.Join(err, forgot, failed)
-}
-
-// drainSteps runs a step until it is done and sums up what it did.
-func drainSteps(ctx context.Context, step func(context.Context) (db.StepRow, error)) (worked int64, err error) {
-	for ctx.Err() == nil {
-		bounded, cancel := context.WithTimeout(ctx, stepTimeout)
-		row, err := step(bounded)
-		cancel()
-		if err != nil {
-			return worked, err
-		}
-		worked += int64(row.Worked)
-		if row.Done {
-			break
-		}
-	}
-	return worked, ctx.Err()
-}
-
-// add enters a step into the account. Sweeps count segments and hash rows; how
-// many messages went stands in queen.retention_history.
-func (w *swept) add(row db.RetentionDueRow, step db.RetentionStepRow) {
+// add counts the segments or deduplication rows of a step. Message counts are in queen.retention_history.
+func (w *sweepTotals) add(row db.RetentionDueRow, step db.RetentionStepRow) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.queues[row.QueueID] = true
 	switch row.Phase {
-	case 1:
+	case phaseRetention:
 		w.segments += int64(step.Segments)
-	case 2:
+	case phasePurgeHashes:
 		w.txns += int64(step.Segments)
-	default:
+	default: // phaseEvictMaxWait
 		w.evicted += int64(step.Segments)
 	}
 }
 
-// hurry asks for another sweep at once.
-func (w *swept) hurry() {
+// requestRepeat requests another sweep immediately.
+func (w *sweepTotals) requestRepeat() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.again = true
 }
 
-func (w *swept) fault(row db.RetentionDueRow, err error) {
+func (w *sweepTotals) addFailure() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.failed++
-	if w.firstFault == nil {
-		w.firstFault = fmt.Errorf("queue %q, partition %s: %w", row.Queue, row.PartitionID, dberr.From(err))
-	}
 }
 
-// tell logs one line for a sweep that deleted something, and one for what failed.
-func (s *sweeper) tell(sum *swept, took time.Duration) {
+// logSummary logs the totals, at info level if anything was deleted, and warns about failures.
+func (s *sweeper) logSummary(sum *sweepTotals, took time.Duration) {
 	level := slog.LevelDebug
 	if sum.segments+sum.txns+sum.evicted+sum.partitions+sum.metrics > 0 {
 		level = slog.LevelInfo
@@ -335,40 +274,6 @@ func (s *sweeper) tell(sum *swept, took time.Duration) {
 		"txns_purged", sum.txns, "max_wait_evicted", sum.evicted, "partitions_deleted", sum.partitions, "metrics_purge", sum.metrics,
 		"due", sum.due, "backed_off", sum.backedOff, "failed", sum.failed, "elapsed_ms", took.Milliseconds())
 	if sum.failed > 0 {
-		s.log.Warn("retention failed on some partitions; the next sweep tries them again", "failed", sum.failed, "error", sum.firstFault)
+		s.log.Warn("retention failed on some partitions; the next sweep retries them", "failed", sum.failed, "error", sum.firstErr)
 	}
-}
-
-// walkEvery is the pause between two walks over all partitions when the
-// configuration names none.
-const walkEvery = 24 * time.Hour
-
-// RetentionWalk is the loop that once a day holds the times by which partitions
-// become due against what is stored, and mends them. Every 0 is a day.
-func RetentionWalk(q db.Querier, every time.Duration, log *slog.Logger) *Loop {
-	if every <= 0 {
-		every = walkEvery
-	}
-	var after uuid.UUID
-	mended := 0
-	return Singleton(q, "retention_watermark", every, &Loop{
-		Name: "retention walk", Timeout: stepTimeout, Log: log,
-		Step: func(ctx context.Context) (Result, error) {
-			row, err := q.WalkWatermarksStep(ctx, after, 5000)
-			if err != nil {
-				return Result{}, fmt.Errorf("check when partitions are due: %w", err)
-			}
-			mended += int(row.Mended)
-			if row.LastID != nil {
-				after = *row.LastID
-			}
-			if row.Done {
-				if mended > 0 {
-					log.Warn("partitions had wrong times of their oldest message or hash; mended", "partitions", mended)
-				}
-				after, mended = uuid.Nil, 0
-			}
-			return Result{Worked: int(row.Worked), Done: row.Done}, nil
-		},
-	})
 }

@@ -17,18 +17,18 @@ import (
 )
 
 // lines is a log that a test may read while a loop writes.
-type lines struct {
+type logBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
 }
 
-func (l *lines) Write(p []byte) (int, error) {
+func (l *logBuffer) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.Write(p)
 }
 
-func (l *lines) String() string {
+func (l *logBuffer) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.String()
@@ -72,7 +72,7 @@ func TestRetentionLoop(t *testing.T) {
 	require.NoError(t, err)
 	_, err = held.Exec(t.Context(), `SELECT FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'a' AND p.name = 'p1' FOR NO KEY UPDATE OF p`)
 	require.NoError(t, err)
-	var out lines
+	var out logBuffer
 	pool := d.Pool
 	loop := workers.Retention(db.New(pool), workers.RetentionConfig{BatchSize: 2, Parallelism: 4}, slog.New(slog.NewTextHandler(&out, nil)))
 	loop.Every, loop.Jitter = 50*time.Millisecond, 0
@@ -160,7 +160,7 @@ func TestRetentionOfABusyPartition(t *testing.T) {
 		aged(t, d, 1, "other")
 		_, err = d.Pool.Exec(t.Context(), `UPDATE queen.log_partitions SET oldest_live_at = oldest_live_at - interval '1 day' WHERE name = 'Default'`)
 		require.NoError(t, err)
-		var out lines
+		var out logBuffer
 		loop := workers.Retention(pushing{Querier: db.New(d.Pool), d: d}, workers.RetentionConfig{BatchSize: batch}, slog.New(slog.NewTextHandler(&out, nil)))
 		stop := workers.Start(t.Context(), loop)
 		poll(t, d, `SELECT count(*) = 1 FROM queen.retention_history WHERE retention_type = 'retention'`)
@@ -177,7 +177,7 @@ func TestRetentionBacksOff(t *testing.T) {
 	aged(t, d, 1, "q")
 	_, err := d.Pool.Exec(t.Context(), `SELECT queen.configure_queue_v1('q', '{"retentionSeconds": 0, "completedRetentionSeconds": 1}'), (SELECT count(*) FROM queen.pop_v1('q', 1, 'g', p_subscription_mode => 'all'))`)
 	require.NoError(t, err)
-	var out lines
+	var out logBuffer
 	log := slog.New(slog.NewTextHandler(&out, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	var loops []*workers.Loop
 	for range 2 {
@@ -202,7 +202,7 @@ func TestRetentionWalk(t *testing.T) {
 	aged(t, d, 3, "q")
 	_, err := d.Pool.Exec(t.Context(), `UPDATE queen.log_partitions SET oldest_live_at = NULL`)
 	require.NoError(t, err)
-	var out lines
+	var out logBuffer
 	stop := workers.Start(t.Context(), workers.RetentionWalk(db.New(d.Pool), 0, slog.New(slog.NewTextHandler(&out, nil))))
 	defer stop()
 	poll(t, d, `SELECT bool_and(oldest_live_at IS NOT NULL) FROM queen.log_partitions`)

@@ -1,11 +1,9 @@
 package workers_test
 
 import (
-	"bytes"
 	"context"
 	"log/slog"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -15,24 +13,6 @@ import (
 	"regent.local/regent/db/dbtest"
 	"regent.local/regent/workers"
 )
-
-// logBuffer is a writer for several goroutines.
-type logBuffer struct {
-	mu  sync.Mutex
-	all bytes.Buffer
-}
-
-func (b *logBuffer) Write(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.all.Write(p)
-}
-
-func (b *logBuffer) String() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.all.String()
-}
 
 // TestStatsLoops: two servers share the count of what queues keep and owe; the
 // lane measures its two columns; the summary is logged; a task that is paused
