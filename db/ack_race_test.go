@@ -25,7 +25,7 @@ func newAckRace(t *testing.T) ackRace {
 	return ackRace{r, r.take(r.a)}
 }
 
-// take claims all for group g and answers the lease.
+// take leases all messages for group g and returns the lease id.
 func (r race) take(s *dbtest.Session) string {
 	r.t.Helper()
 	s.Exec(r.t, popLease)
@@ -33,15 +33,14 @@ func (r race) take(s *dbtest.Session) string {
 	return lease
 }
 
-// ack is the statement that gives messages of p a status under a lease; it
-// answers the error of each, or ok.
+// ack builds a statement that acks messages of p under a lease. It returns each message's error, or ok.
 func (r race) ack(lease, status, ids string) string {
-	return fmt.Sprintf(`SELECT coalesce(split_part(a.error, ':', 1), 'ok') FROM queen.ack_v1('%s', '{%s}', nullif('%s', ''), 'g', '%s', 'why') a`, r.lane(), ids, lease, status)
+	return fmt.Sprintf(`SELECT coalesce(split_part(a.error, ':', 1), 'ok') FROM queen.ack_v1('%s', '{%s}', nullif('%s', ''), 'g', '%s', 'why') a`, r.partitionID(), ids, lease, status)
 }
 
 const invalidLease = "invalid or expired lease"
 
-// F058: an ack that waited for the one who took the batch over is refused.
+// An ack that waited while another consumer took over the batch is rejected.
 func TestLateAckAfterTakeover(t *testing.T) {
 	t.Parallel()
 	for _, status := range []string{"completed", "failed", "retry", "dlq"} {
@@ -56,7 +55,7 @@ func TestLateAckAfterTakeover(t *testing.T) {
 			r.done(r.a)
 			r.got(r.a, invalidLease, invalidLease)
 			require.Equal(t, []string{fmt.Sprintf("-1 2 %s 0 2", second)}, column[string](t, r.db,
-				"SELECT concat_ws(' ', committed, batch_end, worker_id, batch_retry_count, attempt_count) FROM queen.log_consumers"), "F058: the new owner is untouched")
+				"SELECT concat_ws(' ', committed, batch_end, worker_id, batch_retry_count, attempt_count) FROM queen.log_consumers"), "the new owner is untouched")
 			r.wants(r.b, r.ack(second, "completed", "m0,m1,m2"), "ok", "ok", "ok")
 			r.check()
 		})
@@ -74,19 +73,18 @@ func TestLateAckAfterTakeover(t *testing.T) {
 	})
 }
 
-// A-24, W-20: acks of one cursor wait for each other, judge what the other left,
-// and never move it down.
+// Acks of one cursor are serialized, see each other's result and never move the cursor back.
 func TestAcksOfOneCursor(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		first, second string // ids, both completed under the lease
-		answers       []any
+		results       []any
 		cursor        int64
 	}{
-		"upward":     {"m0", "m1", []any{"ok"}, 1},
-		"downward":   {"m1", "m0", []any{"ok"}, 1}, // a noop
-		"the same":   {"m0,m1", "m0,m1", []any{"ok", "ok"}, 1},
-		"past a end": {"m0,m1,m2", "m1", []any{invalidLease}, 2},
+		"upward":       {"m0", "m1", []any{"ok"}, 1},
+		"downward":     {"m1", "m0", []any{"ok"}, 1}, // a noop
+		"same ack":     {"m0,m1", "m0,m1", []any{"ok", "ok"}, 1},
+		"past the end": {"m0,m1,m2", "m1", []any{invalidLease}, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newAckRace(t)
@@ -95,12 +93,12 @@ func TestAcksOfOneCursor(t *testing.T) {
 			r.blocked(r.b, r.ack(r.lease, "completed", c.second))
 			r.a.Exec(t, commit)
 			r.done(r.b)
-			r.got(r.b, c.answers...)
+			r.got(r.b, c.results...)
 			require.Equal(t, c.cursor, r.cursor())
 			r.check()
 		})
 	}
-	t.Run("two failures charge once", func(t *testing.T) {
+	t.Run("two failures count as one retry", func(t *testing.T) {
 		r := newAckRace(t)
 		r.a.Exec(t, begin)
 		r.a.Exec(t, r.ack(r.lease, "failed", "m0"))
@@ -108,7 +106,7 @@ func TestAcksOfOneCursor(t *testing.T) {
 		r.a.Exec(t, commit)
 		r.done(r.b)
 		r.got(r.b, invalidLease)
-		require.Equal(t, int32(1), scalar[int32](t, r.db, "SELECT batch_retry_count FROM queen.log_consumers"), "A-18")
+		require.Equal(t, int32(1), scalar[int32](t, r.db, "SELECT batch_retry_count FROM queen.log_consumers"))
 		r.check()
 	})
 	t.Run("lease-less, downward", func(t *testing.T) {
@@ -118,13 +116,13 @@ func TestAcksOfOneCursor(t *testing.T) {
 		r.blocked(r.b, r.ack("", "completed", "m0"))
 		r.a.Exec(t, commit)
 		r.done(r.b)
-		require.Equal(t, int64(1), r.cursor(), "W-20")
+		require.Equal(t, int64(1), r.cursor())
 		r.check()
 	})
 	t.Run("positional, downward", func(t *testing.T) {
 		r := newAckRace(t)
 		upto := func(n int) string {
-			return fmt.Sprintf("SELECT success FROM queen.log_ack_upto_v1('{%s}', '{g}', '{%s}', '{%d}')", r.lane(), r.lease, n)
+			return fmt.Sprintf("SELECT success FROM queen.log_ack_upto_v1('{%s}', '{g}', '{%s}', '{%d}')", r.partitionID(), r.lease, n)
 		}
 		r.a.Exec(t, begin)
 		r.wants(r.a, upto(1), true)
@@ -132,12 +130,12 @@ func TestAcksOfOneCursor(t *testing.T) {
 		r.a.Exec(t, commit)
 		r.done(r.b)
 		r.got(r.b, true)
-		require.Equal(t, int64(1), r.cursor(), "W-20")
+		require.Equal(t, int64(1), r.cursor())
 		r.check()
 	})
 }
 
-// F067: the dead letter and the cursor move in one transaction.
+// The dead letter and the cursor move in one transaction.
 func TestDeadLetterMovesWithItsCursor(t *testing.T) {
 	t.Parallel()
 	for end, want := range map[string][]string{commit: {"0", "0 0 why"}, rollBack: {"-1"}} {
@@ -151,20 +149,20 @@ func TestDeadLetterMovesWithItsCursor(t *testing.T) {
 			r.check()
 		})
 	}
-	t.Run("while the prefix goes", func(t *testing.T) {
+	t.Run("during prefix deletion", func(t *testing.T) {
 		r := newAckRace(t)
 		r.b.Exec(t, begin)
-		r.b.Exec(t, lockLane)
+		r.b.Exec(t, lockPartitionP)
 		r.b.Exec(t, dropUpTo, int64(100))
-		r.b.Exec(t, "SELECT queen._reclaim_prefix($1, 100)", r.lane())
-		r.wants(r.a, r.ack(r.lease, "dlq", "m1"), "ok") // L-6: an ack waits for no partition
+		r.b.Exec(t, "SELECT queen._reclaim_prefix($1, 100)", r.partitionID())
+		r.wants(r.a, r.ack(r.lease, "dlq", "m1"), "ok") // an ack does not wait for a partition lock
 		r.b.Exec(t, commit)
-		require.Equal(t, []string{"1 1 why"}, column[string](t, r.db, `SELECT concat_ws(' ', "offset", payload, error) FROM queen.log_dlq`), "F067")
+		require.Equal(t, []string{"1 1 why"}, column[string](t, r.db, `SELECT concat_ws(' ', "offset", payload, error) FROM queen.log_dlq`))
 		r.check()
 	})
 }
 
-// A-28: an extension beside the end or the takeover of its lease.
+// A lease extension races with the completion or takeover of the lease.
 func TestExtendAgainstAckAndPop(t *testing.T) {
 	t.Parallel()
 	extend := func(lease string) string {
@@ -205,9 +203,9 @@ func TestExtendAgainstAckAndPop(t *testing.T) {
 	})
 }
 
-// Design 3.2 rule 3, O-35: the seal of an emptied partition against an ack, in
-// both orders: the cursor ends at the head and never goes down.
-func TestSealAgainstAck(t *testing.T) {
+// A pop that advances the cursor of an emptied partition races with an ack. In both orders the cursor ends at the head
+// and never moves back.
+func TestEmptyPartitionAdvanceAgainstAck(t *testing.T) {
 	t.Parallel()
 	emptied := func(t *testing.T) ackRace {
 		r := newAckRace(t)
@@ -221,13 +219,13 @@ func TestSealAgainstAck(t *testing.T) {
 		r.exec("SELECT 1")
 		r.wants(r.b, popAll)
 		r.a.Exec(t, commit)
-		require.Equal(t, int64(1), r.cursor(), "a live lease is not sealed over")
+		require.Equal(t, int64(1), r.cursor(), "the cursor does not advance past a live lease")
 		r.exec(endLeases)
 		r.wants(r.b, popAll)
-		require.Equal(t, int64(2), r.cursor(), "O-35")
+		require.Equal(t, int64(2), r.cursor())
 		r.check()
 	})
-	t.Run("seal first", func(t *testing.T) {
+	t.Run("cursor advance first", func(t *testing.T) {
 		r := emptied(t)
 		r.exec(endLeases)
 		r.b.Exec(t, begin)
@@ -235,33 +233,32 @@ func TestSealAgainstAck(t *testing.T) {
 		r.blocked(r.a, r.ack("", "completed", "m0,m1"))
 		r.b.Exec(t, commit)
 		r.done(r.a)
-		require.Equal(t, int64(2), r.cursor(), "W-20, O-35")
+		require.Equal(t, int64(2), r.cursor())
 		r.wants(r.b, pushNext, int64(3))
 		r.wants(r.b, popAll, int64(3))
 		r.check()
 	})
-	t.Run("seal against a push", func(t *testing.T) {
+	t.Run("cursor advance against a push", func(t *testing.T) {
 		r := emptied(t)
 		r.exec(endLeases)
 		r.a.Exec(t, begin)
 		r.wants(r.a, pushNext, int64(3))
 		r.wants(r.b, popAll)
-		require.Equal(t, int64(2), r.cursor(), "O-35: sealed at the head that is committed")
+		require.Equal(t, int64(2), r.cursor(), "the cursor advances to the committed head")
 		r.a.Exec(t, commit)
 		r.wants(r.b, popAll, int64(3))
 		r.check()
 	})
 }
 
-// F029 for acks: bundles over the same cursors in opposite orders never
-// deadlock.
-func TestAckBundlesInOppositeOrders(t *testing.T) {
+// Ack batches that name the same cursors in opposite orders do not deadlock.
+func TestAckBatchesInOppositeOrders(t *testing.T) {
 	r := newRace(t, `SELECT queen.push_many_v1('q', ARRAY['1','2','3','4']::json[], '{a,b,c,d}', '{m,m,m,m}')`, `SELECT queen.pop_v1('q', 1, 'g', p_max_partitions => 0)`)
-	lanes := column[uuid.UUID](t, r.db, "SELECT partition_id FROM queen.log_consumers ORDER BY 1")
+	partitions := column[uuid.UUID](t, r.db, "SELECT partition_id FROM queen.log_consumers ORDER BY 1")
 	together(t, r.db, 4, 1, func(conn *pgx.Conn, client, _ int) error {
-		ids := lanes
+		ids := partitions
 		if client%2 == 1 {
-			ids = []uuid.UUID{lanes[3], lanes[2], lanes[1], lanes[0]}
+			ids = []uuid.UUID{partitions[3], partitions[2], partitions[1], partitions[0]}
 		}
 		for range 50 {
 			sql := `SELECT queen.log_ack_v1($1, '{g,g,g,g}', '{NULL,NULL,NULL,NULL}', '{1,1,1,1}', '{m,m,m,m}', '{completed,completed,completed,completed}')`
@@ -279,7 +276,7 @@ func TestAckBundlesInOppositeOrders(t *testing.T) {
 	}, nil)
 }
 
-// W-15, design 3.3: an ack beside a queue that is being deleted.
+// An ack races with the deletion of its queue.
 func TestAckAgainstQueueDelete(t *testing.T) {
 	t.Parallel()
 	t.Run("delete first", func(t *testing.T) {
@@ -291,10 +288,10 @@ func TestAckAgainstQueueDelete(t *testing.T) {
 		r.b.Exec(t, commit)
 		r.done(r.a)
 		r.got(r.a, "consumer not found")
-		require.Equal(t, int64(0), scalar[int64](t, r.db, "SELECT count(*) FROM queen.log_dlq"), "W-15")
+		require.Equal(t, int64(0), scalar[int64](t, r.db, "SELECT count(*) FROM queen.log_dlq"))
 		r.check()
 	})
-	t.Run("delete first, then given up", func(t *testing.T) {
+	t.Run("delete first, then rolled back", func(t *testing.T) {
 		r := newAckRace(t)
 		r.b.Exec(t, begin)
 		r.b.Exec(t, deleteQ)
@@ -313,15 +310,15 @@ func TestAckAgainstQueueDelete(t *testing.T) {
 			r.a.Exec(t, commit)
 			r.exec(reclaimAll)
 			for _, table := range []string{"queues", "log_partitions", "log_segments", "log_txns", "log_consumers", "log_dlq"} {
-				require.Equal(t, int64(0), scalar[int64](t, r.db, "SELECT count(*) FROM queen."+table), "W-15: "+table)
+				require.Equal(t, int64(0), scalar[int64](t, r.db, "SELECT count(*) FROM queen."+table), "rows in "+table)
 			}
 		})
 	}
 }
 
-// With p_skip_locked the groups of a held cursor answer no row, all of them or
-// none, while a cursor that does not exist answers as ever.
-func TestSkipLockedAckLeavesHeldCursorsAlone(t *testing.T) {
+// With p_skip_locked, all groups of a locked cursor are skipped and return no row. A missing cursor still returns its
+// usual error.
+func TestAckSkipsLockedCursors(t *testing.T) {
 	r := newAckRace(t)
 	const ack = `SELECT a.item || ' ' || coalesce(a.error, 'ok')
 		FROM queen.log_consumers c

@@ -8,21 +8,20 @@ import (
 
 const (
 	cleanUp = `SELECT worked FROM queen.log_cleanup_partitions_step_v1()`
-	// emptyLane leaves partition p empty and unused for 40 days; its cursors too.
-	emptyLane = `SELECT queen._move_log_start(id, 100), queen._reclaim_prefix(id, 100) FROM queen.log_partitions`
-	oldLane   = `UPDATE queen.log_partitions SET created_at = created_at - interval '40 days', last_write_at = last_write_at - interval '40 days', last_stamp = last_stamp - interval '40 days'`
-	oldCursor = `UPDATE queen.log_consumers SET created_at = created_at - interval '40 days', lease_acquired_at = NULL, lease_expires_at = NULL, worker_id = NULL, batch_end = NULL`
+	// emptyPartition makes partition p empty, and it and its cursors unused for 40 days.
+	emptyPartition = `SELECT queen._move_log_start(id, 100), queen._reclaim_prefix(id, 100) FROM queen.log_partitions`
+	oldPartition   = `UPDATE queen.log_partitions SET created_at = created_at - interval '40 days', last_write_at = last_write_at - interval '40 days', last_stamp = last_stamp - interval '40 days'`
+	oldCursor      = `UPDATE queen.log_consumers SET created_at = created_at - interval '40 days', lease_acquired_at = NULL, lease_expires_at = NULL, worker_id = NULL, batch_end = NULL`
 )
 
-// R-30, R-33, F100: cleanup against push, pop and first contact. It waits for
-// nobody; a push that waited for it finds the partition gone and makes a new one;
-// what came first keeps the partition.
+// Partition cleanup never waits for a push or pop. A push that waited for cleanup creates a new partition; a call that
+// came first keeps the partition alive.
 func TestCleanupAgainstUse(t *testing.T) {
 	t.Parallel()
 	for name, use := range map[string]string{"push": pushNext, "first contact": `SELECT queen.pop_v1('q', 1, 'new', 'p')`, "pop": popAll} {
 		for _, end := range []string{commit, rollBack} {
 			t.Run(name+" first/"+end, func(t *testing.T) {
-				r := newRace(t, pushNext, popAll, emptyLane, oldLane, oldCursor)
+				r := newRace(t, pushNext, popAll, emptyPartition, oldPartition, oldCursor)
 				r.a.Exec(t, begin)
 				r.a.Exec(t, use)
 				r.b.Exec(t, "SET lock_timeout = '1ms'")
@@ -36,7 +35,7 @@ func TestCleanupAgainstUse(t *testing.T) {
 	}
 	for _, end := range []string{commit, rollBack} {
 		t.Run("cleanup first/"+end, func(t *testing.T) {
-			r := newRace(t, pushNext, popAll, emptyLane, oldLane, oldCursor)
+			r := newRace(t, pushNext, popAll, emptyPartition, oldPartition, oldCursor)
 			r.a.Exec(t, begin)
 			r.wants(r.a, cleanUp, int32(1))
 			r.blocked(r.b, pushNext)
@@ -48,7 +47,7 @@ func TestCleanupAgainstUse(t *testing.T) {
 		})
 	}
 	t.Run("two cleanups", func(t *testing.T) {
-		r := newRace(t, pushNext, emptyLane, oldLane)
+		r := newRace(t, pushNext, emptyPartition, oldPartition)
 		r.a.Exec(t, begin)
 		r.wants(r.a, cleanUp, int32(1))
 		r.b.Exec(t, "SET lock_timeout = '1ms'")

@@ -12,7 +12,7 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// fillKeys pushes segments of frames of 100 bytes, half of which are obsolete: each key twice, side by side, or every second
+// fillKeys pushes segments of 100-byte frames, half of them obsolete: either each key twice in a row, or every second
 // frame under one of fifty keys.
 const fillKeys = `
 	DO $$
@@ -26,7 +26,7 @@ const fillKeys = `
 		PERFORM queen.push_v1('q', '1', 'p');
 	END $$`
 
-// BenchmarkCompaction tells how many frames a second one compactor judges, its map of keys included (perf.md 4).
+// BenchmarkCompaction measures the frames per second of one compactor, including key indexing.
 func BenchmarkCompaction(b *testing.B) {
 	for _, shape := range []struct {
 		name           string
@@ -45,10 +45,10 @@ func BenchmarkCompaction(b *testing.B) {
 				d := dbtest.New(b)
 				_, err := d.Pool.Exec(ctx, fmt.Sprintf(fillKeys, shape.segments, shape.size, shape.key))
 				require.NoError(b, err)
-				lane := scalar[uuid.UUID](b, d, "SELECT id FROM queen.log_partitions")
+				partitionID := scalar[uuid.UUID](b, d, "SELECT id FROM queen.log_partitions")
 				for done := false; !done; {
 					start := time.Now()
-					row, err := New(d.Pool).CompactStep(ctx, lane, 20_000)
+					row, err := New(d.Pool).CompactStep(ctx, partitionID, 20_000)
 					require.NoError(b, err)
 					took, longest = took+time.Since(start), max(longest, time.Since(start))
 					read, kept, done = read+row.FramesRead, kept+row.FramesKept, row.Done

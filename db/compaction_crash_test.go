@@ -14,7 +14,7 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// stateOfCompaction is all that a compaction step reads or writes, as one text.
+// stateOfCompaction returns everything a compaction step reads or writes as one string.
 const stateOfCompaction = `
 SELECT concat_ws(E'\n',
     (SELECT string_agg(to_jsonb(s)::text, E'\n' ORDER BY s.partition_id, s.base_offset) FROM queen.log_segments s),
@@ -29,9 +29,8 @@ SELECT concat_ws(E'\n',
 var compactionFunctions = []string{"log_compact_step_v1", "_note_keys", "_hold_compaction", "_compacted", "_rewrite_segments",
 	"_rewritable", "_account_removed", "_prune_keys", "_note_due"}
 
-// crashPoint ends its own backend when it is called for the time that the setting
-// of the session says. It is called by ASSERT, which leaves FOUND and the row
-// count as they are.
+// crashPoint terminates its own backend on the nth call, where n is the setting test.crash_in. It is called through
+// ASSERT, which preserves FOUND and the row count.
 const crashPoint = `
 CREATE FUNCTION public.crash_point() RETURNS boolean LANGUAGE plpgsql AS $$
 DECLARE
@@ -45,9 +44,8 @@ BEGIN
     RETURN true;
 END $$`
 
-// TestCompactionCrash answers X-3: the backend of a step is killed before its first statement and after every
-// one, and each time the database is as before the step; killed after the commit, as after it. Where MiniKafka decides between three
-// directories, there is nothing to decide.
+// A compaction step is atomic. Its backend is killed before the first statement and after each one, and the database
+// must be unchanged each time. Once the step has committed, its changes survive the kill.
 func TestCompactionCrash(t *testing.T) {
 	t.Parallel()
 	ctx := context.Background()
@@ -64,17 +62,17 @@ func TestCompactionCrash(t *testing.T) {
 	for _, frames := range []string{`'{1,2,3}', '{a,b,c}'`, `'{4,"null",5}', '{a,b,NULL}'`, `'{6,7}', '{d,e}'`, `'{8}', '{f}'`, `'{"null"}', '{d}'`, `'{9}', '{z}'`} {
 		exec(`SELECT queen.push_many_v1('q', p::json[], '{p}', NULL, k::text[]) FROM (VALUES (` + frames + `)) v (p, k)`)
 	}
-	lane := scalar[uuid.UUID](t, d, "SELECT id FROM queen.log_partitions")
+	partitionID := scalar[uuid.UUID](t, d, "SELECT id FROM queen.log_partitions")
 	killed, steps := 0, 0
 	for done := false; !done; steps++ {
-		require.Less(t, steps, 6, "it never ends")
-		if steps == 2 { // the prefix takes keys, so that there is something to forget
-			exec(fmt.Sprintf(`SELECT queen._move_log_start('%s', 8)`, lane))
+		require.Less(t, steps, 6, "too many steps")
+		if steps == 2 { // delete a prefix, so that there are keys to prune
+			exec(fmt.Sprintf(`SELECT queen._move_log_start('%s', 8)`, partitionID))
 		}
 		before := scalar[string](t, d, stateOfCompaction)
 		for point := 1; ; point++ {
 			crashed, finished := stepThatCrashes(t, d, point, func(q *Queries) (bool, error) {
-				row, err := q.CompactStep(ctx, lane, 1000)
+				row, err := q.CompactStep(ctx, partitionID, 1000)
 				return row.Done, err
 			})
 			if !crashed {
@@ -88,15 +86,15 @@ func TestCompactionCrash(t *testing.T) {
 			require.NotEqual(t, before, scalar[string](t, d, stateOfCompaction), "step %d did something", steps)
 		}
 	}
-	require.Greater(t, killed, 50, "so many points in %d steps", steps)
+	require.Greater(t, killed, 50, "crash points in %d steps", steps)
 	conn := d.Conn(t)
 	checkInvariants(t, conn)
 	require.Equal(t, []string{"f", "z"}, column[string](t, d, "SELECT key FROM queen.log_keys ORDER BY key"))
 	require.Equal(t, int64(5), scalar[int64](t, d, "SELECT sum(messages_deleted)::bigint FROM queen.retention_history"))
 }
 
-// stepThatCrashes runs a step in a session of its own, which ends at the given
-// point; when the step has fewer, it is ended after the commit.
+// stepThatCrashes runs a step in a new session that dies at the given crash point, or after the commit if the step has
+// fewer points.
 func stepThatCrashes(t *testing.T, d *dbtest.Database, point int, step func(*Queries) (done bool, err error)) (crashed, done bool) {
 	t.Helper()
 	ctx := context.Background()
@@ -105,7 +103,7 @@ func stepThatCrashes(t *testing.T, d *dbtest.Database, point int, step func(*Que
 	defer func() { _ = conn.Close(ctx) }()
 	_, err = conn.Exec(ctx, fmt.Sprintf("SET test.crash_in = %d", point))
 	require.NoError(t, err)
-	// Who is killed says so before he gives his locks back.
+	// A killed backend reports the error before it releases its locks.
 	defer func() {
 		require.Eventually(t, func() bool {
 			return !scalar[bool](t, d, "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE pid = $1)", conn.PgConn().PID())
@@ -121,8 +119,7 @@ func stepThatCrashes(t *testing.T, d *dbtest.Database, point int, step func(*Que
 	return false, done
 }
 
-// instrumented is the statement that gives a function a crash point before its
-// first statement and after every one.
+// instrumented returns a statement that adds crash points to a function, before its first statement and after each one.
 func instrumented(t *testing.T, d *dbtest.Database, name string) string {
 	t.Helper()
 	source := scalar[string](t, d, "SELECT prosrc FROM pg_proc WHERE pronamespace = 'queen'::regnamespace AND proname = $1", name)

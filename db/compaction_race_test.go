@@ -8,8 +8,8 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// The statements of the races with a compaction step, which rewrites the segments 0..1 and 2..3: a is 1 and b is 1, then a is 2 and b is 2, then
-// both are 3 in the newest segment.
+// Statements for the compaction races. Three segments each hold the keys a and b, so a step rewrites the first two
+// (offsets 0..1 and 2..3).
 const (
 	compactedQueue = `SELECT queen.configure_queue_v1('q', '{"cleanupPolicy": "compact", "deleteRetentionSeconds": 0}')`
 	pushKeys       = `SELECT queen.push_many_v1('q', ARRAY['1','2']::json[], '{p}', NULL, '{a,b}')`
@@ -18,7 +18,7 @@ const (
 	popNew         = `SELECT "offset" FROM queen.pop_v1('q', 100, 'new', 'p', p_lease_seconds => 60)`
 )
 
-// newCompactionRace is a race over a partition whose keys were noted, with a group g that has read nothing.
+// newCompactionRace sets up a partition whose keys are indexed and a group g that has read nothing.
 func newCompactionRace(t *testing.T) race {
 	t.Helper()
 	r := newRace(t, compactedQueue, `SELECT queen.pop_v1('q', 1, 'g', 'p', p_subscription_mode => 'all')`, pushKeys, pushKeys, pushKeys, compactNow, keepFresh)
@@ -26,13 +26,13 @@ func newCompactionRace(t *testing.T) race {
 	return r
 }
 
-// judged asserts what the last step of a session answered.
-func (r race) judged(s *dbtest.Session, read, kept int64, done bool) {
+// wantsCompacted asserts the result of the session's last compaction step.
+func (r race) wantsCompacted(s *dbtest.Session, read, kept int64, done bool) {
 	r.t.Helper()
 	require.Equal(r.t, []any{read, kept, done}, s.Rows()[0])
 }
 
-// compactsTo compacts what is left, and asserts what stays.
+// compactsTo finishes compaction and asserts the remaining offsets.
 func (r race) compactsTo(offsets ...int64) {
 	r.t.Helper()
 	for range 10 {
@@ -42,33 +42,33 @@ func (r race) compactsTo(offsets ...int64) {
 	r.check()
 }
 
-// Two compactors: the second waits for the first, looks again, and removes nothing twice.
+// A second compactor waits for the first, rereads the state and removes nothing twice.
 func TestCompactionAgainstCompaction(t *testing.T) {
 	r := newCompactionRace(t)
 	r.a.Exec(t, begin)
 	r.a.Exec(t, compactNow)
-	r.judged(r.a, 4, 0, true)
+	r.wantsCompacted(r.a, 4, 0, true)
 	r.blocked(r.b, compactNow)
 	r.a.Exec(t, commit)
 	r.done(r.b)
-	r.judged(r.b, 0, 0, true)
+	r.wantsCompacted(r.b, 0, 0, true)
 	r.compactsTo(4, 5)
 	require.Equal(t, int64(4), scalar[int64](t, r.db, `SELECT removed_frames FROM queen.log_partitions`))
 }
 
-// Whoever holds 737001 stops compaction as it stops retention.
+// Holding advisory lock 737001 pauses compaction as well as retention.
 func TestCompactionStops(t *testing.T) {
 	r := newCompactionRace(t)
 	r.a.Exec(t, `SELECT pg_advisory_lock(737001)`)
 	r.b.Exec(t, compactNow)
-	r.judged(r.b, 0, 0, true)
+	r.wantsCompacted(r.b, 0, 0, true)
 	require.Equal(t, []int64{0, 1, 2, 3, 4, 5}, column[int64](t, r.db, logOffsets))
 	r.a.Exec(t, `SELECT pg_advisory_unlock(737001)`)
 	r.compactsTo(4, 5)
 }
 
-// While one notes keys, another leaves the partition alone, and pushes do not wait.
-func TestNotingKeysAgainstPushAndCompaction(t *testing.T) {
+// While one compactor indexes keys, another skips the partition and pushes do not wait.
+func TestKeyIndexingAgainstPushAndCompaction(t *testing.T) {
 	r := newCompactionRace(t)
 	r.exec(pushKeys)
 	r.a.Exec(t, begin)
@@ -79,27 +79,27 @@ func TestNotingKeysAgainstPushAndCompaction(t *testing.T) {
 	r.compactsTo(8, 9)
 }
 
-// What is noted about a segment between its building and its writing is not lost with what was known before.
-func TestNotingKeysOfASegmentThatIsWritten(t *testing.T) {
+// Frames marked obsolete while their segment is being rewritten stay marked.
+func TestKeyIndexingDuringRewrite(t *testing.T) {
 	r := newRace(t, compactedQueue)
 	for _, keys := range []string{"{a,b}", "{a,c}", "{d,e}"} {
 		r.exec(`SELECT queen.push_many_v1('q', ARRAY['1','2']::json[], '{p}', NULL, '` + keys + `')`)
 	}
-	r.exec(compactNow) // notes
+	r.exec(compactNow) // indexes the keys
 	r.exec(`SELECT queen.push_v1('q', '3', 'p', NULL, 'b')`)
-	r.exec(`UPDATE queen.log_compaction SET key_steps = 32`) // it is the turn of a rewrite
+	r.exec(`UPDATE queen.log_compaction SET key_steps = 32`) // the next step is a rewrite
 	r.a.Exec(t, begin)
 	r.a.Exec(t, `SELECT queen.push_v1('q', '4', 'p', NULL, 'f')`)
 	r.blocked(r.b, compactNow)
 	r.exec(`UPDATE queen.log_compaction SET key_steps = 0`)
-	r.exec(compactNow) // notes that b at 1 is obsolete, too
+	r.exec(compactNow) // marks b at offset 1 as obsolete too
 	r.a.Exec(t, commit)
 	r.done(r.b)
 	require.Equal(t, []int64{1, 2, 3, 4, 5, 6, 7}, column[int64](t, r.db, logOffsets))
 	r.compactsTo(2, 3, 4, 5, 6, 7)
 }
 
-// A push that came first is waited for, and its segment is the newest then; one that comes later waits for the step.
+// A step waits for an earlier push, whose segment becomes the newest. A later push waits for the step.
 func TestCompactionAgainstPush(t *testing.T) {
 	t.Parallel()
 	t.Run("push first", func(t *testing.T) {
@@ -109,7 +109,7 @@ func TestCompactionAgainstPush(t *testing.T) {
 		r.blocked(r.b, compactNow)
 		r.a.Exec(t, commit)
 		r.done(r.b)
-		require.Equal(t, []int64{4, 5, 6, 7}, column[int64](t, r.db, logOffsets), "what is new is not noted yet")
+		require.Equal(t, []int64{4, 5, 6, 7}, column[int64](t, r.db, logOffsets), "the new keys are not indexed yet")
 		r.compactsTo(6, 7)
 	})
 	t.Run("step first", func(t *testing.T) {
@@ -121,7 +121,7 @@ func TestCompactionAgainstPush(t *testing.T) {
 		r.done(r.b)
 		r.compactsTo(6, 7)
 	})
-	t.Run("push is held for long", func(t *testing.T) {
+	t.Run("push holds the lock past the timeout", func(t *testing.T) {
 		r := newCompactionRace(t)
 		r.a.Exec(t, begin)
 		r.a.Exec(t, pushKeys)
@@ -132,8 +132,8 @@ func TestCompactionAgainstPush(t *testing.T) {
 	})
 }
 
-// F117: a pop that has claimed but not committed protects what it may have read; a pop that comes while a step is open
-// gets nothing rather than something that goes; so does the first pop of a group.
+// An uncommitted pop protects the messages it may have read. A pop during an open step, including a group's first,
+// returns nothing rather than a message that is being removed.
 func TestCompactionAgainstPop(t *testing.T) {
 	t.Parallel()
 	t.Run("pop first", func(t *testing.T) {
@@ -141,7 +141,7 @@ func TestCompactionAgainstPop(t *testing.T) {
 		r.a.Exec(t, begin)
 		r.wants(r.a, popAll, int64(0), int64(1), int64(2), int64(3), int64(4), int64(5))
 		r.b.Exec(t, compactNow)
-		r.judged(r.b, 0, 0, true)
+		r.wantsCompacted(r.b, 0, 0, true)
 		r.a.Exec(t, commit)
 		r.compactsTo(0, 1, 2, 3, 4, 5)
 		r.exec(endLeases)
@@ -154,7 +154,7 @@ func TestCompactionAgainstPop(t *testing.T) {
 		r.a.Exec(t, begin)
 		r.wants(r.a, popAll, int64(0), int64(1), int64(2), int64(3), int64(4), int64(5))
 		r.b.Exec(t, compactNow)
-		r.judged(r.b, 0, 0, true)
+		r.wantsCompacted(r.b, 0, 0, true)
 		r.a.Exec(t, rollBack)
 		r.compactsTo(4, 5)
 	})
@@ -178,7 +178,7 @@ func TestCompactionAgainstPop(t *testing.T) {
 	})
 }
 
-// An ack in an open transaction is let be; what it acknowledged goes afterwards.
+// Compaction does not disturb an uncommitted ack, and removes the acknowledged messages later.
 func TestCompactionAgainstAck(t *testing.T) {
 	r := newCompactionRace(t)
 	r.exec(`SELECT queen.pop_v1('q', 4, 'g', 'p')`)
@@ -186,13 +186,14 @@ func TestCompactionAgainstAck(t *testing.T) {
 	r.wants(r.a, `SELECT a.success FROM queen.log_consumers c CROSS JOIN LATERAL queen.ack_v1(c.partition_id,
 		ARRAY(SELECT transaction_id FROM queen.read_v1('q', 'p', 0, 4)), c.worker_id, 'g') a`, true, true, true, true)
 	r.b.Exec(t, compactNow)
-	r.judged(r.b, 0, 0, true)
+	r.wantsCompacted(r.b, 0, 0, true)
 	r.a.Exec(t, commit)
 	r.compactsTo(4, 5)
 	require.Equal(t, int64(3), scalar[int64](t, r.db, `SELECT committed FROM queen.log_consumers WHERE consumer_group = 'g'`))
 }
 
-// F113: the prefix takes a segment while the step waits: nothing below the start is rewritten, and the account is right.
+// Retention deletes a segment while the step waits. Nothing below the log start is rewritten and the counters stay
+// correct.
 func TestCompactionAgainstPrefix(t *testing.T) {
 	t.Parallel()
 	t.Run("prefix first", func(t *testing.T) {
@@ -202,9 +203,9 @@ func TestCompactionAgainstPrefix(t *testing.T) {
 		r.blocked(r.b, compactNow)
 		r.a.Exec(t, commit)
 		r.done(r.b)
-		r.judged(r.b, 2, 0, false)
+		r.wantsCompacted(r.b, 2, 0, false)
 		require.Equal(t, int64(2), scalar[int64](t, r.db, `SELECT removed_frames FROM queen.log_partitions`))
-		require.Equal(t, int32(2), scalar[int32](t, r.db, `SELECT frames FROM queen.log_segments WHERE base_offset = 0`), "below the start it is as it was")
+		require.Equal(t, int32(2), scalar[int32](t, r.db, `SELECT frames FROM queen.log_segments WHERE base_offset = 0`), "rows below the log start are unchanged")
 		r.compactsTo(4, 5)
 	})
 	t.Run("step first", func(t *testing.T) {
@@ -212,7 +213,7 @@ func TestCompactionAgainstPrefix(t *testing.T) {
 		r.a.Exec(t, begin)
 		r.a.Exec(t, compactNow)
 		r.b.Exec(t, begin)
-		r.blocked(r.b, lockLane)
+		r.blocked(r.b, lockPartitionP)
 		r.a.Exec(t, commit)
 		r.done(r.b)
 		r.b.Exec(t, dropUpTo, int64(4))
@@ -222,10 +223,10 @@ func TestCompactionAgainstPrefix(t *testing.T) {
 	})
 }
 
-// A queue that is being deleted is let be, and a step that came first leaves no row behind.
+// Compaction skips a queue that is being deleted. A step that came first leaves no orphan rows.
 func TestCompactionAgainstDelete(t *testing.T) {
 	t.Parallel()
-	for name, before := range map[string]string{"noting keys": pushKeys, "rewriting": "SELECT 1"} {
+	for name, before := range map[string]string{"indexing keys": pushKeys, "rewriting": "SELECT 1"} {
 		t.Run(name+", step first", func(t *testing.T) {
 			r := newCompactionRace(t)
 			r.exec(before)
@@ -245,14 +246,14 @@ func TestCompactionAgainstDelete(t *testing.T) {
 			r.b.Go(compactNow)
 			if before == pushKeys {
 				r.done(r.b)
-				r.judged(r.b, 0, 0, true)
+				r.wantsCompacted(r.b, 0, 0, true)
 			} else {
 				r.b.WaitBlocked(t)
 			}
 			r.a.Exec(t, commit)
 			if before != pushKeys {
 				r.done(r.b)
-				r.judged(r.b, 0, 0, true)
+				r.wantsCompacted(r.b, 0, 0, true)
 			}
 			require.Zero(t, scalar[int64](t, r.db, `SELECT (SELECT count(*) FROM queen.log_keys) + (SELECT count(*) FROM queen.log_dirty) + (SELECT count(*) FROM queen.log_compaction)`))
 		})

@@ -13,11 +13,10 @@ const (
 	policy = `SELECT conflation::text || coalesce(nullif(conflation_conflict, false)::text, '') FROM queen.log_pop_v1('q', NULL, 'g', p_subscription_mode => 'all', p_conflation => $1)`
 )
 
-// O-55, F117: a claim never covers what it did not see, so after the last push at
-// least one delivery starts after that push committed.
-func TestConflationNeverCommitsPastWhatItSaw_O55(t *testing.T) {
+// A conflating pop never covers a message it did not see, so at least one delivery starts after the last push commits.
+func TestConflationNeverCommitsPastWhatItSaw(t *testing.T) {
 	t.Parallel()
-	for _, when := range []string{"before the claim", "beside the claim", "beside the ack"} {
+	for _, when := range []string{"before the claim", "during the claim", "during the ack"} {
 		t.Run(when, func(t *testing.T) {
 			r := newRace(t, pushNext, pushNext)
 			r.a.Exec(t, begin)
@@ -26,12 +25,12 @@ func TestConflationNeverCommitsPastWhatItSaw_O55(t *testing.T) {
 				r.wants(r.b, pushNext, int64(2))
 			}
 			r.wants(r.a, popLast, int64(1))
-			if when == "beside the claim" {
+			if when == "during the claim" {
 				r.wants(r.b, pushNext, int64(2))
 			}
 			r.a.Exec(t, commit)
 			r.a.Exec(t, begin)
-			if when == "beside the ack" {
+			if when == "during the ack" {
 				r.wants(r.b, pushNext, int64(2))
 			}
 			r.a.Exec(t, ackLast, int64(1))
@@ -45,9 +44,9 @@ func TestConflationNeverCommitsPastWhatItSaw_O55(t *testing.T) {
 	}
 }
 
-// O-52, O-13: of two first pops with contrary wishes one decides, and the other is
-// told; it does not wait, and delivers nothing while that is not committed.
-func TestFirstRegistrationDecides_O52(t *testing.T) {
+// When two first pops request different policies, one wins and the other is informed. The loser does not wait, and
+// delivers nothing until the winner commits.
+func TestFirstRegistrationDecides(t *testing.T) {
 	t.Parallel()
 	for name, first := range map[string]bool{"conflating": true, "ordinary": false} {
 		t.Run(name, func(t *testing.T) {
@@ -57,7 +56,7 @@ func TestFirstRegistrationDecides_O52(t *testing.T) {
 			r.b.Exec(t, policy, !first)
 			require.Zero(t, scalar[int](t, r.db, "SELECT count(*)::int FROM queen.consumer_groups_metadata"))
 			if first {
-				require.Empty(t, r.b.Rows(), "an ordinary pop says nothing")
+				require.Empty(t, r.b.Rows(), "an ordinary pop reports no policy")
 			} else {
 				r.got(r.b, "true")
 			}

@@ -39,8 +39,8 @@ func (r race) replay(txn string) string {
 	return fmt.Sprintf(`SELECT result FROM queen.replay_dead_letter_v1('%s')`, scalar[uuid.UUID](r.t, r.db, `SELECT id FROM queen.log_dlq WHERE transaction_id = $1`, txn))
 }
 
-// ends asserts what is dead still and how many were stored anew, and the log.
-func (r race) ends(moved int64, dead ...string) {
+// wantsDeadLetters asserts the remaining dead letters, the number replayed and the invariants.
+func (r race) wantsDeadLetters(moved int64, dead ...string) {
 	r.t.Helper()
 	require.Equal(r.t, moved, scalar[int64](r.t, r.db, replayedFrom))
 	if dead == nil {
@@ -50,7 +50,7 @@ func (r race) ends(moved int64, dead ...string) {
 	r.check()
 }
 
-// A-38: whoever moves or deletes a dead letter, it is moved once or not at all.
+// A dead letter is moved at most once, whatever calls run concurrently.
 func TestReplayAgainstReplay(t *testing.T) {
 	t.Parallel()
 	for end, want := range map[string]string{commit: "gone", rollBack: "moved"} {
@@ -63,7 +63,7 @@ func TestReplayAgainstReplay(t *testing.T) {
 			r.a.Exec(t, end)
 			r.done(r.b)
 			r.got(r.b, want)
-			r.ends(1, "m0", "m2")
+			r.wantsDeadLetters(1, "m0", "m2")
 		})
 	}
 	t.Run("to two places", func(t *testing.T) {
@@ -78,7 +78,7 @@ func TestReplayAgainstReplay(t *testing.T) {
 		r.a.Exec(t, commit)
 		r.done(r.b)
 		r.got(r.b, "gone")
-		r.ends(1, "m0", "m2")
+		r.wantsDeadLetters(1, "m0", "m2")
 	})
 }
 
@@ -101,7 +101,7 @@ func TestRedriveAgainstRedrive(t *testing.T) {
 				want = want[1:]
 			}
 			r.wants(r.b, redriveAll, want...)
-			r.ends(3)
+			r.wantsDeadLetters(3)
 		})
 	}
 	t.Run("against a replay to another place", func(t *testing.T) {
@@ -112,7 +112,7 @@ func TestRedriveAgainstRedrive(t *testing.T) {
 		r.wants(r.b, redriveAll, "moved", "busy", "moved")
 		r.a.Exec(t, commit)
 		r.wants(r.b, redriveAll)
-		r.ends(3)
+		r.wantsDeadLetters(3)
 	})
 	t.Run("against a push that idles", func(t *testing.T) {
 		r := newDeadRace(t)
@@ -121,8 +121,8 @@ func TestRedriveAgainstRedrive(t *testing.T) {
 		r.wants(r.b, redriveAll, "busy", "busy", "busy")
 		r.a.Exec(t, commit)
 		r.wants(r.b, redriveAll, "moved", "moved", "moved")
-		require.Equal(t, []int64{4, 5, 6}, column[int64](t, r.db, `SELECT r."offset" FROM queen.read_v1('q', 'p', 4) r`), "behind what was first")
-		r.ends(3)
+		require.Equal(t, []int64{4, 5, 6}, column[int64](t, r.db, `SELECT r."offset" FROM queen.read_v1('q', 'p', 4) r`), "appended after the earlier push")
+		r.wantsDeadLetters(3)
 	})
 }
 
@@ -141,7 +141,7 @@ func TestReplayAgainstDelete(t *testing.T) {
 			r.a.Exec(t, end)
 			r.done(r.b)
 			r.got(r.b, want.deleted)
-			r.ends(want.moved)
+			r.wantsDeadLetters(want.moved)
 		})
 		t.Run("delete first, "+end, func(t *testing.T) {
 			r := newDeadRace(t)
@@ -154,16 +154,16 @@ func TestReplayAgainstDelete(t *testing.T) {
 			r.done(r.b)
 			if end == commit {
 				r.got(r.b, "gone")
-				r.ends(0)
+				r.wantsDeadLetters(0)
 			} else {
 				r.got(r.b, "moved")
-				r.ends(1, "m0", "m2")
+				r.wantsDeadLetters(1, "m0", "m2")
 			}
 		})
 	}
 }
 
-// F073, W-15: a queue that is deleted takes its dead letters along and never comes back.
+// Deleting a queue deletes its dead letters, and a replay never recreates the queue.
 func TestReplayAgainstQueueDelete(t *testing.T) {
 	t.Parallel()
 	t.Run("delete first", func(t *testing.T) {
@@ -176,8 +176,8 @@ func TestReplayAgainstQueueDelete(t *testing.T) {
 		r.a.Exec(t, commit)
 		r.done(r.b)
 		r.got(r.b, "gone")
-		require.Zero(t, scalar[int64](t, r.db, "SELECT count(*) FROM queen.queues"), "F073")
-		r.ends(0)
+		require.Zero(t, scalar[int64](t, r.db, "SELECT count(*) FROM queen.queues"))
+		r.wantsDeadLetters(0)
 	})
 	t.Run("delete first, to another partition", func(t *testing.T) {
 		r := newDeadRace(t)
@@ -189,8 +189,8 @@ func TestReplayAgainstQueueDelete(t *testing.T) {
 		r.a.Exec(t, commit)
 		r.fails(r.b, "40001")
 		r.wants(r.b, to, "gone")
-		require.Zero(t, scalar[int64](t, r.db, "SELECT count(*) FROM queen.queues"), "F073")
-		r.ends(0)
+		require.Zero(t, scalar[int64](t, r.db, "SELECT count(*) FROM queen.queues"))
+		r.wantsDeadLetters(0)
 	})
 	t.Run("replay first", func(t *testing.T) {
 		r := newDeadRace(t)
@@ -214,25 +214,25 @@ func TestReplayAgainstQueueDelete(t *testing.T) {
 		r.fails(r.b, "40001")
 		require.Len(t, column[string](t, r.db, stillDead), 3, "the dead letter is kept")
 		r.wants(r.b, to, "moved")
-		r.ends(1, "m0", "m2")
+		r.wantsDeadLetters(1, "m0", "m2")
 	})
 }
 
-// Deleting the dead letters of a message stands in nobody's way, and takes only what was filed.
+// Deleting the dead letters of a message blocks no consumer and removes only committed rows.
 func TestMessageDeleteAgainstConsumers(t *testing.T) {
 	r := newRace(t, `SELECT queen.push_many_v1('q', ARRAY['0','1','2']::json[], '{p}', '{m0,m1,m2}')`, killNext)
 	del := func(txn string) string {
-		return fmt.Sprintf(`SELECT queen.delete_message_v1('%s', '%s')`, r.lane(), txn)
+		return fmt.Sprintf(`SELECT queen.delete_message_v1('%s', '%s')`, r.partitionID(), txn)
 	}
 	r.a.Exec(t, begin)
 	r.wants(r.a, del("m0"), int32(1))
 	r.wants(r.b, `SELECT transaction_id FROM queen.pop_v1('q', 1, 'g', 'p')`, "m1")
 	r.a.Exec(t, commit)
 
-	// The ack has filed m1 but not committed: there is nothing to delete yet, and the letter stays.
+	// The ack that dead-letters m1 has not committed, so there is nothing to delete yet.
 	lease := scalar[string](t, r.db, "SELECT worker_id FROM queen.log_consumers")
 	r.b.Exec(t, begin)
-	r.wants(r.b, fmt.Sprintf(`SELECT a.dlq FROM queen.ack_v1('%s', '{m1}', '%s', 'g', 'dlq') a`, r.lane(), lease), true)
+	r.wants(r.b, fmt.Sprintf(`SELECT a.dlq FROM queen.ack_v1('%s', '{m1}', '%s', 'g', 'dlq') a`, r.partitionID(), lease), true)
 	r.wants(r.a, del("m1"), int32(0))
 	r.b.Exec(t, commit)
 	r.wants(r.a, stillDead, "m1")
@@ -254,7 +254,7 @@ func TestPurgeAgainstReplay(t *testing.T) {
 			r.a.Exec(t, end)
 			r.wants(r.b, purgeDead, want)
 			require.Equal(t, int64(2+want), scalar[int64](t, r.db, "SELECT removed FROM queen.dead_letter_removals"))
-			r.ends(int64(1 - want))
+			r.wantsDeadLetters(int64(1 - want))
 		})
 	}
 	t.Run("two purges", func(t *testing.T) {
@@ -266,7 +266,7 @@ func TestPurgeAgainstReplay(t *testing.T) {
 		r.a.Exec(t, commit)
 		require.Equal(t, int64(3), scalar[int64](t, r.db, "SELECT removed FROM queen.dead_letter_removals"))
 	})
-	t.Run("whoever holds 737001 stops it", func(t *testing.T) {
+	t.Run("advisory lock 737001 pauses the purge", func(t *testing.T) {
 		r := newDeadRace(t)
 		r.exec(allowPurge)
 		r.a.Exec(t, begin)
@@ -278,7 +278,7 @@ func TestPurgeAgainstReplay(t *testing.T) {
 }
 
 // A backend that dies between the push and the delete has done neither.
-func TestReplayDiesHalfWay(t *testing.T) {
+func TestKilledReplayChangesNothing(t *testing.T) {
 	t.Parallel()
 	for _, table := range []string{"log_segments", "log_txns", "log_dlq"} {
 		for name, sql := range map[string]string{"replay": "", "redrive": redriveAll} {
@@ -293,15 +293,15 @@ func TestReplayDiesHalfWay(t *testing.T) {
 				r.exec("SELECT pg_terminate_backend($1)", int32(r.b.PID()))
 				require.Error(t, r.b.Wait(t))
 				r.a.Exec(t, rollBack)
-				r.ends(0, "m0", "m1", "m2")
+				r.wantsDeadLetters(0, "m0", "m1", "m2")
 				r.wants(r.a, redriveAll, "moved", "moved", "moved")
-				r.ends(3)
+				r.wantsDeadLetters(3)
 			})
 		}
 	}
 }
 
-// Many at once: redrives, replays, deletes, the purge, and consumers that give up again.
+// Redrives, replays, deletes, purges and failing consumers run concurrently.
 func TestDeadLettersUnderStress(t *testing.T) {
 	t.Parallel()
 	seed := testSeed(t)
@@ -341,13 +341,13 @@ func TestDeadLettersUnderStress(t *testing.T) {
 	r.check()
 }
 
-// Where no server runs, run_maintenance_v1 forgets them.
-func TestMaintenanceForgetsDeadLetters(t *testing.T) {
+// run_maintenance_v1 purges expired dead letters without a server.
+func TestMaintenancePurgesDeadLetters(t *testing.T) {
 	r := newDeadRace(t)
 	r.exec(`UPDATE queen.log_dlq SET failed_at = failed_at - interval '1 hour' WHERE transaction_id <> 'm2'`)
 	r.exec(`CALL queen.run_maintenance_v1()`)
-	r.ends(0, "m0", "m1", "m2")
+	r.wantsDeadLetters(0, "m0", "m1", "m2")
 	r.exec(`SELECT queen.configure_queue_v1('q', '{"deadLetterRetentionSeconds": 600}')`)
 	r.exec(`CALL queen.run_maintenance_v1()`)
-	r.ends(0, "m2")
+	r.wantsDeadLetters(0, "m2")
 }

@@ -9,9 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// F170: every function answers rows of a named type whose columns are typed; sqlc
-// makes interface{} of what it does not know.
-func TestGeneratedRowsAreConcrete_F170(t *testing.T) {
+// Every generated row has concrete column types. sqlc emits interface{} for a type it cannot infer.
+func TestGeneratedRowsAreConcrete(t *testing.T) {
 	t.Parallel()
 	paths, err := filepath.Glob("*.sql.go")
 	require.NoError(t, err)

@@ -18,8 +18,8 @@ const (
 		ARRAY[(SELECT id_base::text FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id WHERE p.name = 'p' AND base_offset = 0)], $1, 'g')`
 )
 
-// A-36: a seek waits for a claim or an ack that is open, and then has the last
-// word; what comes later finds its lease gone. A pop never waits for a seek.
+// A seek waits for an open pop or ack and then overrides it. A later ack finds its lease gone. A pop never waits for a
+// seek.
 func TestSeekAgainstPopAndAck(t *testing.T) {
 	t.Parallel()
 	for name, seek := range map[string]struct {
@@ -61,7 +61,7 @@ func TestSeekAgainstPopAndAck(t *testing.T) {
 			r.blocked(r.b, seek.sql)
 			r.a.Exec(t, commit)
 			r.done(r.b)
-			require.Equal(t, int64(-1), r.cursor(), "back, though the ack committed")
+			require.Equal(t, int64(-1), r.cursor(), "the cursor moves back although the ack committed")
 			r.wants(r.a, popWide, int64(0))
 			r.check()
 		})
@@ -75,14 +75,14 @@ func TestSeekAgainstPopAndAck(t *testing.T) {
 			r.b.Exec(t, commit)
 			r.done(r.a)
 			r.got(r.a, "invalid or expired lease")
-			require.Equal(t, int64(-1), r.cursor(), "only a seek moves back, and an ack not over it")
+			require.Equal(t, int64(-1), r.cursor(), "the ack does not override the seek")
 			r.check()
 		})
 	}
 }
 
-// O-12: no floor that was computed from the cursors before a seek outlives it.
-func TestSeekAgainstFloor(t *testing.T) {
+// A seek invalidates any scan watermark computed from the earlier cursors.
+func TestSeekAgainstScanWatermark(t *testing.T) {
 	t.Parallel()
 	for name, seek := range map[string]string{"queue": seekBack, "partition": seekPart} {
 		setup := func(t *testing.T, floored bool) race {
@@ -96,7 +96,7 @@ func TestSeekAgainstFloor(t *testing.T) {
 			return r
 		}
 		for _, floored := range []bool{false, true} {
-			t.Run(name+" waits for who raises it", func(t *testing.T) {
+			t.Run(name+" waits for a watermark update", func(t *testing.T) {
 				r := setup(t, floored)
 				r.a.Exec(t, begin)
 				r.a.Exec(t, raiseFloor)
@@ -106,7 +106,7 @@ func TestSeekAgainstFloor(t *testing.T) {
 				r.wants(r.a, popWide, int64(0))
 				r.check()
 			})
-			t.Run(name+" keeps it from being raised", func(t *testing.T) {
+			t.Run(name+" prevents a watermark update", func(t *testing.T) {
 				r := setup(t, floored)
 				r.b.Exec(t, begin)
 				r.b.Exec(t, seek)
@@ -119,14 +119,14 @@ func TestSeekAgainstFloor(t *testing.T) {
 	}
 }
 
-// A-36, O-27: a cursor that a seek makes and one that a pop makes never collide.
+// A seek and a pop that both create a cursor do not conflict.
 func TestSeekAgainstFirstContact(t *testing.T) {
 	t.Parallel()
 	t.Run("the seek is first", func(t *testing.T) {
 		r := newRace(t, pushNext)
 		r.b.Exec(t, begin)
 		r.wants(r.b, seekEnd, int64(1))
-		r.wants(r.a, popAll)  // at once
+		r.wants(r.a, popAll)  // does not wait
 		r.wants(r.a, popWide) // tries to register for a moment
 		r.b.Exec(t, commit)
 		r.wants(r.a, popAll)
@@ -149,15 +149,15 @@ func TestSeekAgainstFirstContact(t *testing.T) {
 	}
 }
 
-// A-36: what is pushed but not committed while a group seeks to the end comes
-// afterwards, in old partitions and in new ones.
+// Messages that are uncommitted while a group seeks to the end are delivered afterwards, in both existing and new
+// partitions.
 func TestSeekAgainstOpenPush(t *testing.T) {
 	r := newRace(t, pushNext, quietMark)
 	r.a.Exec(t, begin)
 	r.wants(r.a, pushNext, int64(1))
 	r.a.Exec(t, "SELECT queen.push_v1('q', '1', 'r')")
 	r.wants(r.b, seekEnd, int64(1))
-	require.NotZero(t, r.floor().Unix(), "the search of a group at the end starts at a floor")
+	require.NotZero(t, r.floor().Unix(), "a group at the end has a scan watermark")
 	r.wants(r.b, popWide)
 	r.a.Exec(t, commit)
 	r.b.Exec(t, popWide)
@@ -165,7 +165,7 @@ func TestSeekAgainstOpenPush(t *testing.T) {
 	r.check()
 }
 
-// A-36, C-28: a seek against the deletion of its queue leaves no orphan cursor.
+// A seek against the deletion of its queue leaves no orphan cursor.
 func TestSeekAgainstDeleteQueue(t *testing.T) {
 	t.Parallel()
 	t.Run("the seek is first", func(t *testing.T) {
@@ -190,7 +190,7 @@ func TestSeekAgainstDeleteQueue(t *testing.T) {
 	})
 }
 
-// A-37: a group that is deleted while it pops begins anew afterwards.
+// A group that is deleted during a pop starts over afterwards.
 func TestDeleteGroupAgainstPop(t *testing.T) {
 	t.Parallel()
 	t.Run("an open claim is waited for", func(t *testing.T) {
@@ -232,8 +232,8 @@ func TestDeleteGroupAgainstPop(t *testing.T) {
 	})
 }
 
-// Seeks, deletes, pops, acks and pushes all at once: no deadlock, no error, and
-// in the end a seek back delivers every message once more, in order.
+// Concurrent seeks, deletes, pops, acks and pushes cause no deadlock or error. A final seek to the start redelivers
+// every message in order.
 func TestGroupsUnderLoad(t *testing.T) {
 	r := newRace(t, `SELECT queen.push_many_v1('q', ARRAY(SELECT '1'::json FROM generate_series(1, 40)), ARRAY(SELECT 'p' || i % 8 FROM generate_series(1, 40) i))`)
 	statements := []string{

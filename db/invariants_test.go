@@ -12,7 +12,7 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// invariant is one statement that answers a row of text for each breach.
+// invariant is a named query that returns one text row per violation.
 type invariant struct {
 	name  string
 	query string
@@ -24,32 +24,31 @@ WITH part AS (
     SELECT p.*, h.head_offset FROM queen.log_partitions p JOIN queen.partition_head h USING (id)
 ) `
 
-// logInvariants hold after any history of committed calls. Those of what is
-// stored are the product's own, for operators (regent verify): they are written
-// down there without the helpers of the engine.
+// logInvariants hold after any sequence of committed calls. The storage checks are those of regent verify, which are
+// written independently of the engine's helper functions.
 var logInvariants = []invariant{
 	{"verify", `
 		SELECT concat_ws(' ', v.check_name, v.queue, v.partition, v."offset", v.finding)
 		FROM (SELECT array_agg(id) AS ids FROM (SELECT id, row_number() OVER () / 50 AS share FROM queen.log_partitions) x GROUP BY share) s
-		CROSS JOIN LATERAL queen.verify_partitions_v1(s.ids) v -- by shares, as regent verify does
+		CROSS JOIN LATERAL queen.verify_partitions_v1(s.ids) v -- in batches, as regent verify does
 		UNION ALL
 		SELECT concat_ws(' ', check_name, partition_id, finding) FROM queen.verify_orphans_v1()`},
-	{"O-10 what a group is owed below the floor of its search is held", `
+	{"scan watermark: pending partitions below it are listed in held", `
 		SELECT concat_ws(' ', p.id, w.consumer_group, p.last_write_at, w.last_empty_scan_at)
 		FROM queen.consumer_watermarks w JOIN queen.queues q ON q.id = w.queue_id AND q.deleted_at IS NULL JOIN part p ON p.queue_id = q.id
 		LEFT JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = w.consumer_group
 		WHERE (p.last_write_at, p.id) <= (w.last_empty_scan_at - interval '1 second', w.last_empty_scan_id) AND p.head_offset > coalesce(c.committed, -1)
 		  AND p.id <> ALL (w.held)`},
-	{"O-6 both forms of what a group is owed agree", `
+	{"pending state: both functions agree", `
 		SELECT concat_ws(' ', g.consumer_group, s.id, s.owed, s.leased_until, s.committed, o.owed, o.leased_until, o.committed)
 		FROM (SELECT DISTINCT c.consumer_group FROM queen.log_consumers c) g
 		CROSS JOIN LATERAL queen._standing(g.consumer_group) s
 		JOIN LATERAL queen._owing(g.consumer_group) o ON o.id = s.id
 		WHERE o.owed <> s.owed OR (o.leased_until, o.committed) IS DISTINCT FROM (s.leased_until, s.committed)`},
-	{"T-6 a lease id belongs to one group", `
+	{"lease ownership: a lease id belongs to one group", `
 		SELECT worker_id FROM queen.log_consumers WHERE worker_id IS NOT NULL
 		GROUP BY worker_id HAVING count(DISTINCT consumer_group) > 1`},
-	{"no row is left without its partition or queue", `
+	{"no orphans: every row has its partition or queue", `
 		SELECT concat_ws(' ', o.what, o.partition_id) FROM (
 		    SELECT 'segment' AS what, partition_id FROM queen.log_segments UNION ALL SELECT 'sidecar', partition_id FROM queen.log_txns
 		    UNION ALL SELECT 'dead letter', partition_id FROM queen.log_dlq UNION ALL SELECT 'consumer', partition_id FROM queen.log_consumers) o
@@ -60,7 +59,7 @@ var logInvariants = []invariant{
 		UNION ALL
 		SELECT concat_ws(' ', 'subscription', m.id) FROM queen.consumer_groups_metadata m
 		WHERE NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = m.queue_id)`},
-	{"a lease is found from its id: by the partition in its tail, or by its member row", `
+	{"lease lookup: the id suffix or the member row identifies the partitions", `
 		SELECT concat_ws(' ', c.worker_id, c.partition_id) FROM queen.log_consumers c
 		LEFT JOIN queen.log_lease_members m ON m.lease_id = c.worker_id
 		WHERE c.worker_id IS NOT NULL AND NOT coalesce(c.partition_id = ANY (m.partition_ids),
@@ -75,22 +74,21 @@ var logInvariants = []invariant{
 // checkInvariants asserts every invariant that SQL can see, in one snapshot.
 func checkInvariants(t testing.TB, conn *pgx.Conn) {
 	t.Helper()
-	require.NoError(t, invariantBreaches(context.Background(), conn))
+	require.NoError(t, invariantViolations(context.Background(), conn))
 }
 
-// invariantBreaches names every broken invariant, with at most five breaches
-// of each, or nil.
-func invariantBreaches(ctx context.Context, conn *pgx.Conn) error {
+// invariantViolations returns an error that lists up to five violations of each invariant, or nil.
+func invariantViolations(ctx context.Context, conn *pgx.Conn) error {
 	tx, err := conn.BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly})
 	if err != nil {
 		return err
 	}
 	defer func() { _ = tx.Rollback(ctx) }()
-	return breachesIn(ctx, tx)
+	return violationsIn(ctx, tx)
 }
 
-// breachesIn is invariantBreaches inside a snapshot that the caller holds.
-func breachesIn(ctx context.Context, tx pgx.Tx) error {
+// violationsIn is invariantViolations inside a snapshot that the caller holds.
+func violationsIn(ctx context.Context, tx pgx.Tx) error {
 	// Without statistics these queries look expensive, and compiling them would take longer than running them.
 	if _, err := tx.Exec(ctx, "SET LOCAL jit = off"); err != nil {
 		return err
@@ -121,8 +119,7 @@ func breachesIn(ctx context.Context, tx pgx.Tx) error {
 	return nil
 }
 
-// TestInvariantsCanFail breaks a sound database in one way each and expects the
-// check to see it.
+// Each deliberate corruption is detected by the matching invariant.
 func TestInvariantsCanFail(t *testing.T) {
 	t.Parallel()
 	ctx := context.Background()
@@ -140,22 +137,22 @@ func TestInvariantsCanFail(t *testing.T) {
 		require.NoError(t, err, sql)
 	}
 	checkInvariants(t, conn)
-	for _, c := range []struct{ name, breach string }{
-		{"T-6", `UPDATE queen.log_consumers SET worker_id = 'w'`},
+	for _, c := range []struct{ name, violation string }{
+		{"lease ownership", `UPDATE queen.log_consumers SET worker_id = 'w'`},
 		{"verify", `UPDATE queen.log_txns SET hashes[1] = 5 WHERE base_offset = 0`},
 		{"verify", `UPDATE queen.log_partitions SET last_offset = 9 WHERE name = 'B'`},
 		{"verify", `UPDATE queen.log_consumers SET partition_id = gen_random_uuid()`},
-		{"no row", `UPDATE queen.log_dlq SET partition_id = gen_random_uuid()`},
-		{"a lease", `DELETE FROM queen.log_lease_members`},
-		{"a lease", `UPDATE queen.log_lease_members SET partition_ids = partition_ids[1:1]`},
-		{"O-10", `INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, last_empty_scan_at)
+		{"no orphans", `UPDATE queen.log_dlq SET partition_id = gen_random_uuid()`},
+		{"lease lookup", `DELETE FROM queen.log_lease_members`},
+		{"lease lookup", `UPDATE queen.log_lease_members SET partition_ids = partition_ids[1:1]`},
+		{"scan watermark", `INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, last_empty_scan_at)
 			SELECT id, 'g', clock_timestamp() + interval '1 hour' FROM queen.queues`},
 	} {
 		tx, err := conn.Begin(ctx)
 		require.NoError(t, err)
-		_, err = tx.Exec(ctx, c.breach)
-		require.NoError(t, err, c.breach)
-		require.ErrorContains(t, breachesIn(ctx, tx), c.name, c.breach)
+		_, err = tx.Exec(ctx, c.violation)
+		require.NoError(t, err, c.violation)
+		require.ErrorContains(t, violationsIn(ctx, tx), c.name, c.violation)
 		require.NoError(t, tx.Rollback(ctx))
 	}
 }

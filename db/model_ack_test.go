@@ -8,15 +8,14 @@ type modelAck struct {
 	reason     *string
 }
 
-// modelAnswer is its verdict. An error is known by the words it starts with.
-type modelAnswer struct {
+// modelAckResult is the result of one ack. Errors are identified by their prefix.
+type modelAckResult struct {
 	success, released, dlq, noop bool
 	err                          string
 }
 
-// span is the offsets that an ack may complete, by id: the leased batch, from
-// the sidecar or from the rows themselves; without a batch whatever the sidecar
-// holds above the cursor.
+// span returns the offsets that an ack may complete, by id. With a lease that is the batch, resolved from the
+// deduplication index or the segments; without one, every indexed offset above the cursor.
 func (p *modelPart) span(c *modelCursor) map[string][]int64 {
 	found := map[string][]int64{}
 	from, last := c.committed+1, c.batchEnd
@@ -34,8 +33,8 @@ func (p *modelPart) span(c *modelCursor) map[string][]int64 {
 	return found
 }
 
-// resolve gives each item its offset, or -1; the k-th repeat of an id takes
-// its k-th occurrence, and what is left over the last one.
+// resolve returns the offset of each item, or -1. The kth repetition of an id matches its kth occurrence, and any
+// surplus matches the last.
 func (p *modelPart) resolve(c *modelCursor, items []modelAck) (at []int64, below []bool) {
 	span, used := p.span(c), map[string]int{}
 	for _, item := range items {
@@ -51,7 +50,7 @@ func (p *modelPart) resolve(c *modelCursor, items []modelAck) (at []int64, below
 	return at, below
 }
 
-// rank orders signals at one offset; a completed item is none.
+// rank orders the failure statuses at one offset.
 var rank = map[string]int{"dlq": 1, "failed": 2, "retry": 3}
 
 // signal is the lowest of the failed, dlq and retry items, or -1.
@@ -68,8 +67,8 @@ func signal(items []modelAck, at []int64) int {
 	return best
 }
 
-// refuse answers why an ack may not touch the cursor, or "".
-func (c *modelCursor) refuse(lease *string, requireLease bool) string {
+// rejectionReason returns the reason why an ack is rejected, or "".
+func (c *modelCursor) rejectionReason(lease *string, requireLease bool) string {
 	switch {
 	case c == nil:
 		return "consumer not found"
@@ -82,14 +81,14 @@ func (c *modelCursor) refuse(lease *string, requireLease bool) string {
 }
 
 // ack applies the acks of one (partition, group, lease).
-func (m *model) ack(p *modelPart, group string, lease *string, items []modelAck, requireLease bool) []modelAnswer {
-	answers := make([]modelAnswer, len(items))
+func (m *model) ack(p *modelPart, group string, lease *string, items []modelAck, requireLease bool) []modelAckResult {
+	results := make([]modelAckResult, len(items))
 	c := p.cursors[group]
-	if refusal := c.refuse(lease, requireLease); refusal != "" {
-		for i := range answers {
-			answers[i].err = refusal
+	if rejection := c.rejectionReason(lease, requireLease); rejection != "" {
+		for i := range results {
+			results[i].err = rejection
 		}
-		return answers
+		return results
 	}
 	at, below := p.resolve(c, items)
 	hadBatch := c.batchEnd >= 0
@@ -107,7 +106,7 @@ func (m *model) ack(p *modelPart, group string, lease *string, items []modelAck,
 	c.consumed += cursor - c.committed
 	c.committed = cursor
 	for i, item := range items {
-		a := &answers[i]
+		a := &results[i]
 		a.released = released
 		a.dlq = filed && at[i] == at[poison]
 		a.noop = at[i] < 0 && below[i] && rank[item.status] == 0
@@ -121,10 +120,10 @@ func (m *model) ack(p *modelPart, group string, lease *string, items []modelAck,
 		}
 		a.success = a.err == ""
 	}
-	return answers
+	return results
 }
 
-// settle is the table of A-15 for a leased batch.
+// settle applies the outcome of the acks to a leased batch.
 func (m *model) settle(p *modelPart, group string, items []modelAck, at []int64, poison int, prefix int64) (released, filed bool, cursor int64) {
 	c := p.cursors[group]
 	free := func() { c.batchEnd, c.lease, c.live = -1, "", false }
@@ -158,7 +157,7 @@ func (m *model) settle(p *modelPart, group string, items []modelAck, at []int64,
 	return true, filed, at[poison]
 }
 
-// letter is the dead letter of a frame, or what is known of one that is gone.
+// letter builds the dead letter of a frame, which may already be deleted.
 func (p *modelPart) letter(group string, items []modelAck, offset int64, poison, retries int) modelDead {
 	d := modelDead{part: p.id, group: group, offset: offset, txn: items[poison].id, retries: retries, reason: "Retries exhausted"}
 	for _, item := range items {
@@ -181,22 +180,22 @@ func (p *modelPart) letter(group string, items []modelAck, offset int64, poison,
 }
 
 // ackUpto is the positional ack.
-func (p *modelPart) ackUpto(group, lease string, upto int64, ok bool) modelAnswer {
+func (p *modelPart) ackUpto(group, lease string, upto int64, ok bool) modelAckResult {
 	if lease == "" {
 		lease = "-"
 	}
 	c := p.cursors[group]
-	if refusal := c.refuse(&lease, true); refusal != "" {
-		return modelAnswer{err: refusal}
+	if rejection := c.rejectionReason(&lease, true); rejection != "" {
+		return modelAckResult{err: rejection}
 	}
 	switch {
 	case upto > c.batchEnd:
-		return modelAnswer{err: "position beyond leased batch"}
+		return modelAckResult{err: "position beyond leased batch"}
 	case !ok:
 		c.batchEnd, c.lease, c.live = -1, "", false
-		return modelAnswer{success: true, released: true}
+		return modelAckResult{success: true, released: true}
 	}
-	a := modelAnswer{success: true, noop: upto <= c.committed, released: upto >= c.batchEnd}
+	a := modelAckResult{success: true, noop: upto <= c.committed, released: upto >= c.batchEnd}
 	if upto > c.committed {
 		c.consumed += upto - c.committed
 		c.committed = upto

@@ -18,12 +18,9 @@ import (
 
 const compactionSteps = 120
 
-// TestModelCompaction runs random pushes, pops, acks, prefix deletions and steps of
-// compaction against a log in memory. After each, what is there is as it was
-// pushed and in order, what is missing was superseded by a newer message of its
-// key or was a tombstone, the newest of each key is found, the account is exact,
-// and a group gets all that is there and nothing twice (M-19..M-29, Z-1..Z-7,
-// F105..F117). It prints the seed of a run that fails.
+// TestModelCompaction applies random pushes, pops, acks, prefix deletions and compaction steps. After each one:
+// remaining messages are unchanged and in order, missing ones were superseded or were tombstones, the newest value of
+// each key is readable, the counters are exact, and each group receives every remaining message once.
 func TestModelCompaction(t *testing.T) {
 	t.Parallel()
 	forSeeds(t, sized(2, 80), runCompaction)
@@ -31,18 +28,18 @@ func TestModelCompaction(t *testing.T) {
 
 // compactionRun is one run on one partition.
 type compactionRun struct {
-	t        *testing.T
-	ctx      context.Context
-	rng      *randv2.Rand
-	conn     *pgx.Conn
-	q        *Queries
-	lane     uuid.UUID
-	frames   []keyedFrame // every one ever pushed; the index is the offset
-	bases    []int64      // of the segments
-	logStart int64
-	present  []int64 // what was there at the last look
-	groups   map[string]*keyedGroup
-	trace    []string
+	t           *testing.T
+	ctx         context.Context
+	rng         *randv2.Rand
+	conn        *pgx.Conn
+	q           *Queries
+	partitionID uuid.UUID
+	frames      []keyedFrame // every one ever pushed; the index is the offset
+	bases       []int64      // of the segments
+	logStart    int64
+	present     []int64 // offsets present at the last check
+	groups      map[string]*keyedGroup
+	trace       []string
 }
 
 type keyedFrame struct {
@@ -69,19 +66,19 @@ func runCompaction(t *testing.T, seed uint64) {
 	_, err := r.conn.Exec(r.ctx, `SELECT queen.configure_queue_v1('c', '{"cleanupPolicy": "compact,delete", "deleteRetentionSeconds": 0}')`)
 	require.NoError(t, err)
 	r.push()
-	require.NoError(t, r.conn.QueryRow(r.ctx, "SELECT id FROM queen.log_partitions").Scan(&r.lane))
+	require.NoError(t, r.conn.QueryRow(r.ctx, "SELECT id FROM queen.log_partitions").Scan(&r.partitionID))
 	for n := range compactionSteps {
 		compacted := r.step()
-		r.look(compacted)
+		r.compare(compacted)
 		if n%4 == 0 {
-			require.NoError(t, invariantBreaches(r.ctx, r.conn))
+			require.NoError(t, invariantViolations(r.ctx, r.conn))
 		}
 	}
 	r.drain()
-	require.NoError(t, invariantBreaches(r.ctx, r.conn))
+	require.NoError(t, invariantViolations(r.ctx, r.conn))
 }
 
-// step does one thing and says whether it was a step of compaction.
+// step runs one random operation and reports whether it was a compaction step.
 func (r *compactionRun) step() (compacted bool) {
 	switch roll := r.rng.IntN(100); {
 	case roll < 35:
@@ -129,17 +126,17 @@ func (r *compactionRun) push() {
 	require.NoError(r.t, err)
 	offsets, err := pgx.CollectRows(rows, pgx.RowTo[int64])
 	require.NoError(r.t, err)
-	require.Equal(r.t, base, offsets[0], "offsets are never given again")
+	require.Equal(r.t, base, offsets[0], "offsets are never reused")
 	r.bases = append(r.bases, base)
 	for o := base; o < int64(len(r.frames)); o++ {
 		r.present = append(r.present, o)
 	}
 }
 
-// compact takes a step; after one that finds nothing left, exactly what must stay is there.
+// compact runs one step. Once compaction is done, exactly the required messages must remain.
 func (r *compactionRun) compact() {
 	limit := []int32{1, 4, 10, 20000}[r.rng.IntN(4)]
-	row, err := r.q.CompactStep(r.ctx, r.lane, limit)
+	row, err := r.q.CompactStep(r.ctx, r.partitionID, limit)
 	require.NoError(r.t, err)
 	r.note("compact at most %d: %+v", limit, row)
 	if !row.Done || row.Worked > 0 || r.leasedAny() {
@@ -175,7 +172,7 @@ func (r *compactionRun) last(key *string) int64 {
 	return -1
 }
 
-// read is the offsets that a reader finds, each message as it was pushed.
+// read returns the readable offsets and checks that each message is unchanged.
 func (r *compactionRun) read() (offsets []int64) {
 	rows, err := r.q.ReadPartition(r.ctx, ReadPartitionParams{Queue: "c", Partition: "p", FromOffset: new(int64), MaxRows: 10000})
 	require.NoError(r.t, err)
@@ -187,15 +184,15 @@ func (r *compactionRun) read() (offsets []int64) {
 	return offsets
 }
 
-// look holds what is there against the model.
-func (r *compactionRun) look(compacted bool) {
+// compare compares the stored messages with the model.
+func (r *compactionRun) compare(compacted bool) {
 	got := r.read()
 	newest := r.bases[len(r.bases)-1]
 	for _, o := range r.present {
 		if _, there := slices.BinarySearch(got, o); there {
 			continue
 		}
-		require.True(r.t, compacted, "offset %d went without compaction", o)
+		require.True(r.t, compacted, "offset %d disappeared without compaction", o)
 		f := r.frames[o]
 		require.NotNil(r.t, f.key, "offset %d has no key", o)
 		require.Less(r.t, o, newest, "the newest segment is never touched")
@@ -204,7 +201,7 @@ func (r *compactionRun) look(compacted bool) {
 			require.False(r.t, g.lease != "" && o > g.committed && o <= g.leased, "offset %d is leased by %s", o, name)
 		}
 	}
-	require.Subset(r.t, r.present, got, "nothing comes back")
+	require.Subset(r.t, r.present, got, "no removed message reappears")
 	r.present = got
 	for k := range 7 {
 		key := fmt.Sprint("k", k)
@@ -219,11 +216,11 @@ func (r *compactionRun) look(compacted bool) {
 	}
 	var total, start, gone int64
 	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT h.head_offset - h.log_start + 1 - h.removed_frames, h.log_start,
-		(SELECT coalesce(sum(x.messages_deleted), 0)::bigint FROM queen.retention_history x WHERE x.partition_id = h.id) FROM queen.partition_head h WHERE h.id = $1`, r.lane).Scan(&total, &start, &gone))
-	require.Equal(r.t, [3]int64{int64(len(got)), r.logStart, int64(len(r.frames) - len(got))}, [3]int64{total, start, gone}, "total, start, account")
+		(SELECT coalesce(sum(x.messages_deleted), 0)::bigint FROM queen.retention_history x WHERE x.partition_id = h.id) FROM queen.partition_head h WHERE h.id = $1`, r.partitionID).Scan(&total, &start, &gone))
+	require.Equal(r.t, [3]int64{int64(len(got)), r.logStart, int64(len(r.frames) - len(got))}, [3]int64{total, start, gone}, "total, log start, removed count")
 }
 
-// after are the offsets that are there above one.
+// after returns the present offsets above the given one.
 func (r *compactionRun) after(offset int64) []int64 {
 	i, _ := slices.BinarySearch(r.present, offset+1)
 	return r.present[i:]
@@ -242,7 +239,7 @@ func (r *compactionRun) pop() {
 	r.popBatch(name, g, 1+r.rng.IntN(9), r.rng.IntN(3) == 0)
 }
 
-// popBatch takes messages: the next ones that are there, none left out.
+// popBatch pops a batch and checks that no message was skipped.
 func (r *compactionRun) popBatch(name string, g *keyedGroup, batch int, autoAck bool) int {
 	rows, err := r.conn.Query(r.ctx, `SELECT m."offset", m.transaction_id, m.lease_id FROM queen.pop_v1('c', $1, $2, 'p', 3600, $3) m`, batch, name, autoAck)
 	require.NoError(r.t, err)
@@ -263,9 +260,9 @@ func (r *compactionRun) popBatch(name string, g *keyedGroup, batch int, autoAck 
 	}
 	next := r.after(g.committed)
 	require.Equal(r.t, len(next) > 0, len(got) > 0, "after %d there is %v", g.committed, next)
-	require.Equal(r.t, next[:len(got)], append([]int64{}, got...), "the next that are there")
+	require.Equal(r.t, next[:len(got)], append([]int64{}, got...), "the next stored messages")
 	require.LessOrEqual(r.t, len(got), batch)
-	r.stand(name, g)
+	r.readCursor(name, g)
 	if len(got) > 0 && !autoAck {
 		require.GreaterOrEqual(r.t, g.leased, got[len(got)-1])
 		require.Equal(r.t, lease, g.lease)
@@ -273,19 +270,19 @@ func (r *compactionRun) popBatch(name string, g *keyedGroup, batch int, autoAck 
 	}
 	if autoAck && len(got) > 0 {
 		require.GreaterOrEqual(r.t, g.committed, got[len(got)-1])
-		require.Less(r.t, g.committed, append(slices.Clone(next[len(got):]), int64(len(r.frames)))[0], "nothing is passed over")
+		require.Less(r.t, g.committed, append(slices.Clone(next[len(got):]), int64(len(r.frames)))[0], "nothing is skipped")
 	}
 	return len(got)
 }
 
-// stand reads where the group stands.
-func (r *compactionRun) stand(name string, g *keyedGroup) {
+// readCursor reads the group's cursor.
+func (r *compactionRun) readCursor(name string, g *keyedGroup) {
 	err := r.conn.QueryRow(r.ctx, `SELECT committed, coalesce(batch_end, -1), coalesce(CASE WHEN lease_expires_at > clock_timestamp() THEN worker_id END, '') FROM queen.log_consumers WHERE partition_id = $1 AND consumer_group = $2`,
-		r.lane, name).Scan(&g.committed, &g.leased, &g.lease)
+		r.partitionID, name).Scan(&g.committed, &g.leased, &g.lease)
 	require.NoError(r.t, err)
 }
 
-// ack finishes what a group holds, or the beginning of it.
+// ack completes a group's leased batch or a prefix of it.
 func (r *compactionRun) ack() {
 	name, g := r.group()
 	if g.lease == "" {
@@ -300,14 +297,14 @@ func (r *compactionRun) ack() {
 		txns, statuses = append(txns, f.txn), append(statuses, "completed")
 	}
 	r.note("ack %d of %d by %s", n, len(g.held), name)
-	rows, err := r.conn.Query(r.ctx, `SELECT a.success FROM queen.log_ack_v1(ARRAY[$1::uuid], ARRAY[$2], ARRAY[$3], ARRAY[$4::integer], $5, $6) a`, r.lane, name, g.lease, n, txns, statuses)
+	rows, err := r.conn.Query(r.ctx, `SELECT a.success FROM queen.log_ack_v1(ARRAY[$1::uuid], ARRAY[$2], ARRAY[$3], ARRAY[$4::integer], $5, $6) a`, r.partitionID, name, g.lease, n, txns, statuses)
 	require.NoError(r.t, err)
 	success, err := pgx.CollectRows(rows, pgx.RowTo[bool])
 	require.NoError(r.t, err)
-	require.NotContains(r.t, success, false, "what is leased can be acked (F117)")
+	require.NotContains(r.t, success, false, "what is leased can be acked")
 	all := n == len(g.held)
 	g.held = g.held[n:]
-	r.stand(name, g)
+	r.readCursor(name, g)
 	require.Equal(r.t, all, g.lease == "", "a lease ends with its batch")
 }
 
@@ -323,7 +320,7 @@ func (r *compactionRun) endLeases() {
 // deletePrefix lets a size limit take the oldest segments.
 func (r *compactionRun) deletePrefix() {
 	most := int64(1 + r.rng.IntN(40))
-	row, err := r.q.RetentionStep(r.ctx, RetentionStepParams{PartitionID: r.lane, MaxMessages: &most, MaxRows: int32(1 + r.rng.IntN(5))})
+	row, err := r.q.RetentionStep(r.ctx, RetentionStepParams{PartitionID: r.partitionID, MaxMessages: &most, MaxRows: int32(1 + r.rng.IntN(5))})
 	require.NoError(r.t, err)
 	r.note("keep at most %d: %+v", most, row)
 	r.logStart = *row.LogStart
@@ -333,7 +330,7 @@ func (r *compactionRun) deletePrefix() {
 	require.True(r.t, row.Frames == 0 || int64(len(r.present)) > 0, "the newest segment stays")
 }
 
-// drain pops until nothing comes: each group has then got all, and is at the head (F111).
+// drain pops until the queue is empty. Each group must then be at the head.
 func (r *compactionRun) drain() {
 	r.endLeases()
 	for _, name := range []string{"g", "h"} {
@@ -344,7 +341,7 @@ func (r *compactionRun) drain() {
 		for r.popBatch(name, g, 7, true) > 0 {
 			require.Empty(r.t, g.lease)
 		}
-		r.stand(name, g)
+		r.readCursor(name, g)
 		require.Equal(r.t, int64(len(r.frames))-1, g.committed, "%s is at the head", name)
 	}
 }

@@ -21,12 +21,12 @@ type modelPop struct {
 	conflation   bool
 	wish         modelSub
 	mode, from   string
-	human        bool
+	perMessage   bool
 }
 
 func (r *modelRun) drawPop() modelPop {
 	a := modelPop{queue: r.queue(), group: r.group(), batch: []int{1, 2, 3, 7, 50, 2000}[r.rng.IntN(6)],
-		cap: []int{1, 1, 2, 0}[r.rng.IntN(4)], autoAck: r.chance(15), mode: r.pick("all", "all", "new", "New-Only "), human: r.chance(25)}
+		cap: []int{1, 1, 2, 0}[r.rng.IntN(4)], autoAck: r.chance(15), mode: r.pick("all", "all", "new", "New-Only "), perMessage: r.chance(25)}
 	if r.chance(40) {
 		part := r.part()
 		a.part = &part
@@ -34,9 +34,9 @@ func (r *modelRun) drawPop() modelPop {
 	if queue, part, group := r.emptied(); part != nil && r.chance(15) {
 		a.queue, a.part, a.group = queue, part, group
 	}
-	if a.group != queueMode && !a.autoAck { // group L asks for the last value, mostly
+	if a.group != queueMode && !a.autoAck { // group L usually requests conflation
 		a.conflation = r.chance(map[bool]int{true: 85, false: 4}[a.group == "L"])
-		a.human = a.human && !a.conflation // that call has no such argument
+		a.perMessage = a.perMessage && !a.conflation // that call has no such argument
 	}
 	a.wish.mode, a.wish.conflates = "all", a.conflation
 	if strings.HasPrefix(strings.ToLower(a.mode), "new") {
@@ -45,14 +45,14 @@ func (r *modelRun) drawPop() modelPop {
 	switch roll := r.rng.IntN(10); {
 	case roll == 0:
 		a.from, a.wish.mode = r.pick("now", " NOW"), "new"
-	case roll == 1: // a time that nobody can read: new at registration, all on a pinned pop
+	case roll == 1: // an unparsable time means new at registration, and all on a pinned pop
 		a.from = "yesteryear"
 		a.wish.mode = "new"
 		if a.part != nil && !a.conflation {
 			a.wish.mode = "all"
 		}
 	case roll < 4:
-		a.wish.mode, a.wish.since = "timestamp", r.someStamp()
+		a.wish.mode, a.wish.since = "timestamp", r.someTimestamp()
 		a.from = a.wish.since.UTC().Format("2006-01-02T15:04:05.000000Z")
 	}
 	return a
@@ -74,8 +74,8 @@ func (r *modelRun) emptied() (queue string, part *string, group string) {
 	return "", nil, ""
 }
 
-// someStamp is the stamp of a segment or a little beside it.
-func (r *modelRun) someStamp() time.Time {
+// someTimestamp returns a time at or near the timestamp of a segment.
+func (r *modelRun) someTimestamp() time.Time {
 	p := r.somePart()
 	if p == nil || len(p.segments) == 0 {
 		return time.Unix(1_000_000_000, 0)
@@ -84,7 +84,7 @@ func (r *modelRun) someStamp() time.Time {
 	return at.Add([]time.Duration{-time.Microsecond, 0, time.Microsecond, -time.Hour, time.Hour}[r.rng.IntN(5)])
 }
 
-// popped is one delivered message, whichever face answered.
+// popped is one message delivered by either pop function.
 type popped struct {
 	part    uuid.UUID
 	name    string
@@ -93,7 +93,7 @@ type popped struct {
 	attempt int
 	frame   modelFrame
 	at      time.Time
-	policy  *bool // of a first row that only tells the policy
+	policy  *bool // set on a first row that only reports the policy
 }
 
 func (r *modelRun) pop() modelCall {
@@ -102,8 +102,8 @@ func (r *modelRun) pop() modelCall {
 	return modelCall{
 		text: fmt.Sprintf("pop %+v part %v", a, deref(a.part)),
 		run: func(q *Queries) (err error) {
-			if a.human {
-				got, err = r.popHuman(q, a)
+			if a.perMessage {
+				got, err = r.popMessages(q, a)
 			} else {
 				got, err = r.popSet(q, a)
 			}
@@ -157,7 +157,7 @@ func (r *modelRun) popSet(q *Queries, a modelPop) ([]popped, error) {
 	return got, err
 }
 
-func (r *modelRun) popHuman(q *Queries, a modelPop) ([]popped, error) {
+func (r *modelRun) popMessages(q *Queries, a modelPop) ([]popped, error) {
 	rows, err := q.PopMessages(r.ctx, PopMessagesParams{Queue: a.queue, Partition: a.part, ConsumerGroup: &a.group, Batch: int32(a.batch),
 		MaxPartitions: int32(a.cap), LeaseSeconds: &hour, AutoAck: a.autoAck, SubscriptionMode: a.mode, SubscriptionFrom: &a.from})
 	var got []popped
@@ -222,13 +222,13 @@ func (q *modelQueue) sub(group string) (modelSub, bool) {
 	return sub, ok
 }
 
-// checkPolicy takes off the row that tells whether the group conflates: it comes
-// when it does, or when the pop asked for the contrary (O-52).
+// checkPolicy checks and removes the row that reports the conflation policy. It is present when the group conflates or
+// the pop requested a different policy.
 func (r *modelRun) checkPolicy(q *modelQueue, a modelPop, got []popped) []popped {
 	sub, known := q.sub(a.group)
 	policy := sub.conflates || !known && a.conflation
-	if told := len(got) > 0 && got[0].policy != nil; told || !a.human {
-		require.Equal(r.t, policy || a.conflation, told, "whether the policy is told")
+	if told := len(got) > 0 && got[0].policy != nil; told || !a.perMessage {
+		require.Equal(r.t, policy || a.conflation, told, "whether the policy is reported")
 		if told {
 			require.Equal(r.t, policy, *got[0].policy, "the policy of the group")
 			return got[1:]
@@ -250,10 +250,10 @@ func (r *modelRun) takeFrom(p *modelPart, a modelPop, budget int64, left *[]popp
 		got := (*left)[o-first]
 		seg := p.live()[slices.IndexFunc(p.live(), func(s modelSegment) bool { return s.end >= o })]
 		want := popped{part: p.id, name: p.name, lease: lease, offset: o, attempt: attempt, frame: p.frames[o], at: got.at}
-		if a.human { // whose answer tells neither
+		if a.perMessage { // its result includes neither
 			want.frame.trace, want.frame.sub = nil, nil
 		}
-		require.True(r.t, seg.at.Equal(got.at), "stamp of %d", o)
+		require.True(r.t, seg.at.Equal(got.at), "timestamp of %d", o)
 		require.Equal(r.t, want, got, "message %d of %s", o, p.name)
 	}
 	*left = (*left)[last-first+1:]
@@ -265,14 +265,13 @@ func (r *modelRun) takeFrom(p *modelPart, a modelPop, budget int64, left *[]popp
 	return last - first + 1
 }
 
-// browse holds what a list of messages says of a partition's newest ones, and what
-// the detail of one says, against the model.
+// browse compares the message list of a partition, and the detail of one message, with the model.
 func (r *modelRun) browse() {
 	p := r.somePart()
 	if p == nil {
 		return
 	}
-	queue, since, until := "", time.Unix(0, 0), time.Now().AddDate(100, 0, 0) // stamps may be ahead of the clock
+	queue, since, until := "", time.Unix(0, 0), time.Now().AddDate(100, 0, 0) // timestamps may be ahead of the clock
 	for name, q := range r.m.queues {
 		if q == p.queue {
 			queue = name
@@ -296,14 +295,14 @@ func (r *modelRun) browse() {
 	requireBrowsed(r.t, p, detail[0])
 }
 
-// requireBrowsed holds one row about a message against the model.
+// requireBrowsed compares one message row with the model.
 func requireBrowsed(t testing.TB, p *modelPart, row MessageRow) {
 	t.Helper()
 	got := modelFrame{id: row.ID, txn: row.TransactionID, trace: row.TraceID, sub: row.ProducerSub}
 	require.NotNil(t, row.Payload, "offset %d", row.Offset)
 	got.payload = *row.Payload
 	want := p.frames[row.Offset]
-	want.key = nil // a list does not tell it
+	want.key = nil // not included in lists
 	require.Equal(t, want, got, "offset %d", row.Offset)
 }
 
@@ -325,9 +324,8 @@ func (r *modelRun) learnSubscription(a *modelPop) {
 	}
 }
 
-// afterPop settles the partitions that answered nothing. When the pop had room
-// left it must have looked at all of them; else it may have looked at any, and
-// the database says at which.
+// afterPop updates the partitions that delivered nothing. A pop with spare capacity must have scanned all of them;
+// otherwise the database shows which ones it scanned.
 func (r *modelRun) afterPop(q *modelQueue, a modelPop, open map[string]bool, all bool) {
 	for _, name := range sortedKeys(open) {
 		p := q.parts[name]
@@ -342,17 +340,17 @@ func (r *modelRun) afterPop(q *modelQueue, a modelPop, open map[string]bool, all
 		var committed int64
 		err := r.conn.QueryRow(r.ctx, "SELECT committed FROM queen.log_consumers WHERE partition_id = $1 AND consumer_group = $2", p.id, a.group).Scan(&committed)
 		if err != nil {
-			continue // not looked at, no cursor
+			continue // not scanned, no cursor
 		}
 		c := p.contact(a.group, a.wish)
 		if committed != c.committed && p.logStart > p.head() {
-			c.committed = p.head() // sealed
+			c.committed = p.head() // advanced to the head
 		}
 		require.Equal(r.t, c.committed, committed)
 	}
 }
 
-// someCursor is a (partition, group), one with a batch where there is one.
+// someCursor picks a partition and group, preferring one with a leased batch.
 func (r *modelRun) someCursor() (*modelPart, string) {
 	var with, all []func() (*modelPart, string)
 	for _, name := range sortedKeys(r.m.queues) {
@@ -377,7 +375,7 @@ func (r *modelRun) someCursor() (*modelPart, string) {
 	return all[r.rng.IntN(len(all))]()
 }
 
-// drawLease is the right lease mostly, or none, or a wrong or old one.
+// drawLease usually returns the correct lease, and otherwise none, a wrong one or an old one.
 func (r *modelRun) drawLease(c *modelCursor) *string {
 	lease := ""
 	switch roll := r.rng.IntN(20); {
@@ -394,8 +392,7 @@ func (r *modelRun) drawLease(c *modelCursor) *string {
 	return &lease
 }
 
-// drawAcks are items for one cursor: the whole batch, or part of it with all
-// kinds of statuses, and ids from elsewhere.
+// drawAcks generates acks for one cursor: the whole batch, or part of it with mixed statuses and unrelated ids.
 func (r *modelRun) drawAcks(p *modelPart, c *modelCursor) (items []modelAck) {
 	var span []int64
 	if c != nil {
@@ -496,11 +493,11 @@ func (r *modelRun) ack() modelCall {
 		text: text,
 		run:  func(q *Queries) (err error) { rows, err = q.Ack(r.ctx, params); return err },
 		apply: func() {
-			answers := make([]modelAnswer, len(params.TransactionIds))
+			results := make([]modelAckResult, len(params.TransactionIds))
 			for _, row := range rows {
-				answers[row.Item] = r.answer(row)
+				results[row.Item] = r.result(row)
 			}
-			require.Len(r.t, rows, len(answers))
+			require.Len(r.t, rows, len(results))
 			order := make([]int, len(groups))
 			start := make([]int, len(groups))
 			for i := range groups {
@@ -518,16 +515,15 @@ func (r *modelRun) ack() modelCall {
 			for _, i := range order {
 				g := groups[i]
 				want := r.m.ack(g.p, g.name, g.lease, g.items, params.RequireLease)
-				require.Equal(r.t, want, answers[start[i]:start[i]+len(g.items)], "group %d, model, then database", i)
+				require.Equal(r.t, want, results[start[i]:start[i]+len(g.items)], "group %d, model, then database", i)
 			}
 		},
 	}
 }
 
-// answer brings an answer into the form of the model: an error is known by
-// the words before the colon.
-func (r *modelRun) answer(row AckRow) modelAnswer {
-	a := modelAnswer{success: row.Success, released: row.LeaseReleased, dlq: row.Dlq, noop: row.Noop}
+// result converts a result to the model's form, keeping the error text up to the colon.
+func (r *modelRun) result(row AckRow) modelAckResult {
+	a := modelAckResult{success: row.Success, released: row.LeaseReleased, dlq: row.Dlq, noop: row.Noop}
 	if row.Error != nil {
 		a.err, _, _ = strings.Cut(*row.Error, ":")
 	}
@@ -556,7 +552,7 @@ func (r *modelRun) ackUpto() modelCall {
 		},
 		apply: func() {
 			require.Len(r.t, rows, 1)
-			require.Equal(r.t, p.ackUpto(group, lease, upto, ok), r.answer(rows[0]))
+			require.Equal(r.t, p.ackUpto(group, lease, upto, ok), r.result(rows[0]))
 		},
 	}
 }
@@ -622,11 +618,11 @@ func (r *modelRun) configure() modelCall {
 		bag["delayedProcessing"], o.delayed = nil, 0
 	}
 	raw, _ := json.Marshal(bag)
-	var answer json.RawMessage
+	var result json.RawMessage
 	return modelCall{
 		text: fmt.Sprintf("configure %s %s", queue, raw),
 		run: func(q *Queries) (err error) {
-			answer, err = q.ConfigureQueue(r.ctx, ConfigureQueueParams{Queue: queue, Options: raw, TenantID: modelTenant})
+			result, err = q.ConfigureQueue(r.ctx, ConfigureQueueParams{Queue: queue, Options: raw, TenantID: modelTenant})
 			return err
 		},
 		apply: func() {
@@ -644,7 +640,7 @@ func (r *modelRun) configure() modelCall {
 					DeadLetterQueue, DlqAfterMaxRetries                             bool
 				}
 			}
-			require.NoError(r.t, json.Unmarshal(answer, &got))
+			require.NoError(r.t, json.Unmarshal(result, &got))
 			g := got.Options
 			require.Equal(r.t, o, modelOptions{g.DedupWindowSeconds, g.RetryLimit, g.DelayedProcessing, g.WindowBuffer, g.DeadLetterQueue, g.DlqAfterMaxRetries})
 		},
@@ -653,13 +649,13 @@ func (r *modelRun) configure() modelCall {
 
 func (r *modelRun) deleteQueue() modelCall {
 	queue := r.queue()
-	var answer []byte
+	var result []byte
 	return modelCall{
 		text: "delete " + queue,
-		run:  func(q *Queries) (err error) { answer, err = q.DeleteQueue(r.ctx, queue, modelTenant); return err },
+		run:  func(q *Queries) (err error) { result, err = q.DeleteQueue(r.ctx, queue, modelTenant); return err },
 		apply: func() {
 			var got struct{ Deleted, Existed bool }
-			require.NoError(r.t, json.Unmarshal(answer, &got))
+			require.NoError(r.t, json.Unmarshal(result, &got))
 			q := r.m.queues[queue]
 			require.Equal(r.t, [2]bool{q != nil, q != nil}, [2]bool{got.Deleted, got.Existed})
 			if q == nil {

@@ -8,23 +8,21 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// crash kills the backend of a call in the middle. The point is chosen by a
-// table lock that the call runs into, so that it has done all before and
-// nothing after; without one it is a race with the commit, for calls whose
-// outcome can be looked up.
+// crash kills the backend during a call. A table lock stops the call at a chosen point. For calls whose outcome can be
+// looked up, the kill may instead race with the commit.
 func (r *modelRun) crash() {
 	call := r.draw()
 	victim := r.connect()
 	defer func() { _ = victim.Close(r.ctx) }()
 	pid := victim.PgConn().PID()
-	if call.doubt != nil && r.chance(40) {
+	if call.resolveUnknown != nil && r.chance(40) {
 		r.note("crash at the end of: %s", call.text)
 		done := make(chan error, 1)
 		go func() { done <- call.run(New(victim)) }()
 		time.Sleep(time.Duration(r.rng.IntN(12000)) * time.Microsecond)
 		terminate(r.t, r.conn, pid)
 		if err := <-done; err != nil {
-			call.doubt()
+			call.resolveUnknown()
 			return
 		}
 		call.apply()
@@ -43,7 +41,7 @@ func (r *modelRun) crash() {
 	if !ended {
 		terminate(r.t, r.conn, pid)
 		if <-done == nil {
-			r.note("it had given up waiting before, and done nothing")
+			r.note("the call had already timed out without effect")
 		}
 	}
 	require.NoError(r.t, blocker.Rollback(r.ctx))

@@ -10,13 +10,13 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// someTime is a time as a client writes it, near the stamp of a segment.
+// someTime is a time as a client writes it, near the timestamp of a segment.
 func (r *modelRun) someTime() (time.Time, string) {
-	at := r.someStamp()
+	at := r.someTimestamp()
 	return at, at.UTC().Format("2006-01-02T15:04:05.000000Z")
 }
 
-// seek moves the cursors of a group on a queue or on one partition (A-36).
+// seek moves the cursors of a group on a queue or on one partition.
 func (r *modelRun) seek() modelCall {
 	arg := SeekConsumerGroupParams{Queue: r.queue(), ConsumerGroup: r.group(), ToEnd: r.chance(40), TenantID: modelTenant}
 	wish := modelSub{mode: "new"}
@@ -53,7 +53,7 @@ func (r *modelRun) seek() modelCall {
 	}
 }
 
-// seek sets a cursor, which starts anew but for what it has consumed.
+// seek moves a cursor and resets everything but its consumed count.
 func (p *modelPart) seek(group string, wish modelSub) {
 	var consumed int64
 	if c := p.cursors[group]; c != nil {
@@ -62,20 +62,20 @@ func (p *modelPart) seek(group string, wish modelSub) {
 	p.cursors[group] = &modelCursor{committed: p.seed(wish), batchEnd: -1, attemptOffset: -1, consumed: consumed}
 }
 
-// deleteGroup forgets a group on one queue or on all (A-37).
+// deleteGroup deletes a group from one queue or from all.
 func (r *modelRun) deleteGroup() modelCall {
 	arg := DeleteConsumerGroupParams{ConsumerGroup: r.group(), DeleteMetadata: r.chance(60), TenantID: modelTenant}
 	if r.chance(60) {
 		queue := r.queue()
 		arg.Queue = &queue
 	}
-	var answer []byte
+	var result []byte
 	return modelCall{
 		text: fmt.Sprintf("delete group %s on %s, metadata %t", arg.ConsumerGroup, deref(arg.Queue), arg.DeleteMetadata),
-		run:  func(q *Queries) (err error) { answer, err = q.DeleteConsumerGroup(r.ctx, arg); return err },
+		run:  func(q *Queries) (err error) { result, err = q.DeleteConsumerGroup(r.ctx, arg); return err },
 		apply: func() {
 			var got struct{ DeletedPartitions int }
-			require.NoError(r.t, json.Unmarshal(answer, &got))
+			require.NoError(r.t, json.Unmarshal(result, &got))
 			var want int
 			for name, q := range r.m.queues {
 				if arg.Queue == nil || *arg.Queue == name {
@@ -87,8 +87,8 @@ func (r *modelRun) deleteGroup() modelCall {
 	}
 }
 
-// forget drops the cursors of a group. A registration at new that is kept is one
-// at its time from then on, for no partition has a cursor that tells old from new.
+// forget drops the cursors of a group. A retained subscription in mode new becomes a timestamp subscription, because no
+// cursor separates old from new messages any more.
 func (q *modelQueue) forget(group string, whole bool) (dropped int) {
 	for _, p := range q.parts {
 		if p.cursors[group] != nil {
@@ -112,13 +112,13 @@ func (r *modelRun) subscribe() modelCall {
 	arg := UpdateSubscriptionParams{ConsumerGroup: r.group(), TenantID: modelTenant}
 	at, text := r.someTime()
 	arg.Since = text
-	var answer []byte
+	var result []byte
 	return modelCall{
 		text: fmt.Sprintf("subscription of %s from %s", arg.ConsumerGroup, text),
-		run:  func(q *Queries) (err error) { answer, err = q.UpdateSubscription(r.ctx, arg); return err },
+		run:  func(q *Queries) (err error) { result, err = q.UpdateSubscription(r.ctx, arg); return err },
 		apply: func() {
 			var got struct{ RowsUpdated int }
-			require.NoError(r.t, json.Unmarshal(answer, &got))
+			require.NoError(r.t, json.Unmarshal(result, &got))
 			var want int
 			for _, q := range r.m.queues {
 				if sub, ok := q.subs[arg.ConsumerGroup]; ok {
@@ -132,21 +132,20 @@ func (r *modelRun) subscribe() modelCall {
 	}
 }
 
-// raiseFloors raises the floor of every search as far as is safe, also above the
-// clock where the run has one that steps back: what the next pops find must be
-// the same (O-10).
-func (r *modelRun) raiseFloors() {
+// advanceWatermarks advances every scan watermark as far as is safe, even past the clock in runs where the clock steps
+// back. Later pops must not be affected.
+func (r *modelRun) advanceWatermarks() {
 	ahead := time.Duration(0)
 	if r.stepsBack && r.chance(50) {
 		ahead = time.Duration(r.rng.IntN(4000)) * time.Millisecond
 	}
-	r.note("raise the floors, a mark %v ahead", ahead)
+	r.note("advance the scan watermarks, with a mark %v ahead", ahead)
 	r.exec("INSERT INTO queen.clock_marks VALUES (clock_timestamp() + $1, '3') ON CONFLICT DO NOTHING", ahead)
 	r.exec("UPDATE queen.consumer_watermarks SET updated_at = 'epoch'")
 	r.exec(`SELECT queen._raise_floor(q.id, g) FROM queen.queues q, unnest($1::text[]) g WHERE q.deleted_at IS NULL`, []string{queueMode, "g", "H", "L"})
 }
 
-// readSafeTime remembers up to when nothing may be stored any more (T-14).
+// readSafeTime records the time below which nothing may be stored any more.
 func (r *modelRun) readSafeTime() {
 	rows, err := r.q.PartitionsChanged(r.ctx, PartitionsChangedParams{Queues: []string{}, TenantID: modelTenant})
 	require.NoError(r.t, err)
@@ -156,8 +155,7 @@ func (r *modelRun) readSafeTime() {
 	r.note("nothing may come before %v", r.m.safe)
 }
 
-// mergeTogether edits different options of a queue at the same moment: all edits
-// survive (T-13).
+// mergeTogether edits different options of a queue at the same moment: all edits survive.
 func (r *modelRun) mergeTogether() {
 	queue := r.queue()
 	bags := []map[string]any{{"priority": r.rng.IntN(9)}, {"ttl": r.rng.IntN(9)}, {"maxSize": r.rng.IntN(9), "retryDelay": nil}}
@@ -186,7 +184,7 @@ func (r *modelRun) mergeTogether() {
 	r.checkOptions(queue)
 }
 
-// defaultOptions are the 21 of a queue that is configured (C-2).
+// defaultOptions returns the 21 defaults of a configured queue.
 func defaultOptions() map[string]any {
 	return map[string]any{"namespace": "", "task": "", "priority": 0, "leaseTime": 300, "retryLimit": 3, "retryDelay": 1000, "maxSize": 0, "ttl": 3600,
 		"deadLetterQueue": true, "dlqAfterMaxRetries": true, "delayedProcessing": 0, "windowBuffer": 0, "retentionSeconds": 0,
@@ -194,7 +192,7 @@ func defaultOptions() map[string]any {
 		"dedupWindowSeconds": 3600, "retentionSinkHold": "", "retentionSinkHoldMaxSeconds": 604800}
 }
 
-// merge keeps what a bag does not name; null is the default.
+// merge keeps omitted options and resets null ones to their default.
 func (q *modelQueue) merge(bag map[string]any) {
 	for key, value := range bag {
 		if value == nil {
@@ -204,8 +202,7 @@ func (q *modelQueue) merge(bag map[string]any) {
 	}
 }
 
-// checkOptions reads a queue's options back: exactly what the edits add up to
-// (T-12).
+// checkOptions checks that a queue's options reflect exactly the edits made.
 func (r *modelRun) checkOptions(queue string) {
 	raw, err := r.q.GetQueue(r.ctx, queue, modelTenant)
 	require.NoError(r.t, err)
@@ -216,9 +213,9 @@ func (r *modelRun) checkOptions(queue string) {
 	require.JSONEq(r.t, string(want), string(got.Options), "options of %s", queue)
 }
 
-// bundleAcks is what a bundle acknowledges of one (partition, group). Names, not
-// pointers, because the model may be tried out on a copy first.
-type bundleAcks struct {
+// transactionAcks holds a transaction's acks for one partition and group. It uses names instead of pointers, because
+// the transaction may first be tried on a copy of the model.
+type transactionAcks struct {
 	queue, part, group, lease string
 	id                        uuid.UUID
 	items                     []modelAck
@@ -231,12 +228,11 @@ func (m *model) part(queue, part string) *modelPart {
 	return nil
 }
 
-// bundle is a call of log_transaction_v1: pushes and acks, all or nothing (A-30
-// to A-35).
-func (r *modelRun) bundle() modelCall {
-	pushes, acks := r.drawLanes(), r.drawBundleAcks()
+// transact is a call of log_transaction_v1: pushes and acks, all or nothing.
+func (r *modelRun) transact() modelCall {
+	pushes, acks := r.drawPushGroups(), r.drawTransactionAcks()
 	arg := TransactionParams{TenantID: modelTenant, RequireLease: r.chance(10), LockTimeoutMs: 10000, Payloads: []string{}}
-	text := "bundle"
+	text := "transaction"
 	_, arg.ProducerSub = r.drawOrigin()
 	for i, g := range pushes {
 		for k := range g.subs { // of the call, not of a message
@@ -262,53 +258,53 @@ func (r *modelRun) bundle() modelCall {
 		arg.RequiredLeases = []string{r.pick(acks[0].lease, "some lease")}
 	}
 	var rows []TransactionRow
-	var refused string
+	var rejected string
 	return modelCall{
 		text: text + fmt.Sprintf(" required %q", arg.RequiredLeases),
 		run: func(q *Queries) (err error) {
 			rows, err = q.Transaction(r.ctx, arg)
-			if refused = sqlState(err); refused == "QN409" || refused == "23505" {
+			if rejected = sqlState(err); rejected == "QN409" || rejected == "23505" {
 				return nil
 			}
 			return err
 		},
 		apply: func() {
-			want, _ := r.m.clone().bundle(pushes, acks, arg, nil)
-			require.Equal(r.t, want, refused, "what the bundle is refused with")
-			if refused != "" {
+			want, _ := r.m.clone().transact(pushes, acks, arg, nil)
+			require.Equal(r.t, want, rejected, "SQLSTATE of the transaction")
+			if rejected != "" {
 				return
 			}
-			_, answers := r.m.bundle(pushes, acks, arg, r.storeLane)
-			r.checkBundle(pushes, answers, rows)
+			_, results := r.m.transact(pushes, acks, arg, r.storePushGroup)
+			r.checkTransaction(pushes, results, rows)
 		},
 	}
 }
 
-// drawLanes are up to two groups of messages for partitions that differ.
-func (r *modelRun) drawLanes() (lanes []modelGroup) {
+// drawPushGroups generates up to two groups of messages for different partitions.
+func (r *modelRun) drawPushGroups() (partitions []modelGroup) {
 	for range r.rng.IntN(3) {
 		g := r.drawGroup(r.queue())
-		if len(g.payloads) > 0 && len(g.payloads) < 6 && !slices.ContainsFunc(lanes, func(o modelGroup) bool { return o.queue == g.queue && o.part == g.part }) {
-			for i := range g.ids { // mostly such as are not there yet, or nearly all are refused
+		if len(g.payloads) > 0 && len(g.payloads) < 6 && !slices.ContainsFunc(partitions, func(o modelGroup) bool { return o.queue == g.queue && o.part == g.part }) {
+			for i := range g.ids { // prefer unused ids, or nearly every call would be rejected
 				if g.ids[i] != nil && r.chance(85) {
 					r.txns++
 					id := fmt.Sprintf("k-%06d", r.txns)
 					g.ids[i] = &id
 				}
 			}
-			lanes = append(lanes, g)
+			partitions = append(partitions, g)
 		}
 	}
-	return lanes
+	return partitions
 }
 
-func (r *modelRun) drawBundleAcks() (acks []bundleAcks) {
+func (r *modelRun) drawTransactionAcks() (acks []transactionAcks) {
 	for range r.rng.IntN(3) {
 		p, group := r.someCursor()
 		if p == nil {
 			continue
 		}
-		a := bundleAcks{part: p.name, group: group, id: p.id, lease: deref(r.drawLease(p.cursors[group])), items: r.drawAcks(p, p.cursors[group])}
+		a := transactionAcks{part: p.name, group: group, id: p.id, lease: deref(r.drawLease(p.cursors[group])), items: r.drawAcks(p, p.cursors[group])}
 		if a.lease == "-" {
 			a.lease = ""
 		}
@@ -318,16 +314,15 @@ func (r *modelRun) drawBundleAcks() (acks []bundleAcks) {
 			}
 		}
 		a.items = slices.DeleteFunc(a.items, func(item modelAck) bool { return r.chance(80) && (item.id == "unknown" || item.id == "nothing") })
-		if len(a.items) > 0 && !slices.ContainsFunc(acks, func(o bundleAcks) bool { return o.id == a.id && o.group == group }) {
+		if len(a.items) > 0 && !slices.ContainsFunc(acks, func(o transactionAcks) bool { return o.id == a.id && o.group == group }) {
 			acks = append(acks, a)
 		}
 	}
 	return acks
 }
 
-// storeLane stores a group of a bundle in the model, with the ids and stamps
-// that the database gave it.
-func (r *modelRun) storeLane(g modelGroup) {
+// storePushGroup stores one group in the model, with the ids and timestamps that the database assigned.
+func (r *modelRun) storePushGroup(g modelGroup) {
 	p := r.m.ensure(g.queue).ensure(g.part)
 	if p.id == uuid.Nil {
 		r.learnPart(p, g.queue)
@@ -335,13 +330,13 @@ func (r *modelRun) storeLane(g modelGroup) {
 	r.applyGroup(g, r.storedAfter(p.id, p.head()), true)
 }
 
-// bundle carries it out, or answers the state it is refused with, and then the
-// model is spoilt. Without store, frames get ids that nobody knows.
-func (m *model) bundle(pushes []modelGroup, acks []bundleAcks, arg TransactionParams, store func(modelGroup)) (refused string, answers [][]modelAnswer) {
+// transact applies the transaction, or returns the SQLSTATE that rejects it, after which the model is invalid. Without
+// store, frames get arbitrary ids.
+func (m *model) transact(pushes []modelGroup, acks []transactionAcks, arg TransactionParams, store func(modelGroup)) (rejected string, results [][]modelAckResult) {
 	for _, g := range pushes {
 		p := m.ensure(g.queue).ensure(g.part)
 		head := p.head()
-		if slices.ContainsFunc(p.planPush(g.ids), func(v modelVerdict) bool { return v.duplicate && v.offset <= head }) {
+		if slices.ContainsFunc(p.planPush(g.ids), func(v modelPushResult) bool { return v.duplicate && v.offset <= head }) {
 			return "23505", nil
 		}
 		if store != nil {
@@ -350,7 +345,7 @@ func (m *model) bundle(pushes []modelGroup, acks []bundleAcks, arg TransactionPa
 		}
 		var frames []modelFrame
 		for i, v := range p.planPush(g.ids) {
-			if f := (modelFrame{txn: minted, payload: g.payloads[i]}); !v.duplicate {
+			if f := (modelFrame{txn: generatedID, payload: g.payloads[i]}); !v.duplicate {
 				if g.ids[i] != nil {
 					f.txn = *g.ids[i]
 				}
@@ -359,20 +354,20 @@ func (m *model) bundle(pushes []modelGroup, acks []bundleAcks, arg TransactionPa
 		}
 		p.store(time.Now(), uuid.New(), frames)
 	}
-	answers = make([][]modelAnswer, len(acks))
+	results = make([][]modelAckResult, len(acks))
 	for _, i := range ackOrder(acks) {
 		a := acks[i]
 		p := m.part(a.queue, a.part)
-		answers[i] = m.ack(p, a.group, bundleLease(p.cursors[a.group], a.lease, acks, arg.RequiredLeases), a.items, arg.RequireLease)
-		if slices.ContainsFunc(answers[i], func(v modelAnswer) bool { return !v.success && v.err != "already committed" }) {
+		results[i] = m.ack(p, a.group, transactionLease(p.cursors[a.group], a.lease, acks, arg.RequiredLeases), a.items, arg.RequireLease)
+		if slices.ContainsFunc(results[i], func(v modelAckResult) bool { return !v.success && v.err != "already committed" }) {
 			return "QN409", nil
 		}
 	}
-	return "", answers
+	return "", results
 }
 
-// ackOrder is that of cursors: by partition, then group.
-func ackOrder(acks []bundleAcks) []int {
+// ackOrder sorts acks in cursor order: by partition, then group.
+func ackOrder(acks []transactionAcks) []int {
 	order := make([]int, len(acks))
 	for i := range order {
 		order[i] = i
@@ -388,10 +383,10 @@ func ackOrder(acks []bundleAcks) []int {
 
 func compareText(a, b string) int { return slices.Compare([]byte(a), []byte(b)) }
 
-// bundleLease is the lease of an ack that names none: the holder's when the
-// bundle names any lease at all, else the only one that it requires (A-31).
-func bundleLease(c *modelCursor, lease string, acks []bundleAcks, required []string) *string {
-	named := slices.ContainsFunc(acks, func(a bundleAcks) bool { return a.lease != "" })
+// transactionLease returns the lease for an ack that names none: the holder's if the transaction names any lease, and
+// otherwise the only required one.
+func transactionLease(c *modelCursor, lease string, acks []transactionAcks, required []string) *string {
+	named := slices.ContainsFunc(acks, func(a transactionAcks) bool { return a.lease != "" })
 	required = slices.DeleteFunc(slices.Clone(required), func(l string) bool { return l == "" })
 	if lease == "" && (named || len(required) > 0) {
 		if c != nil && c.lease != "" {
@@ -403,8 +398,8 @@ func bundleLease(c *modelCursor, lease string, acks []bundleAcks, required []str
 	return &lease
 }
 
-// checkBundle holds the rows of a bundle against the model, which has stored it.
-func (r *modelRun) checkBundle(pushes []modelGroup, answers [][]modelAnswer, rows []TransactionRow) {
+// checkTransaction compares the rows of a transaction with the model, which has already applied it.
+func (r *modelRun) checkTransaction(pushes []modelGroup, results [][]modelAckResult, rows []TransactionRow) {
 	var pushed, acked []TransactionRow
 	for _, row := range rows {
 		if row.Kind == "push" {
@@ -433,20 +428,19 @@ func (r *modelRun) checkBundle(pushes []modelGroup, answers [][]modelAnswer, row
 	}
 	require.Len(r.t, pushed, at)
 	at = 0
-	for _, group := range answers {
+	for _, group := range results {
 		for _, want := range group {
 			row := acked[at]
 			want.err = ""
 			require.Equal(r.t, int32(at), row.Item)
-			require.Equal(r.t, want, modelAnswer{success: row.Success, released: row.LeaseReleased, dlq: row.Dlq, noop: row.Noop}, "ack %d", at)
+			require.Equal(r.t, want, modelAckResult{success: row.Success, released: row.LeaseReleased, dlq: row.Dlq, noop: row.Noop}, "ack %d", at)
 			at++
 		}
 	}
 	require.Len(r.t, acked, at)
 }
 
-// requireSafe fails when something was stored below a safe time that was read
-// before (T-14).
+// requireSafe fails when something was stored below a safe time that was read before.
 func (r *modelRun) requireSafe(at time.Time) {
 	require.False(r.t, at.Before(r.m.safe), "stored at %v, after safe time %v", at, r.m.safe)
 }

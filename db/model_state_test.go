@@ -13,9 +13,8 @@ import (
 // queueMode is the group of consumers that name none.
 const queueMode = "__QUEUE_MODE__"
 
-// The model is a log in memory that knows the rules from the specification,
-// not from the stored functions. It is fed with what the database cannot help
-// but choose: ids, stamps, lease ids, and the order of candidates.
+// The model is an in-memory log implemented independently of the stored functions. It takes from the database only what
+// it cannot predict: ids, timestamps, lease ids and the order of candidate partitions.
 type model struct {
 	queues map[string]*modelQueue
 	dead   []modelDead
@@ -53,7 +52,7 @@ type modelPart struct {
 	logStart, txnsStart int64
 	cursors             map[string]*modelCursor
 	bases               []int64     // of every segment ever stored
-	stamps              []time.Time // of the same
+	stamps              []time.Time // of the same segments
 	txnsFrom            int64       // below it no hash row is left
 	queue               *modelQueue
 }
@@ -62,7 +61,7 @@ type modelFrame struct {
 	id           uuid.UUID
 	txn, payload string
 	key          *string
-	trace, sub   *string // who traces it, and who pushed it
+	trace, sub   *string // trace id and producer
 }
 
 type modelSegment struct {
@@ -70,8 +69,8 @@ type modelSegment struct {
 	at        time.Time
 }
 
-// modelCursor is where one group stands in one partition. batchEnd is -1
-// without a lease, attemptOffset is -1 without an attempt.
+// modelCursor is the position of one group in one partition. batchEnd is -1 without a lease; attemptOffset is -1
+// without an attempt.
 type modelCursor struct {
 	committed, batchEnd, attemptOffset, consumed int64
 	lease                                        string
@@ -173,38 +172,37 @@ func (p *modelPart) find(id string, from, to int64) int64 {
 	return -1
 }
 
-// modelVerdict is what a push answers for one item.
-type modelVerdict struct {
+// modelPushResult is what a push returns for one item.
+type modelPushResult struct {
 	duplicate bool
 	offset    int64
 	id        uuid.UUID
 }
 
-// planPush says what a push of these ids (nil: minted) must answer; ids of new
-// frames are not known yet.
-func (p *modelPart) planPush(ids []*string) []modelVerdict {
+// planPush returns the expected results of pushing these ids (nil: generated). The ids of new frames are not known yet.
+func (p *modelPart) planPush(ids []*string) []modelPushResult {
 	next := p.head() + 1
 	leaders := map[string]int{}
-	plan := make([]modelVerdict, len(ids))
+	plan := make([]modelPushResult, len(ids))
 	for i, id := range ids {
 		if id == nil {
-			plan[i] = modelVerdict{offset: next}
+			plan[i] = modelPushResult{offset: next}
 			next++
 			continue
 		}
 		if first, ok := leaders[*id]; ok {
-			plan[i] = modelVerdict{duplicate: true, offset: plan[first].offset, id: plan[first].id}
+			plan[i] = modelPushResult{duplicate: true, offset: plan[first].offset, id: plan[first].id}
 			continue
 		}
 		leaders[*id] = i
 		if at := p.find(*id, p.txnsStart, p.head()); at >= 0 && p.queue.options.dedupWindow > 0 {
-			plan[i] = modelVerdict{duplicate: true, offset: at}
+			plan[i] = modelPushResult{duplicate: true, offset: at}
 			if p.stored(at) {
 				plan[i].id = p.frames[at].id
 			}
 			continue
 		}
-		plan[i] = modelVerdict{offset: next}
+		plan[i] = modelPushResult{offset: next}
 		next++
 	}
 	return plan
@@ -215,7 +213,7 @@ func (p *modelPart) store(at time.Time, idBase uuid.UUID, frames []modelFrame) {
 	base := p.head() + 1
 	for k, f := range frames {
 		f.id = frameID(idBase, k)
-		if f.txn == minted {
+		if f.txn == generatedID {
 			f.txn = f.id.String()
 		}
 		p.frames = append(p.frames, f)
@@ -224,9 +222,9 @@ func (p *modelPart) store(at time.Time, idBase uuid.UUID, frames []modelFrame) {
 	p.bases, p.stamps = append(p.bases, base), append(p.stamps, at)
 }
 
-// minted stands for a transaction id that the client did not give. It cannot
-// be one: control characters are refused.
-const minted = "\x00"
+// generatedID marks an omitted transaction id. It cannot collide with a real id, because control characters are
+// rejected.
+const generatedID = "\x00"
 
 // frameID is idBase + k.
 func frameID(idBase uuid.UUID, k int) uuid.UUID {
@@ -238,7 +236,7 @@ func frameID(idBase uuid.UUID, k int) uuid.UUID {
 	return id
 }
 
-// seed is where a new cursor starts (O-15).
+// seed is where a new cursor starts.
 func (p *modelPart) seed(s modelSub) int64 {
 	switch s.mode {
 	case "all":
@@ -254,8 +252,7 @@ func (p *modelPart) seed(s modelSub) int64 {
 	return p.head()
 }
 
-// contact is the group's cursor, made at first contact by the durable record,
-// else by what the pop carries (O-16).
+// contact returns the group's cursor, creating it from the stored subscription or else from the pop's arguments.
 func (p *modelPart) contact(group string, wish modelSub) *modelCursor {
 	if c := p.cursors[group]; c != nil {
 		return c
@@ -298,8 +295,8 @@ func (p *modelPart) candidate(group string) bool {
 	return p.head() > c.committed && !c.live
 }
 
-// deliver is a claim of at most budget frames: it answers the first and last
-// offset, or (-1, -1) when nothing is there, and the attempt.
+// deliver is a claim of at most budget frames: it returns the first and last offset, or (-1, -1) when nothing is there,
+// and the attempt.
 func (p *modelPart) deliver(group string, wish modelSub, budget int64, autoAck bool) (first, last int64, attempt int) {
 	if c := p.cursors[group]; c != nil && c.live {
 		return -1, -1, 0
@@ -307,16 +304,16 @@ func (p *modelPart) deliver(group string, wish modelSub, budget int64, autoAck b
 	c := p.contact(group, wish)
 	first = max(c.committed+1, p.logStart)
 	if p.head() < first {
-		c.committed = p.head() // the seal (O-35)
+		c.committed = p.head() // advance the cursor of an emptied partition
 		return -1, -1, 0
 	}
 	if p.queue.options.delayed > 0 || p.queue.options.window > 0 {
-		return -1, -1, 0 // the tests use gates of a day
+		return -1, -1, 0 // the tests use delays of one day
 	}
 	last, anchor, took := min(p.head(), first+budget-1), first, int64(0)
 	took = last - first + 1
 	c.conflated = p.queue.subs[group].conflates
-	if c.conflated { // the last value alone, for all above the cursor (O-53)
+	if c.conflated { // the newest message stands for everything above the cursor
 		first, last, anchor, took = p.head(), p.head(), c.committed+1, p.head()-c.committed
 	}
 	if autoAck {
@@ -355,8 +352,7 @@ func (p *modelPart) reclaim(n int) (dropped int) {
 	return dropped
 }
 
-// depth is pending and processing as the depth route tells them; group "" is
-// the slowest one.
+// depth returns the pending and processing counts. Group "" means the slowest group.
 func (p *modelPart) depth(group string) (pending, processing int64) {
 	committed, floor := int64(-1), p.logStart-1
 	var named, all []int64

@@ -8,16 +8,15 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// modelRules are the cut-offs and the limit of one step, as a sweep gives them.
+// modelRules are the cutoffs and the limit of one step, as a sweep gives them.
 type modelRules struct {
 	age, completed *time.Time
 	messages       int64 // 0 is off
 	maxRows        int
-	idle           map[string]bool // groups that did nothing for long
+	idle           map[string]bool // idle groups
 }
 
-// sweep runs one step of retention with rules drawn at random and compares what
-// it took with the model (R-9..R-20, M-5..M-11, T-9..T-11).
+// sweep runs one retention step with random rules and compares what it deleted with the model.
 func (r *modelRun) sweep() {
 	p := r.somePart()
 	if p == nil || len(p.live()) == 0 {
@@ -46,16 +45,15 @@ func (r *modelRun) sweep() {
 	live := len(p.live())
 	p.moveStart(p.boundary(rules))
 	taken := live - len(p.live())
-	require.LessOrEqual(r.t, taken, rules.maxRows, "R-16")
+	require.LessOrEqual(r.t, taken, rules.maxRows)
 	require.Equal(r.t, RetentionStepRow{
 		Segments: int32(taken), Frames: p.logStart - from, Bytes: got.Bytes, Unread: p.logStart - min(max(from, p.slowest()+1), p.logStart),
 		Reclaimed: int32(reclaimed), LogStart: &p.logStart, Done: taken == 0 && reclaimed < rules.maxRows,
 	}, got)
 }
 
-// ageGroups makes it long ago that some groups did anything on the queue, and
-// answers all of which that is known, those of an earlier sweep that did nothing
-// since included: no row means active now.
+// ageGroups backdates the activity of some groups and returns all idle groups, including those from earlier sweeps. A
+// group without an activity row counts as active.
 func (r *modelRun) ageGroups(p *modelPart) map[string]bool {
 	var some []string
 	for _, g := range sortedKeys(p.cursors) {
@@ -78,8 +76,8 @@ func (r *modelRun) ageGroups(p *modelPart) map[string]bool {
 	return idle
 }
 
-// purgeHashes runs steps of the hash purge until nothing is left to do (R-24,
-// T-10): an ack may still find an id in a row that is hidden and not deleted yet.
+// purgeHashes runs the hash purge to completion, because an ack can still find an id in a row that is hidden but not
+// yet deleted.
 func (r *modelRun) purgeHashes() {
 	p := r.somePart()
 	if p == nil || len(p.bases) == 0 {
@@ -96,7 +94,7 @@ func (r *modelRun) purgeHashes() {
 	}
 }
 
-// purgeStep runs one step and says whether it was the last.
+// purgeStep runs one step and reports whether it was the last.
 func (r *modelRun) purgeStep(p *modelPart, before time.Time, maxRows int) (done bool) {
 	first, _ := slices.BinarySearch(p.bases, p.txnsStart)
 	got, err := r.q.PurgeHashesStep(r.ctx, PurgeHashesStepParams{PartitionID: p.id, Before: before, MaxRows: int32(maxRows)})
@@ -117,8 +115,7 @@ func (r *modelRun) purgeStep(p *modelPart, before time.Time, maxRows int) (done 
 	return got.Done
 }
 
-// cutOff is the stamp of a segment, which is young enough itself, or one that
-// is after all.
+// cutOff returns the timestamp of a segment, which that cutoff keeps, or a time after all segments.
 func (r *modelRun) cutOff(p *modelPart) *time.Time {
 	live := p.live()
 	at := live[r.rng.IntN(len(live))].at
@@ -131,8 +128,7 @@ func (r *modelRun) cutOff(p *modelPart) *time.Time {
 // slowest is the smallest cursor, -1 without any.
 func (p *modelPart) slowest() int64 { return p.slowestBut(nil) }
 
-// slowestBut leaves out groups that are idle and hold no live lease; when all
-// are, all count.
+// slowestBut ignores idle groups without a live lease, unless all groups are idle.
 func (p *modelPart) slowestBut(idle map[string]bool) int64 {
 	slowest, first := int64(-1), true
 	for g, c := range p.cursors {
@@ -146,7 +142,7 @@ func (p *modelPart) slowestBut(idle map[string]bool) int64 {
 	return slowest
 }
 
-// boundary is where a step ends that keeps to the rules; it never cuts a segment.
+// boundary returns the offset at which a step must stop. It never splits a segment.
 func (p *modelPart) boundary(rules modelRules) int64 {
 	live := p.live()
 	to := p.logStart
@@ -172,8 +168,7 @@ func (p *modelPart) boundary(rules modelRules) int64 {
 	return to
 }
 
-// ageBoundary is the first of the segments that a step looks at that is not
-// older than the cut-off, else where it stops looking.
+// ageBoundary returns the first scanned segment that is not older than the cutoff, or the end of the scan.
 func (p *modelPart) ageBoundary(live []modelSegment, before time.Time, maxRows int) int64 {
 	for i, s := range live {
 		if i == maxRows || !s.at.Before(before) {

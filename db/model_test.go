@@ -38,8 +38,8 @@ type modelRun struct {
 	q      *Queries
 	m      *model
 	trace  []string
-	leases []string // every lease id ever answered
-	txns   int      // ids that rise
+	leases []string // every lease id ever returned
+	txns   int      // counter for ascending ids
 	// stepsBack is a run whose clock marks may be ahead of the clock.
 	stepsBack bool
 }
@@ -58,10 +58,10 @@ func runModel(t *testing.T, seed uint64) {
 	for n := range modelSteps {
 		r.step()
 		r.compare()
-		require.NoError(t, invariantBreaches(r.ctx, r.conn))
+		require.NoError(t, invariantViolations(r.ctx, r.conn))
 		if n%8 == 0 {
-			require.NoError(t, statusBreaches(r.ctx, r.conn))
-			require.NoError(t, publishedBreaches(r.ctx, r.conn))
+			require.NoError(t, statusMismatches(r.ctx, r.conn))
+			require.NoError(t, statsMismatches(r.ctx, r.conn))
 			r.browse()
 		}
 		if t.Failed() {
@@ -70,18 +70,17 @@ func runModel(t *testing.T, seed uint64) {
 	}
 }
 
-// modelCall is one call of the API: run makes it, apply compares its answer
-// with the model and moves the model on.
+// modelCall is one API call. run executes it; apply checks the result and updates the model.
 type modelCall struct {
 	text  string
 	run   func(q *Queries) error
 	apply func()
-	// doubt finds out after a lost answer whether the call happened, and applies
-	// it then; nil where nobody can.
-	doubt func()
+	// resolveUnknown determines after a lost response whether the call committed, and applies it if so. It is nil when
+	// that cannot be determined.
+	resolveUnknown func()
 }
 
-// step draws one operation and does it.
+// step runs one random operation.
 func (r *modelRun) step() {
 	roll := r.rng.IntN(100)
 	switch {
@@ -96,11 +95,11 @@ func (r *modelRun) step() {
 	case roll < 27:
 		r.sweep()
 	case roll < 28:
-		r.purgeSidecar()
+		r.purgeDedupIndex()
 	case roll < 30:
 		r.purgeHashes()
 	case roll < 34:
-		r.raiseFloors()
+		r.advanceWatermarks()
 	case roll < 36:
 		r.readSafeTime()
 	case roll < 37:
@@ -113,7 +112,7 @@ func (r *modelRun) step() {
 	}
 }
 
-// draw is a call that may also be interrupted.
+// draw returns a random call that can be interrupted.
 func (r *modelRun) draw() modelCall {
 	roll := r.rng.IntN(100)
 	switch {
@@ -124,7 +123,7 @@ func (r *modelRun) draw() modelCall {
 	case roll < 74:
 		return r.ack()
 	case roll < 79:
-		return r.bundle()
+		return r.transact()
 	case roll < 82:
 		return r.seek()
 	case roll < 83:
@@ -168,7 +167,7 @@ func (r *modelRun) queue() string { return r.pick("orders", "orders", "a.b.c") }
 func (r *modelRun) part() string  { return r.pick("A", "A", "B", "C c") }
 func (r *modelRun) group() string { return r.pick(queueMode, "g", "g", "H", "L") }
 
-// somePart is a partition that exists, by names in order, or nil.
+// somePart returns a random existing partition, or nil.
 func (r *modelRun) somePart() *modelPart {
 	var all []*modelPart
 	for _, name := range sortedKeys(r.m.queues) {
@@ -220,7 +219,7 @@ func (r *modelRun) expire() {
 		WHERE worker_id IS NOT NULL AND ($1::uuid IS NULL OR partition_id = $1)`, id)
 }
 
-// lockPart is how retention takes a partition: in a statement of its own.
+// lockPart locks a partition in a separate statement, as retention does.
 const lockPart = "SELECT FROM queen.log_partitions WHERE id = $1 FOR NO KEY UPDATE"
 
 // movePrefix hides a prefix anywhere, or reclaims rows of one.
@@ -253,8 +252,8 @@ func (r *modelRun) movePrefix() {
 	require.Equal(r.t, p.logStart, start, "log start")
 }
 
-// purgeSidecar forgets ids: txns_start moves and the rows below it go.
-func (r *modelRun) purgeSidecar() {
+// purgeDedupIndex advances txns_start and deletes the deduplication rows below it.
+func (r *modelRun) purgeDedupIndex() {
 	p := r.somePart()
 	if p == nil {
 		return
@@ -262,7 +261,7 @@ func (r *modelRun) purgeSidecar() {
 	bases := append(slices.Clone(p.bases), p.head()+1)
 	first, _ := slices.BinarySearch(bases, p.txnsStart)
 	to := bases[first+r.rng.IntN(len(bases)-first)]
-	r.note("purge the sidecar of %s below %d", p.name, to)
+	r.note("purge the deduplication index of %s below %d", p.name, to)
 	tx, err := r.conn.Begin(r.ctx)
 	require.NoError(r.t, err)
 	for _, step := range []struct {
@@ -281,7 +280,7 @@ func (r *modelRun) purgeSidecar() {
 	p.txnsStart, p.txnsFrom = to, to
 }
 
-// depthDocument is what the depth function answers.
+// depthDocument is what the depth function returns.
 type depthDocument struct {
 	Partitions []struct {
 		Partition                  string
@@ -315,7 +314,7 @@ func (r *modelRun) checkDepth(queue, group string) {
 	require.Equal(r.t, [3]int64{pending, processing, pending - processing}, [3]int64{got.Pending, got.Processing, got.Ready}, "depth of %s", queue)
 }
 
-// modelState reads the same text as modelPart.text, one row a partition.
+// modelState reads the same text as modelPart.text, one row per partition.
 const modelState = `
 SELECT q.name, h.name, h.id, concat(
     'start ', h.log_start, ' txns ', h.txns_start, ' head ', h.head_offset, E'\n',
@@ -333,7 +332,7 @@ SELECT q.name, h.name, h.id, concat(
 FROM queen.queues q LEFT JOIN queen.partition_head h ON h.queue_id = q.id
 WHERE q.deleted_at IS NULL`
 
-// compare holds the whole database against the model.
+// compare checks the whole database against the model.
 func (r *modelRun) compare() {
 	rows, err := r.conn.Query(r.ctx, modelState)
 	require.NoError(r.t, err)
@@ -382,7 +381,7 @@ func requireSameText(t testing.TB, want, got, what string) {
 }
 
 func (r *modelRun) compareDead() {
-	rows, err := r.conn.Query(r.ctx, `SELECT partition_id, consumer_group, "offset", message_id, transaction_id, error, payload, retry_count, key, trace_id::text, producer_sub FROM queen.log_dlq`+liveLetters)
+	rows, err := r.conn.Query(r.ctx, `SELECT partition_id, consumer_group, "offset", message_id, transaction_id, error, payload, retry_count, key, trace_id::text, producer_sub FROM queen.log_dlq`+liveDeadLetters)
 	require.NoError(r.t, err)
 	got, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (string, error) {
 		var d modelDead

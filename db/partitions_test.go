@@ -53,13 +53,12 @@ func TestManyPartitions(t *testing.T) {
 	exec("SELECT queen.log_mark_clock_v1()")
 	fresh := register("g", "new", "")
 	exec("SELECT queen.pop_v1('few', 1, 'g', p_subscription_mode => 'new')")
-	t.Logf("%d partitions: registered at all in %v, at a time in %v, at new in %v", n, all, since, fresh)
+	t.Logf("%d partitions: registration took %v in mode all, %v from a timestamp, %v in mode new", n, all, since, fresh)
 	if full {
 		require.Less(t, max(all, since, fresh), max(60*time.Second*time.Duration(n)/100_000, 10*time.Second), "time to register a group")
 	}
 
-	// The floor rises when the marks allow and the heads are settled: a few seconds after the pushes, and later while other
-	// tests hold transactions.
+	// The scan watermark advances a few seconds after the pushes, or later if other tests hold transactions open.
 	var old time.Time
 	require.NoError(t, conn.QueryRow(ctx, "SELECT clock_timestamp()").Scan(&old))
 	require.Eventually(t, func() bool {

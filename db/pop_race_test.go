@@ -10,13 +10,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// F041: a lease is measured from the moment the claim is made, not from the
-// start of a transaction or of a wait.
+// A lease is measured from the moment the claim is made, not from the start of a transaction or of a wait.
 func TestLeaseIsMeasuredFromTheClaim(t *testing.T) {
 	t.Parallel()
 	const popOnce = `SELECT lease_expires_at FROM queen.pop_v1('q', 1, 'g', p_lease_seconds => 600)`
 	t.Run("after a wait", func(t *testing.T) {
-		r := newRace(t, patient, pushNext)
+		r := newRace(t, longRegistrationWait, pushNext)
 		// The registration of the group is the only thing a pop ever waits for.
 		r.a.Exec(t, begin)
 		r.a.Exec(t, `INSERT INTO queen.consumer_groups_metadata (consumer_group, queue_id, subscription_mode, subscription_timestamp)
@@ -26,7 +25,7 @@ func TestLeaseIsMeasuredFromTheClaim(t *testing.T) {
 		waitedUntil := r.a.Rows()[0][0].(time.Time)
 		r.a.Exec(t, commit)
 		r.done(r.b)
-		require.False(t, r.b.Rows()[0][0].(time.Time).Before(waitedUntil.Add(10*time.Minute)), "F041")
+		require.False(t, r.b.Rows()[0][0].(time.Time).Before(waitedUntil.Add(10*time.Minute)))
 		r.wants(r.a, popWide)
 	})
 	t.Run("in an old transaction", func(t *testing.T) {
@@ -35,14 +34,14 @@ func TestLeaseIsMeasuredFromTheClaim(t *testing.T) {
 		r.a.Exec(t, "SELECT now()")
 		later := scalar[time.Time](t, r.db, "SELECT clock_timestamp()")
 		r.a.Exec(t, popOnce)
-		require.False(t, r.a.Rows()[0][0].(time.Time).Before(later.Add(10*time.Minute)), "F041")
+		require.False(t, r.a.Rows()[0][0].(time.Time).Before(later.Add(10*time.Minute)))
 		r.a.Exec(t, commit)
 		r.wants(r.b, popWide)
 	})
 }
 
-// F043: of fifty pops at the same moment one wins, the others get an empty
-// answer without an error; and again with the lease of the winner over.
+// One of fifty concurrent pops gets the message and the others return no rows and no error. The same holds after the
+// lease expires.
 func TestOneWinnerOfFiftyPops(t *testing.T) {
 	r := newRace(t, pushNext)
 	var won atomic.Int64
@@ -58,14 +57,14 @@ func TestOneWinnerOfFiftyPops(t *testing.T) {
 		won.Add(tag.RowsAffected())
 		return err
 	}, func(round int) {
-		require.Equal(t, int64(1), won.Swap(0), "F043: round %d", round)
+		require.Equal(t, int64(1), won.Swap(0), "round %d", round)
 		require.Equal(t, int64(1), scalar[int64](t, r.db, "SELECT count(*) FROM queen.log_consumers WHERE lease_expires_at > clock_timestamp()"))
 		r.exec(endLeases)
 	})
 	r.check()
 }
 
-// F043 with autoAck: every message goes to exactly one of the consumers.
+// With autoAck, each message goes to exactly one consumer.
 func TestEveryMessageToOneConsumer(t *testing.T) {
 	r := newRace(t, `SELECT queen.push_many_v1('q', ARRAY(SELECT i::text::json FROM generate_series(1, 400) i), ARRAY(SELECT 'p' || i % 3 FROM generate_series(1, 400) i))`)
 	var seen [400]atomic.Int64
@@ -91,12 +90,11 @@ func TestEveryMessageToOneConsumer(t *testing.T) {
 	r.check()
 }
 
-// O-13, O-16, F026: the one call that registers a group seeds the cursors; who
-// comes beside it waits for that transaction and then sees what it left.
+// The call that registers a group creates its cursors. Concurrent calls wait for it and then see its result.
 func TestFirstContactOfAGroup(t *testing.T) {
 	t.Parallel()
 	t.Run("the winner commits", func(t *testing.T) {
-		r := newRace(t, patient, pushNext, "SELECT queen.push_v1('q', '1', 'r')")
+		r := newRace(t, longRegistrationWait, pushNext, "SELECT queen.push_v1('q', '1', 'r')")
 		r.a.Exec(t, begin)
 		r.wants(r.a, popAll, int64(0)) // pinned: no registration
 		r.a.Exec(t, popWide)
@@ -107,7 +105,7 @@ func TestFirstContactOfAGroup(t *testing.T) {
 		r.check()
 	})
 	t.Run("the winner rolls back", func(t *testing.T) {
-		r := newRace(t, patient, pushNext)
+		r := newRace(t, longRegistrationWait, pushNext)
 		r.a.Exec(t, begin)
 		r.wants(r.a, popWide, int64(0))
 		r.blocked(r.b, popWide)
@@ -134,23 +132,22 @@ func TestFirstContactOfAGroup(t *testing.T) {
 			got.Add(tag.RowsAffected())
 			return err
 		}, nil)
-		require.LessOrEqual(t, got.Load(), int64(20), "F043")
+		require.LessOrEqual(t, got.Load(), int64(20))
 		require.Positive(t, got.Load())
-		require.Equal(t, int64(20), scalar[int64](t, r.db, "SELECT count(*) FROM queen.log_consumers"), "F026: one cursor a partition")
-		require.Equal(t, int64(1), scalar[int64](t, r.db, "SELECT count(*) FROM queen.consumer_groups_metadata"), "F026: one registration")
+		require.Equal(t, int64(20), scalar[int64](t, r.db, "SELECT count(*) FROM queen.log_consumers"), "one cursor per partition")
+		require.Equal(t, int64(1), scalar[int64](t, r.db, "SELECT count(*) FROM queen.consumer_groups_metadata"), "one registration")
 		require.Equal(t, got.Load(), scalar[int64](t, r.db, "SELECT count(*) FROM queen.log_consumers WHERE worker_id IS NOT NULL"))
 		r.check()
 	})
 }
 
-// F035: a group that subscribed with mode new receives what is pushed to a
-// partition that appears while it subscribes, once that push is later.
-func TestNewGroupAndPartitionsBornLater(t *testing.T) {
+// A group that subscribes in mode new receives later messages of a partition that was created while it subscribed.
+func TestNewGroupReceivesLaterPartitions(t *testing.T) {
 	const popNew = `SELECT "offset" FROM queen.pop_v1('q', 100, 'g', p_max_partitions => 0, p_subscription_mode => 'new')`
 	r := newRace(t, "SELECT queen.push_v1('q', '1', 'old')")
 	r.a.Exec(t, begin)
 	r.a.Exec(t, "SELECT queen.push_v1('q', '1', 'old')")
-	r.a.Exec(t, pushNext) // stamped before the subscription, seen after it
+	r.a.Exec(t, pushNext) // timestamped before the subscription, seen after it
 	r.wants(r.b, popNew)
 	r.a.Exec(t, pushNext)
 	r.a.Exec(t, commit)
@@ -159,8 +156,7 @@ func TestNewGroupAndPartitionsBornLater(t *testing.T) {
 	r.check()
 }
 
-// A pop never waits for an ack, a push, or another pop (L-3, L-6, O-25): what is
-// held is not there for it.
+// A pop never waits for an ack, a push or another pop. It skips what is locked.
 func TestPopNeverWaits(t *testing.T) {
 	t.Parallel()
 	t.Run("for an ack", func(t *testing.T) {
@@ -185,7 +181,7 @@ func TestPopNeverWaits(t *testing.T) {
 		r.wants(r.b, popAll, int64(0))
 		r.check()
 	})
-	t.Run("for a pop, and takes what is free beside it", func(t *testing.T) {
+	t.Run("for a pop, and takes the unlocked partitions", func(t *testing.T) {
 		const popOne = `SELECT partition FROM queen.pop_v1('q', 1, 'g')`
 		r := newRace(t, pushNext, "SELECT queen.push_v1('q', '1', 'r')", "SELECT queen.push_v1('q', '1', 's')")
 		r.exec(popOne) // makes the cursors
@@ -224,8 +220,7 @@ func TestPopNeverWaits(t *testing.T) {
 	})
 }
 
-// Design 3.3, W-15: pops beside a queue that is being deleted: nothing, or a
-// retry; never an orphan, never another error.
+// A pop during queue deletion returns nothing or a retryable error, and leaves no orphan rows.
 func TestPopAgainstQueueDelete(t *testing.T) {
 	t.Parallel()
 	const known = `SELECT queen.pop_v1('q', 1, 'g', p_auto_ack => true)`
@@ -241,7 +236,7 @@ func TestPopAgainstQueueDelete(t *testing.T) {
 		"a new partition":           {[]string{pushNext, known, "SELECT queen.push_v1('q', '1', 'r')"}, popWide, "-"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := newRace(t, append([]string{patient}, c.before...)...)
+			r := newRace(t, append([]string{longRegistrationWait}, c.before...)...)
 			r.a.Exec(t, begin)
 			r.a.Exec(t, deleteQ)
 			if c.state == "-" {
@@ -254,7 +249,7 @@ func TestPopAgainstQueueDelete(t *testing.T) {
 				r.fails(r.b, c.state)
 			}
 			for _, table := range []string{"queues", "log_partitions", "log_segments", "log_txns", "log_consumers", "consumer_groups_metadata"} {
-				require.Equal(t, int64(0), scalar[int64](t, r.db, "SELECT count(*) FROM queen."+table), "W-15: "+table)
+				require.Equal(t, int64(0), scalar[int64](t, r.db, "SELECT count(*) FROM queen."+table), "rows in "+table)
 			}
 			r.wants(r.b, c.pop)
 			r.check()
@@ -268,15 +263,15 @@ func TestPopAgainstQueueDelete(t *testing.T) {
 			r.a.Exec(t, commit)
 			r.exec(reclaimAll)
 			for _, table := range []string{"queues", "log_partitions", "log_segments", "log_txns", "log_consumers", "consumer_groups_metadata"} {
-				require.Equal(t, int64(0), scalar[int64](t, r.db, "SELECT count(*) FROM queen."+table), "W-15: "+table)
+				require.Equal(t, int64(0), scalar[int64](t, r.db, "SELECT count(*) FROM queen."+table), "rows in "+table)
 			}
 		})
 	}
 }
 
-// A queue in somebody's open transaction holds up no pop: it answers empty within
-// the short wait, and finds the message once that is committed (design 3.3).
-func TestPopDoesNotWaitForWhoMakesTheQueue(t *testing.T) {
+// A pop on a queue whose creation is uncommitted returns nothing after a short wait, and finds the message after the
+// commit.
+func TestPopDoesNotWaitForQueueCreation(t *testing.T) {
 	r := newRace(t)
 	r.a.Exec(t, begin)
 	r.a.Exec(t, "SELECT queen.push_v1('made meanwhile', '1', 'p')")

@@ -10,17 +10,16 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Design 3.2 rule 1, F001, F002: a push that waited for another one reads the
-// tail after the wait, whatever the row looked like before it.
+// A push that waited for another one reads the tail after the wait, whatever the row looked like before it.
 func TestPushSeesTheTailAfterTheWait(t *testing.T) {
 	t.Parallel()
 	for name, before := range map[string][]string{
-		"first use":      nil,
-		"settled":        {pushNext, settleNow},
-		"row is written": {pushNext},
-		"row is skipped": {pushNext, keepFresh},
-		"emptied":        {pushNext, "SELECT queen._move_log_start(id, 9) FROM queen.log_partitions"},
-		"future stamp":   {pushNext, "UPDATE queen.log_segments SET created_at = now() + interval '1 day'", keepFresh},
+		"first use":        nil,
+		"settled":          {pushNext, settleNow},
+		"row is written":   {pushNext},
+		"row is skipped":   {pushNext, keepFresh},
+		"emptied":          {pushNext, "SELECT queen._move_log_start(id, 9) FROM queen.log_partitions"},
+		"future timestamp": {pushNext, "UPDATE queen.log_segments SET created_at = now() + interval '1 day'", keepFresh},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRace(t, before...)
@@ -39,16 +38,16 @@ func TestPushSeesTheTailAfterTheWait(t *testing.T) {
 			r.wants(r.a, pushNext, first+3)
 			stamps := r.stamps()
 			for i := 1; i < len(stamps); i++ {
-				require.True(t, stamps[i].After(stamps[i-1]), "F002: stamps rise in commit order: %v", stamps)
+				require.True(t, stamps[i].After(stamps[i-1]), "timestamps rise in commit order: %v", stamps)
 			}
-			if name != "future stamp" {
+			if name != "future timestamp" {
 				r.check()
 			}
 		})
 	}
 }
 
-// E-10: offsets of a push that rolled back are used again, so no hole appears.
+// Offsets of a push that rolled back are used again, so no hole appears.
 func TestRolledBackPushLeavesNoHole(t *testing.T) {
 	t.Parallel()
 	for name, before := range map[string][]string{
@@ -69,8 +68,7 @@ func TestRolledBackPushLeavesNoHole(t *testing.T) {
 	}
 }
 
-// Design 3.2: two pushes in one transaction, and pushes after a savepoint that
-// was rolled back, go on where what is left of the transaction ends.
+// A second push in a transaction, or a push after a rolled-back savepoint, continues at the next free offset.
 func TestPushesOfOneTransaction(t *testing.T) {
 	t.Parallel()
 	for name, before := range map[string][]string{
@@ -98,9 +96,8 @@ func TestPushesOfOneTransaction(t *testing.T) {
 	}
 }
 
-// F002: the stamp is read under the lock: a transaction that began long before
-// does not stamp its push with its start, and never below it.
-func TestStampIsTakenUnderTheLock(t *testing.T) {
+// A push reads its timestamp under the lock, not at the start of its transaction.
+func TestTimestampIsTakenUnderTheLock(t *testing.T) {
 	r := newRace(t, pushNext)
 	r.a.Exec(t, begin)
 	r.a.Exec(t, "SELECT now()")
@@ -109,13 +106,13 @@ func TestStampIsTakenUnderTheLock(t *testing.T) {
 	r.wants(r.a, pushNext, int64(2))
 	r.a.Exec(t, commit)
 	stamps := r.stamps()
-	require.True(t, stamps[2].After(stamps[1]), "F002: %v", stamps)
+	require.True(t, stamps[2].After(stamps[1]), "timestamps increase: %v", stamps)
 	require.False(t, stamps[2].Before(started))
 	r.check()
 }
 
-// Design 3.3, F029: above READ COMMITTED a push is accepted; one that another
-// push overtook is a serialization failure, never a unique violation.
+// Above READ COMMITTED a push is accepted; one that another push overtook is a serialization failure, never a unique
+// violation.
 func TestPushAboveReadCommitted(t *testing.T) {
 	t.Parallel()
 	const snapshot = "SELECT count(*) FROM queen.queues"
@@ -155,7 +152,7 @@ func TestPushAboveReadCommitted(t *testing.T) {
 			r.a.Exec(t, rollBack)
 			r.check()
 		})
-		t.Run(level+"/nobody interferes", func(t *testing.T) {
+		t.Run(level+"/no concurrent push", func(t *testing.T) {
 			r := newRace(t, pushNext, "SELECT queen.push_v1('r', '1', 'p')")
 			r.a.Exec(t, "BEGIN ISOLATION LEVEL "+level)
 			r.a.Exec(t, snapshot)
@@ -171,8 +168,7 @@ func TestPushAboveReadCommitted(t *testing.T) {
 	}
 }
 
-// Design 3.4: a push of an id that another transaction has pushed but not
-// committed waits, then answers after what became of that one.
+// A push of an id that another transaction has pushed but not committed waits for that transaction's outcome.
 func TestDedupAgainstAnOpenPush(t *testing.T) {
 	t.Parallel()
 	for end, want := range map[string][]any{commit: {"duplicate", int64(0)}, rollBack: {"queued", int64(0)}} {
@@ -192,51 +188,48 @@ func TestDedupAgainstAnOpenPush(t *testing.T) {
 	}
 }
 
-// Design 3.3: a bundle leaves out a partition that is held and stores the rest
-// at once; alone, the left-out one waits.
-func TestSkipLockedBundleAnswersBusy(t *testing.T) {
-	const bundle = `SELECT string_agg(grp || status, ' ' ORDER BY grp) FROM queen.log_push_v1('{q,q,q}', '{p,other,p}', '{1,1,1}', '{1,2,3}', p_skip_locked => true)`
+// A batch skips a locked partition and stores the rest immediately. Sent alone, the skipped group waits.
+func TestSkipLockedBatchReturnsBusy(t *testing.T) {
+	const transact = `SELECT string_agg(grp || status, ' ' ORDER BY grp) FROM queen.log_push_v1('{q,q,q}', '{p,other,p}', '{1,1,1}', '{1,2,3}', p_skip_locked => true)`
 	r := newRace(t, pushNext, "SELECT queen.push_v1('q', '1', 'other')")
 	r.a.Exec(t, begin)
 	r.a.Exec(t, pushNext)
-	r.wants(r.b, bundle, "0busy 1queued 2busy")
+	r.wants(r.b, transact, "0busy 1queued 2busy")
 	const one = `SELECT grp || status FROM queen.log_push_v1('{q}', '{p}', '{1}', '{1}', p_skip_locked => true)`
 	r.wants(r.b, one, "0busy")
 	r.blocked(r.b, `SELECT base_offset FROM queen.log_push_v1('{q}', '{p}', '{1}', '{1}')`)
 	r.a.Exec(t, commit)
 	r.done(r.b)
 	r.got(r.b, int64(2))
-	r.wants(r.b, bundle, "0queued 1queued 2queued")
+	r.wants(r.b, transact, "0queued 1queued 2queued")
 	r.wants(r.b, one, "0queued")
 	r.check()
 }
 
-// Design 3.3: nor does a bundle wait for whoever is making a queue or partition
-// that it needs.
-func TestSkipLockedBundleDoesNotWaitToProvision(t *testing.T) {
+// A batch does not wait for the creation of a queue or partition that it needs.
+func TestSkipLockedBatchDoesNotWaitForCreation(t *testing.T) {
 	t.Parallel()
 	for name, held := range map[string]string{
 		"new queue":     "SELECT queen.push_v1('new', '1', 'p')",
 		"new partition": "SELECT queen.push_v1('q2', '1', 'p2')",
 	} {
 		t.Run(name, func(t *testing.T) {
-			const bundle = `SELECT string_agg(grp || status, ' ' ORDER BY grp) FROM queen.log_push_v1('{new,q,q2}', '{p,p,p2}', '{1,1,1}', '{1,2,3}', p_skip_locked => true)`
+			const transact = `SELECT string_agg(grp || status, ' ' ORDER BY grp) FROM queen.log_push_v1('{new,q,q2}', '{p,p,p2}', '{1,1,1}', '{1,2,3}', p_skip_locked => true)`
 			r := newRace(t, pushNext, "SELECT queen.push_v1('q2', '1', 'p')")
 			r.a.Exec(t, begin)
 			r.a.Exec(t, held)
 			r.b.Exec(t, "SET lock_timeout = '7s'")
-			r.wants(r.b, bundle, "0busy 1queued 2busy")
+			r.wants(r.b, transact, "0busy 1queued 2busy")
 			r.wants(r.b, "SHOW lock_timeout", "7s")
 			r.a.Exec(t, commit)
-			r.wants(r.b, bundle, "0queued 1queued 2queued")
+			r.wants(r.b, transact, "0queued 1queued 2queued")
 			r.wants(r.b, "SHOW lock_timeout", "7s")
 			r.check()
 		})
 	}
 }
 
-// P-11: finding a partition reads that one, not all of its queue, whatever the
-// statistics say.
+// Finding a partition reads that one, not all of its queue, whatever the statistics say.
 func TestPushResolvesByKeyDespiteStaleStatistics(t *testing.T) {
 	r := newRace(t, pushNext, "ANALYZE queen.log_partitions",
 		"INSERT INTO queen.log_partitions (queue_id, name) SELECT q.id, 'x' || g FROM queen.queues q, generate_series(1, 2000) g")
@@ -248,8 +241,7 @@ func TestPushResolvesByKeyDespiteStaleStatistics(t *testing.T) {
 	r.check()
 }
 
-// F029: multi-partition pushes in opposite orders, by both faces, never
-// deadlock, and every offset is dense.
+// Multi-partition pushes in opposite orders, through both functions, never deadlock and leave no gaps in offsets.
 func TestPushesInOppositeOrders(t *testing.T) {
 	r := newRace(t, "SELECT queen.push_many_v1('q', ARRAY['1','2','3','4']::json[], '{a,b,c,d}')")
 	const clients, rounds = 4, 50
@@ -273,8 +265,8 @@ func TestPushesInOppositeOrders(t *testing.T) {
 	r.check()
 }
 
-// F026, F027: many first contacts at once: every push succeeds, one queue, one
-// partition, one cursor, dense offsets, and what configure said stays.
+// Concurrent first uses all succeed and create one queue, one partition and one cursor. Offsets have no gaps and
+// configured options are kept.
 func TestConcurrentFirstUse(t *testing.T) {
 	r := newRace(t)
 	const clients, rounds = 40, 3
@@ -307,8 +299,7 @@ func TestConcurrentFirstUse(t *testing.T) {
 	})
 }
 
-// F026: configure and a first push wait for each other and neither undoes the
-// other.
+// Configure and a first push wait for each other and neither undoes the other.
 func TestConfigureAgainstFirstPush(t *testing.T) {
 	t.Parallel()
 	const (
@@ -341,24 +332,23 @@ func TestConfigureAgainstFirstPush(t *testing.T) {
 	}
 }
 
-// Design 3.2 rule 1, W-15: a push behind a delete lands in a new queue or asks
-// for a retry; a delete behind a push takes the pushed rows with it. Nothing is
-// left over either way.
+// A push after a delete goes to a new queue or returns a retryable error. A delete after a push removes the pushed
+// rows. Neither leaves orphan rows.
 func TestPushAgainstQueueDelete(t *testing.T) {
 	t.Parallel()
 	t.Run("delete first", func(t *testing.T) {
 		r := newRace(t, pushNext)
-		old := r.lane()
+		old := r.partitionID()
 		r.a.Exec(t, begin)
 		r.a.Exec(t, deleteQ)
 		r.blocked(r.b, pushNext)
 		r.a.Exec(t, commit)
 		r.done(r.b)
 		r.got(r.b, int64(0))
-		require.NotEqual(t, old, r.lane(), "E-15: a new partition")
+		require.NotEqual(t, old, r.partitionID(), "a new partition")
 		r.check()
 	})
-	t.Run("delete first, then given up", func(t *testing.T) {
+	t.Run("delete first, then rolled back", func(t *testing.T) {
 		r := newRace(t, pushNext)
 		r.a.Exec(t, begin)
 		r.a.Exec(t, deleteQ)
@@ -399,7 +389,7 @@ func TestPushAgainstQueueDelete(t *testing.T) {
 			r.a.Exec(t, end)
 			r.exec(reclaimAll)
 			for _, table := range []string{"queues", "log_partitions", "log_segments", "log_txns"} {
-				require.Equal(t, rows, scalar[int64](t, r.db, "SELECT count(*) FROM queen."+table), "W-15, E-24: "+table)
+				require.Equal(t, rows, scalar[int64](t, r.db, "SELECT count(*) FROM queen."+table), "rows in "+table)
 			}
 		})
 	}
@@ -411,10 +401,10 @@ func TestPushAgainstQueueDelete(t *testing.T) {
 		r.a.Exec(t, commit)
 		r.exec(reclaimAll)
 		for _, table := range []string{"queues", "log_partitions", "log_segments", "log_txns"} {
-			require.Equal(t, int64(0), scalar[int64](t, r.db, "SELECT count(*) FROM queen."+table), "W-15: "+table)
+			require.Equal(t, int64(0), scalar[int64](t, r.db, "SELECT count(*) FROM queen."+table), "rows in "+table)
 		}
 	})
-	t.Run("the partition row goes alone", func(t *testing.T) {
+	t.Run("only the partition row is deleted", func(t *testing.T) {
 		r := newRace(t, "SELECT queen.push_many_v1('q', ARRAY['1','2']::json[], '{p,r}')")
 		r.a.Exec(t, begin)
 		r.a.Exec(t, "DELETE FROM queen.log_partitions")
@@ -426,8 +416,7 @@ func TestPushAgainstQueueDelete(t *testing.T) {
 	})
 }
 
-// F031: a push is no row of savepoints: all its rows carry the transaction's
-// own id, however many items, slices and repeats it has.
+// A push uses no subtransactions: all its rows carry the top-level transaction id, whatever its size.
 func TestLargePushUsesOneTransactionID(t *testing.T) {
 	r := newRace(t, pushNext)
 	r.a.Exec(t, begin)
@@ -436,13 +425,13 @@ func TestLargePushUsesOneTransactionID(t *testing.T) {
 	r.a.Exec(t, "SELECT pg_current_xact_id()::text")
 	own := r.a.Rows()[0][0]
 	r.a.Exec(t, commit)
-	// r is new: making it is the one thing that runs under a savepoint.
+	// Partition r is new. Only its creation runs under a savepoint.
 	require.Equal(t, []string{own.(string)}, column[string](t, r.db, "SELECT DISTINCT xmin::text FROM queen.log_segments WHERE base_offset > 0 UNION SELECT DISTINCT xmin::text FROM queen.log_txns WHERE base_offset > 0"))
 	r.check()
 }
 
-// F001: a reader that pops and acks as fast as it can receives every message
-// once, in offset order, while transactions of pushers overlap.
+// A reader that pops and acks as fast as it can receives every message once, in offset order, while transactions of
+// pushers overlap.
 func TestReaderNeverPassesAnOpenPush(t *testing.T) {
 	r := newRace(t, pushNext)
 	const pushers, rounds = 8, 25
@@ -481,7 +470,7 @@ func TestReaderNeverPassesAnOpenPush(t *testing.T) {
 	}, nil)
 	require.Len(t, got, 1+pushers*(rounds+rounds/2))
 	for i, offset := range got {
-		require.Equal(t, int64(i), offset, "F001: nothing is skipped, nothing comes twice")
+		require.Equal(t, int64(i), offset, "nothing is skipped, nothing comes twice")
 	}
 	r.check()
 }

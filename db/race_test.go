@@ -26,19 +26,19 @@ const (
 	popLease   = `SELECT min(lease_id) FROM queen.pop_v1('q', 100, 'g', 'p')`
 	popWide    = `SELECT "offset" FROM queen.pop_v1('q', 100, 'g', p_max_partitions => 0)`
 	settleNow  = `SELECT worked FROM queen.log_settle_heads_step_v1(500, 3, clock_timestamp() + interval '1 hour')`
-	// deleteQ deletes the queue and removes what nobody holds; reclaimAll removes the rest.
-	deleteQ    = `SELECT queen.delete_queue_v1('q'), (SELECT worked FROM queen.log_reclaim_step_v1(10000))`
-	reclaimAll = `SELECT worked FROM queen.log_reclaim_step_v1(10000)`
-	lockLane   = `SELECT id FROM queen.log_partitions WHERE name = 'p' FOR NO KEY UPDATE`
-	dropUpTo   = `SELECT queen._move_log_start((SELECT id FROM queen.log_partitions WHERE name = 'p'), $1)`
+	// deleteQ deletes the queue and removes its unlocked rows; reclaimAll removes the rest.
+	deleteQ        = `SELECT queen.delete_queue_v1('q'), (SELECT worked FROM queen.log_reclaim_step_v1(10000))`
+	reclaimAll     = `SELECT worked FROM queen.log_reclaim_step_v1(10000)`
+	lockPartitionP = `SELECT id FROM queen.log_partitions WHERE name = 'p' FOR NO KEY UPDATE`
+	dropUpTo       = `SELECT queen._move_log_start((SELECT id FROM queen.log_partitions WHERE name = 'p'), $1)`
 	// keepFresh lets the next pushes leave the partition row alone.
 	keepFresh = `UPDATE queen.log_partitions SET last_write_at = date_trunc('second', clock_timestamp()) + interval '1 minute'`
 	endLeases = `UPDATE queen.log_consumers SET lease_expires_at = clock_timestamp() - interval '1 s' WHERE worker_id IS NOT NULL`
 )
 
-// patient makes pops wait for as long as a test needs where they wait 50 ms for
-// whoever makes the queue or registers the group.
-const patient = `DO $$ BEGIN
+// longRegistrationWait lengthens the 50 ms that a pop waits for queue creation or group registration, so that a test
+// can observe the wait.
+const longRegistrationWait = `DO $$ BEGIN
 	EXECUTE (SELECT replace(pg_get_functiondef(oid), '50ms', '20s') FROM pg_proc WHERE pronamespace = 'queen'::regnamespace AND proname = '_register_unless_busy');
 END $$`
 
@@ -136,14 +136,14 @@ func sqlState(err error) string {
 	return ""
 }
 
-// scalar is the one value that a query outside of all sessions answers.
+// scalar runs a query outside the sessions and returns its single value.
 func scalar[T any](t testing.TB, db *dbtest.Database, sql string, args ...any) (v T) {
 	t.Helper()
 	require.NoError(t, db.Pool.QueryRow(context.Background(), sql, args...).Scan(&v), sql)
 	return v
 }
 
-// column is the one column that a query outside of all sessions answers.
+// column runs a query outside the sessions and returns its single column.
 func column[T any](t testing.TB, db *dbtest.Database, sql string, args ...any) []T {
 	t.Helper()
 	rows, err := db.Pool.Query(context.Background(), sql, args...)
@@ -153,7 +153,7 @@ func column[T any](t testing.TB, db *dbtest.Database, sql string, args ...any) [
 	return got
 }
 
-func (r race) lane() uuid.UUID {
+func (r race) partitionID() uuid.UUID {
 	r.t.Helper()
 	return scalar[uuid.UUID](r.t, r.db, "SELECT id FROM queen.log_partitions WHERE name = 'p'")
 }
@@ -161,13 +161,13 @@ func (r race) lane() uuid.UUID {
 // cursor is the cursor of group g on p.
 func (r race) cursor() int64 {
 	r.t.Helper()
-	return scalar[int64](r.t, r.db, "SELECT committed FROM queen.log_consumers WHERE consumer_group = 'g' AND partition_id = $1", r.lane())
+	return scalar[int64](r.t, r.db, "SELECT committed FROM queen.log_consumers WHERE consumer_group = 'g' AND partition_id = $1", r.partitionID())
 }
 
-// stamps are the stored stamps of p in offset order.
+// timestamps are the stored timestamps of p in offset order.
 func (r race) stamps() []time.Time {
 	r.t.Helper()
-	return column[time.Time](r.t, r.db, "SELECT created_at FROM queen.log_segments WHERE partition_id = $1 ORDER BY base_offset", r.lane())
+	return column[time.Time](r.t, r.db, "SELECT created_at FROM queen.log_segments WHERE partition_id = $1 ORDER BY base_offset", r.partitionID())
 }
 
 // together opens n connections, lets each run f at the same moment, round by

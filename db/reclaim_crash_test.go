@@ -12,8 +12,7 @@ import (
 // reclaimFunctions are the functions of a reclaim step that write or lock.
 var reclaimFunctions = []string{"log_reclaim_step_v1", "_reclaim_queue", "_reclaim_partition", "_reclaim_segments", "_reclaim_txns", "_move_log_start", "_settle_head"}
 
-// stateOfReclaim is every row of every table that hangs on a queue, and the
-// account, as one text.
+// stateOfReclaim returns every row of every data table as one string.
 const stateOfReclaim = `
 SELECT string_agg(t.tab || ' ' || x.row::text, E'\n' ORDER BY t.tab, x.row::text)
 FROM (
@@ -22,12 +21,9 @@ FROM (
 ) t
 CROSS JOIN LATERAL unnest(xpath('/table/row', query_to_xml('SELECT to_jsonb(y) AS r FROM ' || t.tab || ' y', false, false, ''))) x (row)`
 
-// TestReclaimCrash: the backend of a step that removes a deleted queue is killed
-// before its first statement and after every one, for steps of six rows and of
-// all (the long form: of three and of one, too): each time the database is as before the step, and killed after the
-// commit, as after it; then the next step goes on. In the end every row is gone,
-// none is left without its partition, and the account has every frame once
-// (issue 4 item 8, R-49, F099).
+// A reclaim step is atomic at every step size. Its backend is killed before the first statement and after each one, and
+// the database must be unchanged each time. In the end all rows of the queue are gone, no orphans remain and the
+// retention history counts each frame once.
 func TestReclaimCrash(t *testing.T) {
 	t.Parallel()
 	sizes := map[string]int32{"six rows": 6, "all": 10000}
@@ -42,7 +38,7 @@ func TestReclaimCrash(t *testing.T) {
 			visible := scalar[int64](t, d, "SELECT sum(s.frames)::bigint FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id AND s.base_offset >= p.log_start JOIN queen.queues q ON q.id = p.queue_id WHERE q.deleted_at IS NOT NULL")
 			killed, steps := 0, 0
 			for done := false; !done; steps++ {
-				require.Less(t, steps, 100, "it never ends")
+				require.Less(t, steps, 100, "too many steps")
 				before := scalar[string](t, d, stateOfReclaim)
 				for point := 1; ; point++ {
 					crashed, finished := stepThatCrashes(t, d, point, func(q *Queries) (bool, error) {
@@ -61,7 +57,7 @@ func TestReclaimCrash(t *testing.T) {
 					require.NotEqual(t, before, scalar[string](t, d, stateOfReclaim), "step %d did something", steps)
 				}
 			}
-			require.Greater(t, killed, 50, "so many points in %d steps", steps)
+			require.Greater(t, killed, 50, "crash points in %d steps", steps)
 			t.Logf("killed %d times in %d steps", killed, steps)
 			require.Zero(t, scalar[int64](t, d, remains))
 			require.Zero(t, scalar[int64](t, d, "SELECT (SELECT count(*) FROM queen.log_keys) + (SELECT count(*) FROM queen.log_dirty) + (SELECT count(*) FROM queen.log_compaction)"))
@@ -71,9 +67,8 @@ func TestReclaimCrash(t *testing.T) {
 	}
 }
 
-// deletedQueue makes a queue with everything that hangs on one (segments of both
-// sides of the log start, keys, leases, letters, subscriptions), deletes it, makes
-// another of its name, and gives the functions their crash points.
+// deletedQueue creates a queue with every kind of dependent row, deletes it, creates another with the same name and
+// adds crash points to the reclaim functions.
 func deletedQueue(t *testing.T, d *dbtest.Database) {
 	t.Helper()
 	for _, sql := range []string{

@@ -16,24 +16,23 @@ const remains = `SELECT
 	(SELECT count(*) FROM queen.log_dlq s WHERE NOT EXISTS (SELECT FROM queen.log_partitions p WHERE p.id = s.partition_id)) +
 	(SELECT count(*) FROM queen.log_consumers s WHERE NOT EXISTS (SELECT FROM queen.log_partitions p WHERE p.id = s.partition_id))`
 
-// Issue 4 item 8, W-15, F099: whatever was under way when the queue was deleted,
-// the delete waits for none of it, a step of the reclaim leaves what is held, and
-// once the other has committed or given up, all of the queue goes.
-func TestReclaimAgainstWhatIsUnderWay(t *testing.T) {
+// Deleting a queue does not wait for calls in progress. Reclaim skips locked rows and removes them once the other
+// transaction ends.
+func TestReclaimAgainstOpenTransactions(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		before []string
 		late   string
 	}{
-		"push":                       {nil, pushNext},
-		"push of a new partition":    {nil, `SELECT queen.push_v1('q', '1', 'new')`},
-		"bundle":                     {nil, `SELECT queen.log_push_v1('{q,q}', '{p,new}', '{1,1}', '{1,2}', p_skip_locked => true)`},
-		"registration":               {nil, popWide},
-		"first contact":              {nil, popAll},
-		"pop of a known group":       {[]string{popWide, endLeases}, popWide},
-		"ack that files a letter":    {[]string{popAll}, `SELECT queen.log_ack_v1(ARRAY[c.partition_id], ARRAY['g'], ARRAY[c.worker_id], ARRAY[1], ARRAY[(SELECT m.transaction_id FROM queen.read_v1('q', 'p') m LIMIT 1)], '{dlq}') FROM queen.log_consumers c`},
-		"seek":                       {nil, seekEnd},
-		"registration in the future": {[]string{popWide}, `SELECT queen.configure_queue_v1('other')`},
+		"push":                           {nil, pushNext},
+		"push of a new partition":        {nil, `SELECT queen.push_v1('q', '1', 'new')`},
+		"transaction":                    {nil, `SELECT queen.log_push_v1('{q,q}', '{p,new}', '{1,1}', '{1,2}', p_skip_locked => true)`},
+		"registration":                   {nil, popWide},
+		"first contact":                  {nil, popAll},
+		"pop of a known group":           {[]string{popWide, endLeases}, popWide},
+		"ack that creates a dead letter": {[]string{popAll}, `SELECT queen.log_ack_v1(ARRAY[c.partition_id], ARRAY['g'], ARRAY[c.worker_id], ARRAY[1], ARRAY[(SELECT m.transaction_id FROM queen.read_v1('q', 'p') m LIMIT 1)], '{dlq}') FROM queen.log_consumers c`},
+		"seek":                           {nil, seekEnd},
+		"registration in the future":     {[]string{popWide}, `SELECT queen.configure_queue_v1('other')`},
 	} {
 		for _, end := range []string{commit, rollBack} {
 			t.Run(name+"/"+end, func(t *testing.T) {
@@ -57,10 +56,8 @@ func TestReclaimAgainstWhatIsUnderWay(t *testing.T) {
 	}
 }
 
-// A push that found the queue just before the delete, and comes to the partition
-// while a step removes it, waits for the step: it finds the partition gone and goes
-// to a new queue, or is told to come again; after a step that was broken off it
-// stores in the old one, which goes with the next step.
+// A push that resolved the queue just before its deletion waits for the reclaim step. It then goes to a new queue or
+// returns a retryable error. If the step rolls back, it stores in the old queue, which the next step removes.
 func TestLatePushAgainstReclaim(t *testing.T) {
 	t.Parallel()
 	const latePush = `SELECT count(*) FROM queen._push_groups('{q}', '{p}', '{1}', '{1}', NULL, NULL, NULL, false, queen._tenant(NULL), NULL, NULL, NULL) r`
@@ -79,7 +76,7 @@ func TestLatePushAgainstReclaim(t *testing.T) {
 				END $$`)
 			r.a.Exec(t, begin)
 			r.a.Exec(t, "SELECT pg_advisory_xact_lock(1)")
-			r.blocked(r.b, "SELECT public.slow_push()") // has resolved
+			r.blocked(r.b, "SELECT public.slow_push()") // has resolved the queue
 			r.exec(hideQ)
 			r.a.Exec(t, reclaimAll)
 			r.a.Exec(t, end)
@@ -96,7 +93,7 @@ func TestLatePushAgainstReclaim(t *testing.T) {
 	}
 }
 
-// Two steps at once: the second leaves alone what the first holds.
+// A second reclaim step skips what the first has locked.
 func TestTwoReclaimers(t *testing.T) {
 	r := newRace(t, pushNext, hideQ, `SELECT queen.push_v1('x', '1', 'p')`, `SELECT queen.delete_queue_v1('x')`)
 	r.a.Exec(t, begin)
@@ -109,7 +106,7 @@ func TestTwoReclaimers(t *testing.T) {
 	require.Equal(t, int64(2), scalar[int64](t, r.db, "SELECT sum(messages_deleted)::bigint FROM queen.retention_history"))
 }
 
-// Whoever holds 737001 stops the reclaim as every sweep.
+// Holding advisory lock 737001 pauses reclaim as well as retention.
 func TestReclaimStopsForTheLock(t *testing.T) {
 	r := newRace(t, pushNext, hideQ)
 	r.a.Exec(t, begin)

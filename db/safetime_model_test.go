@@ -18,8 +18,7 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// The names of the two functions that answer the safe time, and of copies that
-// may not see the activity of others.
+// The names of the two functions that return the safe time, and of copies that may not see the activity of others.
 const (
 	changedFunction   = "log_partitions_changed_v1"
 	watermarkFunction = "_watermark"
@@ -29,7 +28,7 @@ const (
 // safeTimeTimeout is generous because open transactions of other tests also hold the safe time back.
 const safeTimeTimeout = 2 * time.Minute
 
-// edit replaces pieces of a stored function by its own source. Every piece must be there.
+// edit rewrites a stored function with pairs of old and new text. Each old text must be present.
 func edit(t *testing.T, db *dbtest.Database, function string, pieces ...string) {
 	t.Helper()
 	var source string
@@ -43,14 +42,13 @@ func edit(t *testing.T, db *dbtest.Database, function string, pieces ...string) 
 	require.NoError(t, err)
 }
 
-// The variants of the functions. Without its guard of five seconds the function
-// must be as right as with it: the guard is not the argument.
+// withoutGuard removes the five-second margin. Correctness must not depend on it.
 func withoutGuard(t *testing.T, db *dbtest.Database) {
 	edit(t, db, watermarkFunction, "interval '5 seconds'", "interval '0'")
 }
 
-// slowly lets time pass between the two reads that must come in this order.
-func slowly(t *testing.T, db *dbtest.Database) {
+// withDelay adds a delay between the two reads whose order matters.
+func withDelay(t *testing.T, db *dbtest.Database) {
 	edit(t, db, changedFunction, "RETURN NEXT r_out;\n\n", "RETURN NEXT r_out; PERFORM pg_sleep(0.05 * random());\n\n")
 }
 
@@ -78,17 +76,16 @@ type safeTimeTrial struct {
 	hold   time.Duration // longest step of a long transaction
 	pause  time.Duration // between the caller's snapshot and the function
 	masked bool          // a second consumer whose function may not see others
-	pages  bool          // of few partitions, sometimes
+	pages  bool          // sometimes use small pages
 }
 
-// TestModelSafeTime lets consumers mirror a queue by lastOffset, with each answer's
-// safeTime as the next since, while writers push in short, long, rolled back and
-// prepared transactions. Nothing may ever appear below a safe time (T-14).
+// Consumers mirror a queue by passing each safeTime as the next since, while writers push in short, long, rolled-back
+// and prepared transactions. No message may ever appear below a safe time.
 func TestModelSafeTime(t *testing.T) {
 	t.Parallel()
 	for name, trial := range map[string]safeTimeTrial{
-		"as it is":      {steps: sized(1, 12), hold: sized(6*time.Second, 12*time.Second), pause: 100 * time.Millisecond, masked: true, pages: true},
-		"without guard": {change: []func(*testing.T, *dbtest.Database){withoutGuard, slowly}, steps: sized(8, 150), hold: 400 * time.Millisecond, pause: 30 * time.Millisecond, masked: true, pages: true},
+		"unmodified":    {steps: sized(1, 12), hold: sized(6*time.Second, 12*time.Second), pause: 100 * time.Millisecond, masked: true, pages: true},
+		"without guard": {change: []func(*testing.T, *dbtest.Database){withoutGuard, withDelay}, steps: sized(8, 150), hold: 400 * time.Millisecond, pause: 30 * time.Millisecond, masked: true, pages: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -97,9 +94,8 @@ func TestModelSafeTime(t *testing.T) {
 	}
 }
 
-// TestModelSafeTimeFindsFaults shows that the test above can fail: each variant is
-// detected. The long form leaves the guard in.
-func TestModelSafeTimeFindsFaults(t *testing.T) {
+// TestModelSafeTime detects each deliberately broken variant. A long run keeps the five-second margin.
+func TestModelSafeTimeDetectsBrokenVariants(t *testing.T) {
 	t.Parallel()
 	trial := safeTimeTrial{steps: sized(300, 30), hold: 7 * time.Second}
 	gap := time.Second
@@ -110,7 +106,7 @@ func TestModelSafeTimeFindsFaults(t *testing.T) {
 		broken func(*testing.T, *dbtest.Database)
 		pause  time.Duration
 	}{
-		"STABLE":                 {declaredStable, gap}, // its gap lies before the function
+		"STABLE":                 {declaredStable, gap}, // the delay comes before the function
 		"tables before activity": {func(t *testing.T, db *dbtest.Database) { tablesBeforeActivity(t, db, gap) }, 0},
 		"only the guard":         {onlyTheGuard, 0},
 	} {
@@ -125,7 +121,7 @@ func TestModelSafeTimeFindsFaults(t *testing.T) {
 	}
 }
 
-// safeTimeRun is a trial at work.
+// safeTimeRun is the state of a running trial.
 type safeTimeRun struct {
 	safeTimeTrial
 	t     *testing.T
@@ -137,7 +133,7 @@ type safeTimeRun struct {
 	names atomic.Int64
 }
 
-// run answers what was missed, "" when nothing was.
+// run returns the first violation, or "".
 func (trial safeTimeTrial) run(t *testing.T) string {
 	seed := testSeed(t)
 	r := &safeTimeRun{safeTimeTrial: trial, t: t, db: dbtest.New(t)}
@@ -217,14 +213,14 @@ func (r *safeTimeRun) mask() {
 	})
 }
 
-// missed notes the first fault and ends the run.
+// missed records the first violation and ends the run.
 func (r *safeTimeRun) missed(format string, args ...any) {
 	text := fmt.Sprintf("after %v: ", time.Since(r.began).Round(10*time.Millisecond)) + fmt.Sprintf(format, args...)
 	r.found.CompareAndSwap(nil, &text)
 	r.stop()
 }
 
-// exec runs a statement of a writer; a writer that was cut short rolls back.
+// exec runs a writer's statement and reports whether it succeeded.
 func (r *safeTimeRun) exec(conn *pgx.Conn, sql string, args ...any) bool {
 	_, err := conn.Exec(context.Background(), sql, args...)
 	if err != nil && sqlState(err) != "40001" && sqlState(err) != "55P03" {
@@ -234,7 +230,7 @@ func (r *safeTimeRun) exec(conn *pgx.Conn, sql string, args ...any) bool {
 	return err == nil
 }
 
-// sleep waits for a random time between two, the end of the run at most.
+// sleep waits for a random duration in the range, or until the run ends.
 func (r *safeTimeRun) sleep(rng *randv2.Rand, least, most time.Duration) {
 	timer := time.NewTimer(least + time.Duration(rng.Int64N(int64(most-least)+1)))
 	defer timer.Stop()
@@ -250,10 +246,9 @@ func (r *safeTimeRun) writeShort(conn *pgx.Conn, rng *randv2.Rand) {
 	r.sleep(rng, 0, 30*time.Millisecond)
 }
 
-// writeLong is one long transaction: it reads, pushes to a partition of its own,
-// old or new, and perhaps to a shared one, and ends in one of four ways. Every
-// other one pushes at once and stays as long as any does, so that at its end it is
-// the oldest: the one that nobody else hides.
+// writeLong runs one long transaction: it reads, pushes to its own partition and perhaps a shared one, and ends in one
+// of four ways. Half of them push immediately and stay open for the maximum time, so that they become the oldest
+// transaction and alone determine the safe time.
 func (r *safeTimeRun) writeLong(conn *pgx.Conn, rng *randv2.Rand, own string) {
 	begin := "BEGIN"
 	if rng.IntN(5) == 0 {
@@ -312,14 +307,14 @@ func (r *safeTimeRun) maintain(ctx context.Context) {
 	}
 }
 
-// mirror is a consumer that knows the queue only by what it is answered.
+// mirror is a consumer that tracks the queue only through the list of changed partitions.
 type mirror struct {
 	*safeTimeRun
 	conn     *pgx.Conn
 	rng      *randv2.Rand
 	function string
 	since    *time.Time
-	high     map[string]int64 // by partition: the last offset it was told of
+	high     map[string]int64 // last reported offset by partition
 	sweeps   int
 	degraded int
 }
@@ -366,8 +361,8 @@ type changedPage struct {
 	next     *string
 }
 
-// page asks for one page; the function starts a while after the caller's snapshot,
-// a long one where its safe time counts most: on the first page.
+// page reads one page. The function starts some time after the caller's snapshot; the delay is longest on the first
+// page, whose safe time matters most.
 func (m *mirror) page(after *string) (p changedPage, err error) {
 	limit, pause := 1000, m.pause
 	if m.pages {
@@ -384,11 +379,11 @@ func (m *mirror) page(after *string) (p changedPage, err error) {
 		return p, err
 	}
 	p.heads = map[string]int64{}
-	var name, next, fault *string
+	var name, next, failure *string
 	var head *int64
-	_, err = pgx.ForEachRow(rows, []any{&p.safeTime, &p.degraded, &name, &head, &next, &fault}, func() error {
-		if fault != nil {
-			return errors.New(*fault)
+	_, err = pgx.ForEachRow(rows, []any{&p.safeTime, &p.degraded, &name, &head, &next, &failure}, func() error {
+		if failure != nil {
+			return errors.New(*failure)
 		}
 		if name != nil {
 			p.heads[*name], p.next = *head, next
@@ -398,9 +393,8 @@ func (m *mirror) page(after *string) (p changedPage, err error) {
 	return p, err
 }
 
-// sweep reads all pages since the last safe time, and holds what it was told
-// against the log: nothing that is new may be older than that safe time, and
-// nothing that is older than the new one may be missing.
+// sweep reads all pages since the last safe time. Nothing new may be older than that time, and nothing older than the
+// new safe time may be missing.
 func (m *mirror) sweep() error {
 	var p changedPage
 	for {
@@ -421,16 +415,16 @@ func (m *mirror) sweep() error {
 		m.degraded++
 	}
 	if m.since == nil || m.since.Before(p.safeTime) {
-		m.since = &p.safeTime // it may go back when it becomes degraded; what was true stays true
+		m.since = &p.safeTime // a degraded safe time may move back, but the earlier one remains valid
 	}
 	names, highs := m.known()
-	return m.ask(`SELECT p.name, s.base_offset, s.created_at FROM queen.log_partitions p
+	return m.requireNoSegment(`SELECT p.name, s.base_offset, s.created_at FROM queen.log_partitions p
 		LEFT JOIN unnest($1::text[], $2::bigint[]) h (name, high) USING (name)
 		JOIN queen.log_segments s ON s.partition_id = p.id AND s.base_offset > coalesce(h.high, -1)
 		WHERE s.created_at < $3`, "is visible below the safe time, but was not listed", names, highs, *m.since)
 }
 
-// learn takes new heads in. What is new must not lie below the safe time.
+// learn records new heads and checks that no new segment is below the safe time.
 func (m *mirror) learn(heads map[string]int64) error {
 	names, highs := m.known()
 	for name, head := range heads {
@@ -439,7 +433,7 @@ func (m *mirror) learn(heads map[string]int64) error {
 	if m.since == nil {
 		return nil
 	}
-	return m.ask(`SELECT p.name, s.base_offset, s.created_at FROM queen.log_partitions p
+	return m.requireNoSegment(`SELECT p.name, s.base_offset, s.created_at FROM queen.log_partitions p
 		LEFT JOIN unnest($1::text[], $2::bigint[]) h (name, high) USING (name)
 		JOIN queen.log_segments s ON s.partition_id = p.id AND s.base_offset > coalesce(h.high, -1)
 		WHERE s.created_at < $3`, "became visible below the safe time", names, highs, *m.since)
@@ -452,8 +446,8 @@ func (m *mirror) known() (names []string, highs []int64) {
 	return names, highs
 }
 
-// ask runs a query for segments that must not be there.
-func (m *mirror) ask(sql, what string, args ...any) error {
+// requireNoSegment runs a query for segments that must not be there.
+func (m *mirror) requireNoSegment(sql, what string, args ...any) error {
 	var name string
 	var base int64
 	var at time.Time
@@ -467,7 +461,7 @@ func (m *mirror) ask(sql, what string, args ...any) error {
 	return err
 }
 
-// compare holds the mirror against the heads.
+// compare checks the mirror against the partition heads.
 func (m *mirror) compare() error {
 	rows, err := m.conn.Query(context.Background(), `SELECT h.name, h.head_offset FROM queen.partition_head h`)
 	if err != nil {

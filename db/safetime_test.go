@@ -17,10 +17,10 @@ import (
 // changedCall lists queue q; $1 is the since, or NULL.
 const changedCall = `SELECT c.safe_time, c.safe_time_degraded, c.name, c.last_offset FROM queen.log_partitions_changed_v1('{q}', ARRAY[$1::timestamptz]) c`
 
-// olderTests is how long transactions of other tests may last.
-const olderTests = 90 * time.Second
+// otherTestsTimeout is how long transactions of other tests may last.
+const otherTestsTimeout = 90 * time.Second
 
-// listed is the answer of changedCall.
+// listed is the result of changedCall.
 type listed struct {
 	safeTime time.Time
 	degraded bool
@@ -56,11 +56,11 @@ func (r race) stamp(partition string) (at time.Time) {
 	return at
 }
 
-// F144: a transaction commits between the caller's snapshot and the function.
-// Declared STABLE, the function has it in neither the list nor the safe time.
-func TestCommitBeforeTheFunctionBegins_F144(t *testing.T) {
+// A transaction commits between the caller's snapshot and the function. Declared STABLE, the function has it in neither
+// the list nor the safe time.
+func TestCommitBeforeTheFunctionBegins(t *testing.T) {
 	t.Parallel()
-	for name, broken := range map[string]bool{"as it is": false, "STABLE": true} {
+	for name, broken := range map[string]bool{"unmodified": false, "STABLE": true} {
 		t.Run(name, func(t *testing.T) {
 			r := newRace(t, `SELECT queen.push_v1('q', '1', 'other')`)
 			withoutGuard(t, r.db)
@@ -76,13 +76,13 @@ func TestCommitBeforeTheFunctionBegins_F144(t *testing.T) {
 			r.done(r.b)
 			got := readListed(t, r.b.Rows())
 			_, seen := got.heads["p"]
-			require.Equal(t, broken, !seen && got.safeTime.After(r.stamp("p")), "listed: %v, safe time %v, stamp %v", seen, got.safeTime, r.stamp("p"))
+			require.Equal(t, broken, !seen && got.safeTime.After(r.stamp("p")), "listed: %v, safe time %v, timestamp %v", seen, got.safeTime, r.stamp("p"))
 		})
 	}
 }
 
-// F144: the declarations and the order of reading are what the argument rests on.
-func TestChangedReadsActivityFirst_F144(t *testing.T) {
+// Correctness depends on the volatility of the functions and on the order of their reads.
+func TestChangedReadsActivityFirst(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
 	source := func(function string) string {
@@ -105,10 +105,10 @@ func TestChangedReadsActivityFirst_F144(t *testing.T) {
 			require.Less(t, strings.Index(mark, order[i-1]), strings.Index(mark, piece), piece)
 		}
 	}
-	require.NotRegexp(t, table, source("partitions_changed_v1"), "the human face reads no table")
+	require.NotRegexp(t, table, source("partitions_changed_v1"), "the wrapper reads no table")
 }
 
-// The activity view is cached for a transaction; a second call in one must see anew.
+// pg_stat_activity is cached per transaction, so a second call must refresh it.
 func TestChangedTwiceInOneTransaction(t *testing.T) {
 	r := newRace(t, `SELECT queen.push_v1('q', '1', 'other')`)
 	withoutGuard(t, r.db)
@@ -122,8 +122,8 @@ func TestChangedTwiceInOneTransaction(t *testing.T) {
 	require.False(t, got.safeTime.After(r.stamp("p")), "%v, %v", got.safeTime, r.stamp("p"))
 }
 
-// F145, design 3.3.
-func TestChangedRefusesOtherIsolationLevels_F145(t *testing.T) {
+// Listing changed partitions requires READ COMMITTED.
+func TestChangedRequiresReadCommitted(t *testing.T) {
 	r := newRace(t, `SELECT queen.push_v1('q', '1', 'p')`)
 	for _, level := range []string{"REPEATABLE READ", "SERIALIZABLE"} {
 		for _, call := range []string{`SELECT * FROM queen.log_partitions_changed_v1('{q}')`, `SELECT * FROM queen.partitions_changed_v1('q')`} {
@@ -141,8 +141,8 @@ func TestChangedRefusesOtherIsolationLevels_F145(t *testing.T) {
 	require.Equal(t, "QN400", sqlState(s.Wait(t)))
 }
 
-// F147, C-40: a prepared transaction is in no session. The clock marks bound it.
-func TestPreparedTransactionHoldsSafeTime_F147(t *testing.T) {
+// A prepared transaction is in no session. The clock marks bound it.
+func TestPreparedTransactionHoldsSafeTime(t *testing.T) {
 	r := newRace(t, `SELECT queen.push_v1('q', '1', 'other')`, `SELECT queen.log_mark_clock_v1()`, `SELECT queen.log_mark_clock_v1()`)
 	withoutGuard(t, r.db)
 	mark := scalar[time.Time](t, r.db, `SELECT min(marked_at) FROM queen.clock_marks`) // the later one has no id yet
@@ -157,7 +157,7 @@ func TestPreparedTransactionHoldsSafeTime_F147(t *testing.T) {
 		require.True(t, first.degraded)
 		require.False(t, first.safeTime.After(mark), "%v, not a later mark than %v", first.safeTime, mark)
 		return first.safeTime.Equal(mark)
-	}, olderTests, 100*time.Millisecond, "the newest mark from before the prepared transaction drew its id")
+	}, otherTestsTimeout, 100*time.Millisecond, "the newest mark from before the prepared transaction drew its id")
 	require.NotContains(t, first.heads, "p")
 	r.exec("COMMIT PREPARED " + gid)
 	require.True(t, first.safeTime.Before(r.stamp("p")))
@@ -167,9 +167,8 @@ func TestPreparedTransactionHoldsSafeTime_F147(t *testing.T) {
 	require.True(t, second.safeTime.After(r.stamp("p")))
 }
 
-// F146, C-42: masked sessions are bounded by clock marks, and without any the
-// answer is what the caller knew.
-func TestMaskedActivityHoldsSafeTime_F146(t *testing.T) {
+// Clock marks bound sessions that are not visible. Without a mark, the safe time is the caller's since.
+func TestMaskedActivityHoldsSafeTime(t *testing.T) {
 	r := newRace(t, `SELECT queen.push_v1('q', '1', 'other')`)
 	withoutGuard(t, r.db)
 	(&safeTimeRun{t: t, db: r.db}).mask()
@@ -181,22 +180,20 @@ func TestMaskedActivityHoldsSafeTime_F146(t *testing.T) {
 	r.a.Exec(t, begin)
 	r.a.Exec(t, `SELECT queen.push_v1('q', '1', 'p')`)
 	epoch := time.Unix(0, 0).UTC()
-	require.Equal(t, epoch, list(`NULL`).safeTime.UTC(), "design 4: no mark, no since")
+	require.Equal(t, epoch, list(`NULL`).safeTime.UTC(), "no mark, no since")
 	require.Equal(t, epoch, list(`ARRAY['2026-01-01'::timestamptz, NULL]`).safeTime.UTC())
-	require.Equal(t, "2025-02-01T00:00:00Z", list(`ARRAY['2026-01-01Z'::timestamptz, '2025-02-01Z']`).safeTime.UTC().Format(time.RFC3339), "no mark: the since that all entries know")
+	require.Equal(t, "2025-02-01T00:00:00Z", list(`ARRAY['2026-01-01Z'::timestamptz, '2025-02-01Z']`).safeTime.UTC().Format(time.RFC3339), "without a mark, the earliest since")
 	require.True(t, list(`ARRAY['2999-01-01'::timestamptz, '2999-01-01']`).safeTime.Before(time.Now()), "never ahead of the clock")
 	r.exec(`SELECT queen.log_mark_clock_v1()`)
-	require.Equal(t, epoch, list(`NULL`).safeTime.UTC(), "a mark drawn after the open push is none for it")
+	require.Equal(t, epoch, list(`NULL`).safeTime.UTC(), "a mark recorded after the open push does not count")
 	r.a.Exec(t, commit)
 	r.exec(`SELECT queen.log_mark_clock_v1()`)
-	require.Eventually(t, func() bool { return list(`NULL`).safeTime.After(r.stamp("p")) }, olderTests, 100*time.Millisecond)
+	require.Eventually(t, func() bool { return list(`NULL`).safeTime.After(r.stamp("p")) }, otherTestsTimeout, 100*time.Millisecond)
 }
 
-// C-40, design 3.2 rule 6: the clock steps back while the transaction of a mark is
-// open. A push of that moment cannot see the mark and stamps below it, so neither
-// a safe time nor a floor may be that mark before the push has ended, though the
-// clock has passed it long ago.
-func TestClockStepsBackWhileItIsNoted(t *testing.T) {
+// The clock steps back while a mark is uncommitted. A concurrent push cannot see the mark and gets an earlier
+// timestamp, so neither the safe time nor a scan watermark may reach the mark until that push ends.
+func TestClockStepsBackDuringMark(t *testing.T) {
 	const ahead, behind = "clock_timestamp() + interval '1 minute'", "clock_timestamp()"
 	r := newRace(t, `SELECT queen.push_v1('q', '1', 'other')`, `SELECT queen.log_mark_clock_v1()`)
 	edit(t, r.db, "_mark_clock", behind, ahead)
@@ -217,16 +214,16 @@ func TestClockStepsBackWhileItIsNoted(t *testing.T) {
 	r.exec("COMMIT PREPARED " + gid)
 	require.True(t, got.degraded)
 	require.NotContains(t, got.heads, "p")
-	require.False(t, got.safeTime.After(r.stamp("p")), "safe time %v, stamp %v", got.safeTime, r.stamp("p"))
-	require.False(t, floor.After(r.stamp("p")), "floor %v, stamp %v", floor, r.stamp("p"))
+	require.False(t, got.safeTime.After(r.stamp("p")), "safe time %v, timestamp %v", got.safeTime, r.stamp("p"))
+	require.False(t, floor.After(r.stamp("p")), "watermark %v, timestamp %v", floor, r.stamp("p"))
 	require.Eventually(t, func() bool { // the transactions of other tests hold it, too
 		r.exec(`SELECT queen.log_mark_clock_v1()`)
 		return scalar[time.Time](t, r.db, `SELECT coalesce(queen._quiet_mark(), 'epoch')`).After(r.stamp("p"))
-	}, olderTests, 100*time.Millisecond, "then it may")
+	}, otherTestsTimeout, 100*time.Millisecond, "the mark is used once the push has ended")
 }
 
-// A transaction that has drawn its id before gives it to no mark: what drew an id
-// in between has older stamps.
+// A mark does not use a transaction id assigned earlier, because transactions that started in between have older
+// timestamps.
 func TestMarkInALateTransaction(t *testing.T) {
 	r := newRace(t, `SELECT queen.push_v1('q', '1', 'other')`)
 	r.a.Exec(t, begin)
@@ -242,8 +239,8 @@ func TestMarkInALateTransaction(t *testing.T) {
 	require.Empty(t, column[time.Time](t, r.db, fmt.Sprintf(`SELECT marked_at FROM queen.clock_marks WHERE xid <= '%v'`, id)))
 }
 
-// A consumer takes each safe time as its next since, and every write comes a
-// moment after it, in a partition whose row does not move for it.
+// A consumer passes each safe time as its next since. Each write follows immediately and does not update the partition
+// row.
 func TestSafeTimeAsTheNextSince(t *testing.T) {
 	r := newRace(t, `SELECT queen.push_v1('q', '1', 'p')`)
 	withoutGuard(t, r.db)
@@ -256,17 +253,18 @@ func TestSafeTimeAsTheNextSince(t *testing.T) {
 		require.False(t, next.safeTime.Before(got.safeTime))
 		got = next
 	}
-	// The same with the stamp at a known distance, and a row as old as a push may leave it: 1 s before its stamp.
+	// The same with the timestamp at a known distance, and a row as old as a push may leave it: 1 s before its
+	// timestamp.
 	for _, after := range []string{"0", "1 microsecond", "1 millisecond", "999 milliseconds"} {
 		r.exec(`UPDATE queen.log_partitions SET last_write_at = $1::timestamptz + $2::interval - interval '1 second'`, got.safeTime, after)
 		require.Contains(t, r.list(got.safeTime).heads, "p", after)
 	}
 	r.exec(`UPDATE queen.log_partitions SET last_write_at = $1::timestamptz - interval '2.000001 seconds'`, got.safeTime)
-	require.Empty(t, r.list(got.safeTime).heads, "older ones are not listed for ever")
+	require.Empty(t, r.list(got.safeTime).heads, "older ones are not listed forever")
 }
 
-// perf 3.10: a page is a walk along an index, and only what it shows is probed.
-func TestChangedPagesAreWalks(t *testing.T) {
+// A page is an index scan that probes only the partitions it returns.
+func TestChangedPagesUseIndexScans(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
 	conn := db.Conn(t)

@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// head is what readers take for the head of p, and whether its row says so too.
+// head returns the head of p as readers see it, and whether the partition row is settled.
 func (r race) head() (offset int64, settled bool) {
 	r.t.Helper()
 	require.NoError(r.t, r.db.Pool.QueryRow(context.Background(),
@@ -23,9 +23,8 @@ func (r race) wantsHead(offset int64, settled bool) {
 	require.Equal(r.t, settled, gotSettled, "settled")
 }
 
-// Design 3.2 rules 2 and 3: the settler against a push that leaves the row
-// alone. The settler never waits; a push that waited for it must see that the
-// row is settled now and write it, though it was not when the push began.
+// Settling races with a push that would not update the partition row. Settling never waits. A push that waited for it
+// must notice that the row is now settled and update it.
 func TestSettleAgainstASkippingPush(t *testing.T) {
 	t.Parallel()
 	t.Run("push first", func(t *testing.T) {
@@ -50,7 +49,7 @@ func TestSettleAgainstASkippingPush(t *testing.T) {
 			r.got(r.b, int64(3))
 			r.wantsHead(3, false)
 			last := scalar[int64](t, r.db, "SELECT last_offset FROM queen.log_partitions")
-			require.Equal(t, settled, last == 3, "rule 2: written only when the row was settled under the lock, last_offset %d", last)
+			require.Equal(t, settled, last == 3, "written only when the row was settled under the lock, last_offset %d", last)
 			r.wants(r.a, pushNext, int64(4))
 			r.check()
 		})
@@ -72,7 +71,7 @@ func TestSettleAgainstASkippingPush(t *testing.T) {
 		r.wants(r.a, heads, int64(1))
 		r.wants(r.b, settleNow, int32(1))
 		r.wants(r.b, pushNext, int64(2))
-		r.wants(r.a, heads, int64(1)) // rule 4: row and tail in one statement
+		r.wants(r.a, heads, int64(1)) // row and tail are read in one statement
 		r.a.Exec(t, commit)
 		r.wants(r.a, heads, int64(2))
 	})
@@ -97,8 +96,7 @@ func TestSettleAgainstASkippingPush(t *testing.T) {
 	})
 }
 
-// Design 3.2 rules 3 and 5: all of a log goes beside a push, in both orders,
-// from every state of the row.
+// Deleting a whole log races with a push, in both orders and from every state of the partition row.
 func TestTotalDeletionAgainstAPush(t *testing.T) {
 	t.Parallel()
 	for name, before := range map[string][]string{
@@ -111,14 +109,14 @@ func TestTotalDeletionAgainstAPush(t *testing.T) {
 				t.Run(end, func(t *testing.T) {
 					r := newRace(t, before...)
 					r.a.Exec(t, begin)
-					r.a.Exec(t, lockLane)
+					r.a.Exec(t, lockPartitionP)
 					r.a.Exec(t, dropUpTo, int64(100))
 					r.got(r.a, int64(3))
 					r.blocked(r.b, pushNext)
 					r.a.Exec(t, end)
 					r.done(r.b)
 					r.got(r.b, int64(3))
-					r.exec("SELECT queen._reclaim_prefix($1, 100)", r.lane())
+					r.exec("SELECT queen._reclaim_prefix($1, 100)", r.partitionID())
 					r.check()
 					want := map[string]int64{commit: 1, rollBack: 4}[end]
 					require.Equal(t, want, scalar[int64](t, r.db, "SELECT count(*) FROM queen.log_segments"))
@@ -132,13 +130,13 @@ func TestTotalDeletionAgainstAPush(t *testing.T) {
 			r.a.Exec(t, begin)
 			r.wants(r.a, pushNext, int64(3))
 			r.b.Exec(t, begin)
-			r.blocked(r.b, lockLane)
+			r.blocked(r.b, lockPartitionP)
 			r.a.Exec(t, commit)
 			r.done(r.b)
 			r.b.Exec(t, dropUpTo, int64(3))
 			r.got(r.b, int64(3))
 			r.b.Exec(t, commit)
-			r.exec("SELECT queen._reclaim_prefix($1, 100)", r.lane())
+			r.exec("SELECT queen._reclaim_prefix($1, 100)", r.partitionID())
 			r.wantsHead(3, false)
 			require.Equal(t, []int64{3}, column[int64](t, r.db, "SELECT base_offset FROM queen.log_segments"), "the push that came between stays")
 			r.check()
@@ -148,14 +146,14 @@ func TestTotalDeletionAgainstAPush(t *testing.T) {
 			r.a.Exec(t, begin)
 			r.wants(r.a, pushNext, int64(3))
 			r.b.Exec(t, begin)
-			r.blocked(r.b, lockLane)
+			r.blocked(r.b, lockPartitionP)
 			r.a.Exec(t, commit)
 			r.done(r.b)
 			r.b.Exec(t, dropUpTo, int64(100))
 			r.got(r.b, int64(4))
 			r.b.Exec(t, commit)
 			r.wantsHead(3, true)
-			r.exec("SELECT queen._reclaim_prefix($1, 100)", r.lane())
+			r.exec("SELECT queen._reclaim_prefix($1, 100)", r.partitionID())
 			r.wantsHead(3, true)
 			r.check()
 			r.wants(r.a, pushNext, int64(4))
@@ -164,14 +162,13 @@ func TestTotalDeletionAgainstAPush(t *testing.T) {
 	}
 }
 
-// Design 3.2 rule 5: rows that are reclaimed outside of the lock, beside pushes
-// and pops, are never seen as the tail or delivered.
-func TestReclaimBesidePushAndPop(t *testing.T) {
+// Rows reclaimed outside the lock are never delivered or mistaken for the tail by concurrent calls.
+func TestReclaimDuringPushAndPop(t *testing.T) {
 	r := newRace(t, pushNext, pushNext, pushNext)
-	lane := r.lane()
+	partitionID := r.partitionID()
 	r.exec(dropUpTo, int64(100))
 	r.a.Exec(t, begin)
-	r.a.Exec(t, "DELETE FROM queen.log_segments WHERE partition_id = $1", lane)
+	r.a.Exec(t, "DELETE FROM queen.log_segments WHERE partition_id = $1", partitionID)
 	r.wants(r.b, popAll)
 	r.wants(r.b, pushNext, int64(3))
 	r.wants(r.b, popAll, int64(3))
@@ -180,8 +177,7 @@ func TestReclaimBesidePushAndPop(t *testing.T) {
 	r.check()
 }
 
-// Design 3.2 in one mix: pushes that roll back or hold, settling and deletions
-// of everything, at once; the invariants hold at the end and no call fails.
+// Pushes, rollbacks, settling and full deletions run concurrently. No call fails and the invariants hold.
 func TestSettleMix(t *testing.T) {
 	r := newRace(t, pushNext)
 	together(t, r.db, 6, 1, func(conn *pgx.Conn, client, _ int) error {
@@ -193,7 +189,7 @@ func TestSettleMix(t *testing.T) {
 				_, err = conn.Exec(ctx, "SELECT queen.log_settle_heads_step_v1(500, 3, clock_timestamp() + interval '1 minute')")
 			case client == 1:
 				err = pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error {
-					if _, err := tx.Exec(ctx, lockLane); err != nil {
+					if _, err := tx.Exec(ctx, lockPartitionP); err != nil {
 						return err
 					}
 					_, err := tx.Exec(ctx, dropUpTo, int64(1000)*int64(i%2)+3*int64(i))

@@ -15,8 +15,8 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// TestSQL runs every file of sql/tests on a fresh database, as psql would. The
-// files that compare ids run again where the default collation is a language.
+// TestSQL runs each file of sql/tests on a fresh database, as psql would. Files that compare ids run again with an ICU
+// collation.
 func TestSQL(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob(filepath.Join("..", "sql", "tests", "*.sql"))
@@ -53,8 +53,7 @@ func runSQLFile(t *testing.T, db *dbtest.Database, file string) {
 	require.Equal(t, byte('I'), conn.PgConn().TxStatus(), "the file ends its transaction")
 }
 
-// withIncludes is the text of a file with the files that it includes as psql's
-// \ir does: named from where it lies itself.
+// withIncludes returns the text of a file with psql's \ir includes expanded.
 func withIncludes(t *testing.T, file string) string {
 	t.Helper()
 	text, err := os.ReadFile(file)

@@ -20,8 +20,8 @@ const (
 	storedQ     = `SELECT total_messages FROM queen.stats s JOIN queen.queues q ON q.id = s.queue_id WHERE q.name = 'q'`
 )
 
-// numbersRecount counts every queue frame by frame, from the tables alone, and answers
-// a line for each number that is stored or shown differently.
+// numbersRecount counts every queue frame by frame, from the tables alone, and returns a line for each number that is
+// stored or shown differently.
 const numbersRecount = `
 WITH size AS MATERIALIZED (
     SELECT s.partition_id, s.base_offset, pg_column_size(s.payloads) AS bytes FROM queen.log_segments s OFFSET 0 -- a join may rewrite the array
@@ -85,9 +85,7 @@ WHERE (l.children, l.total, l.pending) IS DISTINCT FROM (s.child_count::numeric,
 UNION ALL
 SELECT concat_ws(' ', 'a row of no queue', s) FROM queen.stats s WHERE s.stat_type = 'queue' AND s.queue_id NOT IN (SELECT w.id FROM want w)`
 
-// TestStatsEqualARecount: after random histories every number that is stored or
-// shown equals one that is counted frame by frame (S-11 to S-20, S-26, S-27,
-// S-30, F112, F121, F131).
+// After random operations, every stored or reported count equals a frame-by-frame recount.
 func TestStatsEqualARecount(t *testing.T) {
 	t.Parallel()
 	seed := testSeed(t)
@@ -106,7 +104,7 @@ func TestStatsEqualARecount(t *testing.T) {
 	}
 }
 
-// history does random things to a database.
+// history applies random operations to a database.
 type history struct {
 	t     *testing.T
 	rng   *rand.Rand
@@ -131,11 +129,11 @@ func (h *history) exec(sql string, args ...any) {
 
 func (h *history) pick(from ...string) string { return from[h.rng.IntN(len(from))] }
 
-// step does one thing. Queue c is compacted, the others are not.
+// step runs one operation. Only queue c is compacted.
 func (h *history) step() {
 	h.t.Helper()
 	queue, partition := h.pick("a.x", "b.x", "c"), h.pick("0", "1", "2")
-	lane := `(SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL WHERE q.name = $1 AND p.name = $2)`
+	partitionID := `(SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL WHERE q.name = $1 AND p.name = $2)`
 	what := h.pick("push", "push", "push", "push", "pop", "pop", "pop", "ack", "ack", "seek", "cut", "settle", "compact", "expire", "label", "delete", "forget")
 	h.done = append(h.done, what+" "+queue+"/"+partition)
 	switch what {
@@ -149,9 +147,9 @@ func (h *history) step() {
 	case "seek":
 		h.exec(`SELECT queen.seek_consumer_group_v1($1, 'g', $2, CASE WHEN $2 THEN NULL ELSE '2020-01-01T00:00:00Z' END) FROM queen.queues q WHERE name = $1 AND deleted_at IS NULL AND EXISTS (SELECT FROM queen.log_partitions p WHERE p.queue_id = q.id)`, queue, h.rng.IntN(2) == 0)
 	case "cut":
-		h.exec(`SELECT queen._move_log_start(`+lane+`, (SELECT p.log_start + $3 FROM queen.log_partitions p WHERE p.id = `+lane+`))`, queue, partition, h.rng.IntN(30))
+		h.exec(`SELECT queen._move_log_start(`+partitionID+`, (SELECT p.log_start + $3 FROM queen.log_partitions p WHERE p.id = `+partitionID+`))`, queue, partition, h.rng.IntN(30))
 		if h.rng.IntN(2) == 0 {
-			h.exec(`SELECT queen._reclaim_prefix(`+lane+`, 1000)`, queue, partition)
+			h.exec(`SELECT queen._reclaim_prefix(`+partitionID+`, 1000)`, queue, partition)
 		}
 	case "settle":
 		h.exec(settleNow)
@@ -196,7 +194,7 @@ func (h *history) pop(queue string) {
 	}
 }
 
-// ack answers for a part of an earlier take, which may be long over.
+// ack acknowledges part of an earlier pop, whose lease may have expired.
 func (h *history) ack() {
 	h.t.Helper()
 	if len(h.takes) == 0 {
@@ -207,9 +205,8 @@ func (h *history) ack() {
 		h.pick("completed", "completed", "failed", "retry", "dlq"))
 }
 
-// Two reconcilers: the second passes, or stands in line and then counts what was
-// pushed meanwhile; one that is killed in the middle leaves nothing behind (S-10,
-// S-22). The lane has a lock of its own.
+// A second stats refresh either skips or waits and then counts the newer messages. A killed refresh changes nothing.
+// The retained-bytes task has its own lock.
 func TestRefreshRaces(t *testing.T) {
 	t.Parallel()
 	const busy = `SELECT queen.log_refresh_all_stats_v1() ->> 'busy'`
@@ -232,8 +229,8 @@ func TestRefreshRaces(t *testing.T) {
 		r.exec("SELECT pg_terminate_backend($1)", r.a.PID())
 		r.a.Go("SELECT 1")
 		require.Error(t, r.a.Wait(t))
-		require.EqualValues(t, 1, scalar[int64](t, r.db, storedQ), "what was there before")
-		require.Eventually(t, func() bool { return scalar[*string](t, r.db, busy) == nil }, 20*time.Second, 5*time.Millisecond, "the lock went with the session")
+		require.EqualValues(t, 1, scalar[int64](t, r.db, storedQ), "the previous counts are kept")
+		require.Eventually(t, func() bool { return scalar[*string](t, r.db, busy) == nil }, 20*time.Second, 5*time.Millisecond, "the lock is released with the session")
 		require.EqualValues(t, 2, scalar[int64](t, r.db, storedQ))
 	})
 	t.Run("killed while it waits", func(t *testing.T) {
@@ -247,7 +244,7 @@ func TestRefreshRaces(t *testing.T) {
 		require.Eventually(t, func() bool { return scalar[*string](t, r.db, busy) == nil }, 20*time.Second, 5*time.Millisecond)
 		require.EqualValues(t, 2, scalar[int64](t, r.db, storedQ))
 	})
-	t.Run("a reconciler and the lane", func(t *testing.T) {
+	t.Run("stats and retained bytes", func(t *testing.T) {
 		r := newRace(t, pushNext, refreshNow)
 		r.a.Exec(t, begin)
 		r.wants(r.a, refreshNow, "1")
@@ -257,7 +254,7 @@ func TestRefreshRaces(t *testing.T) {
 		r.got(r.b, "1")
 		require.Positive(t, scalar[int64](t, r.db, "SELECT retained_bytes FROM queen.stats WHERE stat_type = 'queue'"))
 		r.wants(r.a, refreshNow, "1")
-		require.Positive(t, scalar[int64](t, r.db, "SELECT retained_bytes FROM queen.stats WHERE stat_type = 'queue'"), "S-34")
+		require.Positive(t, scalar[int64](t, r.db, "SELECT retained_bytes FROM queen.stats WHERE stat_type = 'queue'"))
 	})
 }
 
@@ -269,7 +266,7 @@ func TestRefreshAgainstADelete(t *testing.T) {
 	const other = `SELECT queen.push_v1('r', '1', 'p')`
 	const named = `SELECT q.name FROM queen.stats s JOIN queen.queues q ON q.id = s.queue_id`
 	for name, call := range map[string]string{"refresh": refreshNow, "measure": measureNow} {
-		for kind, remove := range map[string]string{"by hand": removeQ, "by its function": deleteQ} {
+		for kind, remove := range map[string]string{"manually": removeQ, "by its function": deleteQ} {
 			t.Run(name+", deleted "+kind, func(t *testing.T) {
 				r := newRace(t, pushNext, other, refreshNow)
 				r.a.Exec(t, begin)
@@ -287,7 +284,7 @@ func TestRefreshAgainstADelete(t *testing.T) {
 			})
 		}
 	}
-	t.Run("a queue without a row yet, held by somebody", func(t *testing.T) {
+	t.Run("a locked queue without a stats row", func(t *testing.T) {
 		r := newRace(t, pushNext, other)
 		r.a.Exec(t, begin)
 		r.a.Exec(t, "SELECT queen.configure_queue_v1('q', '{\"leaseTime\": 9}')")

@@ -12,9 +12,8 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// recount says where the views for people differ from a count by hand, one
-// message at a time: S-11 to S-17, design 3.2 rule 7. No helper of the engine but
-// the head is used.
+// recount lists differences between the status views and a message-by-message count. Of the engine it uses only the
+// partition head.
 const recount = `
 WITH part AS (
     SELECT p.queue_id, p.id, p.log_start, h.head_offset,
@@ -63,8 +62,8 @@ JOIN (
 WHERE (s.partitions, s.consumed) <> (g.partitions, g.consumed) OR s.behind < g.behind
    OR (s.behind > g.behind AND NOT EXISTS (SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = s.queue_id AND m.consumer_group = s.consumer_group))`
 
-// statusBreaches is an error when a view shows another number than a recount.
-func statusBreaches(ctx context.Context, conn *pgx.Conn) error {
+// statusMismatches returns an error if a view differs from the recount.
+func statusMismatches(ctx context.Context, conn *pgx.Conn) error {
 	rows, err := conn.Query(ctx, recount)
 	if err != nil {
 		return fmt.Errorf("recount: %w", err)
@@ -79,9 +78,8 @@ func statusBreaches(ctx context.Context, conn *pgx.Conn) error {
 	return nil
 }
 
-// publishedBreaches lets the reconciler count, and is an error when it has
-// published another number than the views show.
-func publishedBreaches(ctx context.Context, conn *pgx.Conn) error {
+// statsMismatches refreshes the statistics and returns an error if they differ from the views.
+func statsMismatches(ctx context.Context, conn *pgx.Conn) error {
 	if _, err := conn.Exec(ctx, `SELECT queen.log_refresh_all_stats_v1(true)`); err != nil {
 		return fmt.Errorf("count: %w", err)
 	}
@@ -101,8 +99,7 @@ func publishedBreaches(ctx context.Context, conn *pgx.Conn) error {
 	return err
 }
 
-// The recount sees a number that is wrong. The model test compares after random
-// histories.
+// The recount, which the model test relies on, detects a wrong number.
 func TestRecountCanFail(t *testing.T) {
 	t.Parallel()
 	ctx := context.Background()
@@ -114,7 +111,7 @@ func TestRecountCanFail(t *testing.T) {
 		_, err := conn.Exec(ctx, sql)
 		require.NoError(t, err)
 	}
-	require.NoError(t, statusBreaches(ctx, conn))
+	require.NoError(t, statusMismatches(ctx, conn))
 	for _, wrong := range []string{
 		`UPDATE queen.log_partitions SET removed_frames = 1`,
 		`UPDATE queen.log_partitions SET removed_bytes = 1`,
@@ -124,8 +121,8 @@ func TestRecountCanFail(t *testing.T) {
 		require.NoError(t, err)
 		_, err = tx.Exec(ctx, wrong)
 		require.NoError(t, err)
-		require.Error(t, statusBreaches(ctx, conn), wrong)
+		require.Error(t, statusMismatches(ctx, conn), wrong)
 		require.NoError(t, tx.Rollback(ctx))
 	}
-	require.NoError(t, publishedBreaches(ctx, conn))
+	require.NoError(t, statsMismatches(ctx, conn))
 }

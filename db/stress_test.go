@@ -26,7 +26,7 @@ const (
 	stressBurst = 5
 )
 
-// stressPush is one segment as it was answered to a client that committed.
+// stressPush is one segment as it was returned to a client that committed.
 type stressPush struct {
 	part   int
 	base   int64
@@ -55,8 +55,8 @@ type stress struct {
 	journal []stressPush
 	starts  [stressParts]map[int64]bool // every log start that was committed
 	gaps    []stressGap
-	// heads and floors are lower bounds that a later reader must see.
-	heads, floors [stressParts]atomic.Int64
+	// heads and logStarts are lower bounds that a later reader must see.
+	heads, logStarts [stressParts]atomic.Int64
 }
 
 // stressGap is a delivery that skipped offsets: it must begin at a log start.
@@ -75,8 +75,7 @@ type stressClient struct {
 	ids  int
 }
 
-// TestStressMix lets ten clients work on the same partitions, and compares what
-// they were told with the database in one snapshot.
+// Ten clients work on the same partitions. Their results are then compared with one snapshot of the database.
 func TestStressMix(t *testing.T) {
 	t.Parallel()
 	for name, open := range map[string]func(testing.TB) *dbtest.Database{"C": dbtest.New, "ICU": dbtest.ICU} {
@@ -139,9 +138,8 @@ func runStress(t *testing.T, db *dbtest.Database, clients, steps int, step func(
 	}, nil)
 }
 
-// push stores up to five messages in a partition and returns what was stored;
-// some ids are repeats of what this client committed before. It writes no
-// journal: the transaction may still be open.
+// push stores up to five messages in a partition and returns what was stored; some ids are duplicates of what this
+// client committed before. It writes no journal: the transaction may still be open.
 func (c *stressClient) push(part int) ([]stressPush, error) {
 	ctx := context.Background()
 	var old []modelFrame
@@ -181,22 +179,22 @@ func (c *stressClient) push(part int) ([]stressPush, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.answered(part, rows, fresh, old)
+	return c.checkPushResult(part, rows, fresh, old)
 }
 
-// answered reads the answer: new frames in order, and repeats with their
-// original's id as long as it is stored.
-func (c *stressClient) answered(part int, rows []PushRow, fresh, old []modelFrame) (stored []stressPush, err error) {
+// checkPushResult checks a push result: new frames are in order, and duplicates have the original's id while it is
+// stored.
+func (c *stressClient) checkPushResult(part int, rows []PushRow, fresh, old []modelFrame) (stored []stressPush, err error) {
 	duplicates := 0
 	for _, row := range rows {
 		if *row.PartitionID != c.parts[part] {
-			return nil, fmt.Errorf("answer for partition %s", row.PartitionID)
+			return nil, fmt.Errorf("result for unexpected partition %s", row.PartitionID)
 		}
 		if row.Status == "duplicate" {
 			duplicates += len(row.Items)
 			for _, id := range row.ItemIds {
 				if id != uuid.Nil && id != old[0].id {
-					return nil, fmt.Errorf("repeat of %s is answered with %s", old[0].id, id)
+					return nil, fmt.Errorf("duplicate of %s returned id %s", old[0].id, id)
 				}
 			}
 			continue
@@ -211,7 +209,7 @@ func (c *stressClient) answered(part int, rows []PushRow, fresh, old []modelFram
 		stored = append(stored, p)
 	}
 	if len(fresh) > 0 || duplicates != len(old) {
-		return nil, fmt.Errorf("%d items without an answer, %d of %d repeats seen", len(fresh), duplicates, len(old))
+		return nil, fmt.Errorf("%d items without a result, %d of %d duplicates seen", len(fresh), duplicates, len(old))
 	}
 	return stored, nil
 }
@@ -281,7 +279,7 @@ func (c *stressClient) pushWide() error {
 	}
 	var stored []stressPush
 	for i, part := range parts {
-		more, err := c.answered(part, rowsOf(rows, i), fresh[i], nil)
+		more, err := c.checkPushResult(part, rowsOf(rows, i), fresh[i], nil)
 		if err != nil {
 			return err
 		}
@@ -291,7 +289,7 @@ func (c *stressClient) pushWide() error {
 	return nil
 }
 
-// optionalID is nil for an id that the database shall mint.
+// optionalID returns nil for an id that the database should generate.
 func optionalID(id string) *string {
 	if id == "" {
 		return nil
@@ -299,7 +297,7 @@ func optionalID(id string) *string {
 	return &id
 }
 
-// within runs the steps of a transaction and ends it as told.
+// within runs steps in a transaction and finishes it with the statement end.
 func (c *stressClient) within(end string, steps func() error) error {
 	if err := c.exec("BEGIN"); err != nil {
 		return err
@@ -310,7 +308,7 @@ func (c *stressClient) within(end string, steps func() error) error {
 	return c.exec(end)
 }
 
-// pushTwice is two pushes a transaction, partitions in lock order.
+// pushTwice pushes twice in one transaction, with the partitions in lock order.
 func (c *stressClient) pushTwice() error {
 	first := c.rng.IntN(stressParts)
 	second := first + c.rng.IntN(stressParts-first)
@@ -331,7 +329,7 @@ func (c *stressClient) pushTwice() error {
 	return err
 }
 
-// pushSavepoint takes the middle of three pushes back; its offsets are given again.
+// pushSavepoint rolls back the second of three pushes, whose offsets must be reused.
 func (c *stressClient) pushSavepoint() error {
 	part := c.rng.IntN(stressParts)
 	var kept []stressPush
@@ -352,7 +350,7 @@ func (c *stressClient) pushSavepoint() error {
 		}
 		last, err := c.push(part)
 		if err == nil && len(lost) > 0 && len(last) > 0 && lost[0].base != last[0].base {
-			err = fmt.Errorf("offset %d was taken back, then %d was given", lost[0].base, last[0].base)
+			err = fmt.Errorf("offset %d was rolled back, but the next push got %d", lost[0].base, last[0].base)
 		}
 		kept = append(first, last...)
 		return err
@@ -401,7 +399,7 @@ func (c *stressClient) deletePrefix() error {
 	if err != nil {
 		return err
 	}
-	raise(&c.floors[part], start)
+	raise(&c.logStarts[part], start)
 	c.mu.Lock()
 	c.starts[part][start] = true
 	c.mu.Unlock()
@@ -409,12 +407,11 @@ func (c *stressClient) deletePrefix() error {
 	return c.exec("SELECT queen._reclaim_prefix($1, $2)", c.parts[part], 1+c.rng.IntN(40))
 }
 
-// readHeads sees at least what was committed before it looked, and never less
-// than it saw before.
+// readHeads checks that heads include all earlier commits and never move back.
 func (c *stressClient) readHeads() error {
-	var before, floors [stressParts]int64
+	var before, logStarts [stressParts]int64
 	for i := range before {
-		before[i], floors[i] = c.heads[i].Load(), c.floors[i].Load()
+		before[i], logStarts[i] = c.heads[i].Load(), c.logStarts[i].Load()
 	}
 	rows, err := c.conn.Query(context.Background(), "SELECT id, head_offset, log_start, head_offset - log_start + 1 - removed_frames FROM queen.partition_head")
 	if err != nil {
@@ -424,17 +421,17 @@ func (c *stressClient) readHeads() error {
 	var head, start, total int64
 	_, err = pgx.ForEachRow(rows, []any{&id, &head, &start, &total}, func() error {
 		i := slices.Index(c.parts[:], id)
-		if head < before[i] || start < floors[i] || total < 0 {
-			return fmt.Errorf("partition %d: head %d, start %d, total %d; before it was at least %d, %d", i, head, start, total, before[i], floors[i])
+		if head < before[i] || start < logStarts[i] || total < 0 {
+			return fmt.Errorf("partition %d: head %d, start %d, total %d; before it was at least %d, %d", i, head, start, total, before[i], logStarts[i])
 		}
 		raise(&c.heads[i], head)
-		raise(&c.floors[i], start)
+		raise(&c.logStarts[i], start)
 		return nil
 	})
 	return err
 }
 
-// consume takes a batch for a group of its own and finishes it, mostly.
+// consume pops a batch for the client's own group and usually completes it.
 func (c *stressClient) consume() error {
 	ctx := context.Background()
 	group, second := c.name, int32(1)
@@ -448,7 +445,7 @@ func (c *stressClient) consume() error {
 	for i, row := range rows {
 		part := slices.Index(c.parts[:], row.PartitionID)
 		if i == 0 || rows[i-1].PartitionID != row.PartitionID {
-			if err := c.tookFrom(part, row); err != nil {
+			if err := c.checkDeliveryStart(part, row); err != nil {
 				return err
 			}
 			ack.PartitionIds, ack.ConsumerGroups = append(ack.PartitionIds, row.PartitionID), append(ack.ConsumerGroups, group)
@@ -468,11 +465,11 @@ func (c *stressClient) consume() error {
 	if rows[0].LeaseID == "" || c.rng.IntN(10) == 0 {
 		return nil // committed already, or left to expire
 	}
-	answers, err := New(c.conn).Ack(ctx, ack)
+	results, err := New(c.conn).Ack(ctx, ack)
 	if err != nil {
 		return err
 	}
-	for _, a := range answers {
+	for _, a := range results {
 		if !a.Success && *a.Error != "invalid or expired lease" {
 			return fmt.Errorf("ack: %s", *a.Error)
 		}
@@ -486,10 +483,9 @@ func (c *stressClient) gap(part int, first int64) {
 	c.mu.Unlock()
 }
 
-// tookFrom compares the start of a leased delivery with the cursor: after what
-// was finished, without a hole but that of a deletion. An autoAck has moved the
-// cursor already.
-func (c *stressClient) tookFrom(part int, row PopRow) error {
+// checkDeliveryStart checks that a leased delivery starts right after the cursor, unless a deletion left a gap. An
+// autoAck pop has already moved the cursor.
+func (c *stressClient) checkDeliveryStart(part int, row PopRow) error {
 	if row.LeaseID == "" {
 		return nil
 	}
@@ -516,13 +512,13 @@ type stressStored struct {
 	ids      []*string
 }
 
-// compare holds the journal against the database, in one snapshot.
+// compare checks the journal against one snapshot of the database.
 func (s *stress) compare() {
 	ctx := context.Background()
 	tx, err := s.db.Conn(s.t).BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly})
 	require.NoError(s.t, err)
 	defer func() { _ = tx.Rollback(ctx) }()
-	require.NoError(s.t, breachesIn(ctx, tx))
+	require.NoError(s.t, violationsIn(ctx, tx))
 	for part, id := range s.parts {
 		own := slices.DeleteFunc(slices.Clone(s.journal), func(p stressPush) bool { return p.part != part })
 		slices.SortFunc(own, func(a, b stressPush) int { return int(a.base - b.base) })
@@ -534,7 +530,7 @@ func (s *stress) compare() {
 				continue
 			}
 			require.Equal(s.t, own[i-1].end()+1, p.base, "the journal of partition %d has a hole or an offset twice", part)
-			require.True(s.t, own[i-1].at.Before(p.at), "stamps of partition %d at %d", part, p.base)
+			require.True(s.t, own[i-1].at.Before(p.at), "timestamps of partition %d at %d", part, p.base)
 			require.Less(s.t, own[i-1].idBase.String(), p.idBase.String(), "ids of partition %d at %d", part, p.base)
 		}
 		var head, cum, start, total int64
@@ -543,16 +539,16 @@ func (s *stress) compare() {
 		require.NotEmpty(s.t, own)
 		require.Equal(s.t, own[len(own)-1].end(), head, "head of partition %d", part)
 		require.Equal(s.t, sum, cum, "running sum of partition %d", part)
-		require.GreaterOrEqual(s.t, start, s.floors[part].Load())
+		require.GreaterOrEqual(s.t, start, s.logStarts[part].Load())
 		require.Equal(s.t, head-start+1, total)
 		s.compareStored(tx, part, start, own)
 	}
 	for _, g := range s.gaps {
-		require.True(s.t, s.starts[g.part][g.first], "a delivery of partition %d began at %d without need", g.part, g.first)
+		require.True(s.t, s.starts[g.part][g.first], "a delivery of partition %d skipped to %d, which was never a log start", g.part, g.first)
 	}
 }
 
-// compareStored compares what is still visible with what was answered.
+// compareStored compares what is still visible with what was returned.
 func (s *stress) compareStored(tx pgx.Tx, part int, start int64, own []stressPush) {
 	rows, err := tx.Query(context.Background(), `SELECT base_offset, created_at, id_base, payloads, transaction_ids FROM queen.log_segments
 		WHERE partition_id = $1 AND base_offset >= $2 ORDER BY base_offset`, s.parts[part], start)
@@ -577,8 +573,7 @@ func (s *stress) compareStored(tx pgx.Tx, part int, start int64, own []stressPus
 	}
 }
 
-// TestStressDelete deletes queues under traffic that creates them again. A
-// call may be told to try again; nothing else, and no row stays behind.
+// Queues are deleted while traffic recreates them. Only retryable errors occur and no rows are left behind.
 func TestStressDelete(t *testing.T) {
 	t.Parallel()
 	seed := testSeed(t)
@@ -601,7 +596,7 @@ func TestStressDelete(t *testing.T) {
 	for done := false; !done; {
 		done = scalar[bool](t, db, `SELECT done FROM queen.log_reclaim_step_v1(100)`)
 	}
-	require.Zero(t, scalar[int64](t, db, `SELECT count(*) FROM queen.queues WHERE deleted_at IS NOT NULL`), "nobody holds anything, so all of it went")
+	require.Zero(t, scalar[int64](t, db, `SELECT count(*) FROM queen.queues WHERE deleted_at IS NOT NULL`), "all deleted queues are reclaimed")
 	checkInvariants(t, db.Conn(t))
 }
 
@@ -612,7 +607,7 @@ func deleteStep(conn *pgx.Conn, rng *randv2.Rand, client int) error {
 	switch client {
 	case 0:
 		time.Sleep(time.Duration(rng.IntN(8)) * time.Millisecond)
-		// A small step, so that most queues are half way when others come back to them.
+		// A small step leaves most queues partly reclaimed when other clients use them again.
 		if _, err := conn.Exec(context.Background(), `SELECT queen.log_reclaim_step_v1(20)`); err != nil {
 			return err
 		}

@@ -20,9 +20,8 @@ const (
 	taskExpired  = `UPDATE queen.maintenance_leases SET lease_until = clock_timestamp() - interval '1 ms'`
 )
 
-// Two instances poll at the same moment: one wins, and the loser, who waited for
-// the row, sees the claim that was made meanwhile (S-2). A claim that expired is
-// stolen once, and its old holder can no longer end it (S-7). T-15.
+// Of two concurrent claims one wins, and the other sees it after waiting for the row. An expired claim is taken over
+// once, and its previous holder can no longer release it.
 func TestTaskClaimRaces(t *testing.T) {
 	t.Parallel()
 	t.Run("two claims", func(t *testing.T) {
@@ -43,7 +42,7 @@ func TestTaskClaimRaces(t *testing.T) {
 		r.done(r.b)
 		r.got(r.b, int64(1))
 	})
-	t.Run("two thieves of an expired claim", func(t *testing.T) {
+	t.Run("two takeovers of an expired claim", func(t *testing.T) {
 		r := newRace(t, taskKnown, taskClaimed, taskExpired)
 		r.a.Exec(t, begin)
 		r.wants(r.a, taskClaimed, int64(2))
@@ -56,7 +55,7 @@ func TestTaskClaimRaces(t *testing.T) {
 		r.a.Exec(t, taskReleased, int64(2))
 		r.got(r.a, true)
 	})
-	t.Run("the old holder releases while the claim is stolen", func(t *testing.T) {
+	t.Run("the old holder releases during a takeover", func(t *testing.T) {
 		r := newRace(t, taskKnown, taskClaimed, taskExpired)
 		r.a.Exec(t, begin)
 		r.wants(r.a, taskClaimed, int64(2))
@@ -74,7 +73,7 @@ func TestTaskClaimRaces(t *testing.T) {
 		var served bool
 		require.NoError(t, r.db.Pool.QueryRow(context.Background(),
 			"SELECT next_due_at > clock_timestamp() AND runs = 0 AND fence = 0 FROM queen.maintenance_leases").Scan(&served))
-		require.True(t, served, "S-8: the period counts as served")
+		require.True(t, served, "the run counts as completed")
 		r.a.Exec(t, commit)
 		r.wants(r.b, taskClaimed)
 		r.exec("UPDATE queen.maintenance_leases SET next_due_at = clock_timestamp()")
@@ -84,9 +83,8 @@ func TestTaskClaimRaces(t *testing.T) {
 	})
 }
 
-// T-15: however many instances poll, each claim is exclusive, has a fence of its
-// own, and next_due_at moves on once for each that is released, never at the claim.
-func TestTaskClaimsOfManyInstances_T15(t *testing.T) {
+// Each claim is exclusive and has its own fencing token. next_due_at advances once per release, never at the claim.
+func TestTaskClaimsOfManyInstances(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
 	ctx := context.Background()
@@ -128,6 +126,6 @@ func TestTaskClaimsOfManyInstances_T15(t *testing.T) {
 	require.GreaterOrEqual(t, runs, int64(served))
 	dues[runs+1] = scalar[time.Time](t, db, due)
 	for fence := int64(1); fence <= runs; fence++ {
-		require.GreaterOrEqual(t, dues[fence+1].Sub(dues[fence]), time.Millisecond, "claim %d moved it on by a period", fence)
+		require.GreaterOrEqual(t, dues[fence+1].Sub(dues[fence]), time.Millisecond, "claim %d advanced the due time by one period", fence)
 	}
 }

@@ -32,9 +32,9 @@ const (
 		FROM queen.partition_head h LEFT JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = 'g'`
 )
 
-// lanes makes n partitions of queue q with three messages each, which group g holds
-// under a lease, and names them a, b, c in the order of their ids.
-func (r race) lanes(n int) {
+// leasedPartitions makes n partitions of queue q with three messages each, which group g holds under a lease, and names
+// them a, b, c in the order of their ids.
+func (r race) leasedPartitions(n int) {
 	r.t.Helper()
 	for i := range n {
 		r.exec(`SELECT queen.push_many_v1('q', '{1,2,3}'::json[], ARRAY[$1])`, fmt.Sprint("new", i))
@@ -45,11 +45,11 @@ func (r race) lanes(n int) {
 
 func ids(names ...string) []string { return append([]string{}, names...) }
 
-// Design 3.3, A-31: a transaction locks every partition that it touches before any
-// cursor, so that a delete, which goes from partition to cursor, is never met half way.
+// A transaction locks all its partitions before any cursor. Queue deletion uses the same order, so they cannot
+// deadlock.
 func TestTransactionAgainstQueueDelete(t *testing.T) {
 	r := newRace(t)
-	r.lanes(3)
+	r.leasedPartitions(3)
 	r.exec(`INSERT INTO queen.queues (name) VALUES ('apart')`)
 	r.exec(`UPDATE queen.log_partitions SET queue_id = (SELECT id FROM queen.queues WHERE name = 'apart') WHERE name = 'a'`)
 	c := r.db.Session(t, "c")
@@ -65,11 +65,11 @@ func TestTransactionAgainstQueueDelete(t *testing.T) {
 	r.check()
 }
 
-// The other way round: the delete came first. The transaction waits, is told to
-// begin anew (the server does), and then pushes to a new queue of the name.
+// When the delete comes first, the transaction waits and returns a retryable error. The retry pushes to a new queue of
+// the same name.
 func TestTransactionAfterQueueDelete(t *testing.T) {
 	r := newRace(t)
-	r.lanes(2)
+	r.leasedPartitions(2)
 	r.a.Exec(t, begin)
 	r.a.Exec(t, deleteQ)
 	r.blocked(r.b, transact, ids("a"), ids("b"))
@@ -81,11 +81,10 @@ func TestTransactionAfterQueueDelete(t *testing.T) {
 	r.check()
 }
 
-// The same partition pushed to and acknowledged in one transaction, with pushes,
-// pops and acks of others beside it.
+// One transaction pushes to and acknowledges the same partition while other sessions use it.
 func TestTransactionPushesAndAcksOnePartition(t *testing.T) {
 	r := newRace(t)
-	r.lanes(1)
+	r.leasedPartitions(1)
 	c, d := r.db.Session(t, "c"), r.db.Session(t, "d")
 	c.Exec(t, begin)
 	c.Exec(t, holdCursor, "a")
@@ -101,11 +100,10 @@ func TestTransactionPushesAndAcksOnePartition(t *testing.T) {
 	r.check()
 }
 
-// A-31: transactions that name the same partitions in opposite orders wait, and
-// never for each other.
+// Transactions that name the same partitions in opposite orders do not deadlock.
 func TestTransactionsInOppositeOrders(t *testing.T) {
 	r := newRace(t)
-	r.lanes(3)
+	r.leasedPartitions(3)
 	c := r.db.Session(t, "c")
 	c.Exec(t, begin)
 	c.Exec(t, holdCursor, "b")
@@ -118,10 +116,10 @@ func TestTransactionsInOppositeOrders(t *testing.T) {
 	r.check()
 }
 
-// F029, L-10: transactions, pushes, acks, pops and deletes at random: no deadlock.
-func TestTransactionsNeverDeadlock_F029(t *testing.T) {
+// Transactions, pushes, acks, pops and deletes at random: no deadlock.
+func TestTransactionsNeverDeadlock(t *testing.T) {
 	r := newRace(t)
-	r.lanes(4)
+	r.leasedPartitions(4)
 	var happened atomic.Int64
 	together(t, r.db, 6, 25, func(conn *pgx.Conn, client, round int) error {
 		rng := rand.New(rand.NewPCG(uint64(client), uint64(round)))
@@ -142,7 +140,7 @@ func TestTransactionsNeverDeadlock_F029(t *testing.T) {
 			_, err = conn.Exec(context.Background(), deleteQ)
 		}
 		switch sqlState(err) {
-		case "QN409", "QN400", "40001": // refused: somebody completed the message first, or the queue is gone
+		case "QN409", "QN400", "40001": // another client completed the message, or the queue is gone
 			return nil
 		}
 		return err
@@ -151,9 +149,8 @@ func TestTransactionsNeverDeadlock_F029(t *testing.T) {
 	r.check()
 }
 
-// A-30, T-15 of the crash kind: the backend of an application's own transaction is
-// ended after each of its statements. What is there is what was before it, or, once
-// it has committed, all of it.
+// An application transaction is killed after each of its statements. Either none of it is stored or, after the commit,
+// all of it.
 func TestOwnTransactionIsAllOrNothing(t *testing.T) {
 	t.Parallel()
 	steps := []string{
@@ -175,7 +172,7 @@ func TestOwnTransactionIsAllOrNothing(t *testing.T) {
 	for last := range steps {
 		t.Run(fmt.Sprint(last), func(t *testing.T) {
 			r := newRace(t, "CREATE TABLE invoices (n integer)")
-			r.lanes(2)
+			r.leasedPartitions(2)
 			for _, step := range steps[:last+1] {
 				r.a.Exec(t, step)
 			}
@@ -192,10 +189,10 @@ func TestOwnTransactionIsAllOrNothing(t *testing.T) {
 	}
 }
 
-// A-30: a call whose backend is ended while it waits, with its pushes done, has done nothing.
-func TestTransactionCutInTheMiddle(t *testing.T) {
+// A call that is killed while waiting, after its pushes, stores nothing.
+func TestKilledTransactionStoresNothing(t *testing.T) {
 	r := newRace(t)
-	r.lanes(2)
+	r.leasedPartitions(2)
 	r.a.Exec(t, begin)
 	r.a.Exec(t, holdCursor, "b")
 	r.blocked(r.b, transact, ids("a", "b"), ids("a", "b"))
@@ -207,11 +204,10 @@ func TestTransactionCutInTheMiddle(t *testing.T) {
 	r.check()
 }
 
-// Design 3.3: an application that idles after its push holds up its own
-// partitions: pushes of others go on, and so do pops and acks everywhere.
+// A transaction that idles after a push blocks only pushes to its own partitions.
 func TestIdleApplicationHoldsUpItsOwnPartitionsOnly(t *testing.T) {
 	r := newRace(t)
-	r.lanes(2)
+	r.leasedPartitions(2)
 	r.a.Exec(t, begin)
 	r.a.Exec(t, `SELECT queen.push_v1('q', '1', 'a')`)
 	r.wants(r.b, `SELECT "offset" FROM queen.push_v1('q', '1', 'b')`, int64(3))
@@ -226,9 +222,9 @@ func TestIdleApplicationHoldsUpItsOwnPartitionsOnly(t *testing.T) {
 	r.check()
 }
 
-// A-33: the same transaction by two at once: one happens, the other is a duplicate,
-// also when both make the queue. A rolled-back one leaves the way free.
-func TestOneOfTwoEqualTransactions_A33(t *testing.T) {
+// Of two identical concurrent transactions one commits and the other is a duplicate, even if both create the queue. If
+// the first rolls back, the second succeeds.
+func TestOneOfTwoEqualTransactions(t *testing.T) {
 	t.Parallel()
 	const same = `SELECT message_id::text FROM queen.log_transaction_v1('{q,z}', '{p,p}', '{1,1}', '{1,1}', '{x,y}', '{}', '{}', '{}', '{}', '{}', '{}')`
 	for name, end := range map[string]string{"committed": commit, "rolled back": rollBack} {
@@ -249,7 +245,7 @@ func TestOneOfTwoEqualTransactions_A33(t *testing.T) {
 	}
 }
 
-// Design 3.3: above READ COMMITTED a transaction is refused before it did anything.
+// Above READ COMMITTED a transaction is rejected before it did anything.
 func TestTransactionNeedsReadCommitted(t *testing.T) {
 	r := newRace(t)
 	for _, level := range []string{"REPEATABLE READ", "SERIALIZABLE"} {

@@ -12,7 +12,7 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-type breach struct {
+type violation struct {
 	Check, Queue, Partition string
 	PartitionID             pgtype.UUID
 	Offset                  *int64
@@ -21,17 +21,17 @@ type breach struct {
 
 func verify(t *testing.T, q interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
-}, sql string) []breach {
+}, sql string) []violation {
 	t.Helper()
 	rows, err := q.Query(context.Background(), "SELECT check_name, queue, partition, partition_id, \"offset\", finding FROM "+sql)
 	require.NoError(t, err)
-	found, err := pgx.CollectRows(rows, pgx.RowToStructByPos[breach])
+	found, err := pgx.CollectRows(rows, pgx.RowToStructByPos[violation])
 	require.NoError(t, err)
 	return found
 }
 
-// Each invariant is broken by hand, and verify names it.
-func TestVerifyNamesEveryBreach(t *testing.T) {
+// Each invariant is broken manually, and verify names it.
+func TestVerifyReportsEveryViolation(t *testing.T) {
 	t.Parallel()
 	ctx := context.Background()
 	conn := dbtest.New(t).Conn(t)
@@ -136,8 +136,8 @@ func TestVerifyNamesEveryBreach(t *testing.T) {
 	require.Empty(t, verify(t, conn, "queen.verify_v1()"))
 }
 
-// Random histories with keys, tombstones, compaction, deletion from the front
-// and a purged sidecar stay sound, and the views count what is left.
+// The invariants and view counts hold after random keyed pushes, tombstones, compaction, prefix deletion and hash
+// purges.
 func TestVerifyAfterCompaction(t *testing.T) {
 	t.Parallel()
 	ctx := context.Background()
@@ -163,9 +163,9 @@ func TestVerifyAfterCompaction(t *testing.T) {
 		}
 		_, err := conn.Exec(ctx, sql, rng.IntN(30))
 		require.NoError(t, err, "seed %d step %d: %s", seed, n, sql)
-		require.NoError(t, invariantBreaches(ctx, conn), "seed %d step %d: %s", seed, n, sql)
-		require.NoError(t, statusBreaches(ctx, conn), "seed %d step %d: %s", seed, n, sql)
-		require.NoError(t, publishedBreaches(ctx, conn), "seed %d step %d: %s", seed, n, sql)
+		require.NoError(t, invariantViolations(ctx, conn), "seed %d step %d: %s", seed, n, sql)
+		require.NoError(t, statusMismatches(ctx, conn), "seed %d step %d: %s", seed, n, sql)
+		require.NoError(t, statsMismatches(ctx, conn), "seed %d step %d: %s", seed, n, sql)
 	}
 	var removed int64
 	require.NoError(t, conn.QueryRow(ctx, `SELECT sum(frames) FROM queen.log_segments`).Scan(&removed))

@@ -11,8 +11,8 @@ import (
 	"regent.local/regent/db"
 )
 
-// A step reads compactFrames frames at most. A partition gets compactSteps of
-// them before the next one has its turn; of compactRows partitions a page.
+// A step reads at most compactFrames frames. A partition gets at most compactSteps steps per round, and partitions are
+// listed in pages of compactRows.
 const (
 	compactFrames  = 20_000
 	compactSteps   = 500
@@ -20,16 +20,15 @@ const (
 	compactTimeout = time.Minute
 )
 
-// Compaction is the loop that keeps, of queues whose cleanupPolicy says so, the
-// newest message of each key. It runs once in every period, on one server of
-// all. A partition that fails is logged and looked at again in the next period;
-// it never stops the others.
+// Compaction returns the loop that keeps only the newest message of each key in compacted queues. It runs once per
+// period on one server. A partition that fails is logged and retried in the next period, and does not affect the
+// others.
 func Compaction(q db.Querier, every time.Duration, log *slog.Logger) *Loop {
 	c := &compactor{q: q, log: log}
 	return Singleton(q, "compaction", every, &Loop{Name: "compaction", Log: log, Step: c.page})
 }
 
-// compactor is a round over the partitions that are due.
+// compactor is the state of one round over the due partitions.
 type compactor struct {
 	q     db.Querier
 	log   *slog.Logger
@@ -44,8 +43,8 @@ type compacted struct {
 	read, kept         int64
 }
 
-// page compacts the partitions of one page. The round ends with a short page, and
-// begins anew when a partition of it was left unfinished.
+// page compacts one page of partitions. A short page ends the round, which restarts if any partition was left
+// unfinished.
 func (c *compactor) page(ctx context.Context) (Result, error) {
 	due, err := c.q.CompactDue(ctx, compactRows, c.after)
 	if err != nil {

@@ -29,8 +29,7 @@ const keptFrames = `
 	       sum(s.frames) FILTER (WHERE q.name = 'plain')
 	FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id JOIN queen.queues q ON q.id = p.queue_id`
 
-// TestCompactionLoop: the loop keeps the newest value of a key; a partition that somebody holds is passed over and
-// does not keep the others waiting; and what psql calls does the same.
+// The loop keeps the newest value of each key and skips a locked partition. run_maintenance_v1 has the same effect.
 func TestCompactionLoop(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -59,5 +58,5 @@ func TestCompactionLoop(t *testing.T) {
 	require.Equal(t, [3]int{1, 1, 50}, left())
 	due, err := db.New(d.Pool).CompactDue(ctx, 10, [16]byte{})
 	require.NoError(t, err)
-	require.Empty(t, due, "F113: idle afterwards")
+	require.Empty(t, due, "idle afterwards")
 }

@@ -8,15 +8,14 @@ import (
 	"regent.local/regent/db"
 )
 
-// Old dead letters go at most purgeRows a transaction.
+// Each transaction deletes at most purgeRows dead letters.
 const (
 	purgeEvery = 10 * time.Second
 	purgeRows  = 1000
 )
 
-// DeadLetters is the loop that removes dead letters past their queue's
-// deadLetterRetentionSeconds. Any number of servers may run it: a step skips
-// what another holds. A queue that has not set the option loses nothing.
+// DeadLetters returns the loop that deletes dead letters older than their queue's deadLetterRetentionSeconds, if set.
+// Any number of servers may run it, because a step skips locked rows.
 func DeadLetters(q db.Querier, log *slog.Logger) *Loop {
 	return newLoop("dead letters", purgeEvery, log, func(ctx context.Context) (db.StepRow, error) {
 		return q.PurgeDeadLettersStep(ctx, purgeRows)

@@ -10,27 +10,25 @@ import (
 	"regent.local/regent/db"
 )
 
-// Lease makes a loop the only one of its task over all servers of a database:
-// of those that poll, one wins the claim of a due task and drains the step, the
-// others wait. The clock of the database decides. The holder renews its claim for
-// as long as it works; when it dies the claim runs out, and another server follows
-// within two periods, for periods from 3 s on (S-1 to S-9, F096).
+// Lease restricts a task to one server at a time. Servers poll, and the one that claims a due task runs it, using the
+// database clock. The holder renews its claim while it works. If it dies, the claim expires and another server takes
+// over within two periods, provided the period is at least 3 s.
 type Lease struct {
 	// Task is the key in queen.maintenance_leases.
 	Task string
 	// Period is the time between two runs; at least 1 ms.
 	Period time.Duration
-	// Queries is where claims are made.
+	// Queries is used to claim, renew and release the task.
 	Queries db.Querier
-	// Holder names this instance in the table; empty is host and process id.
+	// Holder identifies this server in the table; the default is host name and process id.
 	Holder string
-	// Renew is the pause between renewals of a claim; 0 is a third of the lease.
+	// Renew is the interval between renewals; the default is a third of the lease.
 	Renew time.Duration
 
 	registered bool
 }
 
-// Bounds of the pause between two looks whether a task is due (S-6).
+// Bounds of the interval at which a task is polled.
 const (
 	pollShortest = time.Second
 	pollLongest  = time.Minute
@@ -40,11 +38,9 @@ const (
 // context may have ended.
 const releaseTimeout = 5 * time.Second
 
-// Singleton makes loop run its step once a period on one server of all. The
-// loop's Every and Jitter become those of the poll. A step that takes longer
-// than the lease keeps it, as long as the database answers; when the claim is
-// lost all the same (the task was paused, or this server was away for too
-// long), the step's context ends.
+// Singleton makes loop run once per period on one server. It sets the loop's Every and Jitter to the polling interval.
+// The lease is renewed while the step runs. If the claim is lost, because the task was paused or this server was
+// unreachable for too long, the step's context is canceled.
 func Singleton(q db.Querier, task string, period time.Duration, loop *Loop) *Loop {
 	loop.Lease = &Lease{Task: task, Period: period, Queries: q}
 	loop.Every = min(max(period/10, pollShortest), pollLongest)
@@ -52,14 +48,14 @@ func Singleton(q db.Querier, task string, period time.Duration, loop *Loop) *Loo
 	return loop
 }
 
-// claim is a claim that was won.
+// claim is an acquired task lease.
 type claim struct {
 	lease    *Lease
 	fence    int64
 	duration time.Duration
 }
 
-// claim tries for the task. It answers nil when it is not due here and now.
+// claim tries to acquire the task. It returns nil if the task is not due or is held elsewhere.
 func (l *Lease) claim(ctx context.Context) (*claim, error) {
 	if !l.registered {
 		if err := l.Queries.RegisterTask(ctx, l.Task, max(l.Period.Milliseconds(), 1)); err != nil {
@@ -77,7 +73,7 @@ func (l *Lease) claim(ctx context.Context) (*claim, error) {
 	return &claim{lease: l, fence: rows[0].Fence, duration: time.Duration(rows[0].LeaseMs) * time.Millisecond}, nil
 }
 
-// holder names the instance for people.
+// holder returns the display name of this server.
 func (l *Lease) holder() string {
 	if l.Holder != "" {
 		return l.Holder
@@ -89,8 +85,7 @@ func (l *Lease) holder() string {
 	return fmt.Sprintf("%s/%d", host, os.Getpid())
 }
 
-// keep renews the claim again and again until done is called. It ends the
-// context that it returns when the claim is lost.
+// keepAlive renews the claim until done is called. The returned context is canceled if the claim is lost.
 func (c *claim) keepAlive(ctx context.Context) (claimCtx context.Context, done func()) {
 	claimCtx, cancel := context.WithCancel(ctx)
 	stopped := make(chan struct{})
@@ -106,7 +101,7 @@ func (c *claim) keepAlive(ctx context.Context) (claimCtx context.Context, done f
 	return claimCtx, func() { cancel(); <-stopped }
 }
 
-// release ends the claim. A failure is harmless: the claim runs out.
+// release ends the claim. If it fails, the claim expires by itself.
 func (c *claim) release(ctx context.Context, succeeded bool) (held bool, err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTimeout)
 	defer cancel()

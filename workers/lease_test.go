@@ -29,8 +29,7 @@ func poll(t *testing.T, d *dbtest.Database, sql string) {
 	}, 30*time.Second, 10*time.Millisecond, sql)
 }
 
-// TestSingletonRunsOnce: of three servers one drains a due task, all steps of it,
-// and it is due again a period later (S-2, S-3).
+// One of three servers runs all steps of a due task, which is due again one period later.
 func TestSingletonRunsOnce(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -60,8 +59,7 @@ func TestSingletonRunsOnce(t *testing.T) {
 	require.EqualValues(t, 10, runs.Load())
 }
 
-// TestSingletonAfterAnError: a failed run leaves the task due and free (S-4), and
-// one that a stop breaks off too.
+// A failed or interrupted run leaves the task due and unclaimed.
 func TestSingletonAfterAnError(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -69,7 +67,7 @@ func TestSingletonAfterAnError(t *testing.T) {
 	reached := make(chan struct{})
 	stop := workers.Start(t.Context(), task(db.New(d.Pool), "a", time.Hour, func(ctx context.Context) (workers.Result, error) {
 		if tries.Add(1) < 3 {
-			return workers.Result{}, errors.New("no luck")
+			return workers.Result{}, errors.New("injected failure")
 		}
 		close(reached)
 		<-ctx.Done()
@@ -92,8 +90,7 @@ func (c *claimCounter) ClaimTask(ctx context.Context, task, holder string) ([]db
 	return c.Querier.ClaimTask(ctx, task, holder)
 }
 
-// TestSingletonPausesAndRecovers: a paused task runs nowhere (S-9); a claim whose
-// holder was killed runs out (S-7).
+// A paused task does not run. Once it is resumed, the expired claim of a killed holder is taken over.
 func TestSingletonPausesAndRecovers(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -120,16 +117,15 @@ func TestSingletonPausesAndRecovers(t *testing.T) {
 	require.EqualValues(t, 1, runs.Load())
 }
 
-// TestKilledSweeperIsFollowed: of a sweeper that was killed, another server takes
-// over within two intervals of five seconds: the claim is over by then, and the
-// other looks often enough (F096). The clock is stepped by ageing the claim.
-func TestKilledSweeperIsFollowed(t *testing.T) {
+// Another server takes over from a killed one within two five-second periods. The test advances time by backdating the
+// claim.
+func TestKilledLeaseHolderIsReplaced(t *testing.T) {
 	t.Parallel()
 	const period = 5 * time.Second
 	d := dbtest.New(t)
-	killed := make(chan struct{}) // as a kill: its connections are gone with it
+	killed := make(chan struct{}) // closed to simulate the kill
 	claimed := make(chan struct{})
-	victim := task(&deaf{Querier: db.New(d.Pool), killed: killed}, "killed", period, func(context.Context) (workers.Result, error) {
+	victim := task(&killedQuerier{Querier: db.New(d.Pool), killed: killed}, "killed", period, func(context.Context) (workers.Result, error) {
 		close(claimed)
 		<-killed
 		return workers.Result{}, errors.New("killed")
@@ -153,19 +149,18 @@ func TestKilledSweeperIsFollowed(t *testing.T) {
 	require.NotZero(t, runs.Load())
 }
 
-// deaf is a Querier whose calls fail once its process is killed.
-type deaf struct {
+// killedQuerier is a Querier whose calls fail once its process is killed.
+type killedQuerier struct {
 	db.Querier
 	killed chan struct{}
 }
 
-func (d *deaf) ReleaseTask(context.Context, db.ReleaseTaskParams) (bool, error) {
+func (d *killedQuerier) ReleaseTask(context.Context, db.ReleaseTaskParams) (bool, error) {
 	<-d.killed
 	return false, errors.New("killed")
 }
 
-// TestSingletonEndsWithItsClaim: a step whose claim was stolen, or whose task was
-// paused, is told to end, and the thief's claim stays (S-7, S-9).
+// A step is canceled when its claim is taken over or its task is paused. The new holder's claim is kept.
 func TestSingletonEndsWithItsClaim(t *testing.T) {
 	t.Parallel()
 	for change, left := range map[string]string{

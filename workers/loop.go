@@ -1,7 +1,6 @@
-// Package workers runs the maintenance loops of a server. A loop is a step and a
-// schedule: the step calls one bounded stored function and says whether more is
-// left. The package never holds SQL text, decides nothing that a function
-// decides, and keeps no state between runs but the back-off.
+// Package workers runs a server's maintenance loops. A loop is a step and a schedule: the step calls bounded stored
+// functions and reports whether work remains. The package contains no SQL, leaves decisions to the stored functions,
+// and keeps no state that correctness depends on.
 package workers
 
 import (
@@ -21,7 +20,7 @@ import (
 type Result struct {
 	// Worked counts rows the step worked on; 0 is an idle run.
 	Worked int
-	// Done is false when more is left to do now; the loop then runs again at once.
+	// Done is false when work remains; the loop then runs the step again immediately.
 	Done bool
 }
 
@@ -34,16 +33,16 @@ type Loop struct {
 	Name string
 	// Every is the pause between runs; it must be positive.
 	Every time.Duration
-	// Jitter is the most that is added to each pause, and the most that the
-	// first run is delayed, so that replicas do not run in step.
+	// Jitter is the maximum random delay before the first run and added to each pause, so that replicas do not run
+	// simultaneously.
 	Jitter time.Duration
 	// Timeout bounds one step; 0 means no bound but the loop's context.
 	Timeout time.Duration
-	// Lease makes the loop run on one server of all, see Singleton; nil is none.
+	// Lease, if set, restricts the loop to one server at a time. See Singleton.
 	Lease *Lease
 	// Step is the work.
 	Step Step
-	// Log gets one line for a run that did something, and one for each failure.
+	// Log receives a debug line for each run and a warning for each failure.
 	Log *slog.Logger
 }
 
@@ -85,7 +84,7 @@ func (l *Loop) Run(ctx context.Context) {
 	}
 }
 
-// turn drains the step; where the loop has a lease, only if it wins the claim.
+// runIfDue runs the step to completion, first claiming the lease if the loop has one.
 func (l *Loop) runIfDue(ctx context.Context) error {
 	if l.Lease == nil {
 		return l.drain(ctx)
@@ -98,7 +97,7 @@ func (l *Loop) runIfDue(ctx context.Context) error {
 	err = l.drain(claimCtx)
 	lost := claimCtx.Err() != nil
 	done()
-	// A run that was broken off leaves the task due.
+	// An interrupted run leaves the task due.
 	if held, releaseErr := claimed.release(ctx, err == nil && !lost); releaseErr != nil || !held {
 		l.Log.Warn("maintenance claim was not released", "loop", l.Name, "task", l.Lease.Task, "error", releaseErr)
 	}
@@ -149,7 +148,7 @@ func (l *Loop) jitter() time.Duration {
 	return rand.N(l.Jitter)
 }
 
-// wait sleeps for d and answers false when ctx ended first.
+// wait sleeps for d and returns false when ctx ended first.
 func wait(ctx context.Context, d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -161,8 +160,8 @@ func wait(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// Start runs the loops side by side and returns a function that stops them and
-// waits until the last step has returned. Calling it twice is harmless.
+// Start runs the loops concurrently. The returned function stops them and waits for running steps; it is safe to call
+// twice.
 func Start(ctx context.Context, loops ...*Loop) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup

@@ -9,22 +9,20 @@ import (
 	"regent.local/regent/db"
 )
 
-// foldRows bounds one step that adds partition events up.
+// foldRows limits the partition events aggregated in one step.
 const foldRows = 10_000
 
-// Counted is a server that counts what it does.
+// Counted is a source of server metrics.
 type Counted interface {
-	// TakeMetrics is what was counted since the last flush that was stored; again
-	// says that it was taken before, by a flush that failed.
+	// TakeMetrics returns the counts since the last stored flush. again is true when it returns a flush that previously
+	// failed.
 	TakeMetrics() (flush db.FlushMetricsParams, again bool)
-	// MetricsStored says that what was taken is in the database.
+	// MetricsStored confirms that the last flush taken has been stored.
 	MetricsStored()
 }
 
-// Metrics is the loop that stores what a server counted, and what triggers noted
-// about partitions. Every server runs it for itself. A failed flush is sent again
-// as it was, and counts once. The pause has no jitter, so that every minute gets
-// its flush.
+// Metrics returns the loop that stores a server's counters and aggregates partition events. Every server runs its own.
+// A failed flush is resent unchanged and counts once. There is no jitter, so that every minute gets a flush.
 func Metrics(q db.Querier, server Counted, every time.Duration, log *slog.Logger) *Loop {
 	return &Loop{
 		Name:    "metrics",
@@ -34,7 +32,7 @@ func Metrics(q db.Querier, server Counted, every time.Duration, log *slog.Logger
 		Step: func(ctx context.Context) (Result, error) {
 			folded, err := q.FoldPartitionEventsStep(ctx, foldRows)
 			if err != nil {
-				return Result{}, fmt.Errorf("add partition events up: %w", err)
+				return Result{}, fmt.Errorf("aggregate partition events: %w", err)
 			}
 			flushed, err := FlushMetrics(ctx, q, server)
 			return Result{Worked: int(folded.Worked) + flushed.Worked, Done: folded.Done && flushed.Done}, err

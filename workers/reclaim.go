@@ -8,14 +8,14 @@ import (
 	"regent.local/regent/db"
 )
 
-// Rows of deleted queues go at most reclaimRows a transaction.
+// Each transaction removes at most reclaimRows rows.
 const (
 	reclaimEvery = 5 * time.Second
 	reclaimRows  = 1000
 )
 
-// Reclaim is the loop that removes the rows of deleted queues, on one server of
-// all. A queue is hidden from the moment of its delete, so nothing waits for it.
+// Reclaim returns the loop that removes the rows of deleted queues, on one server at a time. Deletion hides a queue
+// immediately, so nothing waits for this loop.
 func Reclaim(q db.Querier, log *slog.Logger) *Loop {
 	return Singleton(q, "reclaim", reclaimEvery, newLoop("reclaim", reclaimEvery, log, func(ctx context.Context) (db.StepRow, error) {
 		return q.ReclaimStep(ctx, reclaimRows)

@@ -16,7 +16,7 @@ import (
 	"regent.local/regent/workers"
 )
 
-// lines is a log that a test may read while a loop writes.
+// logBuffer collects log output and is safe for concurrent use.
 type logBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
@@ -34,7 +34,7 @@ func (l *logBuffer) String() string {
 	return l.text.String()
 }
 
-// aged fills queues with segments of one message and makes them ten minutes old.
+// aged fills queues with single-message segments and backdates them by an hour.
 func aged(t *testing.T, d *dbtest.Database, segments int, queues ...string) {
 	t.Helper()
 	for _, queue := range queues {
@@ -60,9 +60,8 @@ func aged(t *testing.T, d *dbtest.Database, segments int, queues ...string) {
 	}
 }
 
-// TestRetentionLoop: what is over its age goes, rows and all, and so do old hash
-// rows; one line says so; a partition that cannot be swept stops no other and is
-// swept once it can be (R-16 to R-41, F083).
+// The loop deletes expired segments and hash rows and logs a summary. A locked partition does not block the others and
+// is swept later.
 func TestRetentionLoop(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -92,9 +91,8 @@ func TestRetentionLoop(t *testing.T) {
 	poll(t, d, `SELECT runs > 0 FROM queen.maintenance_leases WHERE task = 'partition_cleanup'`)
 }
 
-// TestRetentionAfterARestart: a server that knows nothing yet sweeps at once and
-// deletes nothing that is young enough, whatever a partition says of its oldest
-// message; a stamp is never missing; what is old goes all the same (F091).
+// A restarted server sweeps immediately. It deletes expired messages but never recent ones, whatever the partition's
+// oldest_live_at.
 func TestRetentionAfterARestart(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -108,7 +106,7 @@ func TestRetentionAfterARestart(t *testing.T) {
 	} {
 		require.NoError(t, exec(sql), sql)
 	}
-	require.ErrorContains(t, exec(`UPDATE queen.log_segments SET created_at = NULL`), "23502", "no stamp is missing")
+	require.ErrorContains(t, exec(`UPDATE queen.log_segments SET created_at = NULL`), "23502", "no timestamp is missing")
 	restart := func() {
 		require.NoError(t, exec(`UPDATE queen.maintenance_leases SET next_due_at = clock_timestamp(), runs = 0`))
 		stop := workers.Start(t.Context(), workers.Retention(db.New(d.Pool), workers.RetentionConfig{}, quiet))
@@ -126,14 +124,13 @@ func TestRetentionAfterARestart(t *testing.T) {
 	poll(t, d, `SELECT sum(messages_deleted) = 2 FROM queen.retention_history`)
 }
 
-// pushing is a Querier under which somebody pushes to a partition as fast as it
-// is swept.
-type pushing struct {
+// pushingQuerier is a Querier that pushes to a partition before each retention step.
+type pushingQuerier struct {
 	db.Querier
 	d *dbtest.Database
 }
 
-func (p pushing) RetentionStep(ctx context.Context, arg db.RetentionStepParams) (db.RetentionStepRow, error) {
+func (p pushingQuerier) RetentionStep(ctx context.Context, arg db.RetentionStepParams) (db.RetentionStepRow, error) {
 	if arg.MaxMessages != nil {
 		for range 2 {
 			if _, err := p.d.Pool.Exec(ctx, `SELECT queen.push_v1('hot', '1')`); err != nil {
@@ -144,9 +141,8 @@ func (p pushing) RetentionStep(ctx context.Context, arg db.RetentionStepParams) 
 	return p.Querier.RetentionStep(ctx, arg)
 }
 
-// TestRetentionOfABusyPartition: a limit of size that always finds a little more,
-// since somebody pushes all the time, keeps no other queue waiting, whether a
-// step catches up with the pushes (10 segments a step) or does not (1) (F083).
+// A size-limited partition under constant pushes does not starve other queues, whether steps keep up with the pushes
+// (batch size 10) or not (1).
 func TestRetentionOfABusyPartition(t *testing.T) {
 	t.Parallel()
 	for _, batch := range []int{10, 1} {
@@ -161,16 +157,14 @@ func TestRetentionOfABusyPartition(t *testing.T) {
 		_, err = d.Pool.Exec(t.Context(), `UPDATE queen.log_partitions SET oldest_live_at = oldest_live_at - interval '1 day' WHERE name = 'Default'`)
 		require.NoError(t, err)
 		var out logBuffer
-		loop := workers.Retention(pushing{Querier: db.New(d.Pool), d: d}, workers.RetentionConfig{BatchSize: batch}, slog.New(slog.NewTextHandler(&out, nil)))
+		loop := workers.Retention(pushingQuerier{Querier: db.New(d.Pool), d: d}, workers.RetentionConfig{BatchSize: batch}, slog.New(slog.NewTextHandler(&out, nil)))
 		stop := workers.Start(t.Context(), loop)
 		poll(t, d, `SELECT count(*) = 1 FROM queen.retention_history WHERE retention_type = 'retention'`)
 		stop()
 	}
 }
 
-// TestRetentionBacksOff: a partition that is due and holds nothing that may go is
-// passed over for a while, however often the loop runs (R-37); two servers share
-// one claim.
+// A due partition with nothing to delete is skipped for a while. Two servers share the task.
 func TestRetentionBacksOff(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -194,8 +188,7 @@ func TestRetentionBacksOff(t *testing.T) {
 	poll(t, d, `SELECT count(*) = 1 FROM queen.log_segments`)
 }
 
-// TestRetentionWalk: the daily walk mends the times by which partitions are due,
-// and the sweep then finds them (R-38).
+// The daily check repairs the timestamps that determine when partitions are due.
 func TestRetentionWalk(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -209,7 +202,7 @@ func TestRetentionWalk(t *testing.T) {
 	require.Eventually(t, func() bool { return bytes.Contains([]byte(out.String()), []byte("partitions=3")) }, 30*time.Second, 10*time.Millisecond)
 }
 
-// TestReclaimLoop: a deleted queue is gone at once, and its rows after a while.
+// The loop removes the rows of a deleted queue.
 func TestReclaimLoop(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -221,15 +214,15 @@ func TestReclaimLoop(t *testing.T) {
 	poll(t, d, `SELECT (SELECT count(*) FROM queen.queues) + (SELECT count(*) FROM queen.log_segments) = 0`)
 }
 
-// TestRunMaintenance: psql alone does what the loops do, with a commit after each
-// step, and leaves the sweep to a server that is at it.
+// run_maintenance_v1 does the work of the loops, committing after each step. It skips retention while a server holds
+// that task.
 func TestRunMaintenance(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
 	aged(t, d, 3, "q", "gone")
 	conn := d.Conn(t)
 	for _, sql := range []string{
-		// What cannot be compacted keeps nothing else waiting (F083).
+		// A compaction failure does not block the other tasks.
 		`SELECT queen.configure_queue_v1('q', '{"cleanupPolicy": "compact,delete"}', 'merge')`,
 		`CREATE FUNCTION pg_temp.damaged() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE data_corrupted; END $$`,
 		`CREATE TRIGGER damaged BEFORE INSERT ON queen.log_compaction FOR EACH ROW EXECUTE FUNCTION pg_temp.damaged()`,

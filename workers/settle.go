@@ -9,17 +9,15 @@ import (
 	"regent.local/regent/db"
 )
 
-// Settling works on partitions that nobody pushed to for settleQuiet, at most
-// settleRows at a time (design 3.2 rule 3).
+// A step settles at most settleRows partitions that have had no push for settleQuiet.
 const (
 	settleEvery = 2 * time.Second
 	settleQuiet = 3 * time.Second
 	settleRows  = 500
 )
 
-// Settle is the loop that notes the clock and writes back the heads of quiet
-// partitions. Any number of servers may run it: the steps skip what another
-// holds.
+// Settle returns the loop that records clock marks and writes the heads of idle partitions to their rows. Any number of
+// servers may run it, because the steps skip locked rows.
 func Settle(q db.Querier, log *slog.Logger) *Loop {
 	return newLoop("settle", settleEvery, log, func(ctx context.Context) (db.StepRow, error) {
 		if _, err := q.MarkClock(ctx); err != nil {

@@ -12,39 +12,36 @@ import (
 	"regent.local/regent/db"
 )
 
-// A count that takes longer than statsLimit, a measurement that takes longer
-// than retainedLimit, is given up.
+// Timeouts of the statistics refresh and of the retained-bytes measurement.
 const (
 	statsLimit    = time.Minute
 	retainedLimit = 15 * time.Minute
 )
 
-// Database is where a loop opens transactions of its own.
+// Database is a connection pool on which a loop can open transactions.
 type Database interface {
 	db.DBTX
 	Begin(ctx context.Context) (pgx.Tx, error)
 }
 
-// Stats is the loop that counts what every queue keeps and owes, once a period
-// over all servers (S-22).
+// Stats returns the loop that counts each queue's retained and pending messages, once per period on one server.
 func Stats(pool Database, every time.Duration, log *slog.Logger) *Loop {
-	return counting(pool, &Loop{Name: "stats", Timeout: statsLimit, Log: log}, "stats_refresh", every,
+	return statsLoop(pool, &Loop{Name: "stats", Timeout: statsLimit, Log: log}, "stats_refresh", every,
 		func(ctx context.Context, q db.Querier) (json.RawMessage, error) { return q.RefreshStats(ctx, false) })
 }
 
-// RetainedBytes is the loop that measures what every queue keeps on disk, once
-// a period over all servers.
+// RetainedBytes returns the loop that measures each queue's disk usage, once per period on one server.
 func RetainedBytes(pool Database, every time.Duration, log *slog.Logger) *Loop {
-	return counting(pool, &Loop{Name: "retained bytes", Timeout: retainedLimit, Log: log}, "retained_bytes", every,
+	return statsLoop(pool, &Loop{Name: "retained bytes", Timeout: retainedLimit, Log: log}, "retained_bytes", every,
 		func(ctx context.Context, q db.Querier) (json.RawMessage, error) { return q.RefreshRetainedBytes(ctx) })
 }
 
-// counting makes loop a singleton that logs the summary of its step: at info
-// when a number has moved, else at debug.
-func counting(pool Database, loop *Loop, task string, every time.Duration, call func(context.Context, db.Querier) (json.RawMessage, error)) *Loop {
+// statsLoop makes loop a singleton that logs its summary, at info level if a number changed and otherwise at debug
+// level.
+func statsLoop(pool Database, loop *Loop, task string, every time.Duration, call func(context.Context, db.Querier) (json.RawMessage, error)) *Loop {
 	loop.Step = func(ctx context.Context) (Result, error) {
 		start := time.Now()
-		summary, err := limited(ctx, pool, loop.Timeout, call)
+		summary, err := callWithTimeout(ctx, pool, loop.Timeout, call)
 		if err != nil {
 			return Result{}, fmt.Errorf("%s: %w", loop.Name, err)
 		}
@@ -57,15 +54,14 @@ func counting(pool Database, loop *Loop, task string, every time.Duration, call 
 			level = slog.LevelInfo
 		}
 		loop.Log.Log(ctx, level, "queues counted", "loop", loop.Name, "summary", string(summary), "elapsed_ms", time.Since(start).Milliseconds())
-		// When another runner holds the task's lock nothing was counted, and the period is served all the same (S-8).
+		// If another session holds the task's lock, nothing is counted but the run still completes.
 		return Result{Worked: did.QueuesUpdated, Done: true}, nil
 	}
 	return Singleton(db.New(pool), task, every, loop)
 }
 
-// limited runs a call in a transaction that the server itself ends when it takes
-// too long: nothing stays locked by a call whose client is gone.
-func limited(ctx context.Context, pool Database, limit time.Duration, call func(context.Context, db.Querier) (json.RawMessage, error)) (result json.RawMessage, err error) {
+// callWithTimeout runs call in a transaction with server-side timeouts, so that a lost client cannot leave locks held.
+func callWithTimeout(ctx context.Context, pool Database, limit time.Duration, call func(context.Context, db.Querier) (json.RawMessage, error)) (result json.RawMessage, err error) {
 	err = pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
 		q := db.New(tx)
 		if err := q.LimitTransaction(ctx, limit.Milliseconds()); err != nil {

@@ -14,9 +14,8 @@ import (
 	"regent.local/regent/workers"
 )
 
-// TestStatsLoops: two servers share the count of what queues keep and owe; the
-// lane measures its two columns; the summary is logged; a task that is paused
-// runs nowhere, and the other goes on (S-2, S-9, S-22, S-28).
+// Two servers share the stats task, the retained-bytes task fills its columns, and both log a summary. Pausing one task
+// does not affect the other.
 func TestStatsLoops(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -43,7 +42,7 @@ func TestStatsLoops(t *testing.T) {
 	}
 	stop := start()
 	require.Eventually(t, stored(2), 30*time.Second, 20*time.Millisecond)
-	// A stop may meet a loop between its commit and its line.
+	// Wait for the log lines, because stop could interrupt a loop between its commit and its logging.
 	for _, line := range []string{`"loop":"stats","summary":"{\"engine\":\"segments\",\"queuesUpdated\":1,\"queuesChanged\":1`, `"loop":"retained bytes","summary":"{\"queuesUpdated\":1`} {
 		require.Eventually(t, func() bool { return strings.Contains(log.String(), line) }, 30*time.Second, 20*time.Millisecond, line)
 	}
@@ -53,15 +52,14 @@ func TestStatsLoops(t *testing.T) {
 	exec(`SELECT queen.push_v1('q', '3', 'p')`)
 	exec(`UPDATE queen.stats SET segment_count = 0`)
 	stop = start()
-	require.Eventually(t, stored(2), 30*time.Second, 20*time.Millisecond, "S-9: the lane runs, the paused task does not")
+	require.Eventually(t, stored(2), 30*time.Second, 20*time.Millisecond, "the retained-bytes task runs and the paused task does not")
 	exec(`UPDATE queen.maintenance_leases SET enabled = true, next_due_at = clock_timestamp() WHERE task = 'stats_refresh'`)
-	require.Eventually(t, stored(3), 30*time.Second, 20*time.Millisecond, "S-9: and goes on when it is switched on")
+	require.Eventually(t, stored(3), 30*time.Second, 20*time.Millisecond, "the task runs once it is resumed")
 	stop()
 }
 
-// TestStatsLoopIsBounded: the transaction of a count carries its own timeouts
-// (S-22), and while another runner holds the task's lock the period counts as
-// served (S-8).
+// The stats transaction sets its own timeouts. A run completes without work while another session holds the task's
+// lock.
 func TestStatsLoopIsBounded(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -74,7 +72,7 @@ func TestStatsLoopIsBounded(t *testing.T) {
 	loop := workers.Stats(d.Pool, time.Second, quiet)
 	res, err := loop.Step(ctx)
 	require.NoError(t, err)
-	require.Equal(t, workers.Result{Done: true}, res, "S-8: another runner counts")
+	require.Equal(t, workers.Result{Done: true}, res, "another runner counts")
 
 	_, err = d.Pool.Exec(ctx, `CREATE FUNCTION queen._count_queues_limits() RETURNS trigger LANGUAGE plpgsql AS $$
 		BEGIN RAISE EXCEPTION 'limits % %', current_setting('statement_timeout'), current_setting('idle_in_transaction_session_timeout'); END $$;
@@ -82,5 +80,5 @@ func TestStatsLoopIsBounded(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, tx.Rollback(ctx))
 	_, err = loop.Step(ctx)
-	require.ErrorContains(t, err, "limits 1min 1min", "S-22")
+	require.ErrorContains(t, err, "limits 1min 1min")
 }

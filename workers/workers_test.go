@@ -19,7 +19,7 @@ import (
 // quiet drops log lines.
 var quiet = slog.New(slog.DiscardHandler)
 
-// TestLoopRunsAgainWhileMoreIsLeft: a step that is not done runs again at once.
+// A step that is not done runs again immediately.
 func TestLoopRunsAgainWhileMoreIsLeft(t *testing.T) {
 	t.Parallel()
 	var runs atomic.Int32
@@ -39,8 +39,7 @@ func TestLoopRunsAgainWhileMoreIsLeft(t *testing.T) {
 	require.EqualValues(t, 5, runs.Load())
 }
 
-// TestLoopSurvivesFailures: a failed step is tried again, later and later, and
-// stop returns only when the step has returned.
+// A failed step is retried, and stop waits for the running step.
 func TestLoopSurvivesFailures(t *testing.T) {
 	t.Parallel()
 	var runs atomic.Int32
@@ -51,7 +50,7 @@ func TestLoopSurvivesFailures(t *testing.T) {
 		Step: func(ctx context.Context) (workers.Result, error) {
 			switch runs.Add(1) {
 			case 1:
-				return workers.Result{}, errors.New("no luck")
+				return workers.Result{}, errors.New("injected failure")
 			case 2:
 				close(again)
 				<-ctx.Done()
@@ -68,8 +67,7 @@ func TestLoopSurvivesFailures(t *testing.T) {
 	stop()
 }
 
-// TestSettleLoop: a quiet partition gets its head written back, and the clock is
-// noted (design 3.2 rules 3 and 6).
+// The loop settles the head of an idle partition and records a clock mark.
 func TestSettleLoop(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -93,8 +91,7 @@ func TestSettleLoop(t *testing.T) {
 	require.Positive(t, marks)
 }
 
-// TestDeadLettersLoop: a queue that asks for it forgets old dead letters, in as
-// many steps as it takes; one that does not keeps them (design 5).
+// The loop purges old dead letters only from queues that set a retention period.
 func TestDeadLettersLoop(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
@@ -130,8 +127,7 @@ func (c *counted) TakeMetrics() (db.FlushMetricsParams, bool) {
 }
 func (c *counted) MetricsStored() { c.stored.Add(1) }
 
-// TestMetricsLoop: what a server counted is stored, and what triggers noted about
-// partitions is in the minute of its queue (S-35, E-14).
+// The loop stores the server's counters and aggregates partition events by queue and minute.
 func TestMetricsLoop(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)

@@ -1,10 +1,7 @@
-// Package dberr owns the one mapping from errors of the database to what
-// Regent's users see: a kind, an HTTP status, an exit code, and whether trying
-// again can help. The stored functions raise QNxxx codes; everything else is
-// judged by its SQLSTATE or Go type.
+// Package dberr maps database errors to what users see: a kind, an HTTP status, an exit code and whether a retry can
+// help. Stored functions raise QNxxx codes; other errors are classified by SQLSTATE or Go type.
 //
-// It must never look at message text, and never let the text of an unexpected
-// error, or of a lost connection, into what a client is shown.
+// It never inspects message text, and never exposes the text of an unexpected error or a connection failure to clients.
 package dberr
 
 import (
@@ -19,8 +16,7 @@ import (
 	"github.com/jackc/puddle/v2"
 )
 
-// Kinds of errors. Use errors.Is on any error that came from the database,
-// wrapped or not, after From.
+// Error kinds. Match them with errors.Is on the result of From.
 var (
 	ErrInvalid     = errors.New("invalid argument")         // QN400, SQLSTATE class 22
 	ErrDenied      = errors.New("not allowed")              // QN403
@@ -29,19 +25,18 @@ var (
 	ErrDuplicate   = errors.New("duplicate")                // 23505 raised by a function, not by a constraint
 	ErrTooLarge    = errors.New("too large")                // QN413
 	ErrLimited     = errors.New("over quota")               // QN429
-	ErrUnavailable = errors.New("not available now")        // QN503, database away, full or read-only
+	ErrUnavailable = errors.New("not available now")        // QN503, database unavailable, full or read-only
 	ErrRetry       = errors.New("collision, try it again")  // serialization, deadlock, lock timeout
-	errFault       = errors.New("fault inside the service") // anything else
+	errInternal    = errors.New("fault inside the service") // anything else
 )
 
-// Error is an error of the database in Regent's terms. The original error stays
-// in the chain.
+// Error is a classified database error. It wraps the original error.
 type Error struct {
-	Code    string // QNxxx or the SQLSTATE; "" when the database never answered
-	Message string // fit for a client
-	Detail  string // fit for a client; "" unless the functions or class 22 gave one
+	Code    string // QNxxx or the SQLSTATE; "" when the database did not respond
+	Message string // safe to show to a client
+	Detail  string // safe to show to a client; set only by stored functions and class 22
 	Hint    string // as Detail
-	Field   string // the argument or option at fault, "" when unknown
+	Field   string // the invalid argument or option, "" when unknown
 
 	kind  error
 	cause error
@@ -56,7 +51,7 @@ func (e *Error) Is(target error) bool { return target == e.kind }
 // Unwrap returns the original error, for logs.
 func (e *Error) Unwrap() error { return e.cause }
 
-// outcome is all that the outside sees of a kind.
+// outcome is how an error kind is reported to users.
 type outcome struct {
 	status int
 	exit   int
@@ -102,16 +97,15 @@ func From(err error) *Error {
 			return &Error{Message: err.Error(), kind: kind, cause: err}
 		}
 	}
-	if away(err) {
+	if isUnavailable(err) {
 		return &Error{Message: "the database is not available", kind: ErrUnavailable, cause: err}
 	}
-	return &Error{Message: "internal error", kind: errFault, cause: err}
+	return &Error{Message: "internal error", kind: errInternal, cause: err}
 }
 
 var kinds = []error{ErrInvalid, ErrDenied, ErrNotFound, ErrConflict, ErrDuplicate, ErrTooLarge, ErrLimited, ErrUnavailable, ErrRetry}
 
-// fromPg maps an answer of PostgreSQL. A server that refuses the login has not
-// run anything, whatever its code says.
+// fromPg classifies a PostgreSQL error. A rejected login means that nothing ran, whatever its code.
 func fromPg(pg *pgconn.PgError, cause error) *Error {
 	e := &Error{Code: pg.Code, kind: kindOf(pg.Code), cause: cause}
 	var connect *pgconn.ConnectError
@@ -123,7 +117,7 @@ func fromPg(pg *pgconn.PgError, cause error) *Error {
 		e.kind = ErrDuplicate
 	}
 	switch {
-	case duplicate, spoken(pg.Code):
+	case duplicate, describesInput(pg.Code):
 		e.Message, e.Detail, e.Hint, e.Field = pg.Message, pg.Detail, pg.Hint, pg.ColumnName
 	case e.kind == ErrUnavailable:
 		e.Message = "the database is not available"
@@ -135,8 +129,8 @@ func fromPg(pg *pgconn.PgError, cause error) *Error {
 	return e
 }
 
-// spoken says whether PostgreSQL's own words are about the caller's input.
-func spoken(code string) bool {
+// describesInput reports whether PostgreSQL's message describes the caller's input.
+func describesInput(code string) bool {
 	return len(code) == 5 && (code[:2] == "QN" || code[:2] == "22")
 }
 
@@ -160,7 +154,7 @@ func kindOf(code string) error {
 		return kind
 	}
 	if len(code) != 5 {
-		return errFault
+		return errInternal
 	}
 	switch {
 	case code[:2] == "22":
@@ -168,11 +162,11 @@ func kindOf(code string) error {
 	case code[:2] == "08", code[:2] == "53", code[:4] == "57P0":
 		return ErrUnavailable
 	}
-	return errFault
+	return errInternal
 }
 
-// away recognises errors of the way to the database: network, pool, deadline.
-func away(err error) bool {
+// isUnavailable recognizes network, pool and deadline errors.
+func isUnavailable(err error) bool {
 	var network net.Error
 	var connect *pgconn.ConnectError
 	switch {
@@ -188,8 +182,7 @@ func away(err error) bool {
 	return pgconn.SafeToRetry(err)
 }
 
-// HTTPStatus is the status of an answer that failed with err, 200 for nil. For
-// 429 and 503 the answer also needs Retry-After.
+// HTTPStatus returns the response status for err, or 200 for nil. A 429 or 503 response also needs Retry-After.
 func HTTPStatus(err error) int {
 	if err == nil {
 		return http.StatusOK
@@ -197,14 +190,14 @@ func HTTPStatus(err error) int {
 	return From(err).outcome().status
 }
 
-// Retryable reports whether the same call may succeed later. It does not promise
-// that the failed call did nothing: a lost connection leaves that open.
+// Retryable reports whether the same call may succeed later. The failed call may still have committed if the connection
+// was lost.
 func Retryable(err error) bool {
 	return err != nil && From(err).outcome().retry
 }
 
-// ExitCode is the exit code of a command that ends with err: 0 for nil, what an
-// ExitCode method in the chain says, else that of the kind.
+// ExitCode returns the exit code for err: 0 for nil, the result of an ExitCode method in the chain if there is one, and
+// otherwise the code of its kind.
 func ExitCode(err error) int {
 	if err == nil {
 		return 0
@@ -216,8 +209,8 @@ func ExitCode(err error) int {
 	return From(err).outcome().exit
 }
 
-// CutOff reports whether a connection ended under a call, so that nobody knows
-// whether the call was done. What only reads may be repeated.
+// CutOff reports whether the connection was lost during a call, leaving its outcome unknown. A read-only call can be
+// retried.
 func CutOff(err error) bool {
 	var pg *pgconn.PgError
 	var connect *pgconn.ConnectError
@@ -233,18 +226,15 @@ func CutOff(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
 }
 
-// StalePlan reports whether a prepared statement met a function or table that
-// has changed under it. PostgreSQL has run nothing; the caller repeats the call
-// once at once, and the driver prepares anew.
+// StalePlan reports whether a prepared statement failed because a function or table changed. Nothing ran, so the caller
+// can retry once immediately; the driver prepares the statement again.
 func StalePlan(err error) bool {
 	var pg *pgconn.PgError
 	return errors.As(err, &pg) && (pg.Code == "0A000" || pg.Code == "26000")
 }
 
-// Unknown reports whether a call that failed with err, after it was sent, may
-// have been committed all the same: the connection was lost before the answer.
-// PostgreSQL's word that a statement failed leaves no doubt; that the session
-// ended does.
+// Unknown reports whether a call that was sent and failed with err may have committed. That is the case when the
+// connection or session ended before the response, but not when PostgreSQL reported that the statement failed.
 func Unknown(err error) bool {
 	var pg *pgconn.PgError
 	var connect *pgconn.ConnectError

@@ -27,7 +27,7 @@ func TestMapping(t *testing.T) {
 	for _, tc := range []struct {
 		name   string
 		err    error
-		kind   error // nil: fault
+		kind   error // nil: internal error
 		code   string
 		status int
 		exit   int
@@ -93,7 +93,7 @@ func TestNil(t *testing.T) {
 	require.False(t, dberr.StalePlan(nil))
 }
 
-func TestOnlyWordsAboutTheInputGetOut(t *testing.T) {
+func TestOnlyInputErrorsExposeTheirText(t *testing.T) {
 	t.Parallel()
 	for code, open := range map[string]bool{"QN404": true, "22P02": true, "42P01": false, "53100": false, "40001": false, "08006": false} {
 		e := dberr.From(pg(code))
@@ -109,9 +109,8 @@ func TestOnlyWordsAboutTheInputGetOut(t *testing.T) {
 	}
 }
 
-// 23505 leaves the functions only as the verdict on a duplicate; a constraint that
-// fails is a fault of ours.
-func TestDuplicateIsNoBrokenConstraint(t *testing.T) {
+// 23505 means a duplicate only when a function raises it. A constraint violation is an internal error.
+func TestConstraintViolationIsNotADuplicate(t *testing.T) {
 	t.Parallel()
 	e := dberr.From(pg("23505"))
 	require.ErrorIs(t, e, dberr.ErrDuplicate)
@@ -123,14 +122,14 @@ func TestDuplicateIsNoBrokenConstraint(t *testing.T) {
 	require.Equal(t, "internal error", dberr.From(broken).Message)
 }
 
-type leaving int
+type exitCodeError int
 
-func (l leaving) Error() string { return "leaving" }
-func (l leaving) ExitCode() int { return int(l) }
+func (l exitCodeError) Error() string { return "leaving" }
+func (l exitCodeError) ExitCode() int { return int(l) }
 
 func TestOwnExitCodeWins(t *testing.T) {
 	t.Parallel()
-	require.Equal(t, 4, dberr.ExitCode(fmt.Errorf("pop: %w", leaving(4))))
+	require.Equal(t, 4, dberr.ExitCode(fmt.Errorf("pop: %w", exitCodeError(4))))
 }
 
 func TestRefusedConnection(t *testing.T) {

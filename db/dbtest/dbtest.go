@@ -1,10 +1,8 @@
-// Package dbtest owns the PostgreSQL that tests run on: one server for a test
-// binary, one migrated template, one clone of it for a test, and sessions for
-// stepped races.
+// Package dbtest provides PostgreSQL for tests: one server per test binary, a migrated template, a clone of it per
+// test, and sessions for stepping through races.
 //
-// It must never be imported by anything but tests, never touch a database that
-// it did not create, and never wait by sleeping for a time that is hoped to be
-// long enough.
+// Only tests may import it. It never touches a database that it did not create, and it waits on conditions instead of
+// sleeping.
 package dbtest
 
 import (
@@ -24,8 +22,8 @@ import (
 	"go.uber.org/goleak"
 )
 
-// patience bounds every single wait of this package.
-const patience = 30 * time.Second
+// waitTimeout limits each wait in this package.
+const waitTimeout = 30 * time.Second
 
 // poolConns is the size of a Database's pool.
 const poolConns = 10
@@ -108,12 +106,11 @@ func NewEmpty(t testing.TB) *Database {
 	return open(t, func(ctx context.Context, name string) error { return shared.create(ctx, name, "") })
 }
 
-// ICU returns a migrated database whose default collation is ICU's en-US,
-// which orders text unlike bytes. It skips the test, with the reason, on a
+// ICU returns a migrated database with the ICU collation en-US, which differs from byte order. It skips the test on a
 // server without ICU.
 func ICU(t testing.TB) *Database {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	has, err := shared.hasICU(ctx)
 	require.NoError(t, err)
@@ -123,10 +120,10 @@ func ICU(t testing.TB) *Database {
 	return open(t, func(ctx context.Context, name string) error { return shared.clone(ctx, name, icuTemplate) })
 }
 
-// open lets create make a database and ties it to the test's life.
+// open calls create and drops the database when the test ends.
 func open(t testing.TB, create func(ctx context.Context, name string) error) *Database {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 4*patience)
+	ctx, cancel := context.WithTimeout(context.Background(), 4*waitTimeout)
 	defer cancel()
 	name := randomName()
 	require.NoError(t, create(ctx, name))
@@ -145,16 +142,16 @@ func open(t testing.TB, create func(ctx context.Context, name string) error) *Da
 
 func (db *Database) drop(t testing.TB) {
 	if db.Pool != nil {
-		// Close waits for connections that the test never gave back.
+		// Close blocks if the test did not release a connection.
 		closed := make(chan struct{})
 		go func() { db.Pool.Close(); close(closed) }()
 		select {
 		case <-closed:
-		case <-time.After(patience):
+		case <-time.After(waitTimeout):
 			t.Errorf("database %s: connections were not released", db.Name)
 		}
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	if err := shared.drop(ctx, db.Name); err != nil {
 		t.Error(err)
@@ -169,7 +166,7 @@ func (db *Database) Conn(t testing.TB) *pgx.Conn {
 
 func (db *Database) connect(t testing.TB, applicationName string) *pgx.Conn {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	cfg, err := pgx.ParseConfig(db.DSN)
 	require.NoError(t, err)
@@ -179,7 +176,7 @@ func (db *Database) connect(t testing.TB, applicationName string) *pgx.Conn {
 	conn, err := pgx.ConnectConfig(ctx, cfg)
 	require.NoError(t, err)
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 		defer cancel()
 		_ = conn.Close(ctx)
 	})

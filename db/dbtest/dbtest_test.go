@@ -22,7 +22,7 @@ func countedSchema(ctx context.Context, dsn string, log *slog.Logger) error {
 	return tinySchema(ctx, dsn, log)
 }
 
-// tinySchema stands in for the product's schema, whose state is no matter here.
+// tinySchema replaces the product schema, which these tests do not need.
 func tinySchema(ctx context.Context, dsn string, _ *slog.Logger) error {
 	conn, err := pgx.Connect(ctx, dsn)
 	if err != nil {
@@ -79,7 +79,7 @@ func TestDroppedAtTheEndOfTheTest(t *testing.T) {
 		name = db.Name
 		conn := db.Conn(t)
 		if get[string](t, db, "SELECT current_setting('max_prepared_transactions')") == "0" {
-			return // a named server may forbid them
+			return // an external server may disable them
 		}
 		_, err := conn.Exec(context.Background(), "BEGIN; DELETE FROM box; PREPARE TRANSACTION 'it''s left over'")
 		require.NoError(t, err)
@@ -102,7 +102,7 @@ func TestICUOrdersUnlikeBytes(t *testing.T) {
 func TestServerSettings(t *testing.T) {
 	t.Parallel()
 	if os.Getenv(dsnEnv) != "" {
-		t.Skip("the server is not ours")
+		t.Skip("an external server is in use")
 	}
 	require.Equal(t, "off 10 on 200", get[string](t, NewEmpty(t), `SELECT concat_ws(' ', current_setting('fsync'),
 		current_setting('max_prepared_transactions'), current_setting('autovacuum'), current_setting('max_connections'))`))
@@ -172,13 +172,13 @@ func TestSessionLeftBlockedIsClosed(t *testing.T) {
 	require.Panics(t, func() { b.Go("SELECT 1") })
 }
 
-func TestFailedMigrationIsToldToEveryTest(t *testing.T) {
+func TestMigrationErrorReachesEveryTest(t *testing.T) {
 	t.Parallel()
 	h := newHarness()
-	h.migrate = func(context.Context, string, *slog.Logger) error { return errors.New("no such luck") }
+	h.migrate = func(context.Context, string, *slog.Logger) error { return errors.New("injected failure") }
 	t.Cleanup(func() { require.NoError(t, h.close()) })
 	for range 2 {
-		require.ErrorContains(t, h.clone(context.Background(), randomName(), plainTemplate), "no such luck")
+		require.ErrorContains(t, h.clone(context.Background(), randomName(), plainTemplate), "injected failure")
 	}
 }
 

@@ -22,10 +22,10 @@ import (
 	"regent.local/regent/db/migrate"
 )
 
-// dsnEnv names a server to use instead of an own one.
+// dsnEnv selects an existing server instead of a private one.
 const dsnEnv = "REGENT_TEST_DSN"
 
-// A template is the text that CREATE DATABASE gets for it.
+// Templates are identified by their CREATE DATABASE options.
 const (
 	plainTemplate = "TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER libc LOCALE 'C'"
 	icuTemplate   = "TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER icu ICU_LOCALE 'en-US' LOCALE 'C'"
@@ -66,7 +66,7 @@ func newHarness() *harness {
 	}}
 }
 
-// randomName cannot meet the names of another run on the same server.
+// randomName avoids collisions with other runs on the same server.
 func randomName() string {
 	raw := make([]byte, 8)
 	_, _ = rand.Read(raw) // never fails
@@ -104,11 +104,11 @@ func (h *harness) start(ctx context.Context) error {
 func (h *harness) startServer(ctx context.Context) error {
 	dir, err := os.MkdirTemp("", "regent-dbtest-")
 	if err != nil {
-		return fmt.Errorf("make the test server's folder: %w", err)
+		return fmt.Errorf("create the test server's directory: %w", err)
 	}
 	h.dir = dir
 	if err := os.Chmod(dir, 0o711); err != nil { // as root, the server has another user
-		return fmt.Errorf("open the test server's folder: %w", err)
+		return fmt.Errorf("set permissions of the test server's directory: %w", err)
 	}
 	h.server, err = embedded.Start(ctx, embedded.Options{
 		DataDir: filepath.Join(dir, "data"), MaxConnections: 200, Settings: h.settings})
@@ -123,7 +123,7 @@ func (h *harness) startServer(ctx context.Context) error {
 func (h *harness) close() error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	var errs []error
 	if h.monitor != nil {
@@ -144,8 +144,7 @@ func (h *harness) close() error {
 	return errors.Join(errs...)
 }
 
-// dsn is the connection string of another database on the server, in either of
-// the two forms that libpq knows.
+// dsn returns the connection string of another database on the server, in URL or keyword form.
 func (h *harness) dsn(database string) (string, error) {
 	if !strings.Contains(h.baseDSN, "://") {
 		return h.baseDSN + " dbname=" + database, nil
@@ -196,7 +195,7 @@ func (h *harness) clone(ctx context.Context, name, how string) error {
 	return h.createLocked(ctx, name, "TEMPLATE "+tmpl.name+" STRATEGY file_copy")
 }
 
-// makeTemplate migrates a database and closes it to sessions.
+// makeTemplate migrates a database and disallows connections to it.
 func (h *harness) makeTemplate(ctx context.Context, how string) template {
 	tmpl := template{name: randomName() + "_template"}
 	if tmpl.err = h.createLocked(ctx, tmpl.name, how); tmpl.err != nil {
@@ -239,7 +238,7 @@ func (h *harness) hasICU(ctx context.Context) (has bool, err error) {
 	}
 	err = h.admin.QueryRow(ctx, "SELECT EXISTS (SELECT FROM pg_collation WHERE collprovider = 'i')").Scan(&has)
 	if err != nil {
-		return false, fmt.Errorf("ask for ICU: %w", err)
+		return false, fmt.Errorf("check for ICU: %w", err)
 	}
 	return has, nil
 }
@@ -266,7 +265,7 @@ func (h *harness) dropLocked(ctx context.Context, name string) error {
 	return nil
 }
 
-// rollBackPrepared has to connect to the database whose transactions they are.
+// rollBackPrepared connects to the database, because a prepared transaction can only be rolled back from there.
 func (h *harness) rollBackPrepared(ctx context.Context, name string) error {
 	dsn, err := h.dsn(name)
 	if err != nil {

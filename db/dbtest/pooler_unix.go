@@ -19,8 +19,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Pooler is a pgbouncer in transaction mode, with far fewer server connections
-// than clients may have. It ends with the test.
+// Pooler is a pgbouncer in transaction mode with far fewer server connections than client connections. It stops when
+// the test ends.
 type Pooler struct {
 	t       testing.TB
 	path    string // the program
@@ -30,8 +30,8 @@ type Pooler struct {
 	life    interface{ Close() error }
 }
 
-// findPooler is the path of pgbouncer. As root on Debian it is installed when it
-// is missing; where it cannot be had the test is skipped.
+// findPooler returns the path of pgbouncer, installing it when run as root on Debian. It skips the test if pgbouncer is
+// unavailable.
 func findPooler(t testing.TB) string {
 	t.Helper()
 	look := func() string {
@@ -51,12 +51,12 @@ func findPooler(t testing.TB) string {
 		path = look()
 	}
 	if path == "" {
-		t.Skip("there is no pgbouncer, and it cannot be installed here; on Debian: apt-get install pgbouncer")
+		t.Skip("pgbouncer is missing and cannot be installed; on Debian: apt-get install pgbouncer")
 	}
 	return path
 }
 
-// StartPooler runs a pooler before the server of a connection.
+// StartPooler starts a pooler in front of the given server.
 func StartPooler(t testing.TB, target *pgx.ConnConfig) *Pooler {
 	t.Helper()
 	path := findPooler(t)
@@ -89,15 +89,15 @@ pidfile = %[3]s/pid
 	return p
 }
 
-// Start starts it, again after Kill, and waits until it answers.
+// Start starts the pooler, or restarts it after Kill, and waits until it responds.
 func (p *Pooler) Start() {
 	p.t.Helper()
-	// The pipe ends with this process, however that ends, and pgbouncer with the pipe.
+	// The pipe closes when this process exits for any reason, which stops pgbouncer.
 	p.command = exec.Command("sh", "-c", `"$0" "$1" </dev/null & read -r end; kill $!; wait`, p.path, filepath.Join(p.dir, "ini"))
 	life, err := p.command.StdinPipe()
 	require.NoError(p.t, err)
 	p.life = life
-	if os.Getuid() == 0 { // which pgbouncer refuses to be; the owner of the socket may use it
+	if os.Getuid() == 0 { // pgbouncer cannot run as root; use the owner of the socket
 		owner := syscall.Credential{Uid: 65534, Gid: 65534}
 		if st, err := os.Stat(p.target.Host); err == nil {
 			owner.Uid, owner.Gid = st.Sys().(*syscall.Stat_t).Uid, st.Sys().(*syscall.Stat_t).Gid
@@ -112,10 +112,10 @@ func (p *Pooler) Start() {
 			return false
 		}
 		return conn.Close(context.Background()) == nil
-	}, 30*time.Second, 20*time.Millisecond, "pgbouncer answers")
+	}, 30*time.Second, 20*time.Millisecond, "pgbouncer accepts connections")
 }
 
-// Kill kills it with -9 and waits until it is gone.
+// Kill sends SIGKILL to the pooler and waits for it to exit.
 func (p *Pooler) Kill() {
 	p.t.Helper()
 	text, err := os.ReadFile(filepath.Join(p.dir, "pid"))
@@ -137,7 +137,7 @@ func (p *Pooler) end() {
 	}
 }
 
-// DSN leads to a database through the pooler.
+// DSN returns a connection string that goes through the pooler.
 func (p *Pooler) DSN(database string) string {
 	query := url.Values{"host": {p.dir}, "port": {"6543"}, "sslmode": {"disable"}}
 	return "postgres://" + url.PathEscape(p.target.User) + "@/" + database + "?" + query.Encode()

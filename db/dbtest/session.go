@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// pollEvery is how often WaitBlocked looks.
+// pollEvery is the polling interval of WaitBlocked.
 const pollEvery = 5 * time.Millisecond
 
 // Session is one connection of a stepped race. It runs one statement at a time:
@@ -27,8 +27,8 @@ type Session struct {
 	err     error
 }
 
-// Session opens a session; name becomes its application_name and stands in
-// failures. It is closed when the test ends, with what it still runs.
+// Session opens a session. The name is its application_name and appears in failure messages. When the test ends, the
+// session is closed and any running statement is canceled.
 func (db *Database) Session(t testing.TB, name string) *Session {
 	t.Helper()
 	s := &Session{name: name, conn: db.connect(t, name)}
@@ -44,7 +44,7 @@ func (s *Session) close() {
 	}
 }
 
-// PID is the process number of the session's backend.
+// PID returns the process id of the session's backend.
 func (s *Session) PID() uint32 { return s.conn.PgConn().PID() }
 
 // Go starts one statement and returns. It panics while another one runs.
@@ -72,8 +72,8 @@ func (s *Session) Wait(t testing.TB) error {
 	require.NotNil(t, s.running, "session %s runs no statement", s.name)
 	select {
 	case <-s.running:
-	case <-time.After(patience):
-		require.FailNow(t, "session "+s.name+" does not come back", "after %s", patience)
+	case <-time.After(waitTimeout):
+		require.FailNow(t, "session "+s.name+" timed out", "after %s", waitTimeout)
 	}
 	s.running = nil
 	return s.err
@@ -90,7 +90,7 @@ func (s *Session) Exec(t testing.TB, sql string, args ...any) {
 	require.NoError(t, s.Wait(t), "session %s: %s", s.name, sql)
 }
 
-// errNotBlocked is the statement that came back instead of waiting.
+// errNotBlocked reports that a statement finished without blocking.
 var errNotBlocked = errors.New("the statement ended instead of waiting for a lock")
 
 // WaitBlocked returns when the statement that Go started waits for a lock. It
@@ -98,7 +98,7 @@ var errNotBlocked = errors.New("the statement ended instead of waiting for a loc
 func (s *Session) WaitBlocked(t testing.TB) {
 	t.Helper()
 	require.NotNil(t, s.running, "session %s runs no statement", s.name)
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	require.NoError(t, s.awaitBlocked(ctx), "session %s", s.name)
 }
@@ -108,7 +108,7 @@ func (s *Session) awaitBlocked(ctx context.Context) error {
 	defer tick.Stop()
 	for {
 		var blocked bool
-		// By a session or a prepared transaction (0): autovacuum takes a lock for a moment, too.
+		// Count only sessions and prepared transactions (pid 0) as blockers, because autovacuum also takes brief locks.
 		err := shared.monitor.QueryRow(ctx, `SELECT EXISTS (SELECT FROM pg_stat_activity
 			WHERE pid = $1 AND state = 'active' AND wait_event_type = 'Lock') AND EXISTS (
 			SELECT FROM unnest(pg_blocking_pids($1)) b (pid)

@@ -17,7 +17,7 @@ import (
 // ErrNoBinaries means that no PostgreSQL server programs were found.
 var ErrNoBinaries = errors.New("no PostgreSQL server programs (postgres, initdb) found")
 
-// packageGlobs are the folders in which packages put the server programs.
+// packageGlobs are the directories in which packages put the server programs.
 var packageGlobs = []string{
 	"/usr/lib/postgresql/*/bin",
 	"/usr/pgsql-*/bin",
@@ -26,14 +26,12 @@ var packageGlobs = []string{
 	"/home/linuxbrew/.linuxbrew/opt/postgresql@*/bin",
 }
 
-// FindBinaries returns the folder of the programs postgres and initdb. It takes
-// the first of: explicit, the environment's PG_BINDIR, the folder of `postgres`
-// in PATH, what `pg_config --bindir` says, and the newest folder of a package.
-// A folder that is named but lacks the programs is an error of its own; when
-// nothing is named and nothing is found the error is ErrNoBinaries.
+// FindBinaries returns the directory that contains postgres and initdb. It tries, in order: explicit, PG_BINDIR, the
+// directory of `postgres` in PATH, `pg_config --bindir`, and the newest package directory. A named directory that lacks
+// the programs is a separate error; if none is named and nothing is found, the error is ErrNoBinaries.
 func FindBinaries(explicit string) (dir string, err error) {
 	if explicit != "" {
-		return namedBinaries("the given folder", explicit)
+		return namedBinaries("the given directory", explicit)
 	}
 	if env := os.Getenv("PG_BINDIR"); env != "" {
 		return namedBinaries("PG_BINDIR", env)
@@ -90,8 +88,7 @@ func fromPgConfig() string {
 
 var versionInPath = regexp.MustCompile(`postgresql[/@](\d+)|pgsql-(\d+)`)
 
-// newest returns the folder with the highest version number in its path that
-// holds the programs, or "".
+// newest returns the directory with the highest version number in its path that holds the programs, or "".
 func newest(globs []string) string {
 	var dirs []string
 	for _, g := range globs {
@@ -117,7 +114,7 @@ func pathVersion(dir string) int {
 
 var versionOutput = regexp.MustCompile(`\(PostgreSQL\) (\d+)`)
 
-// majorVersion asks the program itself and refuses those that are too old.
+// majorVersion runs postgres --version and rejects versions that are too old.
 func majorVersion(ctx context.Context, binDir string) (int, error) {
 	out, err := exec.CommandContext(ctx, filepath.Join(binDir, "postgres"), "--version").CombinedOutput()
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// fakePrograms makes a folder that looks like one of server programs.
+// fakePrograms creates a directory with fake server programs.
 func fakePrograms(t *testing.T, dir string) string {
 	t.Helper()
 	require.NoError(t, os.MkdirAll(dir, 0o755))
@@ -42,7 +42,7 @@ func TestFindBinariesOrder(t *testing.T) {
 	t.Setenv("PG_BINDIR", filepath.Join(env, "missing"))
 	_, err := FindBinaries("")
 	require.ErrorContains(t, err, "PG_BINDIR")
-	require.NotErrorIs(t, err, ErrNoBinaries, "what was named wrongly is not installed over")
+	require.NotErrorIs(t, err, ErrNoBinaries, "a wrong explicit directory does not trigger an installation")
 }
 
 func TestNewestFolderWins(t *testing.T) {

@@ -16,11 +16,10 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// checkCluster refuses a cluster that the programs cannot run or that the
-// account does not own.
+// checkCluster rejects a cluster that the programs cannot run or that the account does not own.
 func (l *launcher) checkCluster(major int) error {
 	if !l.hasCluster() {
-		return l.checkVacant()
+		return l.checkEmpty()
 	}
 	text, err := os.ReadFile(filepath.Join(l.pgdata, "PG_VERSION"))
 	if err != nil {
@@ -28,11 +27,11 @@ func (l *launcher) checkCluster(major int) error {
 	}
 	if v := strings.TrimSpace(string(text)); v != strconv.Itoa(major) {
 		return fmt.Errorf("%w: %q was made by version %s, the programs in %q are version %d; "+
-			"point PG_BINDIR at version %s or move the folder away", ErrVersion, l.pgdata, v, l.binDir, major, v)
+			"point PG_BINDIR at version %s or move the directory away", ErrVersion, l.pgdata, v, l.binDir, major, v)
 	}
 	uid, _, err := ownerOf(l.pgdata)
 	if err != nil {
-		return fmt.Errorf("look at the cluster: %w", err)
+		return fmt.Errorf("inspect the cluster: %w", err)
 	}
 	if uid != l.account.uid {
 		return fmt.Errorf("%q belongs to user %s, but PostgreSQL would run as %s", l.pgdata, userName(int(uid)), l.account.name)
@@ -45,7 +44,7 @@ func (l *launcher) hasCluster() bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-func (l *launcher) checkVacant() error {
+func (l *launcher) checkEmpty() error {
 	entries, err := os.ReadDir(l.pgdata)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -59,9 +58,8 @@ func (l *launcher) checkVacant() error {
 	return nil
 }
 
-// ensureCluster loads the password and runs initdb on the first start. The
-// password is on disk before the cluster that knows it; a cluster without a
-// password file gets a new password once the server runs.
+// ensureCluster loads the password and runs initdb on the first start. The password is saved before the cluster is
+// created. A cluster without a password file gets a new password once the server runs.
 func (l *launcher) ensureCluster(ctx context.Context) error {
 	text, err := os.ReadFile(l.passwordPath)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -94,7 +92,7 @@ func (l *launcher) savePassword() error {
 	return nil
 }
 
-// writeSecret replaces a file of mode 0600 in one step.
+// writeSecret atomically replaces a file, with mode 0600.
 func writeSecret(path, text string) error {
 	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+"-")
 	if err != nil {
@@ -111,8 +109,7 @@ func writeSecret(path, text string) error {
 	return err
 }
 
-// initCluster runs initdb in a folder beside and renames it, so that a cluster
-// that exists is a complete one.
+// initCluster runs initdb in a sibling directory and renames it, so that an existing cluster is always complete.
 func (l *launcher) initCluster(ctx context.Context) error {
 	unfinished := l.pgdata + ".init"
 	if err := os.RemoveAll(unfinished); err != nil {
@@ -134,7 +131,7 @@ func (l *launcher) initCluster(ctx context.Context) error {
 
 func (l *launcher) runInitdb(ctx context.Context, dir string) error {
 	pwfile := filepath.Join(l.socketDir, "initdb-password")
-	if err := l.lendPassword(pwfile); err != nil {
+	if err := l.writeInitdbPassword(pwfile); err != nil {
 		return err
 	}
 	defer func() { _ = os.Remove(pwfile) }()
@@ -150,8 +147,8 @@ func (l *launcher) runInitdb(ctx context.Context, dir string) error {
 	return nil
 }
 
-// lendPassword puts the password where the account can read it.
-func (l *launcher) lendPassword(path string) error {
+// writeInitdbPassword puts the password where the account can read it.
+func (l *launcher) writeInitdbPassword(path string) error {
 	_ = os.Remove(path)
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
@@ -178,8 +175,7 @@ func syncDir(dir string) error {
 	return nil
 }
 
-// command prepares a server program: as the account, in the root folder, with
-// nothing of our environment that could change or leak into the server.
+// command prepares a server program to run as the account, in /, with a minimal environment.
 func (l *launcher) command(ctx context.Context, program string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, filepath.Join(l.binDir, program), args...)
 	cmd.Dir = "/"
@@ -193,8 +189,8 @@ func (l *launcher) command(ctx context.Context, program string, args ...string) 
 	return cmd
 }
 
-// renewPassword gives a running cluster, whose password file is gone, a new
-// password. It goes through the socket, where none is asked for.
+// renewPassword sets a new password on a running cluster whose password file is missing. It connects through the
+// socket, which needs no password.
 func (l *launcher) renewPassword(ctx context.Context, s *Server) error {
 	conn, err := pgx.Connect(ctx, s.SocketDSN())
 	if err != nil {

@@ -21,7 +21,7 @@ var ErrLocked = errors.New("data directory is in use by another launcher")
 
 // ErrVersion means that the data directory and the server programs have
 // different major versions, or that the programs are too old.
-var ErrVersion = errors.New("PostgreSQL version does not fit")
+var ErrVersion = errors.New("incompatible PostgreSQL version")
 
 const (
 	superuser  = "postgres"
@@ -30,11 +30,9 @@ const (
 
 	defaultMaxConnections = 100
 
-	// portAttempts bounds the starts when somebody else takes the port
-	// between the kernel's answer and our bind.
+	// portAttempts limits retries when another process takes the chosen port before the server binds it.
 	portAttempts = 5
-	// leftoverGrace is how long backends of a killed postmaster may take to
-	// notice its death and let go of the shared memory.
+	// leftoverGrace is how long the backends of a killed postmaster may take to exit and release shared memory.
 	leftoverGrace = 30 * time.Second
 	// quitGrace is how long an immediate shutdown may take. The postmaster
 	// itself kills its children after five seconds.
@@ -45,47 +43,40 @@ const (
 	pollEvery = 10 * time.Millisecond
 )
 
-// Options say what to start. DataDir is required, the zero value of every
-// other field is usable.
+// Options configures Start. Only DataDir is required.
 type Options struct {
-	// DataDir is the folder that holds everything: pg/ (the cluster), run/
-	// (the socket), postgres.log, password and pg.lock. It is created.
+	// DataDir is the directory that holds everything: pg/ (the cluster), run/ (the socket), postgres.log, password and
+	// pg.lock. It is created.
 	DataDir string
-	// BinDir is the folder of the programs postgres and initdb; empty means
-	// that FindBinaries looks for one.
+	// BinDir is the directory of the programs postgres and initdb; empty means that FindBinaries looks for one.
 	BinDir string
-	// Durable keeps fsync, full page writes and synchronous commit on, and
-	// refuses Settings that say otherwise. False turns all three off: a
-	// crash of the machine then loses the data.
+	// Durable keeps fsync, full page writes and synchronous commit on, and rejects Settings that say otherwise. False
+	// turns all three off: a crash of the machine then loses the data.
 	Durable bool
 	// MaxConnections is max_connections; zero means 100.
 	MaxConnections int
 	// Settings are further server settings. The address, the port and the
 	// socket cannot be set.
 	Settings map[string]string
-	// InitArgs are appended to the arguments of initdb, which come down to
-	// UTF8 and locale C. They matter only on the first start.
+	// InitArgs are appended to the default initdb arguments (UTF8, locale C). They apply only to the first start.
 	InitArgs []string
-	// Log receives what the launcher does; nil means nowhere.
+	// Log receives the launcher's messages; nil discards them.
 	Log *slog.Logger
 	// Install allows Start to install the server programs, as EnsureBinaries
 	// does.
 	Install bool
 	// TCP opens a port on 127.0.0.1 with a generated password.
 	TCP bool
-	// PreferPort is tried first, so that a server that is started again in
-	// the place of one that died (Server.Port) keeps its DSN. Zero, or a port
-	// that is taken by now, means one that the kernel picks.
+	// PreferPort is tried first, so that a restarted server keeps its DSN (see Server.Port). If it is zero or in use,
+	// the kernel picks a port.
 	PreferPort int
 }
 
-// Start starts PostgreSQL on o.DataDir, after creating the cluster when there
-// is none and after stopping the server that a killed launcher left behind. It
-// returns when the server accepts connections; ctx bounds only that. The caller
-// calls Stop in the end.
+// Start starts PostgreSQL on o.DataDir. It first creates the cluster if needed and stops any server left by a killed
+// launcher. It returns when the server accepts connections; ctx limits only the startup. The caller must call Stop.
 //
-// Errors match ErrNoBinaries, ErrLocked or ErrVersion where these are the
-// cause; a server that does not come up is reported with the end of its log.
+// Errors match ErrNoBinaries, ErrLocked or ErrVersion where applicable. A startup failure includes the end of the
+// server log.
 func Start(ctx context.Context, o Options) (*Server, error) {
 	s, err := start(ctx, o)
 	if err != nil {
@@ -113,11 +104,11 @@ func start(ctx context.Context, o Options) (*Server, error) {
 	return s, nil
 }
 
-// fixedSettings belong to the launcher.
+// fixedSettings are managed by the launcher and cannot be overridden.
 var fixedSettings = []string{"listen_addresses", "port", "unix_socket_directories", "unix_socket_permissions",
 	"data_directory", "external_pid_file", "max_connections", "lc_messages", "logging_collector", "log_destination"}
 
-// durableSettings are what a committed message depends on.
+// durableSettings must be on for commits to survive a crash.
 var durableSettings = []string{"fsync", "full_page_writes", "synchronous_commit"}
 
 func (o Options) check() error {
@@ -126,7 +117,7 @@ func (o Options) check() error {
 	}
 	for _, name := range fixedSettings {
 		if _, set := o.Settings[name]; set {
-			return fmt.Errorf("setting %s is the launcher's own", name)
+			return fmt.Errorf("setting %s is managed by the launcher", name)
 		}
 	}
 	for _, name := range durableSettings {
@@ -145,8 +136,7 @@ type launcher struct {
 	account account
 	binDir  string
 	lock    *os.File
-	// socketDir is layout.run, or a short temporary folder where that path
-	// does not fit into a socket address.
+	// socketDir is layout.run, or a short temporary directory where that path does not fit into a socket address.
 	socketDir string
 	password  string
 }
@@ -196,7 +186,7 @@ func (l *launcher) prepare(ctx context.Context, major int) error {
 	return l.ensureCluster(ctx)
 }
 
-// close gives back what the launcher holds besides the server.
+// close releases the lock and the temporary socket directory.
 func (l *launcher) close() {
 	if l.socketDir != "" && l.socketDir != l.run {
 		_ = os.RemoveAll(l.socketDir)

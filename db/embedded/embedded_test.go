@@ -40,8 +40,7 @@ func launchAndWait(dir string) {
 	<-s.Done()
 }
 
-// newDir returns a data directory that does not exist yet, under a parent that
-// other users may pass.
+// newDir returns a data directory that does not exist yet, under a parent that other users can traverse.
 func newDir(t *testing.T) string {
 	t.Helper()
 	parent, err := os.MkdirTemp("", "regent-embedded-")
@@ -85,13 +84,13 @@ func query[T any](t *testing.T, dsn, sql string) T {
 	return got
 }
 
-// remember commits one row, and recall counts it.
-func remember(t *testing.T, dsn string) {
+// writeMarker commits a value that readMarker reads back.
+func writeMarker(t *testing.T, dsn string) {
 	t.Helper()
 	query[int](t, dsn, "WITH made AS (SELECT lo_from_bytea(4711, 'kept')) SELECT count(*)::int FROM made")
 }
 
-func recall(t *testing.T, s *Server) string {
+func readMarker(t *testing.T, s *Server) string {
 	t.Helper()
 	return query[string](t, s.DSN(), "SELECT convert_from(lo_get(4711), 'UTF8')")
 }
@@ -120,7 +119,7 @@ func TestFirstStart(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, mode, st.Mode().Perm(), name)
 	}
-	require.NotEqual(t, 0, uidOf(t, filepath.Join(dir, "pg")), "PostgreSQL refuses to run as root")
+	require.NotEqual(t, 0, uidOf(t, filepath.Join(dir, "pg")), "PostgreSQL cannot run as root")
 }
 
 func TestLoopbackAsksForThePassword(t *testing.T) {
@@ -147,13 +146,13 @@ func TestRestartKeepsDataAndPassword(t *testing.T) {
 	t.Parallel()
 	o := Options{DataDir: newDir(t), TCP: true, Durable: true}
 	first := startServer(t, o)
-	remember(t, first.DSN())
+	writeMarker(t, first.DSN())
 	stopServer(t, first)
 	require.NoError(t, first.Err())
 	require.NoError(t, first.Stop(testContext(t)), "a second Stop does nothing")
 
 	second := startServer(t, o)
-	require.Equal(t, "kept", recall(t, second))
+	require.Equal(t, "kept", readMarker(t, second))
 	require.Equal(t, first.password, second.password)
 }
 
@@ -161,27 +160,26 @@ func TestLostPasswordFileIsReplaced(t *testing.T) {
 	t.Parallel()
 	o := Options{DataDir: newDir(t), TCP: true}
 	first := startServer(t, o)
-	remember(t, first.DSN())
+	writeMarker(t, first.DSN())
 	stopServer(t, first)
 	require.NoError(t, os.Remove(filepath.Join(o.DataDir, "password")))
 
 	second := startServer(t, o)
-	require.Equal(t, "kept", recall(t, second))
+	require.Equal(t, "kept", readMarker(t, second))
 	require.NotEqual(t, first.password, second.password)
 	stopServer(t, second)
-	require.Equal(t, "kept", recall(t, startServer(t, o)))
+	require.Equal(t, "kept", readMarker(t, startServer(t, o)))
 }
 
 func TestKilledPostgresIsReportedAndRecovers(t *testing.T) {
 	t.Parallel()
 	o := Options{DataDir: newDir(t), TCP: true, Durable: true}
 	first := startServer(t, o)
-	remember(t, first.DSN())
+	writeMarker(t, first.DSN())
 	pf, err := readPIDFile(filepath.Join(o.DataDir, "pg"))
 	require.NoError(t, err)
 	require.Equal(t, first.PID(), pf.pid)
-	// A backend at work notices late that its postmaster is gone, and until then keeps
-	// the next one from starting, at whatever port.
+	// A busy backend is slow to notice that its postmaster died, and until then prevents a restart on any port.
 	conn, err := pgx.Connect(t.Context(), first.DSN())
 	require.NoError(t, err)
 	busy := make(chan struct{})
@@ -202,7 +200,7 @@ func TestKilledPostgresIsReportedAndRecovers(t *testing.T) {
 
 	o.PreferPort = first.Port()
 	second := startServer(t, o)
-	require.Equal(t, "kept", recall(t, second))
+	require.Equal(t, "kept", readMarker(t, second))
 	require.Equal(t, first.DSN(), second.DSN(), "clients find it again")
 }
 
@@ -221,7 +219,7 @@ func TestKilledLauncherLosesNothing(t *testing.T) {
 	t.Parallel()
 	o := Options{DataDir: newDir(t), TCP: true, Durable: true}
 	cmd, pid, dsn := startLauncher(t, o.DataDir)
-	remember(t, dsn)
+	writeMarker(t, dsn)
 	_, err := Start(testContext(t), o)
 	require.ErrorIs(t, err, ErrLocked)
 	require.ErrorContains(t, err, "process "+strconv.Itoa(cmd.Process.Pid)+" ")
@@ -230,7 +228,7 @@ func TestKilledLauncherLosesNothing(t *testing.T) {
 	_ = cmd.Wait()
 	s := startServer(t, o)
 	require.NotEqual(t, pid, s.PID())
-	require.Equal(t, "kept", recall(t, s))
+	require.Equal(t, "kept", readMarker(t, s))
 	require.False(t, isPostmasterOf(pid, filepath.Join(o.DataDir, "pg")))
 }
 
@@ -262,7 +260,7 @@ func TestStalePIDFile(t *testing.T) {
 
 	o := Options{DataDir: newDir(t), Durable: true}
 	first := startServer(t, o)
-	remember(t, first.DSN())
+	writeMarker(t, first.DSN())
 	stopServer(t, first)
 	pgdata := filepath.Join(o.DataDir, "pg")
 	for name, line := range map[string]string{
@@ -282,7 +280,7 @@ func TestStalePIDFile(t *testing.T) {
 		}
 		s, err := Start(testContext(t), o)
 		require.NoError(t, err, name)
-		require.Equal(t, "kept", recall(t, s), name)
+		require.Equal(t, "kept", readMarker(t, s), name)
 		stopServer(t, s)
 	}
 	require.NoError(t, sleeper.Process.Signal(syscall.Signal(0)), "the other process was left alone")
@@ -344,7 +342,7 @@ func TestUnfinishedInitIsRedone(t *testing.T) {
 func TestOwnerOfTheDirectoryRunsTheServer(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
-		t.Skip("needs root to give a folder away")
+		t.Skip("changing a directory's owner requires root")
 	}
 	dir := newDir(t)
 	require.NoError(t, os.Mkdir(dir, 0o700))
@@ -367,7 +365,7 @@ func TestClosedDirectories(t *testing.T) {
 	closed := filepath.Join(newDir(t), "closed")
 	require.NoError(t, os.MkdirAll(closed, 0o700))
 	_, err := Start(testContext(t), Options{DataDir: filepath.Join(closed, "data")})
-	require.ErrorContains(t, err, "chmod o+x "+filepath.Dir(closed), "a parent is not ours to open")
+	require.ErrorContains(t, err, "chmod o+x "+filepath.Dir(closed), "parent permissions are unchanged")
 }
 
 func TestFailedStartQuotesTheLog(t *testing.T) {
@@ -376,7 +374,7 @@ func TestFailedStartQuotesTheLog(t *testing.T) {
 	_, err := Start(testContext(t), o)
 	require.ErrorContains(t, err, `invalid value for parameter "shared_buffers"`)
 	o.Settings = nil
-	require.Equal(t, 1, query[int](t, startServer(t, o).DSN(), "SELECT 1"), "the lock was given back")
+	require.Equal(t, 1, query[int](t, startServer(t, o).DSN(), "SELECT 1"), "the lock was released")
 }
 
 func TestCancelledStartLeavesNothingRunning(t *testing.T) {
@@ -402,7 +400,7 @@ func TestStopAtItsDeadline(t *testing.T) {
 	t.Parallel()
 	o := Options{DataDir: newDir(t), Durable: true}
 	s := startServer(t, o)
-	remember(t, s.DSN())
+	writeMarker(t, s.DSN())
 	ctx, cancel := context.WithCancel(testContext(t))
 	cancel()
 	if err := s.Stop(ctx); err != nil {
@@ -410,7 +408,7 @@ func TestStopAtItsDeadline(t *testing.T) {
 	}
 	<-s.Done()
 	require.NoError(t, s.Err())
-	require.Equal(t, "kept", recall(t, startServer(t, o)))
+	require.Equal(t, "kept", readMarker(t, startServer(t, o)))
 }
 
 func TestWriteDSN(t *testing.T) {
@@ -434,10 +432,10 @@ func TestWriteDSN(t *testing.T) {
 func TestRefusedOptions(t *testing.T) {
 	t.Parallel()
 	for name, o := range map[string]Options{
-		"no data directory":                 {},
-		"setting port is the launcher's":    {DataDir: "x", Settings: map[string]string{"port": "5432"}},
-		"setting fsync=off contradicts":     {DataDir: "x", Durable: true, Settings: map[string]string{"fsync": "off"}},
-		"has no programs postgres and init": {DataDir: "x", BinDir: t.TempDir()},
+		"no data directory":                       {},
+		"setting port is managed by the launcher": {DataDir: "x", Settings: map[string]string{"port": "5432"}},
+		"setting fsync=off contradicts":           {DataDir: "x", Durable: true, Settings: map[string]string{"fsync": "off"}},
+		"has no programs postgres and init":       {DataDir: "x", BinDir: t.TempDir()},
 	} {
 		_, err := Start(testContext(t), o)
 		require.ErrorContains(t, err, name)

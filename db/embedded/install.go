@@ -14,11 +14,9 @@ import (
 
 const installPackage = "apt-get install -y --no-install-recommends postgresql"
 
-// EnsureBinaries is FindBinaries that may install. When nothing is found and
-// the process is root on Debian (or a distribution made of it) it installs the
-// package postgresql, having told the package not to create its default
-// cluster, and writes to log what it does. Elsewhere it returns an error that
-// matches ErrNoBinaries and holds the command to run. It removes nothing, ever.
+// EnsureBinaries is like FindBinaries, but may install the programs. If none are found and the process is root on
+// Debian or a derivative, it installs the postgresql package without a default cluster and reports progress to log.
+// Otherwise it returns an error that matches ErrNoBinaries and includes the command to run. It never removes anything.
 func EnsureBinaries(ctx context.Context, explicit string, log io.Writer) (dir string, err error) {
 	dir, err = FindBinaries(explicit)
 	if !errors.Is(err, ErrNoBinaries) {
@@ -29,7 +27,7 @@ func EnsureBinaries(ctx context.Context, explicit string, log io.Writer) (dir st
 		return "", fmt.Errorf("%w; install them with: %s", ErrNoBinaries, in.command())
 	}
 	if err := in.install(ctx); err != nil {
-		return "", fmt.Errorf("install PostgreSQL: %w; try by hand: %s", err, installPackage)
+		return "", fmt.Errorf("install PostgreSQL: %w; try manually: %s", err, installPackage)
 	}
 	return FindBinaries("")
 }
@@ -39,7 +37,7 @@ type installer struct {
 	root, debian bool
 	// conf decides whether Debian creates its default cluster.
 	conf string
-	// lists is apt's folder of package lists.
+	// lists is apt's directory of package lists.
 	lists string
 	run   func(ctx context.Context, name string, args ...string) error
 	has   func(program string) bool
@@ -63,7 +61,7 @@ func hostInstaller(log io.Writer) installer {
 	return in
 }
 
-// command is what a person would have to type on this host.
+// command returns the manual installation command for this host.
 func (in installer) command() string {
 	switch {
 	case in.debian && in.root:
@@ -77,12 +75,12 @@ func (in installer) command() string {
 	case in.has("brew"):
 		return "brew install postgresql@17"
 	}
-	return "the package manager of this system (PostgreSQL 15 or newer), then name the folder of its programs in PG_BINDIR"
+	return "the package manager of this system (PostgreSQL 15 or newer), then name the directory of its programs in PG_BINDIR"
 }
 
 func (in installer) install(ctx context.Context) error {
-	in.say("no PostgreSQL server programs found; installing the package postgresql")
-	in.say("%s: create_main_cluster = false, so that no default cluster is created", in.conf)
+	in.logf("no PostgreSQL server programs found; installing the package postgresql")
+	in.logf("%s: create_main_cluster = false, so that no default cluster is created", in.conf)
 	if err := noDefaultCluster(in.conf); err != nil {
 		return err
 	}
@@ -95,7 +93,7 @@ func (in installer) install(ctx context.Context) error {
 	if err == nil || ctx.Err() != nil {
 		return err
 	}
-	in.say("installation failed (%v); trying again with fresh package lists", err)
+	in.logf("installation failed (%v); trying again with fresh package lists", err)
 	if err := in.apt(ctx, "update"); err != nil {
 		return err
 	}
@@ -107,7 +105,7 @@ func (in installer) aptInstall(ctx context.Context) error {
 }
 
 func (in installer) apt(ctx context.Context, args ...string) error {
-	in.say("running: apt-get %s", strings.Join(args, " "))
+	in.logf("running: apt-get %s", strings.Join(args, " "))
 	args = append([]string{"-o", "DPkg::Lock::Timeout=120"}, args...)
 	if err := in.run(ctx, "apt-get", args...); err != nil {
 		return fmt.Errorf("apt-get: %w", err)
@@ -127,7 +125,7 @@ func (in installer) haveLists() bool {
 	return len(found) > 0
 }
 
-func (in installer) say(format string, args ...any) {
+func (in installer) logf(format string, args ...any) {
 	_, _ = fmt.Fprintf(in.log, "regent: "+format+"\n", args...)
 }
 

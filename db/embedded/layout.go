@@ -31,12 +31,11 @@ func layoutOf(root string) layout {
 type account struct {
 	uid, gid uint32
 	name     string
-	// other says that it is not the user of this process, which is root then.
+	// other is true when this process is root and PostgreSQL runs as a different user.
 	other bool
 }
 
-// openDataDir creates the data directory, decides whose server runs there and
-// takes the lock.
+// openDataDir creates the data directory, chooses the account and takes the lock.
 func (l *launcher) openDataDir() error {
 	root, err := makeDataDir(l.opts.DataDir)
 	if err != nil {
@@ -53,9 +52,8 @@ func (l *launcher) openDataDir() error {
 	return err
 }
 
-// makeDataDir creates dir with its parents and returns its path without
-// symbolic links, which is how the kernel names a process's folder. As root the
-// new folders are searchable, since another user has to pass them.
+// makeDataDir creates dir and its parents, and resolves symbolic links so that the path matches what the kernel reports
+// for a process. Directories created as root are searchable, because another user must traverse them.
 func makeDataDir(dir string) (string, error) {
 	abs, err := filepath.Abs(dir)
 	if err != nil {
@@ -95,9 +93,8 @@ func makeDir(dir string, last bool) error {
 	return os.Chmod(dir, mode)
 }
 
-// chooseAccount names the user that runs PostgreSQL, which refuses to run as
-// root: the owner of the cluster or of the data directory, else postgres, else
-// nobody.
+// chooseAccount selects the user that runs PostgreSQL, which cannot run as root: the owner of the cluster or data
+// directory, then postgres, then nobody.
 func chooseAccount(l layout) (account, error) {
 	if uid := os.Geteuid(); uid != 0 {
 		return account{uid: uint32(uid), gid: uint32(os.Getegid()), name: userName(uid)}, nil
@@ -142,12 +139,12 @@ func ownerOf(path string) (uid, gid uint32, err error) {
 	return sys.Uid, sys.Gid, nil
 }
 
-// openForAccount makes sure that the account can reach the data directory. The
-// directory itself is ours to open, its parents are not.
+// openForAccount ensures that the account can reach the data directory. It may change the mode of the directory, but
+// not of its parents.
 func (l *launcher) openForAccount() error {
 	st, err := os.Stat(l.root)
 	if err != nil {
-		return fmt.Errorf("look at the data directory: %w", err)
+		return fmt.Errorf("inspect the data directory: %w", err)
 	}
 	if l.account.other && !canSearch(st, l.account) {
 		l.opts.Log.Info("data directory opened for the server's user", "dir", l.root, "user", l.account.name)
@@ -158,8 +155,7 @@ func (l *launcher) openForAccount() error {
 	return checkSearchable(l.root, l.account)
 }
 
-// checkSearchable names the first folder on the way to dir that the account
-// cannot pass.
+// checkSearchable reports the first directory on the path to dir that the account cannot traverse.
 func checkSearchable(dir string, a account) error {
 	if !a.other {
 		return nil
@@ -172,11 +168,11 @@ func checkSearchable(dir string, a account) error {
 	for _, d := range way {
 		st, err := os.Stat(d)
 		if err != nil {
-			return fmt.Errorf("look at %q: %w", d, err)
+			return fmt.Errorf("inspect %q: %w", d, err)
 		}
 		if !canSearch(st, a) {
-			return fmt.Errorf("user %s, who has to run PostgreSQL instead of root, may not enter %q on the way to %q: "+
-				"choose another folder or run: chmod o+x %s", a.name, d, dir, d)
+			return fmt.Errorf("PostgreSQL must run as user %s instead of root, but that user cannot enter %q on the path to %q: "+
+				"choose another directory or run: chmod o+x %s", a.name, d, dir, d)
 		}
 	}
 	return nil
@@ -196,8 +192,8 @@ func canSearch(st fs.FileInfo, a account) bool {
 	return st.Mode()&0o001 != 0
 }
 
-// takeLock holds the data directory for this process. The kernel lets go of the
-// lock when the process dies, however it dies; postgres does not inherit it.
+// takeLock locks the data directory. The kernel releases the lock when this process exits; postgres does not inherit
+// it.
 func takeLock(path string) (*os.File, error) {
 	f, err := openOwned(path, os.O_RDWR|os.O_CREATE)
 	if err != nil {
@@ -217,8 +213,7 @@ func takeLock(path string) (*os.File, error) {
 	return f, nil
 }
 
-// openOwned opens a file of mode 0600 that belongs to the owner of its folder,
-// so that root and that owner can take turns.
+// openOwned opens a file of mode 0600 owned by the owner of its directory, so that both root and that user can use it.
 func openOwned(path string, flag int) (*os.File, error) {
 	f, err := os.OpenFile(path, flag|syscall.O_NOFOLLOW, 0o600)
 	if err != nil {
@@ -242,25 +237,24 @@ func giveToOwner(f *os.File, dir string) error {
 	return f.Chown(int(uid), int(gid))
 }
 
-// makePrivate creates a folder of mode 0700 that belongs to the account.
+// makePrivate creates a directory of mode 0700 that belongs to the account.
 func (l *launcher) makePrivate(dir string) error {
 	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
 		return fmt.Errorf("create %q: %w", dir, err)
 	}
 	if l.account.other {
 		if err := os.Lchown(dir, int(l.account.uid), int(l.account.gid)); err != nil {
-			return fmt.Errorf("give %q to user %s: %w", dir, l.account.name, err)
+			return fmt.Errorf("change the owner of %q to %s: %w", dir, l.account.name, err)
 		}
 	}
 	if err := os.Chmod(dir, 0o700); err != nil {
-		return fmt.Errorf("close %q to others: %w", dir, err)
+		return fmt.Errorf("restrict permissions of %q: %w", dir, err)
 	}
 	return nil
 }
 
-// makeSocketDir makes run/, or a short temporary folder in its stead. Sockets
-// of a server that was killed go: their lock files may name a process number
-// that is in use again.
+// makeSocketDir creates run/, or a temporary directory with a shorter path. It removes the sockets of a killed server,
+// because their lock files may name a reused process id.
 func (l *launcher) makeSocketDir() error {
 	if err := l.makePrivate(l.run); err != nil {
 		return err
@@ -279,7 +273,7 @@ func (l *launcher) makeSocketDir() error {
 	}
 	dir, err := os.MkdirTemp(parent, "regent-pg-")
 	if err != nil {
-		return fmt.Errorf("create a short socket folder: %w", err)
+		return fmt.Errorf("create a short socket directory: %w", err)
 	}
 	l.socketDir = dir
 	return l.makePrivate(dir)

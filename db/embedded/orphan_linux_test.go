@@ -9,12 +9,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestOrphanIsStopped runs a server that nothing binds to a launcher's life.
+// A server that outlived its launcher is stopped by the next start.
 func TestOrphanIsStopped(t *testing.T) {
 	t.Parallel()
 	o := Options{DataDir: newDir(t), TCP: true, Durable: true, Log: slog.New(slog.DiscardHandler)}
 	first := startServer(t, o)
-	remember(t, first.DSN())
+	writeMarker(t, first.DSN())
 	stopServer(t, first)
 
 	l, err := newLauncher(testContext(t), o)
@@ -32,5 +32,5 @@ func TestOrphanIsStopped(t *testing.T) {
 
 	s := startServer(t, o)
 	require.NoError(t, <-reaped, "a fast shutdown ends with status 0")
-	require.Equal(t, "kept", recall(t, s))
+	require.Equal(t, "kept", readMarker(t, s))
 }

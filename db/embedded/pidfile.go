@@ -13,14 +13,13 @@ import (
 	"time"
 )
 
-// pidFile is what postmaster.pid says: the process on line 1, its state on
-// line 8.
+// pidFile holds the process id (line 1) and state (line 8) of postmaster.pid.
 type pidFile struct {
 	pid   int
 	state string
 }
 
-var errPIDFile = errors.New("postmaster.pid cannot be read as one")
+var errPIDFile = errors.New("postmaster.pid is malformed")
 
 func pidPath(pgdata string) string { return filepath.Join(pgdata, "postmaster.pid") }
 
@@ -36,16 +35,15 @@ func readPIDFile(pgdata string) (pidFile, error) {
 	if err != nil || pid == 0 {
 		return pidFile{}, errPIDFile
 	}
-	pf := pidFile{pid: max(pid, -pid)} // a single-user backend writes its negative
+	pf := pidFile{pid: max(pid, -pid)} // a single-user backend writes a negative id
 	if len(lines) >= 8 {
 		pf.state = strings.TrimSpace(lines[7])
 	}
 	return pf, nil
 }
 
-// clearPrevious deals with what an earlier launcher left: a server that still
-// runs is stopped, a file about a process that is not that server is defused.
-// A file whose process is gone is left to postgres, which also looks for
+// clearPrevious cleans up after an earlier launcher. It stops a server that is still running, and rewrites a pid file
+// that names an unrelated process. If the process is gone, the file is left to postgres, which also checks for
 // surviving backends.
 func (l *launcher) clearPrevious(ctx context.Context) error {
 	pf, err := l.previous(ctx)
@@ -64,7 +62,7 @@ func (l *launcher) clearPrevious(ctx context.Context) error {
 			return err
 		}
 	}
-	return l.disown(pf.pid)
+	return l.rewriteStalePIDFile(pf.pid)
 }
 
 // previous reads postmaster.pid, twice when a server may be writing it.
@@ -95,12 +93,10 @@ func (l *launcher) stopOrphan(ctx context.Context, pid int) error {
 	return fmt.Errorf("the orphan server %d does not stop", pid)
 }
 
-// disown rewrites a postmaster.pid that names a living process which is no
-// server of ours (the number was used again, or nobody reaped the server).
-// postgres would take that process for a server. It ignores its own parent, so
-// our number goes in, and the lines that it needs for finding surviving
-// backends stay.
-func (l *launcher) disown(pid int) error {
+// rewriteStalePIDFile rewrites a postmaster.pid that names a reused process id or a zombie, which postgres would
+// mistake for a running server. postgres ignores its parent's id, so that is written instead. The lines needed to find
+// surviving backends are kept.
+func (l *launcher) rewriteStalePIDFile(pid int) error {
 	text, err := os.ReadFile(pidPath(l.pgdata))
 	if errors.Is(err, fs.ErrNotExist) || err == nil && !exists(pid) {
 		return nil
@@ -121,13 +117,13 @@ func (l *launcher) disown(pid int) error {
 	return nil
 }
 
-// exists also counts processes of others and those that nobody reaped.
+// exists also counts zombies and other users' processes.
 func exists(pid int) bool {
 	err := syscall.Kill(pid, 0)
 	return err == nil || errors.Is(err, syscall.EPERM)
 }
 
-var errPollTimeout = errors.New("not in time")
+var errPollTimeout = errors.New("timed out")
 
 // poll waits until ok, at most for the given time (errPollTimeout) or until ctx
 // ends (its error).

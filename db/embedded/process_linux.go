@@ -9,8 +9,8 @@ import (
 	"syscall"
 )
 
-// childAttributes let a child run as the account, outside the terminal's
-// process group (so that ctrl-C reaches only us) and not longer than we do.
+// childAttributes run a child as the account, outside the terminal's process group (so that Ctrl-C reaches only the
+// launcher), and stop it when the launcher exits.
 func childAttributes(a account) *syscall.SysProcAttr {
 	attr := &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGINT}
 	if a.other {
@@ -19,9 +19,8 @@ func childAttributes(a account) *syscall.SysProcAttr {
 	return attr
 }
 
-// isPostmasterOf says whether the process is a postmaster that runs on pgdata.
-// A backend rewrites its command line to "postgres: ...", and a process that
-// ended without being reaped has none.
+// isPostmasterOf reports whether the process is a postmaster that runs on pgdata. A backend rewrites its command line
+// to "postgres: ...", and a process that ended without being reaped has none.
 func isPostmasterOf(pid int, pgdata string) bool {
 	line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
 	if err != nil {

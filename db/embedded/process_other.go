@@ -10,9 +10,8 @@ import (
 	"syscall"
 )
 
-// childAttributes let a child run as the account and outside the terminal's
-// process group, so that ctrl-C reaches only us. These systems cannot bind its
-// life to ours; the next start stops what is left.
+// childAttributes run a child as the account and outside the terminal's process group, so that Ctrl-C reaches only the
+// launcher. These systems have no parent-death signal, so the next start stops any orphan.
 func childAttributes(a account) *syscall.SysProcAttr {
 	attr := &syscall.SysProcAttr{Setsid: true}
 	if a.other {
@@ -21,7 +20,7 @@ func childAttributes(a account) *syscall.SysProcAttr {
 	return attr
 }
 
-// isPostmasterOf says whether the process is a postmaster that runs on pgdata.
+// isPostmasterOf reports whether the process is a postmaster that runs on pgdata.
 func isPostmasterOf(pid int, pgdata string) bool {
 	out, err := exec.Command("ps", "-ww", "-p", strconv.Itoa(pid), "-o", "command=").Output()
 	if err != nil {

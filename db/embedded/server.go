@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	// maxLog is the size in bytes above which a start puts the log aside.
+	// maxLog is the size in bytes above which the log is rotated at startup.
 	maxLog = 16 << 20
 	// quotedLines and quotedBytes bound what an error quotes of the log.
 	quotedLines = 15
@@ -37,13 +37,13 @@ type Server struct {
 	logFrom                     int64
 	process                     *os.Process
 	stopping                    atomic.Bool
-	// exited is closed when the process is reaped, done when its lock and
-	// its temporary folder are given back, too; err is set before both.
+	// exited is closed when the process is reaped, and done when its lock and temporary directory are also released.
+	// err is set before both.
 	exited, done chan struct{}
 	err          error
 }
 
-// bootError is a server that ended before it was ready.
+// bootError reports that the server exited before it was ready.
 type bootError struct {
 	cause error
 	log   string
@@ -58,8 +58,8 @@ func (e *bootError) Error() string {
 
 func (e *bootError) Unwrap() error { return e.cause }
 
-// portTaken and leftovers tell the two failures that another try cures. The
-// server's messages are in English, since the launcher sets lc_messages.
+// portTaken and leftovers detect the two failures that a retry can fix. Server messages are in English, because the
+// launcher sets lc_messages.
 func (e *bootError) portTaken() bool {
 	return strings.Contains(e.log, "could not create any TCP/IP sockets") ||
 		strings.Contains(e.log, "Address already in use")
@@ -69,11 +69,10 @@ func (e *bootError) leftovers() bool {
 	return strings.Contains(e.log, "pre-existing shared memory block")
 }
 
-// start launches until the server is ready or fails for a lasting reason.
+// start retries launch until the server is ready or fails permanently.
 func (l *launcher) start(ctx context.Context) (*Server, error) {
 	deadline := time.Now().Add(leftoverGrace)
-	// Waiting for what a killed server left behind is no reason for another port,
-	// which whoever was connected would have to learn.
+	// Keep the port while waiting for leftover backends, so that clients can reconnect.
 	for attempt := 1; ; {
 		s, err := l.launch(ctx, attempt)
 		if err == nil {
@@ -154,7 +153,7 @@ func (s *Server) supervise(cmd *exec.Cmd, started chan<- error) {
 	}
 	err = cmd.Wait()
 	if err == nil {
-		err = errors.New("it was shut down by somebody else")
+		err = errors.New("it was shut down externally")
 	}
 	if !s.stopping.Load() {
 		s.err = &bootError{cause: err, log: logSince(s.logPath, s.logFrom)}
@@ -215,8 +214,8 @@ func (l *launcher) arguments(port int) []string {
 	return args
 }
 
-// choosePort asks the kernel, unless there is a wish and it was not refused
-// yet. Without TCP the number only names the socket.
+// choosePort returns the preferred port unless it has already failed, and otherwise asks the kernel. Without TCP the
+// number only names the socket.
 func (l *launcher) choosePort(attempt int) (int, error) {
 	if attempt == 1 && l.opts.PreferPort != 0 {
 		return l.opts.PreferPort, nil
@@ -229,7 +228,7 @@ func (l *launcher) choosePort(attempt int) (int, error) {
 	return ln.Addr().(*net.TCPAddr).Port, nil
 }
 
-// openLog appends to the log and returns where this start begins in it.
+// openLog opens the log for appending and returns its current size.
 func openLog(path string) (*os.File, int64, error) {
 	if st, err := os.Lstat(path); err == nil && st.Size() > maxLog {
 		_ = os.Rename(path, path+".1")
@@ -292,10 +291,10 @@ func (s *Server) WriteDSN(path string) error {
 	return nil
 }
 
-// BinDir is the folder of the server programs in use.
+// BinDir is the directory of the server programs in use.
 func (s *Server) BinDir() string { return s.binDir }
 
-// PID is the number of the postmaster process.
+// PID returns the process id of the postmaster.
 func (s *Server) PID() int { return s.process.Pid }
 
 // Port is the number of the loopback port; without Options.TCP it only names the
@@ -309,8 +308,8 @@ func (s *Server) Done() <-chan struct{} { return s.done }
 // LogPath is the file that the server logs to.
 func (s *Server) LogPath() string { return s.logPath }
 
-// Err is nil while the server runs and after Stop. When the server ended by
-// itself it says how, with the end of its log.
+// Err returns nil while the server runs and after Stop. After an unexpected exit it returns the cause and the end of
+// the log.
 func (s *Server) Err() error {
 	select {
 	case <-s.done:
@@ -320,10 +319,9 @@ func (s *Server) Err() error {
 	}
 }
 
-// Stop ends the server: fast, which disconnects the clients and writes a
-// checkpoint, and at once when ctx ends first. It then returns an error that
-// matches ctx.Err(), though the server has ended and nothing committed is lost.
-// On a server that has ended already it does nothing. Give ctx a deadline.
+// Stop performs a fast shutdown, which disconnects clients and writes a checkpoint. If ctx ends first, it switches to
+// an immediate shutdown and returns an error that matches ctx.Err(); committed data is not lost. It does nothing if the
+// server has already exited. ctx should have a deadline.
 func (s *Server) Stop(ctx context.Context) error {
 	return s.stop(ctx, s.done)
 }
@@ -343,9 +341,9 @@ func (s *Server) stop(ctx context.Context, ended <-chan struct{}) error {
 	}
 	select {
 	case <-ended:
-		return fmt.Errorf("stop PostgreSQL: cut short, it recovers on the next start: %w", ctx.Err())
+		return fmt.Errorf("stop PostgreSQL: shutdown interrupted, recovery will run on the next start: %w", ctx.Err())
 	case <-time.After(quitGrace):
-		return fmt.Errorf("stop PostgreSQL: process %d does not end: %w", s.PID(), ctx.Err())
+		return fmt.Errorf("stop PostgreSQL: process %d did not exit: %w", s.PID(), ctx.Err())
 	}
 }
 

@@ -7,10 +7,9 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// PlainIDs makes a connection write and read ids as the 16 bytes that they are, and
-// write lists of ids and of optional texts without reflection. Left alone pgx goes
-// through the text of each id, which costs more than the rest of a call of many small
-// messages.
+// PlainIDs makes a connection encode and decode UUIDs directly as 16 bytes, and encode lists of UUIDs and optional
+// strings without reflection. By default pgx converts each UUID to text, which dominates the cost of a call with many
+// small messages.
 func PlainIDs(types *pgtype.Map) {
 	plain := &pgtype.Type{Name: "uuid", OID: pgtype.UUIDOID, Codec: plainIDs{}}
 	types.RegisterType(plain)
@@ -44,7 +43,7 @@ func (encodeID) Encode(value any, buf []byte) ([]byte, error) {
 
 type scanID struct{}
 
-// Scan leaves the target as it is for NULL, as an id itself does.
+// Scan leaves the target unchanged for NULL, as uuid.UUID does.
 func (scanID) Scan(src []byte, target any) error {
 	if src == nil {
 		return nil

@@ -8,8 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestPlainIDs compares with what pgx does by itself, byte for byte, in both
-// formats: lists, missing ones, missing elements, and ids that are null.
+// The codec matches the pgx default byte for byte in both formats, including nil lists, nil elements and NULL ids.
 func TestPlainIDs(t *testing.T) {
 	t.Parallel()
 	own, ours := pgtype.NewMap(), pgtype.NewMap()

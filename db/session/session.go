@@ -1,9 +1,7 @@
-// Package session owns the few things that the server asks of a database
-// session and that are no call of a stored function: hearing and telling of
-// pushes on a notification channel, the connection limit, whether the server behind a
-// connection takes writes, and the end of a call whose connection was lost.
+// Package session implements the database operations that are not stored function calls: LISTEN and NOTIFY, reading the
+// connection limit, checking that the server is writable, and terminating a call whose connection was lost.
 //
-// It must never read or write a table.
+// It never reads or writes a table.
 package session
 
 import (
@@ -34,7 +32,7 @@ func MaxConnections(ctx context.Context, config *pgx.ConnConfig) (int, error) {
 	return limit, nil
 }
 
-// ErrReadOnly says that the server answers but takes no writes.
+// ErrReadOnly reports that the server is reachable but read-only.
 var ErrReadOnly = errors.New("the database takes no writes")
 
 // Writable makes a round trip and reports ErrReadOnly on a standby or a
@@ -51,7 +49,7 @@ func Writable(ctx context.Context, conn *pgx.Conn) error {
 	return nil
 }
 
-// Notify tells every listener, in one statement that stands alone.
+// Notify notifies all listeners in one standalone statement.
 func Notify(ctx context.Context, conn *pgx.Conn, payloads []string) error {
 	_, err := conn.Exec(ctx, "SELECT pg_catalog.pg_notify($1, p) FROM unnest($2::text[]) AS p", Channel, payloads)
 	if err != nil {
@@ -60,20 +58,18 @@ func Notify(ctx context.Context, conn *pgx.Conn, payloads []string) error {
 	return nil
 }
 
-// endPoll is how often End and AwaitCalls look.
+// endPoll is the polling interval of End and AwaitCalls.
 const endPoll = 10 * time.Millisecond
 
-// End ends the session of a backend whose connection is at least age old and
-// was lost, and returns when its process has gone: nothing that was sent to it
-// can happen any more. A process that is not ours, or newer, is left alone.
+// End terminates the backend of a lost connection that is at least age old, and waits for it to exit, so that nothing
+// sent to it can still commit. It ignores a backend that is newer or is not ours.
 func End(ctx context.Context, conn *pgx.Conn, pid uint32, age time.Duration) error {
 	return poll(ctx, conn, `SELECT pg_catalog.count(pg_catalog.pg_terminate_backend(a.pid)) FROM pg_catalog.pg_stat_activity a
 		WHERE a.pid = $1 AND a.usename = session_user AND a.datname = pg_catalog.current_database()
 		AND a.backend_start <= pg_catalog.clock_timestamp() - pg_catalog.make_interval(secs => $2)`, int32(pid), age.Seconds())
 }
 
-// AwaitCalls returns when every call of our role that matches the pattern, and
-// that was under way when it began, has ended.
+// AwaitCalls waits for the calls of the current role that match the pattern and are already running.
 func AwaitCalls(ctx context.Context, conn *pgx.Conn, pattern string) error {
 	var began time.Time
 	if err := conn.QueryRow(ctx, "SELECT pg_catalog.clock_timestamp()").Scan(&began); err != nil {
@@ -84,7 +80,7 @@ func AwaitCalls(ctx context.Context, conn *pgx.Conn, pattern string) error {
 		AND a.state <> 'idle' AND a.query LIKE $1 AND a.xact_start <= $2`, pattern, began)
 }
 
-// poll runs a query until it counts nothing.
+// poll repeats a query until it returns zero.
 func poll(ctx context.Context, conn *pgx.Conn, query string, args ...any) error {
 	for {
 		var left int64
@@ -102,21 +98,20 @@ func poll(ctx context.Context, conn *pgx.Conn, query string, args ...any) error 
 	}
 }
 
-// Listener hears notifications over one dedicated connection.
+// Listener receives notifications on a dedicated connection.
 type Listener struct {
 	Config *pgx.ConnConfig
-	// Connected is called after each (re)connection, when nothing can be missed
-	// any more; whatever was told before may have been. Its ctx ends with the connection.
+	// Connected is called each time listening starts or resumes. Earlier notifications may have been missed. Its ctx
+	// ends with the connection.
 	Connected func(ctx context.Context)
 	Heard     func(payload string)
-	Lost      func(err error) // the connection broke; another one is tried
+	Lost      func(err error) // the connection failed and will be retried
 }
 
-// probeAfter is how long a silent connection is trusted.
+// probeAfter is how long a connection may be idle before it is probed.
 const probeAfter = 5 * time.Second
 
-// Run listens until ctx ends. After a failure it tries again, at first after
-// 100 ms, then ever more slowly, at most every 2 s.
+// Run listens until ctx ends. It reconnects after a failure, with a backoff from 100 ms to 2 s.
 func (l Listener) Run(ctx context.Context) {
 	wait := 100 * time.Millisecond
 	for ctx.Err() == nil {
@@ -160,8 +155,7 @@ func (l Listener) once(ctx context.Context) error {
 	}
 }
 
-// next hands over one notification, or probes a connection that was silent for
-// long: a half-open socket never fails by itself.
+// next delivers one notification or probes an idle connection, because a half-open socket never fails by itself.
 func (l Listener) next(ctx context.Context, conn *pgx.Conn) error {
 	waiting, cancel := context.WithTimeout(ctx, probeAfter)
 	defer cancel()

@@ -29,7 +29,7 @@ func TestMaxConnections(t *testing.T) {
 	require.Positive(t, limit)
 }
 
-func TestWritableTellsAReadOnlyDatabase(t *testing.T) {
+func TestWritableDetectsReadOnlyDatabase(t *testing.T) {
 	t.Parallel()
 	db := dbtest.NewEmpty(t)
 	require.NoError(t, Writable(t.Context(), connection(t, db)))
@@ -38,7 +38,7 @@ func TestWritableTellsAReadOnlyDatabase(t *testing.T) {
 	require.ErrorIs(t, Writable(t.Context(), connection(t, db)), ErrReadOnly)
 }
 
-func TestListenerComesBack_F046(t *testing.T) {
+func TestListenerReconnects(t *testing.T) {
 	t.Parallel()
 	db := dbtest.NewEmpty(t)
 	config := db.Pool.Config().ConnConfig.Copy()

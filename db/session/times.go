@@ -6,36 +6,34 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// Earliest and Latest are the times that stand for all before and after them,
-// infinity among these: RFC 3339 knows years of four digits only. The functions
-// show the same (queen._shown_time).
+// Earliest and Latest are the bounds to which times, including infinity, are clamped, because RFC 3339 allows only
+// four-digit years. The stored functions use the same bounds.
 var (
 	Earliest = time.Date(1, 1, 2, 0, 0, 0, 0, time.UTC)
 	Latest   = time.Date(9999, 12, 31, 0, 0, 0, 0, time.UTC)
 )
 
-// HoldTimes makes a connection read every stored time as one between Earliest
-// and Latest. Somebody may have written another into a row by hand; that must
-// fail no call.
+// HoldTimes makes a connection clamp every time it reads to between Earliest and Latest, so that a manually edited row
+// cannot make a call fail.
 func HoldTimes(types *pgtype.Map) {
-	held := &pgtype.Type{Name: "timestamptz", OID: pgtype.TimestamptzOID, Codec: &heldTimes{}}
+	held := &pgtype.Type{Name: "timestamptz", OID: pgtype.TimestamptzOID, Codec: &clampedTimes{}}
 	types.RegisterType(held)
 	types.RegisterType(&pgtype.Type{Name: "_timestamptz", OID: pgtype.TimestamptzArrayOID, Codec: &pgtype.ArrayCodec{ElementType: held}})
 }
 
-// heldTimes is the codec of timestamptz with times held.
-type heldTimes struct{ pgtype.TimestamptzCodec }
+// clampedTimes is a timestamptz codec that clamps values.
+type clampedTimes struct{ pgtype.TimestamptzCodec }
 
-func (c *heldTimes) PlanScan(types *pgtype.Map, oid uint32, format int16, target any) pgtype.ScanPlan {
+func (c *clampedTimes) PlanScan(types *pgtype.Map, oid uint32, format int16, target any) pgtype.ScanPlan {
 	if _, ok := target.(pgtype.TimestamptzScanner); !ok {
-		return nil // pgx comes again with one that wraps the target
+		return nil // pgx retries with a plan that wraps the target
 	}
-	return holdScan{c.TimestamptzCodec.PlanScan(types, oid, format, &pgtype.Timestamptz{})}
+	return clampScan{c.TimestamptzCodec.PlanScan(types, oid, format, &pgtype.Timestamptz{})}
 }
 
-type holdScan struct{ pgtype.ScanPlan }
+type clampScan struct{ pgtype.ScanPlan }
 
-func (p holdScan) Scan(src []byte, target any) error {
+func (p clampScan) Scan(src []byte, target any) error {
 	var read pgtype.Timestamptz
 	if err := p.ScanPlan.Scan(src, &read); err != nil {
 		return err

@@ -1,9 +1,8 @@
--- Arrays that are no lists: every public function refuses them in every argument, and writes nothing (P-26, design 7).
+-- Every public function rejects an array that is not a plain list, in any argument, and writes nothing.
 -- Run with: psql -v ON_ERROR_STOP=1 -f sql/tests/array_arguments.sql (on a migrated database).
 BEGIN;
 
--- A call of a function with one element in every array, but p_odd in the argument p_at, and something in every argument that
--- has no default.
+-- Builds a call with p_odd as argument p_at, one element in every other array and a value for every required argument.
 CREATE FUNCTION pg_temp.call(p_function oid, p_at integer, p_odd text) RETURNS text LANGUAGE sql AS $$
     SELECT format('SELECT count(*) FROM queen.%I(%s)', p.proname, string_agg(format('%I => %L::%s', p.proargnames[a.n],
         CASE WHEN t.typcategory <> 'A' THEN e.value WHEN a.n = p_at THEN replace(p_odd, 'x', e.value) ELSE '{' || e.value || '}' END,
@@ -43,14 +42,14 @@ BEGIN
                 EXECUTE pg_temp.call(r.oid, r.n, v_odd);
                 v_bad := v_bad || format(E'\n%s(%s => %s) is accepted', r.proname, r.arg, v_odd);
             EXCEPTION WHEN OTHERS THEN
-                -- Two elements where the others have one are told by their number in some.
+                -- Some functions report the length mismatch first.
                 IF SQLSTATE <> 'QN400' OR SQLERRM NOT LIKE '%one dimension and begin at 1' AND v_odd <> '{{x},{x}}' THEN
                     v_bad := v_bad || format(E'\n%s(%s => %s): %s %s', r.proname, r.arg, v_odd, SQLSTATE, SQLERRM);
                 END IF;
             END;
         END LOOP;
     END LOOP;
-    ASSERT v_bad = '', 'P-26: ' || v_bad;
+    ASSERT v_bad = '', 'got ' || v_bad;
     ASSERT cardinality(v_tried) > 200 AND v_tried @> ARRAY['log_push_v1', 'log_ack_v1', 'log_partitions_changed_v1', 'log_fetch_v1', 'record_trace_v1'], 'all were tried: ' || v_tried::text;
 END $$;
 

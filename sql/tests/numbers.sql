@@ -1,4 +1,4 @@
--- Every public function, every argument that is a number: the ends of its type raise nothing of PostgreSQL's own.
+-- No numeric argument of a public function raises a raw PostgreSQL error at the limits of its type.
 -- Run with: psql -v ON_ERROR_STOP=1 -f sql/tests/numbers.sql (on a migrated database).
 BEGIN;
 
@@ -53,7 +53,7 @@ BEGIN
             ASSERT v_outcome = '' OR v_outcome ~ '^(QN|40001)', format('%s: %s = %s raises %s', r.routine, r.argument, v_value, v_outcome);
         END LOOP;
     END LOOP;
-    ASSERT v_tried > 60, 'so many were tried: ' || v_tried;
+    ASSERT v_tried > 60, 'number of calls tried: ' || v_tried;
 END $$;
 
 ROLLBACK;

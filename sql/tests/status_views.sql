@@ -1,16 +1,16 @@
--- The views for people: what they say is what the documents say, for their tenant only, and a reader may look (F131).
+-- The status views agree with the JSON documents, show one tenant only and are available to the reader role.
 -- Run with: psql -v ON_ERROR_STOP=1 -f sql/tests/status_views.sql (on a migrated database).
 BEGIN;
 SET LOCAL TimeZone = 'Asia/Kolkata';
 SET LOCAL client_min_messages = warning;
 
--- Two partitions, two groups, a live lease, a lease that is over, a dead letter.
+-- Two partitions, two groups, a live lease, an expired lease, a dead letter.
 DO $$
 DECLARE
     v_lease text;
 BEGIN
     PERFORM queen.push_many_v1('shop.cart', ARRAY(SELECT to_json(n) FROM generate_series(1, 12) n), ARRAY(SELECT CASE WHEN n <= 8 THEN 'a' ELSE 'b' END FROM generate_series(1, 12) n));
-    PERFORM queen.configure_queue_v1('idle.lane');
+    PERFORM queen.configure_queue_v1('idle.west');
     PERFORM queen.pop_v1('shop.cart', 3, 'fast', 'a', p_auto_ack => true, p_subscription_mode => 'all');
     PERFORM queen.pop_v1('shop.cart', 2, 'fast', 'a', p_subscription_mode => 'all');
     SELECT min(p.lease_id) INTO v_lease FROM queen.pop_v1('shop.cart', 1, 'slow', 'b', p_subscription_mode => 'all') p;
@@ -30,31 +30,31 @@ DECLARE
 BEGIN
     SELECT s.* INTO v FROM queen.queue_status s WHERE s.queue = 'shop.cart';
     ASSERT (v.namespace, v.task, v.partitions, v.messages, v.pending, v.processing, v.ready, v.completed, v.dead_letters)
-        = ('shop', 'cart', 2, 12, 9, 2, 7, 2, 1), 'S-11 to S-16 by hand: ' || v::text;
+        = ('shop', 'cart', 2, 12, 9, 2, 7, 2, 1), 'expected counts: ' || v::text;
     ASSERT jsonb_build_object('total', v.messages, 'pending', v.pending, 'processing', v.processing, 'completed', v.completed, 'failed', NULL, 'deadLetter', v.dead_letters)
-        = d -> 'totals', 'F131: the detail says ' || (d -> 'totals')::text;
+        = d -> 'totals', 'the detail says ' || (d -> 'totals')::text;
     ASSERT v.oldest_pending_at = (SELECT min(s.created_at) FROM queen.log_segments s) AND v.lag_seconds = floor(extract(epoch FROM clock_timestamp() - v.oldest_pending_at)),
-        'S-17, S-18: ' || v::text;
+        'got ' || v::text;
     ASSERT v.size_bytes = (SELECT sum(s.bytes) FROM queen.log_segments s) AND v.size_bytes > 12, 'size is that of a recount: ' || v::text;
     ASSERT (v.retained_bytes, v.ingested_per_second, v.rates_at IS NULL) = (0, 0, true), 'nothing was counted yet: ' || v::text;
     INSERT INTO queen.stats (stat_type, stat_key, queue_id, retained_bytes, ingested_per_second, processed_per_second, last_computed_at)
     VALUES ('queue', v.queue_id::text, v.queue_id, 77, 1.5, 0.5, now());
     SELECT s.* INTO v FROM queen.queue_status s WHERE s.queue = 'shop.cart';
     ASSERT (v.retained_bytes, v.ingested_per_second, v.processed_per_second, v.rates_at) = (77, 1.5, 0.5, now()), 'what was counted: ' || v::text;
-    SELECT s.* INTO v FROM queen.queue_status s WHERE s.queue = 'idle.lane';
-    ASSERT (v.partitions, v.messages, v.pending, v.lag_seconds, v.oldest_pending_at IS NULL, v.newest_message_at IS NULL) = (0, 0, 0, 0, true, true), 'S-19: ' || v::text;
+    SELECT s.* INTO v FROM queen.queue_status s WHERE s.queue = 'idle.west';
+    ASSERT (v.partitions, v.messages, v.pending, v.lag_seconds, v.oldest_pending_at IS NULL, v.newest_message_at IS NULL) = (0, 0, 0, 0, true, true), 'got ' || v::text;
 
     FOR r IN SELECT s.*, p.doc FROM queen.partition_status s JOIN (SELECT x ->> 'name' AS name, x AS doc FROM jsonb_array_elements(d -> 'partitions') x) p ON p.name = s.partition LOOP
         ASSERT jsonb_build_object('total', r.messages, 'pending', r.pending, 'processing', r.processing, 'completed', r.completed, 'failed', NULL, 'deadLetter', r.dead_letters)
-            = r.doc -> 'stats', 'F131: ' || r::text;
+            = r.doc -> 'stats', 'got ' || r::text;
         ASSERT (queen._utc_ms(r.oldest_pending_at), queen._utc_ms(r.newest_message_at)) IS NOT DISTINCT FROM (r.doc ->> 'oldestMessage', r.doc ->> 'newestMessage'), 'the same times: ' || r::text;
     END LOOP;
     ASSERT (SELECT (count(*), sum(p.messages), sum(p.size_bytes)) FROM queen.partition_status p)
         = (SELECT (q.partitions, q.messages::numeric, q.size_bytes::numeric) FROM queen.queue_status q WHERE q.queue = 'shop.cart'), 'partitions add up';
-    ASSERT (SELECT count(*) = 0 FROM queen.list_partition_status_v1('idle.lane')) AND (SELECT count(*) = 1 FROM queen.list_queue_status_v1('idle.lane')), 'one queue only';
+    ASSERT (SELECT count(*) = 0 FROM queen.list_partition_status_v1('idle.west')) AND (SELECT count(*) = 1 FROM queen.list_queue_status_v1('idle.west')), 'one queue only';
 END $$;
 
--- Groups agree with the document; what another group does is not theirs; a stray cursor is shown (F123).
+-- Groups agree with the document and are independent of each other. A stray cursor is shown.
 DO $$
 DECLARE
     r record;
@@ -71,15 +71,15 @@ BEGIN
     LOOP
         ASSERT (r.partitions, r.partitions_behind, r.behind, r.lag_seconds, r.subscription_mode) IS NOT DISTINCT FROM
             ((r.doc ->> 'partitionCursors')::bigint, (r.doc ->> 'partitionsWithLag')::bigint, (r.doc ->> 'totalLag')::bigint, (r.doc ->> 'maxTimeLag')::bigint, r.doc ->> 'subscriptionMode'),
-            'F131: ' || r::text;
+            'got ' || r::text;
     END LOOP;
     ASSERT (SELECT (g.behind, g.leases, g.consumed, g.last_active_at > now() - interval '1 h') = (5, 1, 3, true) FROM queen.group_status g WHERE g.consumer_group = 'fast'), 'one live lease: ' || (SELECT g::text FROM queen.group_status g WHERE g.consumer_group = 'fast');
-    ASSERT (SELECT (g.behind, g.leases, g.last_active_at) = (4, 0, now() - interval '2 h') FROM queen.group_status g WHERE g.consumer_group = 'slow'), 'a lease that is over';
-    ASSERT (SELECT (g.partitions, g.partitions_behind, g.behind, g.subscription_mode) = (0, 2, 12, 'all') FROM queen.group_status g WHERE g.consumer_group = 'subscribed'), 'owes all';
-    ASSERT (SELECT count(*) = 1 FROM queen.group_status g WHERE g.consumer_group = '__QUEUE_MODE__'), 'F123: the stray cursor is listed';
+    ASSERT (SELECT (g.behind, g.leases, g.last_active_at) = (4, 0, now() - interval '2 h') FROM queen.group_status g WHERE g.consumer_group = 'slow'), 'an expired lease';
+    ASSERT (SELECT (g.partitions, g.partitions_behind, g.behind, g.subscription_mode) = (0, 2, 12, 'all') FROM queen.group_status g WHERE g.consumer_group = 'subscribed'), 'everything is pending';
+    ASSERT (SELECT count(*) = 1 FROM queen.group_status g WHERE g.consumer_group = '__QUEUE_MODE__'), 'the stray cursor is listed';
 END $$;
 
--- What deletes, or why nothing does (F081).
+-- The active retention rule, or why there is none.
 DO $$
 DECLARE
     r record;
@@ -94,7 +94,7 @@ BEGIN
     LOOP
         PERFORM queen.configure_queue_v1('shop.cart', r.options::jsonb, 'merge');
         SELECT s.* INTO v FROM queen.retention_status s WHERE s.queue = 'shop.cart';
-        ASSERT (v.active, v.inactive_because) IS NOT DISTINCT FROM (r.active, r.why), format('F081: %s: %s', r.options, v);
+        ASSERT (v.active, v.inactive_because) IS NOT DISTINCT FROM (r.active, r.why), format('%s: %s', r.options, v);
     END LOOP;
     PERFORM queen.configure_queue_v1('shop.cart', '{"retentionEnabled": true}', 'merge');
     UPDATE queen.log_partitions SET oldest_live_at = clock_timestamp() - interval '100 s', reclaimed_to = -1 WHERE name = 'a';
@@ -114,10 +114,10 @@ BEGIN
     VALUES ('late', 10000, clock_timestamp() - interval '50 s', NULL, NULL, true), ('paused', 10000, clock_timestamp() - interval '50 s', NULL, NULL, false),
         ('running', 10000, clock_timestamp() - interval '50 s', clock_timestamp() + interval '50 s', 'me', true), ('dead', 500, clock_timestamp() - interval '50 s', clock_timestamp() - interval '1 s', 'it', true);
     ASSERT (SELECT array_agg(concat_ws(' ', m.task, m.enabled, m.period_seconds, m.overdue_seconds, m.running, m.holder)) = '{dead t 0.5 50 f it,late t 10 50 f,paused f 10 0 f,running t 10 0 t me,settle t 2 30 f}'
-        FROM queen.maintenance_status m), 'S-9: ' || (SELECT string_agg(m::text, ' ') FROM queen.maintenance_status m);
+        FROM queen.maintenance_status m), 'got ' || (SELECT string_agg(m::text, ' ') FROM queen.maintenance_status m);
 END $$;
 
--- Every view and each of its columns says what it is.
+-- Every view and column has a comment.
 DO $$
 BEGIN
     ASSERT (SELECT string_agg(concat_ws('.', c.relname, a.attname), ' ') IS NULL
@@ -125,7 +125,7 @@ BEGIN
         WHERE c.relnamespace = 'queen'::regnamespace AND c.relname LIKE '%\_status' AND coalesce(col_description(c.oid, a.attnum), '') = ''), 'comments';
     ASSERT (SELECT count(*) = 5 FROM pg_class c WHERE c.relnamespace = 'queen'::regnamespace AND c.relname LIKE '%\_status' AND obj_description(c.oid, 'pg_class') <> ''), 'comments on views';
     ASSERT NOT EXISTS (SELECT FROM queen.queue_status WHERE queue = 'foreign') AND NOT EXISTS (SELECT FROM queen.group_status WHERE queue = 'foreign')
-        AND NOT EXISTS (SELECT FROM queen.partition_status WHERE queue = 'foreign') AND NOT EXISTS (SELECT FROM queen.retention_status WHERE queue = 'foreign'), 'E-5';
+        AND NOT EXISTS (SELECT FROM queen.partition_status WHERE queue = 'foreign') AND NOT EXISTS (SELECT FROM queen.retention_status WHERE queue = 'foreign');
 END $$;
 
 ROLLBACK;

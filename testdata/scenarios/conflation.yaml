@@ -13,13 +13,13 @@ steps:
     expect: ["unresolvable: *"]
   - ack: {group: g, lease: $l, acks: [{id: a3}]}
     expect: [{_: ok released, conflated: 2}]
-  - note: a failed one comes again, or what is last by then
+  - note: after a failure the newest message is delivered
     pop: {queue: q, group: g, batch: 10, conflation: true}
     expect: [{_: a4, lease: $l2}]
   - ack: {group: g, lease: $l2, acks: [{id: a4, status: failed}]}
     expect: [ok released]
   - push: {queue: q, items: [{id: a5, partition: A}, {id: b1, partition: B}]}
-  - note: without partitions it claims as many as the batch; who does not ask gets the stored policy
+  - note: the partition limit defaults to the batch size, and the policy to the stored one
     loose: true
     pop: {queue: q, group: g, batch: 10}
     expect: [{lease: $l3}, {lease: $l3}]
@@ -39,7 +39,7 @@ steps:
   - note: other groups get everything
     pop: {queue: q, group: h, batch: 10, partition: A}
     expect: [a1, a2, a3, a4, a5, a6, a7]
-  - note: a wish is refused without a group, and with autoAck
+  - note: conflation is rejected without a group or with autoAck
     pop: {queue: q, batch: 10, conflation: true}
     expect: {code: QN400}
     loose: true

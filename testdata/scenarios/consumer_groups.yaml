@@ -22,7 +22,7 @@ steps:
   - sql: UPDATE queen.log_segments SET created_at = created_at - interval '2 hours'
   - groups: {}
     expect: [{state: Lagging}]
-  - note: a second may lie between two of them
+  - note: the values may differ by a second
     loose: true
     lagging: {seconds: 3600}
     expect: [{consumer_group: g, queue_name: q, offset_lag: 1, last_consumed_at: null}, {consumer_group: g}, {consumer_group: g}]
@@ -33,14 +33,14 @@ steps:
   - group: {group: g}
     expect: {q: {conflation: false, partitions: [{partition: p, totalConsumed: 0, offsetLag: 1, lastConsumedAt: null}, {partition: r}]}}
     loose: true
-  - note: the subscription decides about what the group has not touched
+  - note: the subscription applies to partitions that the group has not read
     subscribe: {group: g, from: "2100-01-01"}
     expect: {success: true, consumerGroup: g, newTimestamp: "2100-01-01T00:00:00.000Z", rowsUpdated: 1}
   - subscribe: {group: nobody, from: "2100-01-01"}
     expect: {rowsUpdated: 0}
   - subscribe: {group: g, from: ""}
     expect: {code: QN400}
-  - note: the kept registration puts all cursors to its time
+  - note: the retained subscription starts all cursors at its timestamp
     leave: {group: g, queue: q, keep: true}
     expect: {success: true, consumerGroup: g, queueName: q, deletedPartitions: 2, metadataDeleted: false}
   - pop: {queue: q, group: g, batch: 10, partitions: 0}
@@ -49,7 +49,7 @@ steps:
     expect: {success: true, consumerGroup: g, deletedPartitions: 3, metadataDeleted: true}
   - leave: {group: g}
     expect: {deletedPartitions: 0}
-  - note: it begins anew, with one of the three
+  - note: it begins again, with one of the three
     loose: true
     pop: {queue: q, group: g, batch: 10, partitions: 1}
     expect: [{attempt: 1}]

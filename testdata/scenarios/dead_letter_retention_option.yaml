@@ -12,7 +12,7 @@ steps:
     expect: {code: QN400}
   - detail: {queue: q}
     expect: {options: {deadLetterRetentionSeconds: 600}}
-  - note: replace sets it back
+  - note: replace resets it
     configure: {queue: q, options: '{}', mode: replace}
   - query: "SELECT string_agg(k, ' ') FROM json_object_keys(queen.get_queue_v1('q') -> 'options') k WHERE k LIKE 'dead%'"
     expect: deadLetterQueue

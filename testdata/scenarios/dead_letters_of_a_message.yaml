@@ -3,7 +3,7 @@ steps:
   - push: {queue: q, items: [{id: a}, {id: b}]}
   - pop: {queue: q, group: g}
     expect: [{_: a, lease: $l}]
-  - note: what is no dead letter cannot be retried or deleted
+  - note: only a dead letter can be retried or deleted
     retry: {letter: a}
     expect: gone
   - forget: {letter: a}

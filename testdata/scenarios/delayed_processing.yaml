@@ -1,7 +1,7 @@
 rules: [O-23, C-15, http-api 3.2.5]
 steps:
   - push: {queue: q, items: [{id: a}]}
-  - note: it counts for what is stored already
+  - note: the delay applies to messages already stored
     configure: {queue: q, options: '{"delayedProcessing":3600}'}
   - pop: {queue: q, group: g}
     expect: []
@@ -9,7 +9,7 @@ steps:
     expect: []
   - depth: {queue: q, group: g}
     expect: {pending: 1, processing: 0, ready: 1}
-  - note: an absurd delay is stored and hides, nothing fails
+  - note: an extreme delay is accepted and hides the messages
     configure: {queue: q, options: '{"delayedProcessing":2147483647}'}
   - pop: {queue: q, group: g}
     expect: []

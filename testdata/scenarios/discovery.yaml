@@ -10,12 +10,12 @@ steps:
   - push: {queue: one, items: [{id: a}]}
   - push: {queue: two, items: [{id: b}]}
   - push: {queue: three, items: [{id: c}]}
-  - note: both labels have to fit
+  - note: both labels must match
     discover: {namespace: lab, task: print, group: g, batch: 10, partitions: 0}
     expect: []
   - discover: {task: print, group: g, batch: 10, partitions: 0}
     expect: [{_: b, lease: $l}]
-  - note: what is leased is passed over
+  - note: what is leased is skipped
     discover: {namespace: shop, group: g, batch: 10, partitions: 0}
     expect: [a]
   - discover: {task: mail, group: g, batch: 10, partitions: 0}

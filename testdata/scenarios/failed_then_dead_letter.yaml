@@ -4,7 +4,7 @@ steps:
   - push: {queue: q, items: [{id: a}, {id: b, payload: '{"x": "\u0000",  "n":1e400}'}, {id: c}]}
   - pop: {queue: q, group: g, batch: 3}
     expect: [{_: a, lease: $l1}, b, c]
-  - note: the completed part below the failed one is kept, what is above comes again
+  - note: messages before the failed one stay completed and the rest are redelivered
     ack: {group: g, lease: $l1, acks: [{id: a}, {id: b, status: failed, error: first}, {id: c}]}
     expect: [ok released, ok released, ok released]
   - dead: {}
@@ -16,7 +16,7 @@ steps:
     expect: [dlq released]
   - dead: {}
     expect: [{_: b, group: g, error: boom, retries: 1, data: '{"x": "\u0000",  "n":1e400}'}]
-  - note: the next message is fresh work
+  - note: the next message starts at its first attempt
     pop: {queue: q, group: g, batch: 3}
     expect: [{_: c, attempt: 1}]
   - detail: {queue: q}

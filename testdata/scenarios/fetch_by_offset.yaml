@@ -1,6 +1,6 @@
 rules: [O-57, O-58, http-api 6.1]
 steps:
-  - note: an unknown queue is an error, a partition that nobody pushed to an empty log
+  - note: an unknown queue is an error and an unknown partition is an empty log
     fetch: {reads: [{queue: q, offset: 0}]}
     expect: [{_: UNKNOWN_TOPIC_OR_PARTITION, high: 0, low: 0, records: []}]
   - configure: {queue: q, options: '{"delayedProcessing":60,"windowBuffer":60}'}
@@ -21,7 +21,7 @@ steps:
     fetch: {reads: [{queue: q, offset: 0, maxBytes: 1}]}
     expect: [{high: 3, records: [1, 2]}]
   - sql: "SELECT queen._move_log_start(id, 2) FROM queen.log_partitions WHERE name = 'Default'"
-  - note: what retention took is out of range, and the answer says where the log begins
+  - note: a deleted offset is out of range, and the response includes the log start
     fetch: {reads: [{queue: q, offset: 1}, {queue: q, offset: 2}]}
     expect: [{_: OFFSET_OUT_OF_RANGE, high: 3, low: 2, records: []}, {high: 3, low: 2, records: [3]}]
   - fetch: {reads: [{queue: q, offset: 0, partition: "a\tb"}]}

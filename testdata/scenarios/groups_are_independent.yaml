@@ -7,7 +7,7 @@ steps:
     expect: []
   - pop: {queue: q, group: two, batch: 1}
     expect: [a]
-  - note: the reserved name is the group of those that name none
+  - note: the reserved name is the group of consumers without a group
     pop: {queue: q, batch: 9, autoAck: true}
     expect: [a, b]
   - pop: {queue: q, group: __QUEUE_MODE__, batch: 9}

@@ -1,6 +1,6 @@
 rules: [F-4, design 3.1, http-api 1.7, http-api 10.3]
 steps:
-  - note: without a transaction id the message id serves, on both ends
+  - note: the message id serves as the transaction id when none is given
     push: {queue: q, items: [{}, {}]}
     expect: [{_: queued, id: $x, transactionId: $x}, {_: queued, id: $y, transactionId: $y}]
   - pop: {queue: q, group: g, batch: 9}

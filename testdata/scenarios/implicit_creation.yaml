@@ -1,7 +1,7 @@
 rules: [E-8, F027, F039, P-3, P-11, http-api 1.7, http-api 3.1]
 steps:
   - note: a push creates the queue with column defaults and labels from the dotted name, and the partition
-    push: {queue: shop.orders.eu, items: [{id: a}, {id: b, partition: lane}]}
+    push: {queue: shop.orders.eu, items: [{id: a}, {id: b, partition: west}]}
     expect: [queued, queued]
   - detail: {queue: shop.orders.eu}
     expect:
@@ -9,7 +9,7 @@ steps:
       namespace: shop
       task: orders
       options: {leaseTime: 60, retryLimit: 3, dedupWindowSeconds: 3600, deadLetterQueue: true, namespace: shop, task: orders}
-      partitions: [{name: Default, stats: {total: 1}}, {name: lane, stats: {total: 1}}]
+      partitions: [{name: Default, stats: {total: 1}}, {name: west, stats: {total: 1}}]
   - note: without a dot there is no task
     push: {queue: plain, items: [{}]}
   - detail: {queue: plain}

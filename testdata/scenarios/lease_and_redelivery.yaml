@@ -15,7 +15,7 @@ steps:
     expect: [invalid or expired lease, invalid or expired lease]
   - ack: {group: g, lease: $second, acks: [{id: a}, {id: b}, {id: c}]}
     expect: [ok released, ok released, ok released]
-  - note: fresh work counts from one
+  - note: a new batch starts at attempt one
     push: {queue: q, items: [{id: d}]}
   - pop: {queue: q, group: g}
     expect: [{_: d, attempt: 1}]

@@ -12,7 +12,7 @@ steps:
     expect: [a]
   - query: SELECT round(extract(epoch FROM lease_expires_at - lease_acquired_at))::text FROM queen.log_consumers WHERE consumer_group = 'h'
     expect: "7"
-  - note: the call decides first; 0 or less is absent
+  - note: the argument takes precedence; 0 or less counts as omitted
     pop: {queue: q, group: i, leaseSeconds: 30}
     expect: [a]
   - pop: {queue: q, group: j, leaseSeconds: -5}

@@ -29,7 +29,7 @@ steps:
     expect: [b1]
   - depth: {queue: q}
     expect: {pending: 2, processing: 1, partitions: [{partition: A, pending: 2}, {partition: B, pending: 0}]}
-  - note: a group that never came owes all
+  - note: everything is pending for an unknown group
     depth: {queue: q, group: stranger}
     expect: {pending: 4, processing: 0}
   - depth: {queue: nowhere}

@@ -3,7 +3,7 @@ steps:
   - push: {queue: q, items: [{id: a}, {id: b}, {id: c}, {id: d}]}
   - pop: {queue: q, group: g, batch: 4}
     expect: [{_: a, lease: $l}, b, c, d]
-  - note: what is earlier and not named is done, too; the lease is kept for the rest
+  - note: earlier messages are completed implicitly; the lease is kept for the rest
     ack: {group: g, lease: $l, acks: [{id: b}]}
     expect: [ok]
   - depth: {queue: q, group: g}

@@ -18,7 +18,7 @@ steps:
     expect: {code: QN400}
   - delete: {queue: q}
     expect: {deleted: true}
-  - note: what went with its queue is gone, and the queue does not come back
+  - note: dead letters are deleted with their queue, which is not recreated
     replay: {letter: $b}
     expect: gone
   - detail: {queue: q}

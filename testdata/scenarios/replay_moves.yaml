@@ -16,7 +16,7 @@ steps:
     expect: []
   - replay: {letter: $a}
     expect: gone
-  - note: behind what is there already, under an id of its own
+  - note: it is appended under a new id
     pop: {queue: q, group: g, batch: 9}
     expect: [b, {_: "dlq:*", data: '{"n": 1}'}]
   - note: every group sees it

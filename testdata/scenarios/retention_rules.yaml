@@ -2,13 +2,13 @@ rules: [R-1, R-2, R-4, R-5, R-7, R-22, http-api 7.1]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}]}
   - push: {queue: q, items: [{id: c}]}
-  - note: without a cut-off nothing goes, and without a cursor nothing is consumed
+  - note: nothing is deleted without a cutoff, and nothing is consumed without a cursor
     sql: "SELECT queen.log_retention_step_v1(id, NULL, now() + interval '1 hour') FROM queen.log_partitions"
   - depth: {queue: q}
     expect: {pending: 3}
   - pop: {queue: q, group: g, batch: 1, autoAck: true}
     expect: [a]
-  - note: half a segment stays whole
+  - note: a partly consumed segment is kept
     sql: "SELECT queen.log_retention_step_v1(id, NULL, now() + interval '1 hour') FROM queen.log_partitions"
   - detail: {queue: q}
     expect: {totals: {total: 3}}
@@ -17,7 +17,7 @@ steps:
   - sql: "SELECT queen.log_retention_step_v1(id, NULL, now() + interval '1 hour') FROM queen.log_partitions"
   - detail: {queue: q}
     expect: {totals: {total: 1}}
-  - note: age takes what nobody read, and says so
+  - note: retention by age deletes unread messages and reports them
     sql: "SELECT queen.log_retention_step_v1(id, now() + interval '1 hour') FROM queen.log_partitions"
   - pop: {queue: q, group: g, batch: 9}
     expect: []

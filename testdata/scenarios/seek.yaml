@@ -12,14 +12,14 @@ steps:
     expect: {code: QN400, error: "timestamp must be a time, *"}
   - pop: {queue: q, group: g, batch: 1}
     expect: [{_: a, lease: $l, attempt: 1}]
-  - note: the lease ends, its ack is refused, and the message does not come
+  - note: the lease ends, its ack is rejected, and the message does not come
     seek: {queue: q, group: g, toEnd: true}
     expect: {success: true, seekToEnd: true, targetTimestamp: null, partitionsUpdated: 1}
   - ack: {group: g, lease: $l, acks: [{id: a}]}
     expect: [invalid or expired lease]
   - pop: {queue: q, group: g, batch: 2}
     expect: []
-  - note: back again; counters of attempts begin anew
+  - note: seeking back resets the attempt counters
     seek: {queue: q, group: g, from: "2020-01-01T01:00:00+01:00"}
     expect: {success: true, seekToEnd: false, targetTimestamp: "2020-01-01T00:00:00.000Z", partitionsUpdated: 1}
   - pop: {queue: q, group: g, batch: 2}

@@ -12,18 +12,18 @@ steps:
     expect: []
   - pop: {queue: q, group: late3, from: now, batch: 9}
     expect: []
-  - note: what comes after the subscription is delivered, in partitions made later, too; later wishes change nothing
+  - note: later messages are delivered, also from new partitions; later subscription arguments are ignored
     push: {queue: q, items: [{id: c}, {id: d, partition: P}]}
   - pop: {queue: q, group: late, subscription: all, partition: Default, batch: 9, autoAck: true}
     expect: [c]
   - pop: {queue: q, group: late, subscription: new, partition: P, batch: 9, autoAck: true}
     expect: [d]
-  - note: a pinned pop of a group without a subscription goes by what it carries, and makes no subscription
+  - note: a pinned pop without a subscription uses its own arguments and creates no subscription
     pop: {queue: q, group: pin, subscription: new, partition: Default, batch: 9}
     expect: []
   - pop: {queue: q, group: pin, subscription: all, partition: P, batch: 9, autoAck: true}
     expect: [d]
-  - note: a time that cannot be read means new at registration, and nothing on a pinned pop
+  - note: an unparsable time means new at registration and is ignored on a pinned pop
     pop: {queue: q, group: garbled, from: yesteryear, batch: 9}
     expect: []
   - pop: {queue: q, group: garbled2, from: yesteryear, partition: P, batch: 9}

@@ -3,7 +3,7 @@ steps:
   - push: {queue: in, items: [{id: a}, {id: b}, {id: c}, {id: d}]}
   - pop: {queue: in, group: g, batch: 3, leaseSeconds: 600}
     expect: [{_: a, lease: $l}, b, c]
-  - note: pushes and an ack together; a repeat inside the call is told, and stored once
+  - note: pushes and an ack together; a duplicate within the call is reported and stored once
     transaction: {queue: out, group: g, lease: $l, items: [{id: x}, {id: y}, {id: x}, {partition: p}], acks: [{id: a}]}
     expect: {pushes: [{_: x, duplicate: false}, y, {_: x, duplicate: true}, {id: $m, _: $m}], acks: [true]}
   - note: the same again is a duplicate, whatever its acks
@@ -21,7 +21,7 @@ steps:
   - note: nothing of it happened
     depth: {queue: in, group: g}
     expect: {pending: 3, processing: 2}
-  - note: what the cursor has passed is tolerated, and a signal for it is told
+  - note: an ack below the cursor is tolerated, and a failure status there is reported
     transaction: {queue: out, group: g, lease: $l, items: [{id: z}], acks: [{id: a}, {id: a, status: failed}, {id: b, status: dlq, error: bad}]}
     expect: {pushes: [z], acks: [{_: true, dlq: false}, {_: false, dlq: false}, {_: true, dlq: true}]}
   - dead: {}

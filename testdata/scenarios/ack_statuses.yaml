@@ -3,18 +3,18 @@ steps:
   - push: {queue: q, items: [{id: a}, {id: b}, {id: c}, {id: d}]}
   - pop: {queue: q, group: g, batch: 4}
     expect: [{_: a, lease: $l}, b, c, d]
-  - note: the words of completed
+  - note: synonyms of completed
     only: http
     ack: {group: g, lease: $l, acks: [{id: a, status: success}, {id: b, status: acked}, {id: c, status: ok}]}
     expect: [ok, ok, ok]
-  - note: any other word is failed
+  - note: any other status means failed
     only: http
     ack: {group: g, lease: $l, acks: [{id: d, status: Completed}]}
     expect: [ok released]
   - only: http
     depth: {queue: q, group: g}
     expect: {pending: 1}
-  - note: in SQL an unknown word is refused
+  - note: SQL rejects an unknown status
     only: sql
     ack: {group: g, lease: $l, acks: [{id: a, status: Completed}]}
     expect: {code: QN400, error: "a status must be *"}

@@ -17,7 +17,7 @@ steps:
   - push: {queue: q, items: [{id: d}]}
   - pop: {queue: q, group: fresh, batch: 9}
     expect: [d]
-  - note: what is leased can be finished although it is gone
+  - note: a leased message can be completed after it was deleted
     ack: {group: g, lease: $l, acks: [{id: c}]}
     expect: [ok released]
   - detail: {queue: q}

@@ -28,7 +28,7 @@ steps:
     expect: {code: QN404}
   - browse: {queue: q, mode: Pending}
     expect: {code: QN400}
-  - note: a message that the log has lost is still shown by its dead letter
+  - note: a deleted message is still shown from its dead letter
     sql: "SELECT queen._move_log_start(id, 1000) FROM queen.log_partitions"
   - browse: {queue: q}
     expect: []

@@ -15,24 +15,23 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// bundleClient takes messages for several pops at once and acknowledges them at once.
-type bundleClient struct {
-	q       *Queries
-	rng     *randv2.Rand
-	apart   bool
-	done    *atomic.Int64
-	refused []string
+// batchClient sends several pops in one call and acknowledges them in one call.
+type batchClient struct {
+	q        *Queries
+	rng      *randv2.Rand
+	batched  bool
+	done     *atomic.Int64
+	rejected []string
 }
 
-// TestBundlesOfManyClients lets servers that share pops and acks work on the same
-// partitions beside a client that takes alone. Whoever got a lease can use it, so
-// that no ack is refused, and each message is completed once (E-29, A-6).
-func TestBundlesOfManyClients(t *testing.T) {
+// Clients that batch their pops and acks share partitions with one that does not. No ack is rejected, and each message
+// is completed once.
+func TestBatchedPopsAndAcks(t *testing.T) {
 	t.Parallel()
-	const lanes, each, clients = 24, 12, 4
+	const partitions, each, clients = 24, 12, 4
 	db := dbtest.New(t)
 	push := PushParams{TenantID: modelTenant}
-	for i := range lanes {
+	for i := range partitions {
 		push.Queues, push.Partitions, push.Counts = append(push.Queues, "q"), append(push.Partitions, fmt.Sprint("p", i)), append(push.Counts, 1)
 		push.Payloads = append(push.Payloads, "{}")
 	}
@@ -40,14 +39,14 @@ func TestBundlesOfManyClients(t *testing.T) {
 	var done atomic.Int64
 	var all sync.WaitGroup
 	seed := testSeed(t)
-	workers := make([]*bundleClient, clients)
+	workers := make([]*batchClient, clients)
 	for i := range workers {
-		w := &bundleClient{q: New(db.Conn(t)), rng: randv2.New(randv2.NewPCG(uint64(i), seed)), apart: i > 0, done: &done}
+		w := &batchClient{q: New(db.Conn(t)), rng: randv2.New(randv2.NewPCG(uint64(i), seed)), batched: i > 0, done: &done}
 		workers[i] = w
 		all.Go(func() {
-			for done.Load() < lanes*each && len(w.refused) == 0 {
-				if err := w.turn(context.Background()); err != nil {
-					w.refused = append(w.refused, err.Error())
+			for done.Load() < partitions*each && len(w.rejected) == 0 {
+				if err := w.step(context.Background()); err != nil {
+					w.rejected = append(w.rejected, err.Error())
 				}
 			}
 		})
@@ -55,25 +54,25 @@ func TestBundlesOfManyClients(t *testing.T) {
 	for range each {
 		rows, err := feeder.Push(context.Background(), push)
 		require.NoError(t, err)
-		require.Len(t, rows, lanes)
+		require.Len(t, rows, partitions)
 	}
 	all.Wait()
 	for i, w := range workers {
-		require.Empty(t, w.refused, "client %d", i)
+		require.Empty(t, w.rejected, "client %d", i)
 	}
-	require.EqualValues(t, lanes*each, done.Load(), "each once")
+	require.EqualValues(t, partitions*each, done.Load(), "each message is completed once")
 	var cursors, consumed int
 	require.NoError(t, db.Conn(t).QueryRow(t.Context(), `SELECT count(*), sum(total_consumed) FROM queen.log_consumers
 		WHERE committed = $1 AND worker_id IS NULL AND batch_end IS NULL`, each-1).Scan(&cursors, &consumed))
-	require.Equal(t, lanes, cursors, "every cursor is at the end, and free")
-	require.Equal(t, lanes*each, consumed)
+	require.Equal(t, partitions, cursors, "every cursor is at the end, and free")
+	require.Equal(t, partitions*each, consumed)
 }
 
-// turn pops and acknowledges; now and then a partition is given back instead.
-func (c *bundleClient) turn(ctx context.Context) error {
+// step pops and acknowledges. Occasionally it releases a partition instead.
+func (c *batchClient) step(ctx context.Context) error {
 	group, mode := "g", "all"
 	rows, err := c.q.Pop(ctx, PopParams{Queue: "q", ConsumerGroup: &group, SubscriptionMode: &mode, Batch: 1 + c.rng.Int32N(3),
-		MaxPartitions: 2 + c.rng.Int32N(9), Apart: c.apart, TenantID: modelTenant})
+		MaxPartitions: 2 + c.rng.Int32N(9), Apart: c.batched, TenantID: modelTenant})
 	if err != nil || len(rows) == 0 {
 		return err
 	}
@@ -97,28 +96,27 @@ func (c *bundleClient) turn(ctx context.Context) error {
 			}
 		}
 	}
-	return c.ack(ctx, groups, c.apart)
+	return c.ack(ctx, groups, c.batched)
 }
 
-// ack sends acks together. What was left alone, since somebody looked at the cursor
-// at this moment, is sent again by itself, as a server does.
-func (c *bundleClient) ack(ctx context.Context, groups []AckParams, skip bool) error {
+// ack sends a batch of acks. Like the server, it resends individually those skipped because their cursor was locked.
+func (c *batchClient) ack(ctx context.Context, groups []AckParams, skip bool) error {
 	all := AckParams{TenantID: modelTenant, SkipLocked: skip}
 	for _, g := range groups {
 		all.PartitionIds, all.ConsumerGroups = append(all.PartitionIds, g.PartitionIds...), append(all.ConsumerGroups, g.ConsumerGroups...)
 		all.LeaseIds, all.Counts = append(all.LeaseIds, g.LeaseIds...), append(all.Counts, g.Counts...)
 		all.TransactionIds, all.Statuses, all.Errors = append(all.TransactionIds, g.TransactionIds...), append(all.Statuses, g.Statuses...), append(all.Errors, g.Errors...)
 	}
-	verdicts, err := c.q.Ack(ctx, all)
+	results, err := c.q.Ack(ctx, all)
 	if err != nil {
 		return err
 	}
-	judged := make([]bool, len(all.TransactionIds))
-	for _, v := range verdicts {
-		judged[v.Item] = true
+	wantsCompacted := make([]bool, len(all.TransactionIds))
+	for _, v := range results {
+		wantsCompacted[v.Item] = true
 		switch {
 		case !v.Success:
-			return fmt.Errorf("refused: %s", *v.Error)
+			return fmt.Errorf("rejected: %s", *v.Error)
 		case all.Statuses[v.Item] == "completed" && !v.Noop:
 			c.done.Add(1)
 		}
@@ -126,9 +124,9 @@ func (c *bundleClient) ack(ctx context.Context, groups []AckParams, skip bool) e
 	item := 0
 	for _, g := range groups {
 		switch {
-		case judged[item]:
+		case wantsCompacted[item]:
 		case !skip:
-			return errors.New("no verdict")
+			return errors.New("no result")
 		default:
 			if err := c.ack(ctx, []AckParams{g}, false); err != nil {
 				return err

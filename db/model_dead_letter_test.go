@@ -11,13 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// liveLetters leaves out those of deleted queues, which go in bounded steps.
-const liveLetters = ` WHERE partition_id IN (SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.deleted_at IS NULL)`
+// liveDeadLetters excludes dead letters of deleted queues, which are removed in later steps.
+const liveDeadLetters = ` WHERE partition_id IN (SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.deleted_at IS NULL)`
 
-// lettersByID are the dead letters with the ids that the database drew; which
-// row is which is found by what the model knows of it.
-func (r *modelRun) lettersByID() map[uuid.UUID]modelDead {
-	rows, err := r.conn.Query(r.ctx, `SELECT id, partition_id, consumer_group, "offset", message_id, transaction_id, error, payload, retry_count, key, trace_id::text, producer_sub FROM queen.log_dlq`+liveLetters)
+// deadLettersByID matches the model's dead letters with the ids that the database assigned.
+func (r *modelRun) deadLettersByID() map[uuid.UUID]modelDead {
+	rows, err := r.conn.Query(r.ctx, `SELECT id, partition_id, consumer_group, "offset", message_id, transaction_id, error, payload, retry_count, key, trace_id::text, producer_sub FROM queen.log_dlq`+liveDeadLetters)
 	require.NoError(r.t, err)
 	letters := map[uuid.UUID]modelDead{}
 	_, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (struct{}, error) {
@@ -31,17 +30,17 @@ func (r *modelRun) lettersByID() map[uuid.UUID]modelDead {
 	return letters
 }
 
-// moves is a replay or a redrive: which rows there were, and what came of each.
+// moves records the input rows and outcomes of a replay or redrive.
 type moves struct {
 	letters map[uuid.UUID]modelDead
 	rows    []ReplayRow
 }
 
-// replay moves one dead letter back, or asks for one that is none (A-38).
+// replay replays one dead letter, or an id that does not exist.
 func (r *modelRun) replay() modelCall {
-	m := &moves{letters: r.lettersByID()}
+	m := &moves{letters: r.deadLettersByID()}
 	id := uuid.MustParse("00000000-0000-0000-0000-00000000dead")
-	text := "replay of nothing"
+	text := "replay of an unknown id"
 	if len(r.m.dead) > 0 {
 		want := r.m.dead[r.rng.IntN(len(r.m.dead))].String()
 		for letter, d := range m.letters {
@@ -58,7 +57,7 @@ func (r *modelRun) replay() modelCall {
 
 // redrive is one step of a bulk replay, of a queue or of all.
 func (r *modelRun) redrive() modelCall {
-	m := &moves{letters: r.lettersByID()}
+	m := &moves{letters: r.deadLettersByID()}
 	arg := RedriveDeadLettersStepParams{MaxRows: int32(2 + r.rng.IntN(5)), TenantID: modelTenant}
 	if r.chance(50) {
 		queue := r.queue()
@@ -74,9 +73,9 @@ func (r *modelRun) moving(text string, m *moves, call func(q *Queries) ([]Replay
 		text:  text,
 		run:   func(q *Queries) (err error) { m.rows, err = call(q); return err },
 		apply: func() { r.applyMoves(m) },
-		doubt: func() {
-			// What is no dead letter any more was moved, in the order in which it was stored.
-			left := r.lettersByID()
+		resolveUnknown: func() {
+			// Dead letters that disappeared were moved, in the order in which they were stored.
+			left := r.deadLettersByID()
 			m.rows = nil
 			for id := range m.letters {
 				if _, there := left[id]; !there {
@@ -100,8 +99,7 @@ func (r *modelRun) inStoredOrder(m *moves) {
 	slices.SortFunc(m.rows, func(a, b ReplayRow) int { return int(at[a.DlqID] - at[b.DlqID]) })
 }
 
-// applyMoves holds every outcome against what the model knows, and stores what
-// was moved at the tails of its partitions.
+// applyMoves checks each outcome and appends the moved messages to the model.
 func (r *modelRun) applyMoves(m *moves) {
 	groups := map[uuid.UUID]*modelGroup{}
 	for _, row := range m.rows {
@@ -147,8 +145,8 @@ func (r *modelRun) groupOf(part uuid.UUID) *modelGroup {
 	return nil
 }
 
-// storedAfter are the segments behind an offset, as a push answers them: ids and
-// stamps are the database's own to choose.
+// storedAfter returns the segments after an offset as push results, with the ids and timestamps that the database
+// assigned.
 func (r *modelRun) storedAfter(part uuid.UUID, head int64) (out []PushRow) {
 	rows, err := r.conn.Query(r.ctx, `SELECT base_offset, frames, id_base, created_at FROM queen.log_segments WHERE partition_id = $1 AND base_offset > $2 ORDER BY 1`, part, head)
 	require.NoError(r.t, err)

@@ -6,7 +6,7 @@ steps:
   - ack: {group: g, lease: $l, acks: [{id: a, status: dlq}]}
   - dead: {queue: q}
     expect: [{_: a, id: $a}]
-  - note: somebody took the id that it would get
+  - note: the replay id is already in use
     push: {queue: q, items: [{id: "dlq:$a"}]}
     expect: [queued]
   - replay: {letter: $a}
@@ -14,7 +14,7 @@ steps:
   - dead: {queue: q}
     expect: [a]
   - sql: "UPDATE queen.queues SET encryption_enabled = true"
-  - note: an encrypted queue takes no plaintext; over HTTP it is a key that is missing
+  - note: an encrypted queue rejects plaintext; over HTTP the error is a missing key
     loose: true
     replay: {letter: $a}
     expect: {_: failed, error: "the queue is encrypted*"}
@@ -25,7 +25,7 @@ steps:
   - sql: "UPDATE queen.log_dlq SET payload = '{'"
   - replay: {letter: $a}
     expect: {_: failed, error: "the stored payload is damaged*"}
-  - note: what was refused is kept; over HTTP a payload that is no JSON is shown as a string
+  - note: a rejected dead letter is kept; over HTTP a payload that is not JSON is shown as a string
     loose: true
     dead: {queue: q}
     expect: [a]
