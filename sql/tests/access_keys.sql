@@ -27,9 +27,9 @@ BEGIN
 
     SELECT * INTO r FROM queen.log_use_api_key_v1(v_hash);
     ASSERT r.name = 'shop' AND r.last_used_at > clock_timestamp() - interval '1 minute', 'the key is found and its use recorded';
-    UPDATE queen.api_keys SET last_used_at = clock_timestamp() - interval '59 seconds';
+    UPDATE queen.api_keys SET last_used_at = clock_timestamp() - interval '30 seconds';
     PERFORM queen.log_use_api_key_v1(v_hash);
-    ASSERT (SELECT last_used_at < clock_timestamp() - interval '58 seconds' FROM queen.api_keys), 'recorded once a minute';
+    ASSERT (SELECT last_used_at < clock_timestamp() - interval '29 seconds' FROM queen.api_keys), 'recorded once a minute';
     ASSERT NOT EXISTS (SELECT FROM queen.log_use_api_key_v1(sha256('two'))), 'an unknown key is no row';
 
     PERFORM queen.create_api_key_v1('shop', 'admin', sha256('b'), c_other);

@@ -19,29 +19,29 @@ $$;
 -- Pending equals what will be delivered at every position, and the group reaches the head.
 DO $$
 BEGIN
-    PERFORM pg_temp.queue('f112', 0);
-    PERFORM pg_temp.pop('f112', 1);
+    PERFORM pg_temp.queue('pending_count', 0);
+    PERFORM pg_temp.pop('pending_count', 1);
     FOR i IN 0 .. 9 LOOP
-        PERFORM pg_temp.segment('f112', (SELECT string_agg('k' || k || '=' || i, ' ' ORDER BY k) FROM generate_series(0, 9) k));
+        PERFORM pg_temp.segment('pending_count', (SELECT string_agg('k' || k || '=' || i, ' ' ORDER BY k) FROM generate_series(0, 9) k));
     END LOOP;
-    PERFORM pg_temp.segment('f112', 'k0=10 k9=null');
-    ASSERT pg_temp.pending('f112') = '102 0', pg_temp.pending('f112');
-    ASSERT pg_temp.compact('f112') = '100 8', pg_temp.compact('f112');
-    ASSERT pg_temp.pending('f112') = '10 0', 'at the start: ' || pg_temp.pending('f112');
-    ASSERT (SELECT h.head_offset - h.log_start + 1 - h.removed_frames FROM queen.partition_head h WHERE h.id = pg_temp.partition_id('f112')) = 10, 'total';
-    ASSERT pg_temp.pop('f112', 3) = '91:k1=9 92:k2=9 93:k3=9', 'over nine emptied segments';
-    ASSERT pg_temp.cursor('f112') = 93 AND pg_temp.pending('f112') = '7 0', 'got ' || pg_temp.pending('f112');
-    ASSERT (SELECT (c.total, c.pending) = (10, 7) FROM queen._count_queues(clock_timestamp()) c JOIN queen.queues q ON q.id = c.queue_id WHERE q.name = 'f112'), 'as the reconciler counts';
-    ASSERT pg_temp.pop('f112', 100, false) = '94:k4=9 95:k5=9 96:k6=9 97:k7=9 98:k8=9 100:k0=10 101:k9=null', 'the rest';
-    ASSERT pg_temp.pending('f112') = '7 7', 'processing: ' || pg_temp.pending('f112');
-    PERFORM queen.ack_v1(pg_temp.partition_id('f112'), ARRAY(SELECT m.transaction_id FROM queen.read_v1('f112', 'p', 94) m), NULL, 'g');
-    ASSERT pg_temp.cursor('f112') = 101 AND pg_temp.pending('f112') = '0 0', 'nothing is pending at the head';
+    PERFORM pg_temp.segment('pending_count', 'k0=10 k9=null');
+    ASSERT pg_temp.pending('pending_count') = '102 0', pg_temp.pending('pending_count');
+    ASSERT pg_temp.compact('pending_count') = '100 8', pg_temp.compact('pending_count');
+    ASSERT pg_temp.pending('pending_count') = '10 0', 'at the start: ' || pg_temp.pending('pending_count');
+    ASSERT (SELECT h.head_offset - h.log_start + 1 - h.removed_frames FROM queen.partition_head h WHERE h.id = pg_temp.partition_id('pending_count')) = 10, 'total';
+    ASSERT pg_temp.pop('pending_count', 3) = '91:k1=9 92:k2=9 93:k3=9', 'over nine emptied segments';
+    ASSERT pg_temp.cursor('pending_count') = 93 AND pg_temp.pending('pending_count') = '7 0', 'got ' || pg_temp.pending('pending_count');
+    ASSERT (SELECT (c.total, c.pending) = (10, 7) FROM queen._count_queues(clock_timestamp()) c JOIN queen.queues q ON q.id = c.queue_id WHERE q.name = 'pending_count'), 'as the reconciler counts';
+    ASSERT pg_temp.pop('pending_count', 100, false) = '94:k4=9 95:k5=9 96:k6=9 97:k7=9 98:k8=9 100:k0=10 101:k9=null', 'the rest';
+    ASSERT pg_temp.pending('pending_count') = '7 7', 'processing: ' || pg_temp.pending('pending_count');
+    PERFORM queen.ack_v1(pg_temp.partition_id('pending_count'), ARRAY(SELECT m.transaction_id FROM queen.read_v1('pending_count', 'p', 94) m), NULL, 'g');
+    ASSERT pg_temp.cursor('pending_count') = 101 AND pg_temp.pending('pending_count') = '0 0', 'nothing is pending at the head';
     -- The group still reaches the head after a tombstone that was the newest message is removed.
-    PERFORM pg_temp.segment('f112', '=x');
-    ASSERT pg_temp.compact('f112') = '2 1' AND pg_temp.pending('f112') = '1 0', pg_temp.pending('f112');
-    PERFORM queen.seek_consumer_group_v1('f112', 'g', p_timestamp => '2000-01-01T00:00:00Z');
-    ASSERT pg_temp.pending('f112') = '10 0' AND pg_temp.pop('f112', 100) LIKE '91:%102:="x"', 'after a seek to the start';
-    ASSERT pg_temp.pending('f112') = '0 0' AND pg_temp.pop('f112', 1) = '', 'and the head again';
+    PERFORM pg_temp.segment('pending_count', '=x');
+    ASSERT pg_temp.compact('pending_count') = '2 1' AND pg_temp.pending('pending_count') = '1 0', pg_temp.pending('pending_count');
+    PERFORM queen.seek_consumer_group_v1('pending_count', 'g', p_timestamp => '2000-01-01T00:00:00Z');
+    ASSERT pg_temp.pending('pending_count') = '10 0' AND pg_temp.pop('pending_count', 100) LIKE '91:%102:="x"', 'after a seek to the start';
+    ASSERT pg_temp.pending('pending_count') = '0 0' AND pg_temp.pop('pending_count', 1) = '', 'and the head again';
 END $$;
 
 -- Leased messages are not rewritten until the lease ends, and can be acknowledged. A slow group misses unread obsolete
@@ -50,37 +50,37 @@ DO $$
 DECLARE
     v_lease text;
 BEGIN
-    PERFORM pg_temp.queue('f117');
-    PERFORM pg_temp.segment('f117', 'a=0 a=1 a=2 a=3 a=4');
-    PERFORM queen.pop_v1('f117', 1, 'late', 'p', 60, true);
-    v_lease := (SELECT max(m.lease_id) FROM queen.pop_v1('f117', 5, 'g', 'p', 60) m);
-    PERFORM pg_temp.segment('f117', 'a=5');
-    ASSERT pg_temp.compact('f117') = '0 0', 'leased: ' || pg_temp.log('f117');
-    ASSERT pg_temp.log('f117') LIKE '0:a=0 1:a=1%', 'nothing was removed';
-    ASSERT (SELECT bool_and(a.success AND a.lease_released) FROM queen.ack_v1(pg_temp.partition_id('f117'),
-        ARRAY(SELECT m.transaction_id FROM queen.read_v1('f117', 'p', 0) m WHERE m."offset" < 5), v_lease, 'g') a), 'the ack works';
-    ASSERT pg_temp.compact('f117') = '5 0' AND pg_temp.log('f117') = '5:a=5', 'after the lease';
-    ASSERT pg_temp.pop('f117', 9) = '5:a=5' AND pg_temp.pop('f117', 9, true, 'late') = '5:a=5', 'the new message is delivered';
+    PERFORM pg_temp.queue('leased_range');
+    PERFORM pg_temp.segment('leased_range', 'a=0 a=1 a=2 a=3 a=4');
+    PERFORM queen.pop_v1('leased_range', 1, 'late', 'p', 60, true);
+    v_lease := (SELECT max(m.lease_id) FROM queen.pop_v1('leased_range', 5, 'g', 'p', 60) m);
+    PERFORM pg_temp.segment('leased_range', 'a=5');
+    ASSERT pg_temp.compact('leased_range') = '0 0', 'leased: ' || pg_temp.log('leased_range');
+    ASSERT pg_temp.log('leased_range') LIKE '0:a=0 1:a=1%', 'nothing was removed';
+    ASSERT (SELECT bool_and(a.success AND a.lease_released) FROM queen.ack_v1(pg_temp.partition_id('leased_range'),
+        ARRAY(SELECT m.transaction_id FROM queen.read_v1('leased_range', 'p', 0) m WHERE m."offset" < 5), v_lease, 'g') a), 'the ack works';
+    ASSERT pg_temp.compact('leased_range') = '5 0' AND pg_temp.log('leased_range') = '5:a=5', 'after the lease';
+    ASSERT pg_temp.pop('leased_range', 9) = '5:a=5' AND pg_temp.pop('leased_range', 9, true, 'late') = '5:a=5', 'the new message is delivered';
     -- An expired lease protects nothing. Acknowledging a removed message still moves the cursor.
-    PERFORM pg_temp.segment('f117', 'b=0 b=1'), pg_temp.segment('f117', 'b=2');
-    v_lease := (SELECT max(m.lease_id) FROM queen.pop_v1('f117', 2, 'g', 'p', 60) m);
+    PERFORM pg_temp.segment('leased_range', 'b=0 b=1'), pg_temp.segment('leased_range', 'b=2');
+    v_lease := (SELECT max(m.lease_id) FROM queen.pop_v1('leased_range', 2, 'g', 'p', 60) m);
     UPDATE queen.log_consumers c SET lease_expires_at = clock_timestamp() - interval '1 s' WHERE c.worker_id = v_lease;
-    ASSERT pg_temp.compact('f117') = '3 1' AND pg_temp.log('f117') = '5:a=5 8:b=2', pg_temp.log('f117');
-    ASSERT (SELECT string_agg(a.success::text, ' ') FROM queen.ack_v1(pg_temp.partition_id('f117'),
-        ARRAY(SELECT queen._frame_id(s.id_base, 1)::text FROM queen.log_segments s WHERE s.partition_id = pg_temp.partition_id('f117') AND s.base_offset = 6), NULL, 'g') a) = 'true', 'ack of a removed message';
-    ASSERT pg_temp.cursor('f117') = 7 AND pg_temp.pop('f117', 9) = '8:b=2', 'delivery continues after the gap';
+    ASSERT pg_temp.compact('leased_range') = '3 1' AND pg_temp.log('leased_range') = '5:a=5 8:b=2', pg_temp.log('leased_range');
+    ASSERT (SELECT string_agg(a.success::text, ' ') FROM queen.ack_v1(pg_temp.partition_id('leased_range'),
+        ARRAY(SELECT queen._frame_id(s.id_base, 1)::text FROM queen.log_segments s WHERE s.partition_id = pg_temp.partition_id('leased_range') AND s.base_offset = 6), NULL, 'g') a) = 'true', 'ack of a removed message';
+    ASSERT pg_temp.cursor('leased_range') = 7 AND pg_temp.pop('leased_range', 9) = '8:b=2', 'delivery continues after the gap';
 END $$;
 
 -- A lease keeps the old value where it is, so the tombstone above it stays too, however old.
 DO $$
 BEGIN
-    PERFORM pg_temp.queue('f107', 0);
-    PERFORM pg_temp.segment('f107', 'a=1'), pg_temp.segment('f107', 'b=1 b=2'), pg_temp.segment('f107', 'a=null'), pg_temp.segment('f107', 'z=1');
-    ASSERT pg_temp.pop('f107', 1, false) = '0:a=1', 'leased';
-    ASSERT pg_temp.compact('f107') = '2 1' AND pg_temp.log('f107') = '0:a=1 2:b=2 3:a=null 4:z=1', 'got ' || pg_temp.log('f107');
-    PERFORM queen.ack_v1(c.partition_id, ARRAY(SELECT m.transaction_id FROM queen.read_v1('f107', 'p', 0, 1) m), c.worker_id, 'g')
-    FROM queen.log_consumers c WHERE c.partition_id = pg_temp.partition_id('f107');
-    ASSERT pg_temp.compact('f107') = '2 0' AND pg_temp.log('f107') = '2:b=2 4:z=1', 'afterwards both are removed: ' || pg_temp.log('f107');
+    PERFORM pg_temp.queue('deleted_key', 0);
+    PERFORM pg_temp.segment('deleted_key', 'a=1'), pg_temp.segment('deleted_key', 'b=1 b=2'), pg_temp.segment('deleted_key', 'a=null'), pg_temp.segment('deleted_key', 'z=1');
+    ASSERT pg_temp.pop('deleted_key', 1, false) = '0:a=1', 'leased';
+    ASSERT pg_temp.compact('deleted_key') = '2 1' AND pg_temp.log('deleted_key') = '0:a=1 2:b=2 3:a=null 4:z=1', 'got ' || pg_temp.log('deleted_key');
+    PERFORM queen.ack_v1(c.partition_id, ARRAY(SELECT m.transaction_id FROM queen.read_v1('deleted_key', 'p', 0, 1) m), c.worker_id, 'g')
+    FROM queen.log_consumers c WHERE c.partition_id = pg_temp.partition_id('deleted_key');
+    ASSERT pg_temp.compact('deleted_key') = '2 0' AND pg_temp.log('deleted_key') = '2:b=2 4:z=1', 'afterwards both are removed: ' || pg_temp.log('deleted_key');
 END $$;
 
 -- An ack of a repeated id refers to the occurrence that compaction kept. Dead letters keep their key when replayed.
@@ -109,17 +109,17 @@ DO $$
 DECLARE
     r record;
 BEGIN
-    PERFORM pg_temp.queue('f119');
-    PERFORM queen.push_v1('f119', '1', 'p', 'X', 'a');
-    PERFORM queen.push_v1('f119', '2', 'p', 'Y', 'a');
-    PERFORM queen.push_v1('f119', '3', 'p', 'Z', 'z');
-    ASSERT pg_temp.compact('f119') = '2 1' AND pg_temp.log('f119') = '1:a=2 2:z=3', pg_temp.log('f119');
-    SELECT * INTO r FROM queen.push_v1('f119', '9', 'p', 'X', 'a');
-    ASSERT r.status = 'duplicate' AND r."offset" = 0 AND r.message_id = (SELECT s.id_base FROM queen.log_segments s WHERE s.partition_id = pg_temp.partition_id('f119') AND s.base_offset = 0), 'got ' || r::text;
+    PERFORM pg_temp.queue('removed_id');
+    PERFORM queen.push_v1('removed_id', '1', 'p', 'X', 'a');
+    PERFORM queen.push_v1('removed_id', '2', 'p', 'Y', 'a');
+    PERFORM queen.push_v1('removed_id', '3', 'p', 'Z', 'z');
+    ASSERT pg_temp.compact('removed_id') = '2 1' AND pg_temp.log('removed_id') = '1:a=2 2:z=3', pg_temp.log('removed_id');
+    SELECT * INTO r FROM queen.push_v1('removed_id', '9', 'p', 'X', 'a');
+    ASSERT r.status = 'duplicate' AND r."offset" = 0 AND r.message_id = (SELECT s.id_base FROM queen.log_segments s WHERE s.partition_id = pg_temp.partition_id('removed_id') AND s.base_offset = 0), 'got ' || r::text;
     ASSERT (SELECT string_agg(concat_ws(' ', f.error, f.high_watermark, f.log_start, f.first_offset, f.offsets, f.keys, f.payloads), '; ')
-            FROM queen.log_fetch_v1('{f119}', '{p}', '{0}') f) = '3 0 0 {}; 3 0 1 {a} {2}; 3 0 2 {z} {3}', 'a fetch of the named offset';
-    ASSERT NOT EXISTS (SELECT FROM queen.get_message_v1(pg_temp.partition_id('f119'), 'X')) AND EXISTS (SELECT FROM queen.get_message_v1(pg_temp.partition_id('f119'), 'Y')), 'detail';
-    ASSERT (SELECT string_agg(m.transaction_id, ' ' ORDER BY m."offset") FROM queen.list_messages_v1('f119') m) = 'Y Z', 'browse';
+            FROM queen.log_fetch_v1('{removed_id}', '{p}', '{0}') f) = '3 0 0 {}; 3 0 1 {a} {2}; 3 0 2 {z} {3}', 'a fetch of the named offset';
+    ASSERT NOT EXISTS (SELECT FROM queen.get_message_v1(pg_temp.partition_id('removed_id'), 'X')) AND EXISTS (SELECT FROM queen.get_message_v1(pg_temp.partition_id('removed_id'), 'Y')), 'detail';
+    ASSERT (SELECT string_agg(m.transaction_id, ' ' ORDER BY m."offset") FROM queen.list_messages_v1('removed_id') m) = 'Y Z', 'browse';
 END $$;
 
 -- Conflation, the oldest pending message, the probe of a delayed queue and tail reads all skip emptied segments.
@@ -131,8 +131,12 @@ BEGIN
     ASSERT (SELECT string_agg(m."offset"::text, ' ') FROM queen.read_v1('read', 'p', NULL, 2) m) = '5 6', 'the last two';
     ASSERT (SELECT string_agg(m."offset"::text, ' ') FROM queen.read_v1('read', 'p', NULL, 3) m) = '1 5 6', 'the last three';
     ASSERT (SELECT string_agg(m."offset"::text, ' ') FROM queen.read_v1('read', 'p', NULL, 4) m) = '1 5 6', 'fewer than four remain';
-    ASSERT (SELECT round(extract(epoch FROM clock_timestamp() - queen._oldest_pending_at(x.id, 0, x.at))) FROM (SELECT pg_temp.partition_id('read') AS id, 0 AS at) x) = 400, 'oldest from 0';
-    ASSERT (SELECT round(extract(epoch FROM clock_timestamp() - queen._oldest_pending_at(x.id, 0, x.at))) FROM (SELECT pg_temp.partition_id('read') AS id, 2 AS at) x) = 1, 'oldest from 2, where its segment has nothing any more';
+    ASSERT queen._oldest_pending_at(pg_temp.partition_id('read'), 0, 0) = (SELECT s.created_at FROM queen.log_segments s
+        WHERE s.partition_id = pg_temp.partition_id('read') AND s.base_offset = 1),
+        'oldest from 0';
+    ASSERT queen._oldest_pending_at(pg_temp.partition_id('read'), 0, 2) = (SELECT s.created_at FROM queen.log_segments s
+        WHERE s.partition_id = pg_temp.partition_id('read') AND s.base_offset = 5),
+        'oldest from 2, where its segment has nothing any more';
     -- At 200 s all visible messages after offset 1 are compacted, so nothing is reported, delivered or leased.
     UPDATE queen.queues SET delayed_processing = 200 WHERE name = 'read';
     ASSERT pg_temp.pop('read', 9) = '1:="e"' AND pg_temp.pop('read', 9) = '' AND pg_temp.cursor('read') = 1, 'delayed';

@@ -67,30 +67,30 @@ BEGIN
     ASSERT (SELECT concat_ws(' ', s.frames, s.bytes, s.payloads, s.offsets, s.end_offset) FROM queen.log_segments s
             WHERE s.partition_id = pg_temp.partition_id('x') AND s.base_offset = 0) = '0 0 {} {} 1', 'an emptied segment is kept';
     ASSERT (SELECT (h.log_start, h.head_offset) = (0, 2) FROM queen.partition_head h WHERE h.id = pg_temp.partition_id('x')), 'start and head';
-    PERFORM pg_temp.queue('x2');
-    PERFORM pg_temp.segment('x2', 'a=1 a=null', 1900), pg_temp.segment('x2', 'z=1');
-    ASSERT pg_temp.compact('x2') = '2 0' AND pg_temp.log('x2') = '2:z=1', 'in a fresh log';
+    PERFORM pg_temp.queue('grace_period');
+    PERFORM pg_temp.segment('grace_period', 'a=1 a=null', 1900), pg_temp.segment('grace_period', 'z=1');
+    ASSERT pg_temp.compact('grace_period') = '2 0' AND pg_temp.log('grace_period') = '2:z=1', 'in a fresh log';
     -- A tombstone is kept exactly at the limit and removed a microsecond later.
-    PERFORM pg_temp.queue('x3');
-    PERFORM pg_temp.segment('x3', 'a=null'), pg_temp.segment('x3', 'z=1');
-    PERFORM queen.log_compact_step_v1(pg_temp.partition_id('x3'));
+    PERFORM pg_temp.queue('past_limit');
+    PERFORM pg_temp.segment('past_limit', 'a=null'), pg_temp.segment('past_limit', 'z=1');
+    PERFORM queen.log_compact_step_v1(pg_temp.partition_id('past_limit'));
     FOR v_seen IN
-        SELECT pg_temp.log('x3') FROM queen.log_segments s
+        SELECT pg_temp.log('past_limit') FROM queen.log_segments s
         CROSS JOIN (VALUES (interval '0'), (interval '1 microsecond')) d (more)
         CROSS JOIN LATERAL queen.log_compact_step_v1(s.partition_id, 20000, s.created_at + interval '1000 s' + d.more) c
-        WHERE s.partition_id = pg_temp.partition_id('x3') AND s.base_offset = 0 ORDER BY d.more
+        WHERE s.partition_id = pg_temp.partition_id('past_limit') AND s.base_offset = 0 ORDER BY d.more
     LOOP
         NULL;
     END LOOP;
-    ASSERT pg_temp.log('x3') = '1:z=1', 'older than the limit: ' || pg_temp.log('x3');
-    PERFORM pg_temp.queue('x4');
-    PERFORM pg_temp.segment('x4', 'a=null'), pg_temp.segment('x4', 'z=1');
-    PERFORM queen.log_compact_step_v1(pg_temp.partition_id('x4'));
-    PERFORM queen.log_compact_step_v1(pg_temp.partition_id('x4'), 20000, (SELECT s.created_at + interval '1000 s' FROM queen.log_segments s WHERE s.partition_id = pg_temp.partition_id('x4') AND s.base_offset = 0));
-    ASSERT pg_temp.log('x4') = '0:a=null 1:z=1', 'at the limit it stays';
-    PERFORM pg_temp.queue('z5');
-    PERFORM pg_temp.segment('z5', 'a=1'), pg_temp.segment('z5', 'a=null'), pg_temp.segment('z5', 'a=2'), pg_temp.segment('z5', 'z=1');
-    ASSERT pg_temp.compact('z5') = '3 1' AND pg_temp.log('z5') = '2:a=2 3:z=1';
+    ASSERT pg_temp.log('past_limit') = '1:z=1', 'older than the limit: ' || pg_temp.log('past_limit');
+    PERFORM pg_temp.queue('at_limit');
+    PERFORM pg_temp.segment('at_limit', 'a=null'), pg_temp.segment('at_limit', 'z=1');
+    PERFORM queen.log_compact_step_v1(pg_temp.partition_id('at_limit'));
+    PERFORM queen.log_compact_step_v1(pg_temp.partition_id('at_limit'), 20000, (SELECT s.created_at + interval '1000 s' FROM queen.log_segments s WHERE s.partition_id = pg_temp.partition_id('at_limit') AND s.base_offset = 0));
+    ASSERT pg_temp.log('at_limit') = '0:a=null 1:z=1', 'at the limit it stays';
+    PERFORM pg_temp.queue('revived_key');
+    PERFORM pg_temp.segment('revived_key', 'a=1'), pg_temp.segment('revived_key', 'a=null'), pg_temp.segment('revived_key', 'a=2'), pg_temp.segment('revived_key', 'z=1');
+    ASSERT pg_temp.compact('revived_key') = '3 1' AND pg_temp.log('revived_key') = '2:a=2 3:z=1';
 END $$;
 
 -- Only a JSON null with a key is a tombstone. In a plain queue null is an ordinary payload.
@@ -133,27 +133,27 @@ DECLARE
     v_now text;
     v_read bigint := 0;
 BEGIN
-    PERFORM pg_temp.queue('f115', 0);
+    PERFORM pg_temp.queue('many_keys', 0);
     FOR v_round IN 1..2
     LOOP
         FOR v_call IN 0..2
         LOOP
-            PERFORM queen.push_many_v1('f115', array_agg(to_json(v_round)), '{p}', NULL, array_agg('key ' || v_call * 300 + k)) FROM generate_series(1, 300) k;
+            PERFORM queen.push_many_v1('many_keys', array_agg(to_json(v_round)), '{p}', NULL, array_agg('key ' || v_call * 300 + k)) FROM generate_series(1, 300) k;
         END LOOP;
     END LOOP;
-    PERFORM pg_temp.segment('f115', 'z=1');
+    PERFORM pg_temp.segment('many_keys', 'z=1');
     LOOP
-        SELECT * INTO r FROM queen.log_compact_step_v1(pg_temp.partition_id('f115'), 10);
+        SELECT * INTO r FROM queen.log_compact_step_v1(pg_temp.partition_id('many_keys'), 10);
         EXIT WHEN r.done AND r.worked = 0;
         v_steps := v_steps + 1;
         v_read := v_read + r.frames_read;
-        v_now := (SELECT concat_ws(' ', c.keyed_to, c.compacted_to, c.key_steps) FROM queen.log_compaction c WHERE c.partition_id = pg_temp.partition_id('f115'));
+        v_now := (SELECT concat_ws(' ', c.keyed_to, c.compacted_to, c.key_steps) FROM queen.log_compaction c WHERE c.partition_id = pg_temp.partition_id('many_keys'));
         ASSERT v_now <> v_upto AND v_steps < 50, format('step %s is at %s', v_steps, v_now);
         v_upto := v_now;
     END LOOP;
     ASSERT v_read BETWEEN 1800 AND 1801, format('each is read once: %s', v_read);
-    ASSERT (SELECT sum(s.frames) = 901 AND count(*) FILTER (WHERE s.frames = 0) = 3 FROM queen.log_segments s WHERE s.partition_id = pg_temp.partition_id('f115')), 'the newest of each key';
-    ASSERT (SELECT count(*) = 901 FROM queen.log_keys k WHERE k.partition_id = pg_temp.partition_id('f115')), 'keys';
+    ASSERT (SELECT sum(s.frames) = 901 AND count(*) FILTER (WHERE s.frames = 0) = 3 FROM queen.log_segments s WHERE s.partition_id = pg_temp.partition_id('many_keys')), 'the newest of each key';
+    ASSERT (SELECT count(*) = 901 FROM queen.log_keys k WHERE k.partition_id = pg_temp.partition_id('many_keys')), 'keys';
 END $$;
 
 -- A reader between two small steps never sees a deleted value as the latest. Each step makes progress.
@@ -163,17 +163,17 @@ DECLARE
     v_last text;
     v_steps integer := 0;
 BEGIN
-    PERFORM pg_temp.queue('f107', 0);
-    PERFORM pg_temp.segment('f107', 'a=1 b=1'), pg_temp.segment('f107', 'c=1'), pg_temp.segment('f107', 'a=null'), pg_temp.segment('f107', 'b=2'), pg_temp.segment('f107', 'z=1');
+    PERFORM pg_temp.queue('deleted_key', 0);
+    PERFORM pg_temp.segment('deleted_key', 'a=1 b=1'), pg_temp.segment('deleted_key', 'c=1'), pg_temp.segment('deleted_key', 'a=null'), pg_temp.segment('deleted_key', 'b=2'), pg_temp.segment('deleted_key', 'z=1');
     LOOP
-        SELECT * INTO r FROM queen.log_compact_step_v1(pg_temp.partition_id('f107'), 1);
+        SELECT * INTO r FROM queen.log_compact_step_v1(pg_temp.partition_id('deleted_key'), 1);
         v_steps := v_steps + 1;
-        PERFORM pg_temp.sound('f107');
-        v_last := (SELECT m.payload::text FROM queen.read_v1('f107', 'p', 0, 100) m WHERE m.key = 'a' ORDER BY m."offset" DESC LIMIT 1);
-        ASSERT coalesce(v_last, 'null') = 'null', 'the deleted value came back: ' || pg_temp.log('f107');
+        PERFORM pg_temp.sound('deleted_key');
+        v_last := (SELECT m.payload::text FROM queen.read_v1('deleted_key', 'p', 0, 100) m WHERE m.key = 'a' ORDER BY m."offset" DESC LIMIT 1);
+        ASSERT coalesce(v_last, 'null') = 'null', 'the deleted value came back: ' || pg_temp.log('deleted_key');
         EXIT WHEN r.done OR v_steps > 30;
     END LOOP;
-    ASSERT pg_temp.log('f107') = '2:c=1 4:b=2 5:z=1' AND v_steps BETWEEN 5 AND 12, pg_temp.log('f107') || ' after ' || v_steps;
+    ASSERT pg_temp.log('deleted_key') = '2:c=1 4:b=2 5:z=1' AND v_steps BETWEEN 5 AND 12, pg_temp.log('deleted_key') || ' after ' || v_steps;
 END $$;
 
 -- All columns of a frame stay together; ids, timestamps and running sums never change.

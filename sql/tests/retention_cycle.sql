@@ -72,7 +72,7 @@ BEGIN
     ASSERT pg_temp.due() = '', 'not over';
     PERFORM queen.configure_queue_v1('size', '{"retentionMessages": 0, "retentionBytes": 149}');
     ASSERT pg_temp.due() = '1size/p', 'over its bytes: ' || pg_temp.due();
-    ASSERT pg_temp.due(NULL, clock_timestamp() + interval '10 s') = '' AND pg_temp.due(NULL, clock_timestamp() - interval '1 s') = '1size/p', 'only where something was written since';
+    ASSERT pg_temp.due(NULL, clock_timestamp() + interval '10 s') = '' AND pg_temp.due(NULL, now() - interval '1 s') = '1size/p', 'only where something was written since';
     PERFORM queen.configure_queue_v1('size', '{"retentionBytes": 150}');
     ASSERT pg_temp.due() = '', 'not over';
     DELETE FROM queen.queues;

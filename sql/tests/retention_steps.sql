@@ -97,7 +97,7 @@ DECLARE
     v_id uuid;
     r queen.retention_step_row;
 BEGIN
-    v_id := pg_temp.log('v1', '{0,50,150,250}');
+    v_id := pg_temp.log('by_age', '{0,50,150,250}');
     r := pg_temp.step(v_id, 200);
     ASSERT r = (3, 3, 15, 3, 0, 3, false)::queen.retention_step_row, 'bases 0, 1, 2 are deleted, log start 3, ' || r::text;
     PERFORM pg_temp.exact(v_id);
@@ -109,7 +109,7 @@ BEGIN
     ASSERT (SELECT p.reclaimed_to = 3 FROM queen.log_partitions p WHERE p.id = v_id), 'nothing left to reclaim';
     ASSERT pg_temp.step(v_id, 200) = (0, 0, 0, 0, 0, 3, true)::queen.retention_step_row AND pg_temp.history(v_id) LIKE 'retention 3/%' AND pg_temp.history(v_id) NOT LIKE '%,%', 'nothing, done, no second history row';
 
-    v_id := pg_temp.log('x1', '{250,0,0,260}');
+    v_id := pg_temp.log('unordered', '{250,0,0,260}');
     ASSERT pg_temp.step(v_id, 200) = (0, 0, 0, 0, 0, 0, true)::queen.retention_step_row, 'the walk stops at the first';
     ASSERT pg_temp.step(v_id, 200, 200) = (0, 0, 0, 0, 0, 0, true)::queen.retention_step_row AND pg_temp.history(v_id) IS NULL, 'no history without a delete';
     -- With out-of-order timestamps, deletion stops at the first recent segment and leaves no gap.
@@ -122,7 +122,7 @@ BEGIN
     v_id := pg_temp.log('edge', '{100,200,300}');
     ASSERT pg_temp.sweep(v_id, 200) = 1, 'a timestamp equal to the cutoff is young enough';
     ASSERT pg_temp.sweep(v_id, 200.000001) = 2, 'a strictly older segment is deleted';
-    v_id := pg_temp.log('z1', '{100,200}');
+    v_id := pg_temp.log('age_edge', '{100,200}');
     ASSERT pg_temp.sweep(v_id, -1000000) = 0 AND pg_temp.sweep(v_id) = 0, 'a cutoff before everything, and no cutoff at all';
 
     v_id := pg_temp.log('all', '{0,1,2}', 4);

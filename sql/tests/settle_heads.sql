@@ -22,7 +22,7 @@ DECLARE
 BEGIN
     PERFORM pg_temp.push('s', 2500);
     v_id := pg_temp.partition_id('s');
-    UPDATE queen.log_partitions SET last_write_at = clock_timestamp() + interval '10 s' WHERE id = v_id;
+    UPDATE queen.log_partitions SET last_write_at = clock_timestamp() + interval '1 minute' WHERE id = v_id;
     FOR i IN 1..10 LOOP PERFORM pg_temp.push('s', 3); END LOOP;
     ASSERT (SELECT NOT p.settled AND p.last_offset = 2499 FROM queen.log_partitions p WHERE p.id = v_id), 'ten pushes left the row alone';
     SELECT * INTO v_head FROM queen.partition_head h WHERE h.id = v_id;
@@ -31,8 +31,8 @@ BEGIN
     -- Not yet quiet.
     SELECT * INTO r FROM queen.log_settle_heads_step_v1();
     ASSERT (r.worked, r.done) = (0, true), 'only partitions quiet for 3 s';
-    UPDATE queen.log_partitions SET last_write_at = clock_timestamp() - interval '2 s' WHERE id = v_id;
-    ASSERT (SELECT s.worked FROM queen.log_settle_heads_step_v1() s) = 0, '2 s of inactivity is not enough';
+    UPDATE queen.log_partitions SET last_write_at = now() - interval '2 s' WHERE id = v_id;
+    ASSERT (SELECT s.worked FROM queen.log_settle_heads_step_v1(p_now => now()) s) = 0, '2 s of inactivity is not enough';
     UPDATE queen.log_partitions SET last_write_at = clock_timestamp() - interval '4 s' WHERE id = v_id;
     SELECT * INTO r FROM queen.log_settle_heads_step_v1();
     ASSERT (r.worked, r.done) = (1, true), 'quiet';

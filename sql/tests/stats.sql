@@ -82,7 +82,8 @@ BEGIN
     ASSERT pg_temp.counts(r_row) = '{3,230,190,20,38,2}', 'got ' || pg_temp.counts(r_row)::text;
     ASSERT r_row.oldest_pending_at = '2026-07-01 09:00Z' AND r_row.newest_message_at IS NULL, 'the oldest of all partitions; the dead column is null';
     ASSERT r_row.avg_lag_seconds = r_row.max_lag_seconds AND r_row.avg_offset_lag = 190 AND r_row.max_offset_lag = 190
-        AND abs(r_row.avg_lag_seconds - extract(epoch FROM clock_timestamp() - timestamptz '2026-07-01 09:00Z')) < 5, 'whole seconds, in any time zone';
+        AND r_row.avg_lag_seconds BETWEEN floor(extract(epoch FROM now() - timestamptz '2026-07-01 09:00Z'))
+            AND ceil(extract(epoch FROM clock_timestamp() - timestamptz '2026-07-01 09:00Z')), 'whole seconds, in any time zone';
     ASSERT pg_temp.counts(pg_temp.of('shop.gone')) = '{1,0,0,0,0,0}' AND (pg_temp.of('shop.gone')).oldest_pending_at IS NULL, 'no lag on what is gone';
     ASSERT pg_temp.counts(pg_temp.of('stray')) = '{1,100,4,4,96,0}', 'a stray cursor pins nothing; processing is capped, got ' || pg_temp.counts(pg_temp.of('stray'))::text;
     ASSERT (pg_temp.of('stray')).oldest_pending_at = '2026-07-01 09:09Z', 'the segment that covers the cursor';
@@ -185,6 +186,8 @@ DO $$
 DECLARE
     v_id uuid := pg_temp.part('fast', 'p', 0, 99);
     v_rate double precision;
+    v_start timestamptz := clock_timestamp();
+    v_window double precision; -- upper bound of the measured window, in seconds
 BEGIN
     PERFORM pg_temp.refresh();
     ASSERT (pg_temp.of('fast')).ingested_per_second = 0 AND (pg_temp.of('fast')).prev_total_messages = 100, 'the first cycle has nothing to compare with';
@@ -192,15 +195,26 @@ BEGIN
     UPDATE queen.stats SET prev_total_messages = prev_total_messages - 100 WHERE stat_key = (pg_temp.of('fast')).stat_key OR stat_type = 'system';
     PERFORM pg_temp.cursor_at(v_id, 'g', 49);
     PERFORM pg_temp.refresh();
+    v_window := 10.1 + extract(epoch FROM clock_timestamp() - v_start);
     v_rate := (pg_temp.of('fast')).ingested_per_second;
-    ASSERT v_rate BETWEEN 9 AND 10 AND (pg_temp.of('fast')).processed_per_second BETWEEN 4.5 AND 5, 'per second, got ' || v_rate::text;
+    ASSERT v_rate BETWEEN 100 / v_window AND 10 AND (pg_temp.of('fast')).processed_per_second BETWEEN 50 / v_window AND 5, 'per second, got ' || v_rate::text;
     ASSERT (pg_temp.row('namespace', 'fast')).ingested_per_second = v_rate, 'labels sum their queues';
-    ASSERT (pg_temp.row('system', 'global')).processed_per_second BETWEEN 4.5 AND 5, 'the system rate uses its own totals';
-    PERFORM pg_temp.age('2.9 s');
-    UPDATE queen.stats SET prev_total_messages = 0;
-    PERFORM pg_temp.refresh();
+    ASSERT (pg_temp.row('system', 'global')).processed_per_second BETWEEN 50 / v_window AND 5, 'the system rate uses its own totals';
+    -- If the machine is so slow that the window reaches 3 s, roll back and try a shorter one.
+    FOR i IN REVERSE 29 .. 0 LOOP
+        BEGIN
+            v_start := clock_timestamp() - i * interval '100 ms';
+            PERFORM pg_temp.age(i * interval '100 ms');
+            UPDATE queen.stats SET prev_total_messages = 0;
+            PERFORM pg_temp.refresh();
+            EXIT WHEN clock_timestamp() - v_start < interval '3 s';
+            RAISE EXCEPTION 'window too long';
+        EXCEPTION WHEN raise_exception THEN
+            CONTINUE;
+        END;
+    END LOOP;
     ASSERT (pg_temp.of('fast')).ingested_per_second = 0, 'a window below 3 s gives 0';
-    ASSERT (pg_temp.row('system', 'global')).processed_per_second BETWEEN 4.5 AND 5 AND (pg_temp.row('system', 'global')).ingested_per_second BETWEEN 9 AND 10,
+    ASSERT (pg_temp.row('system', 'global')).processed_per_second BETWEEN 50 / v_window AND 5 AND (pg_temp.row('system', 'global')).ingested_per_second BETWEEN 100 / v_window AND 10,
         'the system row keeps its rate over a short window';
     PERFORM pg_temp.age('10 s');
     UPDATE queen.log_partitions SET log_start = 100, last_offset = 99, settled = true WHERE id = v_id;

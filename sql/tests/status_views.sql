@@ -33,7 +33,9 @@ BEGIN
         = ('shop', 'cart', 2, 12, 9, 2, 7, 2, 1), 'expected counts: ' || v::text;
     ASSERT jsonb_build_object('total', v.messages, 'pending', v.pending, 'processing', v.processing, 'completed', v.completed, 'failed', NULL, 'deadLetter', v.dead_letters)
         = d -> 'totals', 'the detail says ' || (d -> 'totals')::text;
-    ASSERT v.oldest_pending_at = (SELECT min(s.created_at) FROM queen.log_segments s) AND v.lag_seconds = floor(extract(epoch FROM clock_timestamp() - v.oldest_pending_at)),
+    ASSERT v.oldest_pending_at = (SELECT min(s.created_at) FROM queen.log_segments s)
+        AND v.lag_seconds BETWEEN floor(extract(epoch FROM now() - v.oldest_pending_at))
+            AND floor(extract(epoch FROM clock_timestamp() - v.oldest_pending_at)),
         'got ' || v::text;
     ASSERT v.size_bytes = (SELECT sum(s.bytes) FROM queen.log_segments s) AND v.size_bytes > 12, 'size is that of a recount: ' || v::text;
     ASSERT (v.retained_bytes, v.ingested_per_second, v.rates_at IS NULL) = (0, 0, true), 'nothing was counted yet: ' || v::text;
@@ -69,8 +71,10 @@ BEGIN
         FROM queen.group_status s
         FULL JOIN (SELECT x AS doc FROM jsonb_array_elements(queen.list_consumer_groups_v1()::jsonb) x) g ON g.doc ->> 'name' = s.consumer_group AND g.doc ->> 'queueName' = s.queue
     LOOP
-        ASSERT (r.partitions, r.partitions_behind, r.behind, r.lag_seconds, r.subscription_mode) IS NOT DISTINCT FROM
-            ((r.doc ->> 'partitionCursors')::bigint, (r.doc ->> 'partitionsWithLag')::bigint, (r.doc ->> 'totalLag')::bigint, (r.doc ->> 'maxTimeLag')::bigint, r.doc ->> 'subscriptionMode'),
+        ASSERT (r.partitions, r.partitions_behind, r.behind, r.subscription_mode) IS NOT DISTINCT FROM
+            ((r.doc ->> 'partitionCursors')::bigint, (r.doc ->> 'partitionsWithLag')::bigint, (r.doc ->> 'totalLag')::bigint, r.doc ->> 'subscriptionMode')
+            -- The two lags are measured at different moments of this transaction.
+            AND abs(r.lag_seconds - (r.doc ->> 'maxTimeLag')::bigint) <= ceil(extract(epoch FROM clock_timestamp() - now())),
             'got ' || r::text;
     END LOOP;
     ASSERT (SELECT (g.behind, g.leases, g.consumed, g.last_active_at > now() - interval '1 h') = (5, 1, 3, true) FROM queen.group_status g WHERE g.consumer_group = 'fast'), 'one live lease: ' || (SELECT g::text FROM queen.group_status g WHERE g.consumer_group = 'fast');

@@ -25,7 +25,7 @@ BEGIN
     ASSERT (c.fence, c.lease_ms) = (1, 60000), 'claimed for at least a minute: ' || c::text;
     r := pg_temp.row_of('t');
     v_due := r.next_due_at;
-    ASSERT r.holder = 'me' AND r.lease_until BETWEEN clock_timestamp() + interval '55 s' AND clock_timestamp() + interval '60 s' AND r.last_start_at IS NOT NULL, 'got ' || r::text;
+    ASSERT r.holder = 'me' AND r.lease_until BETWEEN now() + interval '60 s' AND clock_timestamp() + interval '60 s' AND r.last_start_at IS NOT NULL, 'got ' || r::text;
     ASSERT r.runs = 0 AND r.last_end_at IS NULL, 'nothing is counted at the claim';
     ASSERT pg_temp.claim('t') IS NULL AND pg_temp.claim('t', true) IS NULL, 'not twice, not even by force';
 
@@ -43,7 +43,7 @@ BEGIN
 
     UPDATE queen.maintenance_leases SET next_due_at = clock_timestamp() - interval '1 h' WHERE task = 't';
     ASSERT pg_temp.claim('t') = 3 AND queen.log_release_task_v1('t', 3, true), 'overdue';
-    ASSERT (pg_temp.row_of('t')).next_due_at BETWEEN clock_timestamp() - interval '1 s' AND clock_timestamp(), 'what was missed is not caught up';
+    ASSERT (pg_temp.row_of('t')).next_due_at BETWEEN now() AND clock_timestamp(), 'what was missed is not caught up';
 
     -- The holder died.
     ASSERT pg_temp.claim('t') = 4, 'due';
@@ -64,7 +64,7 @@ BEGIN
     ASSERT (c.fence, c.lease_ms) = (6, 7500), 'got ' || c::text;
     ASSERT (pg_temp.row_of('t')).lease_until < clock_timestamp() + interval '7.5 s', 'the lease has the reported length';
     ASSERT queen.log_renew_task_v1('t', 6, true) AND (pg_temp.row_of('t')).lease_until < clock_timestamp() + interval '7.5 s', 'and so when renewed';
-    ASSERT queen.log_renew_task_v1('t', 6) AND (pg_temp.row_of('t')).lease_until > clock_timestamp() + interval '55 s', 'the default renewal lasts a minute';
+    ASSERT queen.log_renew_task_v1('t', 6) AND (pg_temp.row_of('t')).lease_until > now() + interval '60 s', 'the default renewal lasts a minute';
     UPDATE queen.maintenance_leases SET fence = 5 WHERE task = 't';
 
     -- Pausing a task.
