@@ -44,3 +44,22 @@ BEGIN
     PERFORM queen._tenant('00000000-0000-0000-0000-000000000001');
 END $$;
 REVOKE ALL ON FUNCTION queen._require_whole_server() FROM PUBLIC;
+
+/*
+ * Purpose:     whose queues an operator's function shows: all of them to the server's role and to the owner of the schema,
+ *              to everybody else those of the own tenant; the size of a partition by the formula; and a number with its noun.
+ * Locks:       none.  Isolation: any.
+ * Volatility:  STABLE: depends on the session's role; one statement.
+ * Bounds:      the roles; one key probe of segments.
+ * Idempotency: yes.
+ * Raises:      nothing.
+ * Source:      E-5, design 3.2 rule 7.
+ */
+CREATE OR REPLACE FUNCTION queen._sees_all_tenants() RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT EXISTS (
+        SELECT FROM pg_catalog.pg_roles r
+        WHERE (r.rolname = 'queen_server' OR r.oid = (SELECT n.nspowner FROM pg_catalog.pg_namespace n WHERE n.nspname = 'queen'))
+          AND pg_catalog.pg_has_role(session_user, r.oid, 'MEMBER'))
+$$;
+REVOKE ALL ON FUNCTION queen._sees_all_tenants() FROM PUBLIC;

@@ -1,0 +1,24 @@
+CREATE OR REPLACE FUNCTION queen.retry_message_v1(
+    p_partition_id uuid,
+    p_transaction_id text,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.replay_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET lock_timeout = '5s'
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    v_id uuid;
+BEGIN
+    PERFORM queen._require_read_committed();
+    SELECT x INTO v_id FROM queen._letters_of(p_partition_id, p_transaction_id, v_tenant) WITH ORDINALITY u (x, ord) ORDER BY u.ord LIMIT 1;
+    IF v_id IS NOT NULL THEN
+        RETURN QUERY SELECT r.* FROM queen.replay_dead_letter_v1(v_id, p_tenant_id => v_tenant) r WHERE r.result <> 'gone';
+    END IF;
+END $$;
+COMMENT ON FUNCTION queen.retry_message_v1(uuid, text, uuid) IS
+'Move the newest dead letter of one message back to the tail of its partition; no row when it has none.';
+REVOKE ALL ON FUNCTION queen.retry_message_v1(uuid, text, uuid) FROM PUBLIC;

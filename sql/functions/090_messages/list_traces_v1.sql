@@ -1,0 +1,23 @@
+CREATE OR REPLACE FUNCTION queen.list_traces_v1(
+    p_partition_id uuid,
+    p_transaction_id text,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+BEGIN
+    RETURN (
+        SELECT json_build_object('traces', coalesce(json_agg(queen._trace_document(x.t, '{}') ORDER BY (x.t).created_at, (x.t).id), '[]'))
+        FROM (
+            SELECT t FROM queen.message_traces t
+            WHERE t.partition_id = p_partition_id
+              AND hashtextextended(t.transaction_id, 0) = hashtextextended(p_transaction_id COLLATE "C", 0)
+              AND t.transaction_id = p_transaction_id AND t.tenant_id = v_tenant
+            ORDER BY t.created_at, t.id
+            LIMIT 1000
+        ) x);
+END $$;
+COMMENT ON FUNCTION queen.list_traces_v1(uuid, text, uuid) IS 'What was noted about one message, oldest first; also when the message is gone.';
+REVOKE ALL ON FUNCTION queen.list_traces_v1(uuid, text, uuid) FROM PUBLIC;

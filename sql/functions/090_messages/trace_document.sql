@@ -1,0 +1,39 @@
+/*
+ * Purpose:     traces of one message, traces that share a name, and the names there are. All of them outlive the queue.
+ * Locks:       none.  Isolation: any.
+ * Volatility:  STABLE.
+ * Bounds:      the first 1000 traces of a message; p_limit rows (at most 1000) after p_offset; the index rows of a name, and
+ *              for the names those of all names of the tenant.
+ * Idempotency: reads only.
+ * Raises:      QN400 for a negative limit or offset.
+ * Source:      spec 4.10.
+ */
+CREATE OR REPLACE FUNCTION queen._trace_document(
+    r_trace queen.message_traces,
+    p_more jsonb
+) RETURNS json
+LANGUAGE sql STABLE AS $$
+    SELECT queen._with_data(p_more || jsonb_build_object(
+        'id', r_trace.id,
+        'event_type', r_trace.event_type,
+        'consumer_group', r_trace.consumer_group,
+        'worker_id', r_trace.worker_id,
+        'created_at', queen._utc_ms(r_trace.created_at),
+        'trace_names', coalesce((SELECT jsonb_agg(n.trace_name ORDER BY n.trace_name) FROM queen.message_trace_names n WHERE n.trace_id = r_trace.id), '[]')),
+        r_trace.data)
+$$;
+REVOKE ALL ON FUNCTION queen._trace_document(queen.message_traces, jsonb) FROM PUBLIC;
+
+/*
+ * Purpose:     add the data of a trace to its document, as it was sent: it never becomes jsonb.
+ * Locks:       none.  Isolation: any.  Volatility: IMMUTABLE.  Bounds: one document.
+ * Idempotency: yes.  Raises: nothing.  Source: design 3.1 (payloads), F003.
+ */
+CREATE OR REPLACE FUNCTION queen._with_data(
+    p_document jsonb,
+    p_data text
+) RETURNS json
+LANGUAGE sql STABLE AS $$
+    SELECT (left(p_document::text, -1) || ', "data": ' || queen._as_json(p_data)::text || '}')::json
+$$;
+REVOKE ALL ON FUNCTION queen._with_data(jsonb, text) FROM PUBLIC;

@@ -1,0 +1,21 @@
+CREATE OR REPLACE FUNCTION queen._partition_size(
+    p_partition_id uuid,
+    p_log_start bigint,
+    p_head_cum bigint,
+    p_removed_bytes bigint
+) RETURNS bigint
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(p_head_cum - p_removed_bytes - (
+        SELECT s.cum_bytes - s.orig_bytes
+        FROM queen.log_segments s
+        WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start
+        ORDER BY s.base_offset
+        LIMIT 1), 0)
+$$;
+REVOKE ALL ON FUNCTION queen._partition_size(uuid, bigint, bigint, bigint) FROM PUBLIC;
+
+CREATE OR REPLACE FUNCTION queen._counted(p_n numeric, p_noun text) RETURNS text
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT p_n || ' ' || p_noun || CASE WHEN p_n = 1 THEN '' ELSE 's' END
+$$;
+REVOKE ALL ON FUNCTION queen._counted(numeric, text) FROM PUBLIC;

@@ -1,0 +1,99 @@
+package sql
+
+import (
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// messagePath lists the folders of push, pop and ack, and of their shared helpers.
+var messagePath = []string{"000_lib", "015_log", "020_push", "030_pop", "040_ack"}
+
+// numberedFolders are exempt from the file naming rule.
+var numberedFolders = []string{"020_push", "030_pop", "040_ack"}
+
+var (
+	commentOrString = regexp.MustCompile(`(?s)/\*.*?\*/|--[^\n]*|'[^']*'`)
+	definition      = regexp.MustCompile(`CREATE OR REPLACE (?:FUNCTION|PROCEDURE) queen\.(\w+)`)
+	call            = regexp.MustCompile(`queen\.(\w+)\s*\(`)
+	loadOrderPrefix = regexp.MustCompile(`^\d+_`)
+)
+
+// functionFile lists the routines that one file defines and calls.
+type functionFile struct {
+	path, folder   string
+	defines, calls []string
+}
+
+func readFunctionFiles(t *testing.T) []functionFile {
+	t.Helper()
+	paths, err := fs.Glob(Functions, "functions/*/*.sql")
+	require.NoError(t, err)
+	require.NotEmpty(t, paths)
+	var files []functionFile
+	for _, p := range paths {
+		text, err := Functions.ReadFile(p)
+		require.NoError(t, err)
+		code := commentOrString.ReplaceAllString(string(text), " ")
+		files = append(files, functionFile{
+			path:    p,
+			folder:  path.Base(path.Dir(p)),
+			defines: matchedNames(definition, code),
+			calls:   matchedNames(call, code),
+		})
+	}
+	return files
+}
+
+func matchedNames(pattern *regexp.Regexp, code string) []string {
+	var names []string
+	for _, match := range pattern.FindAllStringSubmatch(code, -1) {
+		names = append(names, match[1])
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func TestMessagePathCallsNoHigherFolder(t *testing.T) {
+	files := readFunctionFiles(t)
+	folderOf := map[string]string{}
+	for _, f := range files {
+		for _, name := range f.defines {
+			folderOf[name] = f.folder
+		}
+	}
+	require.Contains(t, messagePath, folderOf["ack_v1"])
+	for _, f := range files {
+		if !slices.Contains(messagePath, f.folder) {
+			continue
+		}
+		for _, name := range f.calls {
+			if folderOf[name] > f.folder {
+				t.Errorf("%s calls %s, which is defined in the higher folder %s", f.path, name, folderOf[name])
+			}
+		}
+	}
+}
+
+// A file is named after its one public function, or after its only function without the leading underscore.
+// A file of several private functions may be named after their topic.
+func TestFilesAreNamedAfterTheirFunction(t *testing.T) {
+	for _, f := range readFunctionFiles(t) {
+		if slices.Contains(numberedFolders, f.folder) {
+			continue
+		}
+		fileName := loadOrderPrefix.ReplaceAllString(strings.TrimSuffix(path.Base(f.path), ".sql"), "")
+		for _, function := range f.defines {
+			name, private := strings.CutPrefix(function, "_")
+			if !private || len(f.defines) == 1 {
+				assert.Equal(t, name, fileName, "%s defines %s", f.path, function)
+			}
+		}
+	}
+}
