@@ -52,7 +52,7 @@ func TestExtensionFilesHaveNoPlaceholder(t *testing.T) {
 // extension folder, so they run one after the other.
 func TestExtension(t *testing.T) {
 	t.Parallel()
-	o := startOverlay(t)
+	o := startExtensionServer(t)
 	execSQL(t, o.conn, `CREATE ROLE queen_reader; CREATE ROLE queen_writer; CREATE ROLE queen_admin; CREATE ROLE queen_server`)
 	src, err := builtin()
 	require.NoError(t, err)
@@ -64,8 +64,7 @@ func TestExtension(t *testing.T) {
 	t.Run("drop", func(t *testing.T) { testDropExtension(t, o) })
 
 	older := changed(t, 1, map[string]string{
-		"020_push/130_log_find_push_v1.sql": "",
-		"000_lib/110_utc_ms.sql": `CREATE OR REPLACE FUNCTION queen._utc_ms(p_at timestamptz) RETURNS text
+		"990_old/utc_ms.sql": `CREATE OR REPLACE FUNCTION queen._utc_ms(p_at timestamptz) RETURNS text
 			LANGUAGE sql AS 'SELECT NULL::text'; COMMENT ON FUNCTION queen._utc_ms(timestamptz) IS 'Older.';`,
 		"010_old/gone_v1.sql": "CREATE OR REPLACE FUNCTION queen.gone_v1() RETURNS int LANGUAGE sql AS 'SELECT 1';",
 		"010_old/view.sql":    "CREATE OR REPLACE VIEW queen.gone AS SELECT queen.gone_v1() AS n;",
@@ -73,8 +72,10 @@ func TestExtension(t *testing.T) {
 		"010_new/user_v1.sql": "CREATE OR REPLACE FUNCTION queen.user_v1() RETURNS int LANGUAGE sql AS 'SELECT queen._helper(1)';",
 	})
 	newer := changed(t, 2, map[string]string{
-		"010_new/helper.sql":  "CREATE OR REPLACE FUNCTION queen._helper(b int) RETURNS text LANGUAGE sql AS $$ SELECT '22' $$; REVOKE ALL ON FUNCTION queen._helper(int) FROM PUBLIC;",
-		"010_new/user_v1.sql": "CREATE OR REPLACE FUNCTION queen.user_v1() RETURNS int LANGUAGE sql AS 'SELECT queen._helper(1)::int';",
+		"010_new/added_v1.sql": "CREATE OR REPLACE FUNCTION queen.added_v1() RETURNS int LANGUAGE sql AS 'SELECT 1';",
+		"09998_plain.sql":      "-- +goose Up\nCREATE TABLE queen.plain (id int);\nINSERT INTO queen.plain SELECT 1 WHERE false;\n",
+		"010_new/helper.sql":   "CREATE OR REPLACE FUNCTION queen._helper(b int) RETURNS text LANGUAGE sql AS $$ SELECT '22' $$; REVOKE ALL ON FUNCTION queen._helper(int) FROM PUBLIC;",
+		"010_new/user_v1.sql":  "CREATE OR REPLACE FUNCTION queen.user_v1() RETURNS int LANGUAGE sql AS 'SELECT queen._helper(1)::int';",
 		"09999_later.sql": `-- +goose NO TRANSACTION
 -- +goose Up
 ALTER TABLE queen.queues ADD COLUMN later int DEFAULT 7 NOT NULL;
@@ -97,14 +98,14 @@ func versionOf(t *testing.T, src source) extensionVersion {
 	return got.extension()
 }
 
-func testThreeWays(t *testing.T, o *overlay, src source) {
+func testThreeWays(t *testing.T, o *extensionServer, src source) {
 	extension, printedFile, migrated := o.database(t, "three_extension"), o.database(t, "three_print"), o.database(t, "three_up")
 	execSQL(t, extension.conn, `CREATE EXTENSION regent`)
 	require.NoError(t, runPrinted(t, printedFile, printed(t, src)))
 	require.NoError(t, Up(t.Context(), migrated.dsn, nil))
 	compared := strings.Join(lines(t, migrated.conn, catalogue), "\n")
 	require.Contains(t, compared, "queen_writer=X", "grants are compared too")
-	require.Contains(t, compared, "functions|1|", "so are the recorded hashes")
+	require.Contains(t, compared, fmt.Sprintf("functions|%d|", Release), "so are the recorded hashes")
 	execSQL(t, extension.conn, `SET ROLE queen_reader`)
 	for _, view := range []string{"queue_status", "group_status", "partition_status", "retention_status", "maintenance_status", "partition_pins"} {
 		execSQL(t, extension.conn, `SELECT * FROM queen.`+view)
@@ -121,7 +122,7 @@ func testThreeWays(t *testing.T, o *overlay, src source) {
 
 // Everything but the schema belongs to the extension, every table but the two
 // that the script fills is marked for pg_dump, and a server accepts it.
-func testCurrentExtension(t *testing.T, o *overlay) {
+func testCurrentExtension(t *testing.T, o *extensionServer) {
 	b := o.database(t, "current")
 	execSQL(t, b.conn, `CREATE EXTENSION regent`)
 	require.Empty(t, lines(t, b.conn, `SELECT pg_describe_object(d.classid, d.objid, 0)
@@ -179,7 +180,7 @@ func fill(t *testing.T, b bundle) {
 	require.Equal(t, 30, scalar[int](t, b.conn, `SELECT sum(frames) FROM queen.log_segments`))
 }
 
-func testExtensionOfUnprivilegedRole(t *testing.T, o *overlay) {
+func testExtensionOfUnprivilegedRole(t *testing.T, o *extensionServer) {
 	b := o.database(t, "modest")
 	execSQL(t, b.conn, `CREATE ROLE modest LOGIN PASSWORD 'secret' NOSUPERUSER; GRANT CREATE ON DATABASE modest TO modest`)
 	conn := connect(t, withDatabase(t, o.dsn, "modest", "modest", "secret"))
@@ -189,7 +190,7 @@ func testExtensionOfUnprivilegedRole(t *testing.T, o *overlay) {
 	fill(t, bundle{conn: conn})
 }
 
-func testExtensionRefuses(t *testing.T, o *overlay) {
+func testExtensionRefuses(t *testing.T, o *extensionServer) {
 	migrated, locked := o.database(t, "used"), o.database(t, "locked")
 	require.NoError(t, Up(t.Context(), migrated.dsn, nil))
 	_, err := migrated.conn.Exec(t.Context(), `CREATE EXTENSION regent`)
@@ -202,7 +203,7 @@ func testExtensionRefuses(t *testing.T, o *overlay) {
 }
 
 // Dropping takes the tables and leaves an empty schema, fit for either way.
-func testDropExtension(t *testing.T, o *overlay) {
+func testDropExtension(t *testing.T, o *extensionServer) {
 	b := o.database(t, "dropped")
 	for range 2 {
 		execSQL(t, b.conn, `CREATE EXTENSION regent`)
@@ -218,7 +219,7 @@ func testDropExtension(t *testing.T, o *overlay) {
 
 // b holds messages under the older version; the newer one is on offer. What
 // comes out must be what migrate up makes of the same two versions.
-func testUpdateExtension(t *testing.T, o *overlay, b bundle, older, newer source) {
+func testUpdateExtension(t *testing.T, o *extensionServer, b bundle, older, newer source) {
 	migrated := o.database(t, "update_up")
 	require.NoError(t, up(t.Context(), migrated.dsn, nil, older))
 	requireSameCatalogue(t, migrated, b)
@@ -258,8 +259,8 @@ func testUpdateExtension(t *testing.T, o *overlay, b bundle, older, newer source
 
 // The rows come back with the extension, also the position of a sequence, or
 // without it, in a database that migrate up made.
-func testDumpExtension(t *testing.T, o *overlay, b bundle, newer source) {
-	dump, restore := filepath.Join(o.bin, "pg_dump"), filepath.Join(o.bin, "pg_restore")
+func testDumpExtension(t *testing.T, o *extensionServer, b bundle, newer source) {
+	dump, restore := filepath.Join(o.BinDir, "pg_dump"), filepath.Join(o.BinDir, "pg_restore")
 	if _, err := os.Stat(dump); err != nil {
 		t.Skip("this PostgreSQL comes without pg_dump")
 	}

@@ -74,13 +74,10 @@ func readFiles(fsys fs.FS) ([]file, error) {
 	return files, err
 }
 
-// Statements of the loader. They are constants because the printed file runs
-// the same ones; all of them must run in the transaction that ran the files.
-const (
-	// Bodies are not checked while files are applied, so that their order does
-	// not matter; sqlValidate makes up for it.
-	sqlBeforeFiles = `SET LOCAL check_function_bodies = off;
-` + sqlLockViews + `
+// sqlBeforeFiles prepares the transaction that applies the function files. Bodies are not checked at this point,
+// so that the order of the files does not matter; sqlValidate checks them afterwards.
+var sqlBeforeFiles = `SET LOCAL check_function_bodies = off;
+` + withLockAttempts(sqlLockViews, lockAttempts) + `
 SET LOCAL lock_timeout = '30s';
 CREATE TABLE IF NOT EXISTS queen.schema_functions (
     release int PRIMARY KEY,
@@ -91,33 +88,22 @@ CREATE TABLE IF NOT EXISTS queen.schema_functions (
 COMMENT ON TABLE queen.schema_functions IS 'Which function files are in the database: one row a release.';
 COMMENT ON TABLE queen.schema_migrations IS 'Which migrations have made the tables: one row a migration, as goose keeps it.';`
 
-	// The files replace every view. Locked one by one as they come, the views would
-	// deadlock with their readers, and calls would wait as long as the loader does.
-	// So they are taken first, all or none, in tries that begin short and grow, for
-	// some 45 s; the newest first, since they read the older ones. Giving a view to
-	// its owner locks it alone; LOCK would take the tables under it, too.
-	sqlLockViews = `DO $regent$
-DECLARE
+// Statements shared by the loader and the generated scripts. They must run in the transaction that applied the files.
+const (
+	// The files replace every view. Locking the views one at a time would deadlock with their readers, so all are
+	// locked first, newest first because newer views read older ones. ALTER VIEW ... OWNER locks only the view,
+	// whereas LOCK would also lock its tables.
+	sqlLockViews = `DECLARE
     r record;
 BEGIN
-    FOR v_try IN 0..17 LOOP
-        BEGIN
-            PERFORM set_config('lock_timeout', round(100 * 1.3 ^ v_try)::text, true);
-            FOR r IN
-                SELECT c.oid, c.relowner FROM pg_catalog.pg_class c
-                WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind = 'v' AND pg_has_role(c.relowner, 'USAGE')
-                ORDER BY c.oid DESC
-            LOOP
-                EXECUTE format('ALTER VIEW %s OWNER TO %s', r.oid::regclass, r.relowner::regrole);
-            END LOOP;
-            RETURN;
-        EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
-            PERFORM pg_sleep(0.4);
-        END;
+    FOR r IN
+        SELECT c.oid, c.relowner FROM pg_catalog.pg_class c
+        WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind = 'v' AND pg_has_role(c.relowner, 'USAGE')
+        ORDER BY c.oid DESC
+    LOOP
+        EXECUTE format('ALTER VIEW %s OWNER TO %s', r.oid::regclass, r.relowner::regrole);
     END LOOP;
-    RAISE lock_not_available USING MESSAGE = 'open transactions keep views of schema queen in use; migrate again when they have ended';
-END
-$regent$;`
+END;`
 
 	sqlValidate = `SET LOCAL check_function_bodies = on;
 DO $regent$

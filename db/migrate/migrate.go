@@ -24,7 +24,7 @@ import (
 // Release numbers the set of stored functions in this binary. It rises with
 // every release that changes a function, so that an older binary can tell that
 // the functions in the database are not its own.
-const Release = 1
+const Release = 2
 
 // Numbers of the schema that are fixed for good.
 const (
@@ -137,7 +137,7 @@ func (s *session) apply(ctx context.Context, log *slog.Logger, src source) error
 	if err := s.dropInvalidIndexes(ctx, log); err != nil {
 		return err
 	}
-	if err := s.applyMigrations(ctx, log, src); err != nil {
+	if err := s.applyMigrations(ctx, log, src, want); err != nil {
 		return err
 	}
 	return s.applyFunctions(ctx, log, want)
@@ -176,8 +176,18 @@ func (s *session) dropInvalidIndexes(ctx context.Context, log *slog.Logger) erro
 	return nil
 }
 
-func (s *session) applyMigrations(ctx context.Context, log *slog.Logger, src source) error {
+func (s *session) applyMigrations(ctx context.Context, log *slog.Logger, src source, want target) error {
+	// Goose runs the other migrations from their files.
+	var replaced []string
+	var wrapped []*goose.Migration
+	for _, m := range want.migrations {
+		if m.usesLockAttempts() {
+			replaced, wrapped = append(replaced, m.file.path), append(wrapped, m.forGoose())
+		}
+	}
 	p, err := goose.NewProvider(goose.DialectPostgres, s.db, src.migrations,
+		goose.WithExcludeNames(replaced),
+		goose.WithGoMigrations(wrapped...),
 		goose.WithTableName(migrationsTable),
 		goose.WithDisableGlobalRegistry(true),
 		goose.WithLogger(goose.NopLogger()))
@@ -186,7 +196,7 @@ func (s *session) applyMigrations(ctx context.Context, log *slog.Logger, src sou
 	}
 	results, err := p.Up(ctx)
 	for _, r := range results {
-		log.InfoContext(ctx, "migration applied", "file", r.Source.Path, "duration", r.Duration)
+		log.InfoContext(ctx, "migration applied", "version", r.Source.Version, "duration", r.Duration)
 	}
 	if err != nil {
 		return fmt.Errorf("apply migrations: %w", err)

@@ -16,6 +16,8 @@ import (
 type migration struct {
 	version int64
 	file    file
+	// noTransaction is set for a file that goose runs outside a transaction.
+	noTransaction bool
 }
 
 // concurrently matches what cannot run inside a transaction. On the empty
@@ -39,7 +41,11 @@ func (src source) migrationFiles() ([]migration, error) {
 		if err != nil || version < 1 {
 			return nil, fmt.Errorf("migration %s has no version number", name)
 		}
-		out = append(out, migration{version: version, file: file{path: name, text: forward(string(text))}})
+		out = append(out, migration{
+			version:       version,
+			file:          file{path: name, text: forward(string(text))},
+			noTransaction: strings.Contains(string(text), "-- +goose NO TRANSACTION"),
+		})
 	}
 	slices.SortFunc(out, func(a, b migration) int { return int(a.version - b.version) })
 	return out, nil
@@ -181,7 +187,7 @@ func writeSchema(w io.Writer, src source) error {
 func printTables(b *bufio.Writer, t target, after int64) {
 	for _, m := range t.migrations {
 		if m.version > after {
-			fmt.Fprintf(b, "-- migrations/%s\n\n%s", m.file.path, m.file.text)
+			fmt.Fprintf(b, "-- migrations/%s\n\n%s", m.file.path, m.script())
 			fmt.Fprintf(b, "INSERT INTO queen.schema_migrations (version_id, is_applied) VALUES (%d, true);\n\n", m.version)
 		}
 	}
