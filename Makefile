@@ -83,3 +83,6 @@ extension: ## Write the PostgreSQL extension regent to bin/extension
 	$(GO) run ./db/migrate/extension bin/extension
 	@echo 'Install it with: cp bin/extension/* "$$(pg_config --sharedir)/extension/"'
 	@echo 'then in psql:    CREATE EXTENSION regent; or ALTER EXTENSION regent UPDATE;'
+
+test-compat: build extension ## Check that programs and data of the released version still work
+	dir=$$(.tools/released) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -count=1 ./cmd/internal/compat

@@ -1,0 +1,29 @@
+-- Runs after the upgrade and checks the data that before.sql stored.
+DO $$
+DECLARE
+    v_got text[];
+BEGIN
+    ASSERT 40 = (
+        SELECT count(*) FROM sent s, LATERAL queen.push_v1('orders', '0', s.partition, s.id) p
+        WHERE p.status = 'duplicate' AND p."offset" = s."offset"), 'ids are still deduplicated';
+
+    ASSERT NOT EXISTS (SELECT FROM queen.pop_v1('orders', 1, 'billing', 'p2')), 'the lease is still held';
+    ASSERT 3 = (
+        SELECT count(*) FROM leased m, LATERAL queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'billing') a
+        WHERE a.success), 'the leased messages can be acknowledged';
+
+    FOR i IN 1..8 LOOP
+        v_got := v_got || ARRAY(SELECT payload::text FROM queen.pop_v1('orders', 100, 'billing'));
+    END LOOP;
+    ASSERT ARRAY(SELECT unnest(v_got) ORDER BY 1) = ARRAY(
+        SELECT payload FROM sent
+        WHERE "offset" >= CASE partition WHEN 'p0' THEN 4 WHEN 'p1' THEN 1 WHEN 'p2' THEN 3 ELSE 0 END
+        ORDER BY 1), 'the group receives exactly the unacknowledged messages';
+
+    ASSERT (SELECT "offset" FROM queen.push_v1('orders', '0', 'p0', 'new')) = 10, 'offsets continue';
+    ASSERT (SELECT error FROM queen.log_dlq) = 'card declined', 'the dead letter is kept';
+    ASSERT ARRAY(SELECT payload::text FROM queen.read_v1('rates')) = '{5,6}', 'the queue is compacted';
+    ASSERT (SELECT payload::text FROM queen.get_latest_v1('rates', 'k1')) = '5', 'the key index is kept';
+    ASSERT (SELECT payload->>'authTag' IS NOT NULL FROM queen.read_v1('vault')), 'the payload is encrypted';
+END
+$$;

@@ -1,0 +1,31 @@
+-- Runs on the released schema and stores the data that after.sql checks, in the same session.
+SELECT queen.configure_queue_v1('orders', '{"leaseTime": 3600, "dedupWindowSeconds": 3600, "deadLetterQueue": true}');
+SELECT queen.configure_queue_v1('rates', '{"cleanupPolicy": "compact"}');
+SELECT queen.configure_queue_v1('vault', '{"encryptionEnabled": true}');
+
+-- Ten messages in each of four partitions, with ascending ids in p0 and unordered ids in the others.
+CREATE TEMP TABLE sent AS
+SELECT m.*, p."offset"
+FROM (
+    SELECT 'p' || i % 4 AS partition, CASE WHEN i % 4 = 0 THEN 'id-' || 100 + i ELSE md5(i::text) END AS id,
+        format('{"n": %s.0, "text": "\u0000 é"}', i) AS payload
+    FROM generate_series(0, 39) i
+) m, LATERAL queen.push_v1('orders', m.payload::json, m.partition, m.id) p;
+
+-- Group billing has a cursor in p0, a dead letter in p1, a live lease in p2, and has not read p3.
+SELECT count(*) FROM queen.pop_v1('orders', 4, 'billing', 'p0') m,
+    LATERAL queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'billing');
+SELECT count(*) FROM queen.pop_v1('orders', 1, 'billing', 'p1') m,
+    LATERAL queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'billing', 'dlq', 'card declined');
+CREATE TEMP TABLE leased AS SELECT * FROM queen.pop_v1('orders', 3, 'billing', 'p2');
+
+SELECT count(*) FROM generate_series(1, 6) i, LATERAL queen.push_v1('rates', to_json(i), p_key => 'k' || i % 2);
+
+CREATE FUNCTION pg_temp.snapshot() RETURNS SETOF text LANGUAGE sql AS $$
+    SELECT (q.name, p.id, p.name, m."offset", m.id, m.transaction_id, m.key, m.payload, m.created_at)::text
+    FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id, LATERAL queen.read_v1(q.name, p.name) m
+    UNION ALL
+    SELECT (partition_id, consumer_group, committed, batch_end, lease_expires_at)::text FROM queen.log_consumers
+    UNION ALL
+    SELECT (id, consumer_group, transaction_id, payload, error)::text FROM queen.log_dlq
+$$;
