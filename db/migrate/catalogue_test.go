@@ -18,8 +18,7 @@ func lines(t *testing.T, conn *pgx.Conn, sql string) []string {
 	return out
 }
 
-// F173, F189 and the rules for function files: no overload, every public
-// function documented and pinned, nothing left to PUBLIC.
+// No function is overloaded or granted to PUBLIC, and every public function has a comment and a fixed search_path.
 func TestFunctionRules(t *testing.T) {
 	t.Parallel()
 	b := setup(t)

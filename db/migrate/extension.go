@@ -102,7 +102,7 @@ $regent$;`
 
 // WriteExtension writes the extension regent into the folder dir, which it
 // creates: the control file, the script that installs this version, and one
-// that updates to it from every published one. The files are fit for the folder
+// that updates to it from every published one. The files belong in the folder
 // "extension" below pg_config --sharedir.
 func WriteExtension(dir string) error {
 	src, err := builtin()

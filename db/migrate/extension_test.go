@@ -142,7 +142,7 @@ func testCurrentExtension(t *testing.T, o *extensionServer) {
 }
 
 // unmarked lists the tables whose rows pg_dump leaves out.
-func unmarked(t *testing.T, b bundle) []string {
+func unmarked(t *testing.T, b testDB) []string {
 	t.Helper()
 	return lines(t, b.conn, `SELECT c.relname::text FROM pg_class c, pg_extension x
 		WHERE x.extname = 'regent' AND c.relnamespace = 'queen'::regnamespace AND c.relkind IN ('r', 'p', 'm')
@@ -151,7 +151,7 @@ func unmarked(t *testing.T, b bundle) []string {
 }
 
 // contents is every row of every table but the schema's own two.
-func contents(t *testing.T, b bundle) string {
+func contents(t *testing.T, b testDB) string {
 	t.Helper()
 	var out strings.Builder
 	for _, table := range lines(t, b.conn, `SELECT oid::regclass::text FROM pg_class
@@ -164,7 +164,7 @@ func contents(t *testing.T, b bundle) string {
 }
 
 // fill leaves rows in most tables: messages, a cursor, a lease, a dead letter.
-func fill(t *testing.T, b bundle) {
+func fill(t *testing.T, b testDB) {
 	t.Helper()
 	execSQL(t, b.conn, `
 		SELECT queen.configure_queue_v1('orders', '{"deadLetterQueue": true}');
@@ -187,7 +187,7 @@ func testExtensionOfUnprivilegedRole(t *testing.T, o *extensionServer) {
 	execSQL(t, conn, `CREATE EXTENSION regent`)
 	require.Equal(t, []string{"modest"}, lines(t, conn, `SELECT DISTINCT proowner::regrole::text FROM pg_proc WHERE pronamespace = 'queen'::regnamespace`))
 	require.NoError(t, Check(t.Context(), conn))
-	fill(t, bundle{conn: conn})
+	fill(t, testDB{conn: conn})
 }
 
 func testExtensionRefuses(t *testing.T, o *extensionServer) {
@@ -219,7 +219,7 @@ func testDropExtension(t *testing.T, o *extensionServer) {
 
 // b holds messages under the older version; the newer one is on offer. What
 // comes out must be what migrate up makes of the same two versions.
-func testUpdateExtension(t *testing.T, o *extensionServer, b bundle, older, newer source) {
+func testUpdateExtension(t *testing.T, o *extensionServer, b testDB, older, newer source) {
 	migrated := o.database(t, "update_up")
 	require.NoError(t, up(t.Context(), migrated.dsn, nil, older))
 	requireSameCatalogue(t, migrated, b)
@@ -259,7 +259,7 @@ func testUpdateExtension(t *testing.T, o *extensionServer, b bundle, older, newe
 
 // The rows come back with the extension, also the position of a sequence, or
 // without it, in a database that migrate up made.
-func testDumpExtension(t *testing.T, o *extensionServer, b bundle, newer source) {
+func testDumpExtension(t *testing.T, o *extensionServer, b testDB, newer source) {
 	dump, restore := filepath.Join(o.BinDir, "pg_dump"), filepath.Join(o.BinDir, "pg_restore")
 	if _, err := os.Stat(dump); err != nil {
 		t.Skip("this PostgreSQL comes without pg_dump")
@@ -278,11 +278,11 @@ func testDumpExtension(t *testing.T, o *extensionServer, b bundle, newer source)
 	}
 	require.Contains(t, contents(t, b), "id-1")
 	require.True(t, scalar[bool](t, copied.conn, `SELECT EXISTS (SELECT FROM pg_extension WHERE extname = 'regent')`))
-	for _, db := range []bundle{copied, migrated} {
+	for _, db := range []testDB{copied, migrated} {
 		require.Equal(t, contents(t, b), contents(t, db))
 		require.NoError(t, check(t.Context(), db.conn, newer))
 	}
-	for _, db := range []bundle{b, copied, migrated} {
+	for _, db := range []testDB{b, copied, migrated} {
 		require.Equal(t, int64(3), scalar[int64](t, db.conn, `INSERT INTO queen.numbers (note) VALUES ('c') RETURNING id`))
 		require.Equal(t, int64(4), scalar[int64](t, db.conn, `SELECT "offset" FROM queen.pop_v1('orders', 1, 'billing', 'p1')`))
 	}

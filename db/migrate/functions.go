@@ -14,7 +14,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// pgerrcodeInvalidFunctionDefinition is what OR REPLACE answers when the result
+// pgerrcodeInvalidFunctionDefinition is the error of CREATE OR REPLACE when the result
 // type, or the name of a parameter, would change.
 const pgerrcodeInvalidFunctionDefinition = "42P13"
 
@@ -85,8 +85,8 @@ CREATE TABLE IF NOT EXISTS queen.schema_functions (
     catalogue text NOT NULL,
     applied_at timestamptz NOT NULL DEFAULT now()
 );
-COMMENT ON TABLE queen.schema_functions IS 'Which function files are in the database: one row a release.';
-COMMENT ON TABLE queen.schema_migrations IS 'Which migrations have made the tables: one row a migration, as goose keeps it.';`
+COMMENT ON TABLE queen.schema_functions IS 'Which function files are in the database: one row per release.';
+COMMENT ON TABLE queen.schema_migrations IS 'Which migrations have made the tables: one row per migration, as goose keeps it.';`
 
 // Statements shared by the loader and the generated scripts. They must run in the transaction that applied the files.
 const (
@@ -139,7 +139,7 @@ $regent$;`
 	// Trigger functions belong to the migrations, members of an extension that
 	// somebody put into the schema to it. Leftovers may need each other, so
 	// rounds go on while one of them drops something; what then remains is in
-	// use from outside and stops the migration with PostgreSQL's own words.
+	// use from outside and stops the migration with PostgreSQL's error.
 	sqlDropLeftovers = `DO $regent$
 DECLARE
     v_drop text;
@@ -207,7 +207,7 @@ BEGIN
 END
 $regent$;`
 
-	// catalogueExpr sums up the functions as the database holds them, without
+	// catalogueExpr hashes the functions as the database holds them, without
 	// oids, so that a dump and restore does not change it. It finds functions
 	// that were edited by hand.
 	catalogueExpr = `(
@@ -243,7 +243,7 @@ func (s *session) applyFunctions(ctx context.Context, log *slog.Logger, t target
 	return nil
 }
 
-// runFiles does it in one transaction, with a statement before the files. There
+// runFiles applies the files in one transaction, with a statement before the files. There
 // must be no savepoint around the files: their rows would carry the id of a
 // subtransaction, and the leftover rule would take them for old.
 func (s *session) runFiles(ctx context.Context, t target, first string) error {

@@ -14,10 +14,10 @@ const tableA = "-- +goose Up\nCREATE TABLE queen.a (id int);\n"
 func with(files map[string]string) source {
 	all := maps.Clone(files)
 	all["00001_a.sql"] = tableA
-	return made(1, all)
+	return newSource(1, all)
 }
 
-func routines(t *testing.T, b bundle) string {
+func routines(t *testing.T, b testDB) string {
 	t.Helper()
 	return scalar[string](t, b.conn, `SELECT coalesce(string_agg(x, ' ' ORDER BY x), '') FROM (
 		SELECT p.oid::regprocedure::text FROM pg_proc p WHERE p.pronamespace = 'queen'::regnamespace
@@ -35,7 +35,7 @@ func TestLeftoversAreDropped(t *testing.T) {
 		"010/use.sql": "CREATE OR REPLACE VIEW queen.uses AS SELECT n FROM queen.old_name();",
 		"010/trg.sql": "CREATE OR REPLACE FUNCTION queen.trg() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NULL; END';",
 	})))
-	// F173: a defaulted parameter makes a second function unless the first goes.
+	// A defaulted parameter makes a second function unless the first goes.
 	require.NoError(t, up(t.Context(), b.dsn, nil, with(map[string]string{
 		"010/two.sql": "CREATE OR REPLACE FUNCTION queen.two(a int, b int DEFAULT 2) RETURNS int LANGUAGE sql AS 'SELECT b';",
 	})))
@@ -78,7 +78,7 @@ func TestLeftoverInUseStopsTheMigration(t *testing.T) {
 	require.Equal(t, "queen.f()", routines(t, b))
 }
 
-// F181 and its kin: whatever is wrong in a function file, nothing stays.
+// Any error in a function file rolls back all files.
 func TestBadFunctionRollsEverythingBack(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct{ text, want string }{

@@ -10,13 +10,13 @@ func TestWaitingMigrationDoesNotBlockReaders(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
 	files := map[string]string{"00001_a.sql": "-- +goose Up\nCREATE TABLE queen.a (id int);\nCREATE TABLE queen.b (id int);\n"}
-	require.NoError(t, up(t.Context(), b.dsn, nil, made(1, files)))
+	require.NoError(t, up(t.Context(), b.dsn, nil, newSource(1, files)))
 	files["00015_b.sql"] = "-- +goose Up\nALTER TABLE queen.a ADD n int;\nINSERT INTO queen.a (n) VALUES (1);\nALTER TABLE queen.b ADD n int;\n"
 
 	app := connect(t, b.dsn)
 	execSQL(t, app, `BEGIN; SELECT FROM queen.b`)
 	upgraded := make(chan error, 1)
-	go func() { upgraded <- up(t.Context(), b.dsn, nil, made(1, files)) }()
+	go func() { upgraded <- up(t.Context(), b.dsn, nil, newSource(1, files)) }()
 	eventually(t, "the migration waits", func() bool {
 		return scalar[bool](t, b.conn, `SELECT count(*) > 0 FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`)
 	})

@@ -54,20 +54,20 @@ func runTests(m *testing.M) int {
 	return m.Run()
 }
 
-// bundle is an empty database of its own.
-type bundle struct {
+// testDB is an empty database of its own.
+type testDB struct {
 	dsn  string
 	conn *pgx.Conn // superuser
 }
 
-func setup(t *testing.T) bundle {
+func setup(t *testing.T) testDB {
 	t.Helper()
 	name := fmt.Sprintf("migrate_%d_%d", os.Getpid(), databases.Add(1))
 	admin := connect(t, serverDSN)
 	execSQL(t, admin, `CREATE DATABASE `+name+` TEMPLATE template0`)
 	t.Cleanup(func() { execSQL(t, connect(t, serverDSN), `DROP DATABASE `+name+` WITH (FORCE)`) })
 	dsn := withDatabase(t, serverDSN, name, "", "")
-	return bundle{dsn: dsn, conn: connect(t, dsn)}
+	return testDB{dsn: dsn, conn: connect(t, dsn)}
 }
 
 func connect(t *testing.T, dsn string) *pgx.Conn {
@@ -102,8 +102,8 @@ func scalar[T any](t *testing.T, conn *pgx.Conn, sql string) T {
 	return v
 }
 
-// made builds a source; names without a slash are migrations.
-func made(release int, files map[string]string) source {
+// newSource builds a source; names without a slash are migrations.
+func newSource(release int, files map[string]string) source {
 	src := source{migrations: fstest.MapFS{}, functions: fstest.MapFS{}, release: release}
 	for name, text := range files {
 		dir := src.migrations
@@ -115,9 +115,9 @@ func made(release int, files map[string]string) source {
 	return src
 }
 
-// small is a source with one table and one function that answers n.
+// small is a source with one table and one function that returns n.
 func small(release, n int) source {
-	return made(release, map[string]string{
+	return newSource(release, map[string]string{
 		"00001_a.sql": "-- +goose Up\nCREATE TABLE queen.a (id int);\n",
 		"010/f.sql":   fmt.Sprintf("CREATE OR REPLACE FUNCTION queen.f() RETURNS int LANGUAGE sql AS 'SELECT %d';", n),
 	})

@@ -26,7 +26,7 @@ import (
 // the functions in the database are not its own.
 const Release = 2
 
-// Numbers of the schema that are fixed for good.
+// Numbers of the schema that are never changed.
 const (
 	// LockID is the advisory lock that whoever changes the schema holds.
 	LockID = 778120010
@@ -155,7 +155,7 @@ func (s *session) createSchema(ctx context.Context, have state) error {
 
 // dropInvalidIndexes removes what a CREATE INDEX CONCURRENTLY that failed or was
 // killed left behind: IF NOT EXISTS would take it for the index, and no plan would
-// ever use it (F185). What REINDEX CONCURRENTLY builds is left alone.
+// ever use it. What REINDEX CONCURRENTLY builds is left alone.
 func (s *session) dropInvalidIndexes(ctx context.Context, log *slog.Logger) error {
 	rows, err := s.conn.Query(ctx, `SELECT format('%I.%I', c.relnamespace::regnamespace, c.relname)
 		FROM pg_catalog.pg_index i JOIN pg_catalog.pg_class c ON c.oid = i.indexrelid
@@ -168,7 +168,7 @@ func (s *session) dropInvalidIndexes(ctx context.Context, log *slog.Logger) erro
 		return fmt.Errorf("look for invalid indexes: %w", err)
 	}
 	for _, name := range names {
-		log.WarnContext(ctx, "dropping an index that was built half", "index", name)
+		log.WarnContext(ctx, "dropping a partially built index", "index", name)
 		if _, err := s.conn.Exec(ctx, "DROP INDEX IF EXISTS "+name); err != nil {
 			return fmt.Errorf("drop invalid index %s: %w", name, err)
 		}

@@ -31,13 +31,13 @@ func together(n int, run func() error) []error {
 }
 
 // locks counts who holds the migration lock of the database.
-func locks(t *testing.T, b bundle) int {
+func locks(t *testing.T, b testDB) int {
 	t.Helper()
 	return scalar[int](t, b.conn, `SELECT count(*) FROM pg_locks l JOIN pg_database d ON d.oid = l.database
 		WHERE d.datname = current_database() AND l.locktype = 'advisory' AND l.objid = 778120010`)
 }
 
-// F182: several starters at once on an empty database.
+// Concurrent migrations of an empty database.
 func TestSixStartersAtOnce(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
@@ -48,12 +48,12 @@ func TestSixStartersAtOnce(t *testing.T) {
 	require.Zero(t, locks(t, b))
 }
 
-// F185 and the reason for a polled lock: CREATE INDEX CONCURRENTLY waits for the
+// The lock is polled because CREATE INDEX CONCURRENTLY waits for the
 // snapshots of all others, so waiters must hold none.
 func TestConcurrentIndexWithWaiters(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
-	src := made(1, map[string]string{
+	src := newSource(1, map[string]string{
 		"00001_a.sql": "-- +goose Up\nCREATE TABLE queen.a (id int);\n",
 		"00002_b.sql": "-- +goose NO TRANSACTION\n-- +goose Up\nCREATE INDEX CONCURRENTLY IF NOT EXISTS a_id_idx ON queen.a (id);\n",
 	})
@@ -65,27 +65,27 @@ func TestConcurrentIndexWithWaiters(t *testing.T) {
 	require.True(t, scalar[bool](t, b.conn, `SELECT indisvalid FROM pg_index WHERE indexrelid = 'queen.a_id_idx'::regclass`))
 }
 
-// F185: an index that was built half is built anew by the next run.
+// A partially built index is rebuilt by the next run.
 func TestFailedConcurrentIndexIsBuiltAgain(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
 	table := map[string]string{"00001_a.sql": "-- +goose Up\nCREATE TABLE queen.a (id int);\nINSERT INTO queen.a VALUES (1), (1);\n"}
-	require.NoError(t, up(t.Context(), b.dsn, nil, made(1, table)))
+	require.NoError(t, up(t.Context(), b.dsn, nil, newSource(1, table)))
 	table["00002_b.sql"] = "-- +goose NO TRANSACTION\n-- +goose Up\nCREATE UNIQUE INDEX CONCURRENTLY IF NOT EXISTS a_id_key ON queen.a (id);\n"
 	valid := `SELECT indisvalid FROM pg_index WHERE indexrelid = 'queen.a_id_key'::regclass`
-	require.ErrorContains(t, up(t.Context(), b.dsn, nil, made(1, table)), "a_id_key")
+	require.ErrorContains(t, up(t.Context(), b.dsn, nil, newSource(1, table)), "a_id_key")
 	require.False(t, scalar[bool](t, b.conn, valid), "left behind")
 	execSQL(t, b.conn, `DELETE FROM queen.a`)
-	require.NoError(t, up(t.Context(), b.dsn, nil, made(1, table)))
+	require.NoError(t, up(t.Context(), b.dsn, nil, newSource(1, table)))
 	require.True(t, scalar[bool](t, b.conn, valid))
 }
 
-// F182: the one that works is killed in the middle, a waiter finishes.
+// When the running migration is killed, a waiting one completes it.
 func TestKilledMigrationIsFinishedByAnother(t *testing.T) {
 	t.Parallel()
 	for name, slow := range map[string]source{
-		"migration": made(1, map[string]string{"00001_a.sql": "-- +goose Up\nCREATE TABLE queen.a (id int);\nSELECT pg_sleep(60);\n"}),
-		"functions": made(1, map[string]string{
+		"migration": newSource(1, map[string]string{"00001_a.sql": "-- +goose Up\nCREATE TABLE queen.a (id int);\nSELECT pg_sleep(60);\n"}),
+		"functions": newSource(1, map[string]string{
 			"00001_a.sql": "-- +goose Up\nCREATE TABLE queen.a (id int);\n",
 			"010/f.sql":   "CREATE FUNCTION queen.half() RETURNS int LANGUAGE sql AS 'SELECT 1'; SELECT pg_sleep(60);",
 		}),
@@ -134,11 +134,11 @@ func TestSecondRunChangesNothing(t *testing.T) {
 	require.Equal(t, before, scalar[string](t, b.conn, rows))
 }
 
-// F184: an older binary on a newer schema.
+// An older binary on a newer schema.
 func TestNewerSchemaIsLeftAlone(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
-	newer := made(2, map[string]string{
+	newer := newSource(2, map[string]string{
 		"00001_a.sql": "-- +goose Up\nCREATE TABLE queen.a (id int);\n",
 		"00002_b.sql": "-- +goose Up\nCREATE TABLE queen.b (id int);\n",
 		"010/f.sql":   "CREATE FUNCTION queen.f() RETURNS int LANGUAGE sql AS 'SELECT 2';",
@@ -172,20 +172,20 @@ func TestCheckAndReport(t *testing.T) {
 	require.ErrorIs(t, check(t.Context(), b.conn, small(2, 1)), ErrBehind, "next release, same files")
 }
 
-// F184: a lower number that appears after a higher one was applied.
+// A lower number that appears after a higher one was applied.
 func TestOutOfOrderMigrationIsRefused(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
 	one := "-- +goose Up\nCREATE TABLE queen.a (id int);\n"
 	three := "-- +goose Up\nCREATE TABLE queen.c (id int);\n"
-	require.NoError(t, up(t.Context(), b.dsn, nil, made(1, map[string]string{"00001_a.sql": one, "00003_c.sql": three})))
-	err := up(t.Context(), b.dsn, nil, made(1, map[string]string{"00001_a.sql": one, "00003_c.sql": three,
+	require.NoError(t, up(t.Context(), b.dsn, nil, newSource(1, map[string]string{"00001_a.sql": one, "00003_c.sql": three})))
+	err := up(t.Context(), b.dsn, nil, newSource(1, map[string]string{"00001_a.sql": one, "00003_c.sql": three,
 		"00002_b.sql": "-- +goose Up\nCREATE TABLE queen.b (id int);\n"}))
 	require.ErrorContains(t, err, "out-of-order")
 	require.False(t, scalar[bool](t, b.conn, `SELECT to_regclass('queen.b') IS NOT NULL`))
 }
 
-// F184: someone edited a function in the database.
+// Someone edited a function in the database.
 func TestEditedFunctionIsNoticedAndRestored(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
@@ -210,7 +210,7 @@ func TestExtensionDatabaseIsLeftToPostgres(t *testing.T) {
 }
 
 // A role that owns nothing but the right to create a schema; its settings, and
-// an attacker's schema first on its path, must not matter (F189).
+// an attacker's schema first on its path, must not matter.
 func TestUnprivilegedRole(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
@@ -234,7 +234,7 @@ func TestUnprivilegedRole(t *testing.T) {
 	require.NoError(t, Check(t.Context(), b.conn))
 }
 
-// F183, the last line of defence: a lock that slipped away is an error.
+// Losing the migration lock is an error.
 func TestLostLockIsReported(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
@@ -251,7 +251,7 @@ func TestLostLockIsReported(t *testing.T) {
 	require.ErrorIs(t, s.unlock(t.Context()), ErrPooler)
 }
 
-// F183 with the real thing, where it is installed: transaction pooling is
+// With pgbouncer, transaction pooling is
 // refused before any lock is taken, session pooling is fine.
 func TestPooler(t *testing.T) {
 	t.Parallel()
@@ -318,7 +318,7 @@ func TestBadConnectionString(t *testing.T) {
 	require.ErrorContains(t, Up(t.Context(), "port=banana", nil), "parse connection string")
 }
 
-// F187: the upgrade of tables that every call uses waits for an open transaction,
+// The upgrade of tables that every call uses waits for an open transaction,
 // but neither keeps others waiting behind it nor meets that one in a deadlock.
 func TestUpgradeBesideAnOpenTransaction(t *testing.T) {
 	t.Parallel()
@@ -348,7 +348,7 @@ func TestUpgradeBesideAnOpenTransaction(t *testing.T) {
 	require.NoError(t, <-upgraded)
 }
 
-// F187: the same for the function files, which replace every view, beside a reader of one.
+// The same for the function files, which replace every view, beside a reader of one.
 func TestFunctionsLoadBesideAReaderOfAView(t *testing.T) {
 	t.Parallel()
 	b := setup(t)

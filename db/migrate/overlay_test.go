@@ -13,14 +13,14 @@ import (
 
 // extensionServer is a server on which a test can install extension files.
 type extensionServer struct {
-	bundle
+	testDB
 	overlay.Server
 }
 
 func startExtensionServer(t *testing.T) *extensionServer {
 	t.Helper()
 	s := overlay.Start(t, connect(t, serverDSN))
-	return &extensionServer{bundle{dsn: s.DSN, conn: connect(t, s.DSN)}, s}
+	return &extensionServer{testDB{dsn: s.DSN, conn: connect(t, s.DSN)}, s}
 }
 
 // publish makes src the newest version in the extension folder, after removing
@@ -36,11 +36,11 @@ func (o *extensionServer) publish(t *testing.T, src source, published ...extensi
 }
 
 // database makes an empty database on the server.
-func (o *extensionServer) database(t *testing.T, name string) bundle {
+func (o *extensionServer) database(t *testing.T, name string) testDB {
 	t.Helper()
 	execSQL(t, o.conn, `CREATE DATABASE `+name+` TEMPLATE template0`)
 	dsn := withDatabase(t, o.dsn, name, "", "")
-	return bundle{dsn: dsn, conn: connect(t, dsn)}
+	return testDB{dsn: dsn, conn: connect(t, dsn)}
 }
 
 // changed is the built-in source with other files: an empty text removes one,
@@ -62,5 +62,5 @@ func changed(t *testing.T, release int, files map[string]string) source {
 			delete(all, name)
 		}
 	}
-	return made(release, all)
+	return newSource(release, all)
 }

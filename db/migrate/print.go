@@ -115,8 +115,8 @@ SET LOCAL client_min_messages = warning;
 
 `
 
-// Refusals that every generated file starts with: of a server that is too old
-// and of another migration, for an installation also of a schema that is in use.
+// Checks at the start of every generated file: the server version, no concurrent migration and,
+// for an installation, an empty schema.
 const (
 	refuseServer = `DO $regent$
 BEGIN
@@ -174,7 +174,7 @@ func writeSchema(w io.Writer, src source) error {
 	fmt.Fprint(b, printGuard, refuseUsedSchema, printMigrations)
 	printTables(b, t, 0)
 	printFunctions(b, t)
-	// No leftovers: the guard saw to it that the schema was empty.
+	// No leftovers: the guard verified that the schema was empty.
 	fmt.Fprintf(b, "%s\n\n%s\n", sqlValidate, sqlRecord(t))
 	if err := b.Flush(); err != nil {
 		return fmt.Errorf("write schema file: %w", err)

@@ -23,7 +23,7 @@ func printed(t *testing.T, src source) string {
 
 // runPrinted executes a printed file as its header says, without psql where a
 // machine has none.
-func runPrinted(t *testing.T, b bundle, text string) error {
+func runPrinted(t *testing.T, b testDB, text string) error {
 	t.Helper()
 	psql, err := exec.LookPath("psql")
 	if err != nil {
@@ -72,7 +72,7 @@ SELECT x FROM (
 ) s(x) ORDER BY x`
 
 // requireSameCatalogue shows only what differs.
-func requireSameCatalogue(t *testing.T, want, got bundle) {
+func requireSameCatalogue(t *testing.T, want, got testDB) {
 	t.Helper()
 	wanted, have := lines(t, want.conn, catalogue), lines(t, got.conn, catalogue)
 	less := func(list, other []string) []string {
@@ -102,7 +102,7 @@ func TestUpgradeAfterPrintedFile(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
 	require.NoError(t, runPrinted(t, b, printed(t, small(1, 1))))
-	next := made(2, map[string]string{
+	next := newSource(2, map[string]string{
 		"00001_a.sql": tableA,
 		"00002_b.sql": "-- +goose Up\nCREATE TABLE queen.b (id int);\n",
 		"010/g.sql":   "CREATE FUNCTION queen.g() RETURNS int LANGUAGE sql AS 'SELECT 3';",
@@ -161,7 +161,7 @@ func TestForwardPart(t *testing.T) {
 	}
 }
 
-// F184: numbers rise by one, so that nobody slips a file in between.
+// Numbers rise by one, so that nobody slips a file in between.
 func TestMigrationNumbersHaveNoGap(t *testing.T) {
 	t.Parallel()
 	src, err := builtin()

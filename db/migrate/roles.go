@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// sqlRoles makes the roles of the house, which nobody can log in as. Roles
-// belong to the whole cluster: another database's migration may be quicker.
+// sqlRoles creates the predefined roles, none of which can log in. Roles
+// belong to the whole cluster: another database's migration may create them first.
 const sqlRoles = `DO $regent$
 DECLARE
     v_role text;
@@ -28,7 +28,7 @@ $regent$`
 const grantsFolder = "999_grants/"
 
 // Roles makes queen_reader, queen_writer, queen_admin and queen_server where
-// they are missing, and grants them what is theirs in the database at dsn, when
+// they are missing, and grants their privileges in the database at dsn, when
 // its schema is there already; otherwise Up grants. It may be repeated. Making
 // a role needs CREATEROLE; granting needs the role that owns the schema, or a
 // superuser. A nil log discards the progress lines.
@@ -75,7 +75,7 @@ func (s *session) applyRoles(ctx context.Context, log *slog.Logger, src source) 
 		}
 	}
 	if have.release == 0 {
-		log.InfoContext(ctx, "the roles are there; regent migrate up grants them what is theirs")
+		log.InfoContext(ctx, "the roles exist; regent migrate up grants their privileges")
 		return nil
 	}
 	for _, f := range want.files {

@@ -25,15 +25,14 @@ var errConnectionLost = errors.New("the migration connection was lost")
 
 // session is the one connection of a migration. The lock, goose and the function
 // loader share it, so that a lost connection ends all three together: conn and
-// db are two faces of the same backend and are used in turn, never at once.
+// db use the same backend and are never used concurrently.
 type session struct {
 	db     *stdsql.DB
 	conn   *pgx.Conn
 	config *pgx.ConnConfig
 }
 
-// readDSN reads a connection string as a pool does, whose settings are none of the
-// server's: it would refuse them.
+// readDSN parses a connection string and removes the pool settings, which the server would reject.
 func readDSN(dsn string) (*pgx.ConnConfig, error) {
 	pool, err := pgxpool.ParseConfig(dsn)
 	if err != nil {
@@ -121,7 +120,7 @@ func backendPID(ctx context.Context, q Querier) (uint32, error) {
 }
 
 // refusePooler detects a transaction pooler before any lock is taken. Without a
-// proxy the backend is the process that greeted us. Behind one, a second client
+// proxy the backend is the process named in the startup message. Behind one, a second client
 // inside a transaction gets our backend, or pushes us to another; under session
 // pooling neither can happen.
 func (s *session) refusePooler(ctx context.Context) error {
@@ -212,7 +211,7 @@ func (s *session) verifyLock(ctx context.Context) error {
 	return nil
 }
 
-// unlock gives the lock back. A connection that is gone has lost it already.
+// unlock releases the lock. A closed connection has already lost it.
 func (s *session) unlock(ctx context.Context) error {
 	if s.conn.IsClosed() {
 		return nil

@@ -9,8 +9,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Querier is what a check needs of a connection: *pgx.Conn, pgx.Tx and
-// *pgxpool.Pool are all fit.
+// Querier is the connection interface that Check requires: *pgx.Conn, pgx.Tx and
+// *pgxpool.Pool all implement it.
 type Querier interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
@@ -29,17 +29,17 @@ type Status struct {
 	// Release is the newest function release in the database, 0 for none.
 	Release       int `json:"release"`
 	BinaryRelease int `json:"binaryRelease"`
-	// FunctionsCurrent says that the database holds this binary's function files.
+	// FunctionsCurrent reports that the database holds this binary's function files.
 	FunctionsCurrent bool `json:"functionsCurrent"`
-	// FunctionsEdited says that someone changed a function by hand.
+	// FunctionsEdited reports that someone changed a function by hand.
 	FunctionsEdited bool `json:"functionsEdited"`
-	// Extension says that the schema belongs to the extension regent.
+	// Extension reports that the schema belongs to the extension regent.
 	Extension bool `json:"extension"`
 	// State is "current", "behind" or "ahead".
 	State string `json:"state"`
 }
 
-// state is what a database says about itself.
+// state is the schema state recorded in a database.
 type state struct {
 	schema    bool
 	extension bool
@@ -50,7 +50,7 @@ type state struct {
 	edited    bool
 }
 
-// Check tells whether a server of this binary can run on the database: nil,
+// Check reports whether a server of this binary can run on the database: nil,
 // ErrBehind (never migrated included), ErrExtension or ErrAhead, possibly
 // wrapped. It changes nothing and takes no lock.
 func Check(ctx context.Context, conn Querier) error {
@@ -153,7 +153,7 @@ func (have state) compare(want target) error {
 		return fmt.Errorf("%w: database version %d release %d, binary version %d release %d",
 			ErrAhead, have.version, have.release, want.version(), want.release)
 	case len(have.pending(want)) > 0:
-		return fmt.Errorf("%w: migrations to come: %v", behind, have.pending(want))
+		return fmt.Errorf("%w: pending migrations: %v", behind, have.pending(want))
 	case have.release != want.release || have.hash != want.hash:
 		return fmt.Errorf("%w: functions are those of another build", behind)
 	case have.edited:
