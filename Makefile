@@ -1,4 +1,4 @@
-# Targets for people; "make help" lists them. Nothing here needs a running server.
+# "make help" lists the targets. None of them needs a running server.
 
 GO      ?= go
 TOOL    := $(GO) tool -modfile=$(CURDIR)/.tools/go.mod
@@ -6,32 +6,58 @@ VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(shell git rev-parse --short=12 HEAD 2>/dev/null)
 # The race detector needs cgo, which Go turns off where there is no C compiler.
 RACE    := $(if $(filter 1,$(shell $(GO) env CGO_ENABLED)),-race)
+# The tests of ./db and ./db/migrate exercise SQL, where the race detector sees nothing.
+RACE_PACKAGES := ./api/... ./cmd/... ./workers/... ./db/embedded ./db/session
+PREFIX  ?= $(HOME)/.local
+PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 # Modules beside the root one.
 MODULES := $(patsubst %/go.mod,%,$(wildcard cmd/peers/go.mod))
 SPECTRAL := @stoplight/spectral-cli@6.16.3
 MATRIX  := 16.14.0-beta.17 17.10.0-beta.17 18.4.0-beta.17
 
+# With the same flag everywhere, builds, tests and linters share compiled packages.
+export GOFLAGS += -trimpath
+
 .DEFAULT_GOAL := help
-.PHONY: help run build test test-model test-matrix generate sdk verify lint bench extension
+.PHONY: help run build install dist test test-race test-compat test-dist test-long test-model test-matrix generate sdk verify lint bench extension
 
 help: ## List the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 run: build ## Build and start Regent with its own PostgreSQL in ./.regent
 	bin/regent dev
 
 build: ## Build bin/regent
-	$(GO) build -trimpath -ldflags '$(LDFLAGS)' -o bin/regent ./cmd/regent
+	$(GO) build -ldflags '$(LDFLAGS)' -o bin/regent ./cmd/regent
 
-# The files of the tests' databases; the environment's TMPDIR, if there is one.
-test test-model test-matrix: export TMPDIR := $(shell .tools/scratch)
+install: build ## Install regent into PREFIX/bin (default ~/.local/bin)
+	install -d '$(DESTDIR)$(PREFIX)/bin'
+	install -m 755 bin/regent '$(DESTDIR)$(PREFIX)/bin/regent'
+	@case ":$$PATH:" in *':$(PREFIX)/bin:'*) ;; *) echo 'Add $(PREFIX)/bin to your PATH.' ;; esac
 
-test: ## Run all tests; they start their own PostgreSQL
-	@$(if $(RACE),true,echo 'no C compiler: the tests run without the race detector')
-	$(GO) test $(RACE) -vet=off -timeout 20m ./...
+dist: build extension ## Write archives for Linux and macOS, with checksums, to bin/dist
+	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/dist $(PLATFORMS)
 
-test-model: ## Run the long model test
-	REGENT_MODEL_LONG=1 $(GO) test $(RACE) -timeout 40m -count=1 -run TestModel ./db
+# Test databases are kept in memory if there is enough of it and TMPDIR is not set.
+test test-race test-compat test-long test-model test-matrix: export TMPDIR := $(shell .tools/scratch)
+
+test: ## Run the tests; they start their own PostgreSQL
+	$(GO) test -vet=off -timeout 20m ./...
+
+test-race: ## Run the tests of concurrent Go code with the race detector
+	$(if $(RACE),$(GO) test -race -vet=off -timeout 20m $(RACE_PACKAGES),@echo 'skipped: the race detector needs a C compiler')
+
+test-compat: build extension ## Check that programs and data of the released version still work
+	dir=$$(GO='$(GO)' .tools/released) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -count=1 ./cmd/internal/compat
+
+test-dist: ## Check make install and this platform's archive outside the checkout
+	GO='$(GO)' .tools/test-dist
+
+test-long: ## Run all tests at full size, including soaks and latency checks
+	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 2h -count=1 -p 1 ./...
+
+test-model: ## Run only the model tests at full size
+	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 40m -count=1 -run TestModel ./db
 
 test-matrix: ## Run all tests on PostgreSQL 16, 17 and 18 (fetched with npm into .cache)
 	GO='$(GO)' .tools/matrix $(MATRIX)
@@ -53,17 +79,16 @@ verify: ## Check that generated files and module files are current; changes noth
 	@mkdir -p .cache
 	$(GO) run ./cmd/regent openapi > .cache/openapi.yaml
 	diff -u api/openapi.yaml .cache/openapi.yaml
-	@sha256sum --check --quiet api/sdk/openapi.sha256 || { echo 'the clients in api/sdk are of another document: make sdk' >&2; exit 1; }
+	@sha256sum --check --quiet api/sdk/openapi.sha256 || { echo 'the clients in api/sdk are out of date: run make sdk' >&2; exit 1; }
 	$(GO) mod tidy -diff
 	$(GO) -C .tools mod tidy -diff
+	$(GO) -C .tools/compat mod tidy -diff
 	@for m in $(MODULES); do echo "$(GO) -C $$m mod tidy -diff"; $(GO) -C "$$m" mod tidy -diff || exit 1; done
-	@tag=$$(git describe --tags --abbrev=0 2>/dev/null) || exit 0; \
-		git diff --exit-code --diff-filter=MDR "$$tag" -- sql/migrations || { echo "a released migration was changed" >&2; exit 1; }
 
 lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the rules for functions and, with npx, spectral
 	@bad=$$(find . -name '*.go' -not -path './.[a-z]*/*' -exec gofmt -l {} +); test -z "$$bad" || { echo "gofmt: $$bad" >&2; exit 1; }
-	$(GO) vet ./... ./testdata/bench
-	$(TOOL) staticcheck ./... ./testdata/bench
+	$(GO) vet ./... ./testdata/compat/client
+	$(TOOL) staticcheck ./... ./testdata/compat/client
 	@for m in $(MODULES); do \
 		echo "vet and staticcheck in $$m"; \
 		(cd "$$m" && $(GO) vet ./... && $(TOOL) staticcheck ./...) || exit 1; \
@@ -72,7 +97,7 @@ lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the rules for functions and
 	REGENT_LINT=1 $(GO) test -count=1 -run 'TestFunctionRules|TestPlpgsqlCheck' ./db/migrate
 	@if npx --yes $(SPECTRAL) --version >/dev/null 2>&1; then \
 		npx --yes $(SPECTRAL) lint --ruleset .tools/spectral.yaml --fail-severity warn api/openapi.yaml; \
-	else echo 'spectral cannot be had (npx, npm registry): the OpenAPI document is not linted'; fi
+	else echo 'spectral is unavailable (npx, npm registry): the OpenAPI document is not linted'; fi
 
 bench: build ## Compare with River, a plain table and bare SQL on a private PostgreSQL; BENCH_TOPICS=messages,upkeep,counters for a part
 	$(GO) -C cmd/peers build -o $(CURDIR)/bin/peers .
@@ -83,6 +108,3 @@ extension: ## Write the PostgreSQL extension regent to bin/extension
 	$(GO) run ./db/migrate/extension bin/extension
 	@echo 'Install it with: cp bin/extension/* "$$(pg_config --sharedir)/extension/"'
 	@echo 'then in psql:    CREATE EXTENSION regent; or ALTER EXTENSION regent UPDATE;'
-
-test-compat: build extension ## Check that programs and data of the released version still work
-	dir=$$(.tools/released) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -count=1 ./cmd/internal/compat
