@@ -26,7 +26,7 @@ type CreateAPIKeyParams struct {
 	TenantID *uuid.UUID
 }
 
-// Add an API key; SHA256 is the hash of the key as it is sent.
+// CreateAPIKey creates an API key from the SHA-256 hash of the key as clients send it.
 func (q *Queries) CreateAPIKey(ctx context.Context, arg CreateAPIKeyParams) (APIKeyRow, error) {
 	row := q.db.QueryRow(ctx, createAPIKey,
 		arg.Name,
@@ -51,7 +51,7 @@ const listAPIKeys = `-- name: ListAPIKeys :many
 SELECT id, tenant_id, name, role, created_at, last_used_at, revoked_at FROM queen.list_api_keys_v1(p_tenant_id => $1::uuid)
 `
 
-// The API keys of a tenant, without their secrets.
+// ListAPIKeys returns a tenant's API keys, including revoked ones, without their secrets.
 func (q *Queries) ListAPIKeys(ctx context.Context, tenantID *uuid.UUID) ([]APIKeyRow, error) {
 	rows, err := q.db.Query(ctx, listAPIKeys, tenantID)
 	if err != nil {
@@ -86,7 +86,7 @@ SELECT id, tenant_id, name, role, created_at, last_used_at, revoked_at FROM quee
     p_tenant_id => $2::uuid)
 `
 
-// Revoke an API key by its name or id.
+// RevokeAPIKey revokes an API key by name or id.
 func (q *Queries) RevokeAPIKey(ctx context.Context, name string, tenantID *uuid.UUID) (APIKeyRow, error) {
 	row := q.db.QueryRow(ctx, revokeAPIKey, name, tenantID)
 	var i APIKeyRow
@@ -106,7 +106,7 @@ const useAPIKey = `-- name: UseAPIKey :many
 SELECT id, tenant_id, name, role, created_at, last_used_at, revoked_at FROM queen.log_use_api_key_v1(p_sha256 => $1::bytea)
 `
 
-// The live key with this hash, or nothing.
+// UseAPIKey returns the active API key with the given SHA-256 hash, or no row.
 func (q *Queries) UseAPIKey(ctx context.Context, sha256 []byte) ([]APIKeyRow, error) {
 	rows, err := q.db.Query(ctx, useAPIKey, sha256)
 	if err != nil {

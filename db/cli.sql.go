@@ -32,6 +32,7 @@ type AckMessagesParams struct {
 	Error          *string
 }
 
+// AckMessages acknowledges messages of one partition by transaction id.
 func (q *Queries) AckMessages(ctx context.Context, arg AckMessagesParams) ([]AckRow, error) {
 	rows, err := q.db.Query(ctx, ackMessages,
 		arg.PartitionID,
@@ -83,7 +84,7 @@ type CountPushedParams struct {
 	TransactionIds []string
 }
 
-// For a caller that keeps no ids: how many of the messages were stored.
+// CountPushed pushes messages like PushMany and returns only the number stored.
 func (q *Queries) CountPushed(ctx context.Context, arg CountPushedParams) (int64, error) {
 	row := q.db.QueryRow(ctx, countPushed,
 		arg.Queue,
@@ -124,6 +125,7 @@ type PopMessagesParams struct {
 	WaitedMs         *int32
 }
 
+// PopMessages pops messages and returns one row for each.
 func (q *Queries) PopMessages(ctx context.Context, arg PopMessagesParams) ([]PoppedMessage, error) {
 	rows, err := q.db.Query(ctx, popMessages,
 		arg.Queue,
@@ -185,6 +187,7 @@ type PushManyParams struct {
 	Keys           []*string
 }
 
+// PushMany pushes messages to one queue and returns a result for each.
 func (q *Queries) PushMany(ctx context.Context, arg PushManyParams) ([]PushedMessage, error) {
 	rows, err := q.db.Query(ctx, pushMany,
 		arg.Queue,
@@ -228,6 +231,7 @@ type PushMessageParams struct {
 	Partition string
 }
 
+// PushMessage pushes one message.
 func (q *Queries) PushMessage(ctx context.Context, arg PushMessageParams) (PushedMessage, error) {
 	row := q.db.QueryRow(ctx, pushMessage, arg.Queue, arg.Payload, arg.Partition)
 	var i PushedMessage
@@ -260,6 +264,7 @@ type ReadPartitionParams struct {
 	Since      *time.Time
 }
 
+// ReadPartition reads messages from a partition without consuming them.
 func (q *Queries) ReadPartition(ctx context.Context, arg ReadPartitionParams) ([]PoppedMessage, error) {
 	rows, err := q.db.Query(ctx, readPartition,
 		arg.Queue,

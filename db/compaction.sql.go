@@ -17,7 +17,7 @@ SELECT partition_id FROM queen.log_compact_due_v1(
     p_after => $2::uuid)
 `
 
-// Partitions that compaction has something to do in, by id, after one.
+// CompactDue returns the partitions that are due for compaction, in id order.
 func (q *Queries) CompactDue(ctx context.Context, maxRows int32, after uuid.UUID) ([]uuid.UUID, error) {
 	rows, err := q.db.Query(ctx, compactDue, maxRows, after)
 	if err != nil {
@@ -44,7 +44,7 @@ SELECT worked, done, frames_read, frames_kept FROM queen.log_compact_step_v1(
     p_max_frames => $2::integer)
 `
 
-// One bounded step of compaction on one partition.
+// CompactStep runs one bounded compaction step on a partition.
 func (q *Queries) CompactStep(ctx context.Context, partitionID uuid.UUID, maxFrames int32) (CompactRow, error) {
 	row := q.db.QueryRow(ctx, compactStep, partitionID, maxFrames)
 	var i CompactRow
@@ -72,7 +72,8 @@ type GetLatestParams struct {
 	TenantID  uuid.UUID
 }
 
-// The newest message of a key; none when it has none or was deleted.
+// GetLatest returns the newest message of a key in a compacted queue, or no row if the key is missing or
+// deleted.
 func (q *Queries) GetLatest(ctx context.Context, arg GetLatestParams) ([]LatestRow, error) {
 	rows, err := q.db.Query(ctx, getLatest,
 		arg.Queue,

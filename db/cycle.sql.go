@@ -16,7 +16,7 @@ const claimTask = `-- name: ClaimTask :many
 SELECT fence, lease_ms FROM queen.log_claim_task_v1(p_task => $1::text, p_holder => $2::text, p_renews => true)
 `
 
-// Try to become the one that runs a task now; no row is somebody else's. The claim has to be renewed.
+// ClaimTask tries to claim a task and returns no row if it is unavailable. The caller must renew the claim.
 func (q *Queries) ClaimTask(ctx context.Context, task string, holder string) ([]TaskClaimRow, error) {
 	rows, err := q.db.Query(ctx, claimTask, task, holder)
 	if err != nil {
@@ -41,7 +41,7 @@ const cleanupPartitionsStep = `-- name: CleanupPartitionsStep :one
 SELECT worked, done FROM queen.log_cleanup_partitions_step_v1(p_days => $1::integer, p_max_rows => $2::integer)
 `
 
-// One bounded step that deletes partitions that are empty and were not used for so many days.
+// CleanupPartitionsStep deletes empty partitions that have been unused for the given number of days.
 func (q *Queries) CleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error) {
 	row := q.db.QueryRow(ctx, cleanupPartitionsStep, days, maxRows)
 	var i StepRow
@@ -53,7 +53,8 @@ const getRetentionPreview = `-- name: GetRetentionPreview :one
 SELECT queen.get_retention_preview_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
 `
 
-// What the next sweep would delete from a queue.
+// GetRetentionPreview reports what the next retention run would delete from a queue, by rule, without deleting
+// anything.
 func (q *Queries) GetRetentionPreview(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getRetentionPreview, queue, tenantID)
 	var result []byte
@@ -78,7 +79,7 @@ type GetRetentionSeriesParams struct {
 	TenantID uuid.UUID
 }
 
-// What retention deleted, by rule, over time.
+// GetRetentionSeries returns the number of messages deleted by each retention rule over time.
 func (q *Queries) GetRetentionSeries(ctx context.Context, arg GetRetentionSeriesParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getRetentionSeries,
 		arg.Since,
@@ -96,7 +97,7 @@ const purgeMetricsStep = `-- name: PurgeMetricsStep :one
 SELECT worked, done FROM queen.log_purge_metrics_step_v1(p_days => $1::integer, p_max_rows => $2::integer)
 `
 
-// One bounded step that removes metrics and audit rows older than so many days.
+// PurgeMetricsStep deletes metrics and retention history older than the given number of days.
 func (q *Queries) PurgeMetricsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error) {
 	row := q.db.QueryRow(ctx, purgeMetricsStep, days, maxRows)
 	var i StepRow
@@ -108,7 +109,7 @@ const reclaimStep = `-- name: ReclaimStep :one
 SELECT worked, done FROM queen.log_reclaim_step_v1(p_max_rows => $1::integer)
 `
 
-// One bounded step that removes the rows of deleted queues.
+// ReclaimStep removes the rows of deleted queues.
 func (q *Queries) ReclaimStep(ctx context.Context, maxRows int32) (StepRow, error) {
 	row := q.db.QueryRow(ctx, reclaimStep, maxRows)
 	var i StepRow
@@ -120,7 +121,7 @@ const registerTask = `-- name: RegisterTask :exec
 SELECT queen.log_register_task_v1(p_task => $1::text, p_period_ms => $2::bigint)
 `
 
-// Make a task known to all instances, with its period.
+// RegisterTask registers a maintenance task or changes its period, in milliseconds.
 func (q *Queries) RegisterTask(ctx context.Context, task string, periodMs int64) error {
 	_, err := q.db.Exec(ctx, registerTask, task, periodMs)
 	return err
@@ -139,7 +140,7 @@ type ReleaseTaskParams struct {
 	Succeeded bool
 }
 
-// End a claim; false when it was lost before.
+// ReleaseTask releases a task claim, or returns false if the claim is no longer held.
 func (q *Queries) ReleaseTask(ctx context.Context, arg ReleaseTaskParams) (bool, error) {
 	row := q.db.QueryRow(ctx, releaseTask, arg.Task, arg.Fence, arg.Succeeded)
 	var released bool
@@ -151,7 +152,7 @@ const renewTask = `-- name: RenewTask :one
 SELECT queen.log_renew_task_v1(p_task => $1::text, p_fence => $2::bigint, p_renews => true)::boolean AS held
 `
 
-// Hold a claim longer; false when it is lost.
+// RenewTask extends a task claim, or returns false if the claim was lost or the task was paused.
 func (q *Queries) RenewTask(ctx context.Context, task string, fence int64) (bool, error) {
 	row := q.db.QueryRow(ctx, renewTask, task, fence)
 	var held bool
@@ -172,7 +173,7 @@ type RetentionDueParams struct {
 	WrittenSince *time.Time
 }
 
-// The partitions that a sweep has to look at now, with the rules of their queues.
+// RetentionDue returns the partitions that are due for retention, oldest first, with the rules of their queues.
 func (q *Queries) RetentionDue(ctx context.Context, arg RetentionDueParams) ([]RetentionDueRow, error) {
 	rows, err := q.db.Query(ctx, retentionDue, arg.MaxRows, arg.Skip, arg.WrittenSince)
 	if err != nil {
@@ -210,7 +211,8 @@ const walkWatermarksStep = `-- name: WalkWatermarksStep :one
 SELECT worked, mended, last_id, done FROM queen.log_walk_watermarks_step_v1(p_after => $1::uuid, p_max_rows => $2::integer)
 `
 
-// One bounded step that checks the times by which partitions become due.
+// WalkWatermarksStep checks and repairs the recorded times of the oldest message and deduplication entry for a
+// batch of partitions.
 func (q *Queries) WalkWatermarksStep(ctx context.Context, after uuid.UUID, maxRows int32) (WalkRow, error) {
 	row := q.db.QueryRow(ctx, walkWatermarksStep, after, maxRows)
 	var i WalkRow

@@ -27,7 +27,7 @@ type DeleteDeadLettersParams struct {
 	TenantID      uuid.UUID
 }
 
-// Delete at most MaxRows dead letters of a queue; call it until it answers less.
+// DeleteDeadLetters deletes up to MaxRows dead letters of a queue. Repeat until it returns fewer.
 func (q *Queries) DeleteDeadLetters(ctx context.Context, arg DeleteDeadLettersParams) (int32, error) {
 	row := q.db.QueryRow(ctx, deleteDeadLetters,
 		arg.Queue,
@@ -53,7 +53,7 @@ type DeleteMessageParams struct {
 	TenantID      uuid.UUID
 }
 
-// Delete the dead letters of one message.
+// DeleteMessage deletes a message's dead letters for all groups and returns the count.
 func (q *Queries) DeleteMessage(ctx context.Context, arg DeleteMessageParams) (int32, error) {
 	row := q.db.QueryRow(ctx, deleteMessage, arg.PartitionID, arg.TransactionID, arg.TenantID)
 	var deleted int32
@@ -65,7 +65,7 @@ const getDeadLetter = `-- name: GetDeadLetter :many
 SELECT id, transaction_id, partition_id, queue, partition, consumer_group, error, retry_count, payload, failed_at, message_id, "offset" FROM queen.get_dead_letter_v1(p_id => $1::uuid, p_tenant_id => $2::uuid)
 `
 
-// One dead letter; no row when there is none.
+// GetDeadLetter returns one dead letter by id, or no row if the tenant has none with that id.
 func (q *Queries) GetDeadLetter(ctx context.Context, iD uuid.UUID, tenantID uuid.UUID) ([]DeadLetterRow, error) {
 	rows, err := q.db.Query(ctx, getDeadLetter, iD, tenantID)
 	if err != nil {
@@ -116,7 +116,7 @@ type ListDeadLettersParams struct {
 	TenantID      uuid.UUID
 }
 
-// Dead letters, newest first.
+// ListDeadLetters returns dead letters, newest first, optionally for one queue or group.
 func (q *Queries) ListDeadLetters(ctx context.Context, arg ListDeadLettersParams) ([]DeadLetterRow, error) {
 	rows, err := q.db.Query(ctx, listDeadLetters,
 		arg.Queue,
@@ -185,7 +185,8 @@ type RedriveDeadLettersStepParams struct {
 	TenantID      uuid.UUID
 }
 
-// One bounded step of a bulk replay, oldest failure first.
+// RedriveDeadLettersStep moves a batch of matching dead letters back to their partitions, oldest first, and
+// returns one result for each.
 func (q *Queries) RedriveDeadLettersStep(ctx context.Context, arg RedriveDeadLettersStepParams) ([]ReplayRow, error) {
 	rows, err := q.db.Query(ctx, redriveDeadLettersStep,
 		arg.Queue,
@@ -247,7 +248,8 @@ type ReplayDeadLetterParams struct {
 	SealedPayload *string
 }
 
-// Move one dead letter back, or to another queue or partition.
+// ReplayDeadLetter atomically moves a dead letter to the end of its partition, or to another queue or
+// partition.
 func (q *Queries) ReplayDeadLetter(ctx context.Context, arg ReplayDeadLetterParams) (ReplayRow, error) {
 	row := q.db.QueryRow(ctx, replayDeadLetter,
 		arg.ID,
@@ -286,7 +288,8 @@ type RetryMessageParams struct {
 	TenantID      uuid.UUID
 }
 
-// Move the newest dead letter of one message back; no row when it has none.
+// RetryMessage moves a message's newest dead letter back to the end of its partition, or returns no row if it
+// has none.
 func (q *Queries) RetryMessage(ctx context.Context, arg RetryMessageParams) ([]ReplayRow, error) {
 	rows, err := q.db.Query(ctx, retryMessage, arg.PartitionID, arg.TransactionID, arg.TenantID)
 	if err != nil {

@@ -16,6 +16,7 @@ const databaseClock = `-- name: DatabaseClock :one
 SELECT clock_timestamp()::timestamptz AS clock
 `
 
+// DatabaseClock returns the current time on the database server.
 func (q *Queries) DatabaseClock(ctx context.Context) (time.Time, error) {
 	row := q.db.QueryRow(ctx, databaseClock)
 	var clock time.Time
@@ -27,6 +28,8 @@ const doctor = `-- name: Doctor :many
 SELECT check_name, severity, object, finding, statement FROM queen.doctor_v1(p_size_bytes => $1::bigint)
 `
 
+// Doctor checks the installation and returns one row per finding, most severe first, with statements that fix
+// it.
 func (q *Queries) Doctor(ctx context.Context, sizeBytes int64) ([]DoctorRow, error) {
 	rows, err := q.db.Query(ctx, doctor, sizeBytes)
 	if err != nil {
@@ -57,6 +60,8 @@ const listMaintenanceStatus = `-- name: ListMaintenanceStatus :many
 SELECT task, enabled, period_seconds, next_due_at, overdue_seconds, running, holder, last_start_at, last_end_at, last_duration_ms, runs FROM queen.list_maintenance_status_v1()
 `
 
+// ListMaintenanceStatus returns the last run and next due time of each maintenance task, as in
+// maintenance_status.
 func (q *Queries) ListMaintenanceStatus(ctx context.Context) ([]MaintenanceStatusRow, error) {
 	rows, err := q.db.Query(ctx, listMaintenanceStatus)
 	if err != nil {
@@ -93,6 +98,7 @@ const listQueueStatus = `-- name: ListQueueStatus :many
 SELECT queue, namespace, task, partitions, messages, pending, processing, ready, completed, dead_letters, oldest_pending_at, lag_seconds, newest_message_at, size_bytes, retained_bytes, ingested_per_second, processed_per_second, rates_at, created_at, queue_id FROM queen.list_queue_status_v1()
 `
 
+// ListQueueStatus returns the current counts of each queue, as in queue_status.
 func (q *Queries) ListQueueStatus(ctx context.Context) ([]QueueStatusRow, error) {
 	rows, err := q.db.Query(ctx, listQueueStatus)
 	if err != nil {
@@ -138,6 +144,8 @@ const listVerifyRanges = `-- name: ListVerifyRanges :many
 SELECT queue, partition, partition_id, log_start, head_offset FROM queen.list_verify_ranges_v1(p_after => $1::uuid, p_max_rows => $2::integer)
 `
 
+// ListVerifyRanges returns a page of partitions in id order with their offset ranges, for use with
+// verify_partitions_v1.
 func (q *Queries) ListVerifyRanges(ctx context.Context, after *uuid.UUID, maxRows int32) ([]VerifyRangeRow, error) {
 	rows, err := q.db.Query(ctx, listVerifyRanges, after, maxRows)
 	if err != nil {
@@ -168,6 +176,7 @@ const verifyOrphans = `-- name: VerifyOrphans :many
 SELECT check_name, queue, partition, partition_id, "offset", finding FROM queen.verify_orphans_v1()
 `
 
+// VerifyOrphans finds rows whose partition or queue does not exist.
 func (q *Queries) VerifyOrphans(ctx context.Context) ([]VerifyRow, error) {
 	rows, err := q.db.Query(ctx, verifyOrphans)
 	if err != nil {
@@ -209,6 +218,7 @@ type VerifyPartitionsParams struct {
 	ToOffset     int64
 }
 
+// VerifyPartitions checks the storage invariants of the given partitions and returns one row per violation.
 func (q *Queries) VerifyPartitions(ctx context.Context, arg VerifyPartitionsParams) ([]VerifyRow, error) {
 	rows, err := q.db.Query(ctx, verifyPartitions, arg.PartitionIds, arg.FromOffset, arg.ToOffset)
 	if err != nil {

@@ -27,6 +27,7 @@ type DeleteConsumerGroupParams struct {
 	TenantID       uuid.UUID
 }
 
+// DeleteConsumerGroup deletes a consumer group from one queue or from all queues.
 func (q *Queries) DeleteConsumerGroup(ctx context.Context, arg DeleteConsumerGroupParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, deleteConsumerGroup,
 		arg.ConsumerGroup,
@@ -43,6 +44,8 @@ const getConsumerGroup = `-- name: GetConsumerGroup :one
 SELECT queen.get_consumer_group_v1(p_group => $1::text, p_tenant_id => $2::uuid)::json AS result
 `
 
+// GetConsumerGroup returns a consumer group's lag, consumed count and lease state for each partition where it
+// has a cursor.
 func (q *Queries) GetConsumerGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getConsumerGroup, consumerGroup, tenantID)
 	var result []byte
@@ -54,6 +57,7 @@ const listConsumerGroups = `-- name: ListConsumerGroups :one
 SELECT queen.list_consumer_groups_v1(p_tenant_id => $1::uuid)::json AS result
 `
 
+// ListConsumerGroups returns the consumer groups as JSON, one entry per group and queue.
 func (q *Queries) ListConsumerGroups(ctx context.Context, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listConsumerGroups, tenantID)
 	var result []byte
@@ -68,6 +72,8 @@ SELECT queen.list_lagging_partitions_v1(
 )::json AS result
 `
 
+// ListLaggingPartitions returns the partitions where a group lags by at least the given time, longest lag
+// first.
 func (q *Queries) ListLaggingPartitions(ctx context.Context, minLagSeconds int32, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listLaggingPartitions, minLagSeconds, tenantID)
 	var result []byte
@@ -90,7 +96,8 @@ type PendingDiscoveryParams struct {
 	TenantIds      []uuid.UUID
 }
 
-// Positions of the probed (namespace, task, group) triples that may have something to deliver.
+// PendingDiscovery returns the positions of the (namespace, task, group) entries that may have messages to
+// deliver.
 func (q *Queries) PendingDiscovery(ctx context.Context, arg PendingDiscoveryParams) ([]int32, error) {
 	rows, err := q.db.Query(ctx, pendingDiscovery,
 		arg.Namespaces,
@@ -147,7 +154,8 @@ type PopDiscoveryParams struct {
 	WaitedMs         *int32
 }
 
-// Claim the next messages of all queues with the given labels for a group. MaxPartitions -1 is not given.
+// PopDiscovery leases the next messages of all queues with the given labels. MaxPartitions -1 selects the
+// default.
 func (q *Queries) PopDiscovery(ctx context.Context, arg PopDiscoveryParams) ([]PopRow, error) {
 	rows, err := q.db.Query(ctx, popDiscovery,
 		arg.Namespace,
@@ -220,6 +228,8 @@ type SeekConsumerGroupParams struct {
 	TenantID      uuid.UUID
 }
 
+// SeekConsumerGroup moves a consumer group to the end of a queue or partition, or to the first message stored
+// at or after a timestamp.
 func (q *Queries) SeekConsumerGroup(ctx context.Context, arg SeekConsumerGroupParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, seekConsumerGroup,
 		arg.Queue,
@@ -248,6 +258,7 @@ type UpdateSubscriptionParams struct {
 	TenantID      uuid.UUID
 }
 
+// UpdateSubscription sets the time from which a consumer group starts in partitions that it has not read yet.
 func (q *Queries) UpdateSubscription(ctx context.Context, arg UpdateSubscriptionParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, updateSubscription, arg.ConsumerGroup, arg.Since, arg.TenantID)
 	var result []byte

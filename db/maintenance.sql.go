@@ -17,7 +17,7 @@ SELECT worked, done FROM queen.log_forget_spool_v1(
     p_keep => $2::bigint[])
 `
 
-// Drop the positions of a spool's files, but those to keep.
+// ForgetSpool deletes the replay positions of a spool's files, except the listed ones.
 func (q *Queries) ForgetSpool(ctx context.Context, spoolID uuid.UUID, keep []int64) (StepRow, error) {
 	row := q.db.QueryRow(ctx, forgetSpool, spoolID, keep)
 	var i StepRow
@@ -29,7 +29,7 @@ const getMaintenance = `-- name: GetMaintenance :one
 SELECT push_paused, pop_paused FROM queen.get_maintenance_v1()
 `
 
-// Which maintenance switches are on.
+// GetMaintenance reports whether pushes and pops are paused.
 func (q *Queries) GetMaintenance(ctx context.Context) (MaintenanceRow, error) {
 	row := q.db.QueryRow(ctx, getMaintenance)
 	var i MaintenanceRow
@@ -41,7 +41,7 @@ const listEncryptedQueues = `-- name: ListEncryptedQueues :many
 SELECT tenant_id, queue FROM queen.log_encrypted_queues_v1()
 `
 
-// The encrypted queues of all tenants.
+// ListEncryptedQueues returns the encrypted queues of all tenants.
 func (q *Queries) ListEncryptedQueues(ctx context.Context) ([]EncryptedQueueRow, error) {
 	rows, err := q.db.Query(ctx, listEncryptedQueues)
 	if err != nil {
@@ -66,7 +66,8 @@ const markClock = `-- name: MarkClock :one
 SELECT worked, done FROM queen.log_mark_clock_v1()
 `
 
-// Note the clock beside a transaction id.
+// MarkClock records the current time, so that message timestamps and the safe time remain correct if the clock
+// steps back.
 func (q *Queries) MarkClock(ctx context.Context) (StepRow, error) {
 	row := q.db.QueryRow(ctx, markClock)
 	var i StepRow
@@ -78,7 +79,7 @@ const purgeDeadLettersStep = `-- name: PurgeDeadLettersStep :one
 SELECT worked, done FROM queen.log_purge_dead_letters_step_v1(p_max_rows => $1::integer)
 `
 
-// One bounded step that removes dead letters past their queue's deadLetterRetentionSeconds.
+// PurgeDeadLettersStep deletes dead letters older than their queue's deadLetterRetentionSeconds.
 func (q *Queries) PurgeDeadLettersStep(ctx context.Context, maxRows int32) (StepRow, error) {
 	row := q.db.QueryRow(ctx, purgeDeadLettersStep, maxRows)
 	var i StepRow
@@ -119,7 +120,8 @@ type ReplaySpoolParams struct {
 	ProducerSubs   []*string
 }
 
-// Store a piece of a spool file, and its position, in one transaction.
+// ReplaySpool stores part of a server's spool file exactly once, by recording the file position in the same
+// transaction.
 func (q *Queries) ReplaySpool(ctx context.Context, arg ReplaySpoolParams) (SpoolStepRow, error) {
 	row := q.db.QueryRow(ctx, replaySpool,
 		arg.SpoolID,
@@ -152,7 +154,7 @@ SELECT push_paused, pop_paused FROM queen.set_maintenance_v1(
     p_pop_paused => $2::boolean)
 `
 
-// Turn maintenance switches on or off; nil leaves one as it is.
+// SetMaintenance pauses or resumes pushes and pops on all servers; a null argument leaves its flag unchanged.
 func (q *Queries) SetMaintenance(ctx context.Context, pushPaused *bool, popPaused *bool) (MaintenanceRow, error) {
 	row := q.db.QueryRow(ctx, setMaintenance, pushPaused, popPaused)
 	var i MaintenanceRow
@@ -166,7 +168,8 @@ SELECT worked, done FROM queen.log_settle_heads_step_v1(
     p_quiet_seconds => $2::integer)
 `
 
-// One bounded step that writes back the heads of quiet partitions.
+// SettleHeadsStep copies the head of idle partitions to their partition rows, which saves readers a segment
+// lookup.
 func (q *Queries) SettleHeadsStep(ctx context.Context, maxRows int32, quietSeconds int32) (StepRow, error) {
 	row := q.db.QueryRow(ctx, settleHeadsStep, maxRows, quietSeconds)
 	var i StepRow

@@ -39,7 +39,8 @@ type AckParams struct {
 	SkipLocked     bool
 }
 
-// Acknowledge by transaction id; group g is Counts[g] consecutive items of one partition, group and lease.
+// Ack acknowledges messages by transaction id. Group g is Counts[g] consecutive items with the same partition,
+// consumer group and lease.
 func (q *Queries) Ack(ctx context.Context, arg AckParams) ([]AckRow, error) {
 	rows, err := q.db.Query(ctx, ack,
 		arg.PartitionIds,
@@ -96,7 +97,7 @@ type AckUptoParams struct {
 	Ok             bool
 }
 
-// Complete every leased message up to the given offsets.
+// AckUpto completes all leased messages up to the given offsets.
 func (q *Queries) AckUpto(ctx context.Context, arg AckUptoParams) ([]AckRow, error) {
 	rows, err := q.db.Query(ctx, ackUpto,
 		arg.PartitionIds,
@@ -144,7 +145,7 @@ type ExtendLeaseParams struct {
 	TenantID uuid.UUID
 }
 
-// Extend every live lease under a lease id.
+// ExtendLease extends all active leases with the given lease id.
 func (q *Queries) ExtendLease(ctx context.Context, arg ExtendLeaseParams) (LeaseRow, error) {
 	row := q.db.QueryRow(ctx, extendLease, arg.LeaseID, arg.Seconds, arg.TenantID)
 	var i LeaseRow
@@ -169,7 +170,7 @@ type FetchParams struct {
 	TenantID   uuid.UUID
 }
 
-// Messages from absolute offsets; the first row of each entry has its bounds.
+// Fetch reads messages by offset. The first row of each entry has the bounds of its log.
 func (q *Queries) Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error) {
 	rows, err := q.db.Query(ctx, fetch,
 		arg.Queues,
@@ -222,7 +223,7 @@ type FindPushParams struct {
 	StartedAt   time.Time
 }
 
-// The segments a push with this nonce stored, none when it never committed.
+// FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
 func (q *Queries) FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, error) {
 	rows, err := q.db.Query(ctx, findPush, arg.PartitionID, arg.Nonce, arg.StartedAt)
 	if err != nil {
@@ -274,7 +275,8 @@ type FindPushesParams struct {
 	TenantID      uuid.UUID
 }
 
-// The segments that the groups of a doubtful push stored; a group without a row never committed.
+// FindPushes returns the segments stored by a push with an unknown commit outcome. A group without a row did
+// not commit.
 func (q *Queries) FindPushes(ctx context.Context, arg FindPushesParams) ([]FoundPushRow, error) {
 	rows, err := q.db.Query(ctx, findPushes,
 		arg.Queues,
@@ -323,7 +325,8 @@ type PartitionsChangedParams struct {
 	TenantID uuid.UUID
 }
 
-// Partitions written since a time, or all; the first row has the safe time.
+// PartitionsChanged returns all partitions, or those written since a given time. The first row has the safe
+// time.
 func (q *Queries) PartitionsChanged(ctx context.Context, arg PartitionsChangedParams) ([]ChangedRow, error) {
 	rows, err := q.db.Query(ctx, partitionsChanged,
 		arg.Queues,
@@ -376,7 +379,7 @@ type PendingParams struct {
 	TenantIds      []uuid.UUID
 }
 
-// Positions of the probed (queue, partition, group) triples that may have something to deliver.
+// Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.
 func (q *Queries) Pending(ctx context.Context, arg PendingParams) ([]int32, error) {
 	rows, err := q.db.Query(ctx, pending,
 		arg.Queues,
@@ -437,7 +440,7 @@ type PopParams struct {
 	Apart            bool
 }
 
-// Claim the next messages of a queue for a group. MaxPartitions -1 is not given.
+// Pop leases the next messages of a queue for a group. MaxPartitions -1 selects the default.
 func (q *Queries) Pop(ctx context.Context, arg PopParams) ([]PopRow, error) {
 	rows, err := q.db.Query(ctx, pop,
 		arg.Queue,
@@ -509,7 +512,7 @@ type PopFillParams struct {
 	TenantID      uuid.UUID
 }
 
-// What a pop could take now, and the queue's minPopWaitTime.
+// PopFill returns the number of messages available to a pop and the queue's minPopWaitTime.
 func (q *Queries) PopFill(ctx context.Context, arg PopFillParams) (PopFillRow, error) {
 	row := q.db.QueryRow(ctx, popFill,
 		arg.Queue,
@@ -544,7 +547,7 @@ type PopLanesParams struct {
 	TenantID      uuid.UUID
 }
 
-// Claim the next messages of the given partitions, if they have any, each under a lease of its own.
+// PopLanes leases the next messages of the given partitions, with a separate lease for each partition.
 func (q *Queries) PopLanes(ctx context.Context, arg PopLanesParams) ([]PopRow, error) {
 	rows, err := q.db.Query(ctx, popLanes,
 		arg.Queue,
@@ -623,7 +626,7 @@ type PushParams struct {
 	Sealed         []bool
 }
 
-// Push groups of messages; group g is Counts[g] consecutive items of (Queues[g], Partitions[g]).
+// Push stores groups of messages. Group g is Counts[g] consecutive items for (Queues[g], Partitions[g]).
 func (q *Queries) Push(ctx context.Context, arg PushParams) ([]PushRow, error) {
 	rows, err := q.db.Query(ctx, push,
 		arg.Queues,
@@ -720,7 +723,8 @@ type TransactionParams struct {
 	ProducerSub       *string
 }
 
-// Pushes and acks, all or nothing; groups as in Push and Ack. LockTimeoutMs 0 leaves the session's.
+// Transaction applies pushes and acks atomically, grouped as in Push and Ack. LockTimeoutMs 0 keeps the
+// session's timeout.
 func (q *Queries) Transaction(ctx context.Context, arg TransactionParams) ([]TransactionRow, error) {
 	rows, err := q.db.Query(ctx, transaction,
 		arg.Queues,

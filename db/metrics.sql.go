@@ -17,7 +17,8 @@ const clusterMetrics = `-- name: ClusterMetrics :one
 SELECT push_requests, pop_requests, ack_requests, push_messages, pop_messages, ack_messages, ack_success, ack_failed, transactions, db_errors, dlq, dead_letters, updated_at, retained_bytes FROM queen.get_cluster_metrics_v1()
 `
 
-// Lifetime totals of all servers.
+// ClusterMetrics returns the lifetime push, pop and ack totals of all servers, with the dead letter count and
+// retained bytes.
 func (q *Queries) ClusterMetrics(ctx context.Context) (ClusterMetricsRow, error) {
 	row := q.db.QueryRow(ctx, clusterMetrics)
 	var i ClusterMetricsRow
@@ -63,7 +64,7 @@ type FlushMetricsParams struct {
 	WorkerID int32
 }
 
-// Store what a server counted since its last flush; once for each flush id.
+// FlushMetrics stores the metrics that a server has collected since its last flush, once per flush id.
 func (q *Queries) FlushMetrics(ctx context.Context, arg FlushMetricsParams) (StepRow, error) {
 	row := q.db.QueryRow(ctx, flushMetrics,
 		arg.FlushID,
@@ -84,7 +85,7 @@ const foldPartitionEventsStep = `-- name: FoldPartitionEventsStep :one
 SELECT worked, done FROM queen.log_fold_partition_events_step_v1(p_max_rows => $1::integer)
 `
 
-// One bounded step that adds created and deleted partitions to the minutes of their queues.
+// FoldPartitionEventsStep adds a batch of partition creations and deletions to the per-minute queue metrics.
 func (q *Queries) FoldPartitionEventsStep(ctx context.Context, maxRows int32) (StepRow, error) {
 	row := q.db.QueryRow(ctx, foldPartitionEventsStep, maxRows)
 	var i StepRow
@@ -105,6 +106,8 @@ type GetDeadLetterSignaturesParams struct {
 	TenantID uuid.UUID
 }
 
+// GetDeadLetterSignatures summarizes a queue's dead letters by error pattern, day, consumer group and retry
+// count.
 func (q *Queries) GetDeadLetterSignatures(ctx context.Context, arg GetDeadLetterSignaturesParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getDeadLetterSignatures, arg.Queue, arg.MaxRows, arg.TenantID)
 	var result []byte
@@ -129,6 +132,8 @@ type GetPartitionLivenessParams struct {
 	TenantID  uuid.UUID
 }
 
+// GetPartitionLiveness returns each queue's partition count and how many were written in the last hour, day and
+// week.
 func (q *Queries) GetPartitionLiveness(ctx context.Context, arg GetPartitionLivenessParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getPartitionLiveness,
 		arg.Queue,
@@ -146,6 +151,8 @@ const getPostgresStats = `-- name: GetPostgresStats :one
 SELECT queen.get_postgres_stats_v1()::json AS result
 `
 
+// GetPostgresStats returns PostgreSQL statistics for this database and Regent's tables: cache hits, dead rows,
+// vacuum, sessions and sizes.
 func (q *Queries) GetPostgresStats(ctx context.Context) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getPostgresStats)
 	var result []byte
@@ -168,6 +175,7 @@ type GetQueueLagParams struct {
 	TenantID uuid.UUID
 }
 
+// GetQueueLag returns the age of messages at delivery, by queue and time bucket.
 func (q *Queries) GetQueueLag(ctx context.Context, arg GetQueueLagParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getQueueLag,
 		arg.Since,
@@ -195,6 +203,7 @@ type GetQueueOpsParams struct {
 	TenantID uuid.UUID
 }
 
+// GetQueueOps returns request, message, ack, partition, lag and waiting pop metrics by queue and time bucket.
 func (q *Queries) GetQueueOps(ctx context.Context, arg GetQueueOpsParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getQueueOps,
 		arg.Since,
@@ -222,6 +231,7 @@ type GetQueueParkedReplicasParams struct {
 	TenantID uuid.UUID
 }
 
+// GetQueueParkedReplicas returns the average number of waiting pops by queue, server and time bucket.
 func (q *Queries) GetQueueParkedReplicas(ctx context.Context, arg GetQueueParkedReplicasParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getQueueParkedReplicas,
 		arg.Since,
@@ -249,6 +259,7 @@ type GetSystemMetricsParams struct {
 	WorkerID *int32
 }
 
+// GetSystemMetrics returns the CPU, memory and connection pool usage of each server process by time bucket.
 func (q *Queries) GetSystemMetrics(ctx context.Context, arg GetSystemMetricsParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getSystemMetrics,
 		arg.Since,
@@ -278,6 +289,8 @@ type GetWorkerMetricsParams struct {
 	WorkerID *int32
 }
 
+// GetWorkerMetrics returns server activity by time bucket, the servers seen in the last five minutes, delivery
+// lag by queue and lifetime totals.
 func (q *Queries) GetWorkerMetrics(ctx context.Context, arg GetWorkerMetricsParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getWorkerMetrics,
 		arg.Since,
@@ -312,6 +325,8 @@ type GetWorkloadParams struct {
 	TenantID  uuid.UUID
 }
 
+// GetWorkload returns activity over a time range and the current backlog, by namespace, task or queue and for
+// the whole tenant.
 func (q *Queries) GetWorkload(ctx context.Context, arg GetWorkloadParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getWorkload,
 		arg.Since,
@@ -331,7 +346,7 @@ const listLag = `-- name: ListLag :many
 SELECT queue, consumer_group, pending, lag_seconds, dead_letters, series FROM queen.list_lag_v1(p_max_rows => $1::integer)
 `
 
-// How far behind queues and groups are, at most so many of each.
+// ListLag returns the queues and consumer groups with the most lag, up to the given number of each.
 func (q *Queries) ListLag(ctx context.Context, maxRows int32) ([]LagRow, error) {
 	rows, err := q.db.Query(ctx, listLag, maxRows)
 	if err != nil {
@@ -363,7 +378,7 @@ const listQueueMetrics = `-- name: ListQueueMetrics :many
 SELECT queue, age_seconds, push_requests, push_messages, pop_messages, pop_empty, transactions, conflated, ack_success, ack_failed, lag_ms, lag_count, max_lag_ms, parked FROM queen.list_queue_metrics_v1()
 `
 
-// The newest minute of every queue that was busy in the last five.
+// ListQueueMetrics returns the most recent minute of metrics for each recently active queue.
 func (q *Queries) ListQueueMetrics(ctx context.Context) ([]QueueMetricsRow, error) {
 	rows, err := q.db.Query(ctx, listQueueMetrics)
 	if err != nil {
@@ -403,7 +418,7 @@ const listRetainedBytes = `-- name: ListRetainedBytes :many
 SELECT queue, retained_bytes, segments, series FROM queen.list_retained_bytes_v1(p_max_rows => $1::integer)
 `
 
-// What queues keep on disk, at most so many.
+// ListRetainedBytes returns the largest queues by stored payload size as last measured, up to the given number.
 func (q *Queries) ListRetainedBytes(ctx context.Context, maxRows int32) ([]RetainedBytesRow, error) {
 	rows, err := q.db.Query(ctx, listRetainedBytes, maxRows)
 	if err != nil {

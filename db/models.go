@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 )
 
-// An API key without its secret; last_used_at is up to a minute behind.
+// An API key without its secret. last_used_at can be up to a minute out of date.
 type APIKeyRow struct {
 	ID         uuid.UUID
 	TenantID   uuid.UUID
@@ -32,7 +32,7 @@ type AckRow struct {
 	Conflated     *int64
 }
 
-// A partition of entry number entry (from 0), or the error of an entry; the first row (entry -1) stands for the call. All carry the same safe time. next is set on the last row of a full page.
+// A partition or an error for the request entry with the zero-based index entry. The first row has entry -1 and describes the call. All rows have the same safe time. next is set on the last row of a full page.
 type ChangedRow struct {
 	Entry            int32
 	SafeTime         time.Time
@@ -46,7 +46,7 @@ type ChangedRow struct {
 	Error            *string
 }
 
-// Lifetime totals of all servers, the dead letters there are, as the reconciler counted them last, and the bytes that queues keep on disk, as measured last. updated_at is the last flush of any server, null before the first.
+// Lifetime totals of all servers, with the dead letter count and retained bytes as last refreshed. updated_at is the time of the latest metrics flush, or null before the first.
 type ClusterMetricsRow struct {
 	PushRequests  int64
 	PopRequests   int64
@@ -64,7 +64,7 @@ type ClusterMetricsRow struct {
 	RetainedBytes int64
 }
 
-// What one compaction step did: segments whose keys were noted or whose frames were judged, and whether nothing is left to do now. Of the judged segments, the newest is never one: messages read, and kept.
+// The result of a compaction step. worked counts the segments indexed or examined, and done is true if no work remains. frames_read and frames_kept count the messages of the examined segments, which never include the newest segment.
 type CompactRow struct {
 	Worked     int32
 	Done       bool
@@ -72,7 +72,7 @@ type CompactRow struct {
 	FramesKept int64
 }
 
-// One dead letter. The payload is as stored when it failed, null when the message was gone by then; id is that of the dead letter, message_id that of the message.
+// A dead letter. payload is a copy taken when the message failed, or null if the message had already been deleted. id identifies the dead letter and message_id the original message.
 type DeadLetterRow struct {
 	ID            uuid.UUID
 	TransactionID string
@@ -88,7 +88,7 @@ type DeadLetterRow struct {
 	Offset        int64
 }
 
-// One finding: which check, how bad (error, warning, or note for what is no fault), about what, and the statements that mend it, one a line.
+// A doctor finding: the check, its severity (error, warning or note), the affected object, a description and the statements that fix it, one per line.
 type DoctorRow struct {
 	CheckName string
 	Severity  string
@@ -97,13 +97,13 @@ type DoctorRow struct {
 	Statement *string
 }
 
-// A queue that is encrypted: its tenant and its name.
+// The tenant and name of an encrypted queue.
 type EncryptedQueueRow struct {
 	TenantID uuid.UUID
 	Queue    string
 }
 
-// A slice of one segment for entry number entry (from 0). The first row of each entry has no payloads, only the bounds of the log or an error. Frame i is at first_offset + i (offsets[i] after compaction) and has the id id_base + (offset - segment_base).
+// A slice of one segment for the request entry with the zero-based index entry. The first row of each entry has no payloads, only the log bounds or an error. Message i has offset first_offset + i (offsets[i] after compaction) and id id_base + (offset - segment_base).
 type FetchRow struct {
 	Entry          int32
 	HighWatermark  int64
@@ -119,7 +119,7 @@ type FetchRow struct {
 	Keys           []*string
 }
 
-// A segment that a doubtful push stored: frame k has the id id_base + k and the transaction id transaction_ids[k + 1], or its own id where that is null.
+// A segment stored by a push whose commit outcome was unknown. Message k has id id_base + k and transaction id transaction_ids[k + 1], or its message id if that is null.
 type FoundPushRow struct {
 	Grp            int32
 	IDBase         uuid.UUID
@@ -127,7 +127,7 @@ type FoundPushRow struct {
 	TransactionIds []*string
 }
 
-// How far behind a queue is, as the reconciler counted it last, or a group on it, live: consumer_group is null for the queue, lag_seconds and dead_letters are 0 for a group. series is how many there are of the kind, shown or not.
+// The lag of a queue as of the last statistics refresh (consumer_group is null), or the current lag of a group (lag_seconds and dead_letters are 0). series is the number of rows of that kind before the limit is applied.
 type LagRow struct {
 	Queue         string
 	ConsumerGroup *string
@@ -155,13 +155,13 @@ type LeaseRow struct {
 	ExpiresAt *time.Time
 }
 
-// Which of the two maintenance switches are on.
+// Whether pushes and pops are paused.
 type MaintenanceRow struct {
 	PushPaused bool
 	PopPaused  bool
 }
 
-// One maintenance task as queen.maintenance_status shows it.
+// A row of maintenance_status.
 type MaintenanceStatusRow struct {
 	Task           string
 	Enabled        bool
@@ -176,13 +176,13 @@ type MaintenanceStatusRow struct {
 	Runs           int64
 }
 
-// How some partitions are consumed: by consumers without a group, and by how many named groups.
+// Whether a set of partitions has consumers without a group, and how many named groups consume it.
 type MessageModeRow struct {
 	HasQueueMode bool
 	BusGroups    int64
 }
 
-// One message with where it stands: status is dead_letter, else by the cursor of the consumers without a group (completed, processing, pending), which queue_status says in any case; consumed_by of total_groups named groups are past it. Payload null means unreadable. groups and options are filled in for one message only.
+// A message and its delivery state. queue_status is completed, processing or pending, according to the cursor of consumers without a group. status is the same, or dead_letter. consumed_by of total_groups named groups have consumed the message. payload is null if it is unreadable. Only get_message_v1 fills in groups and options.
 type MessageRow struct {
 	ID             uuid.UUID
 	TransactionID  string
@@ -280,7 +280,7 @@ type PushedMessage struct {
 	Partition     string
 }
 
-// One queue with its counts. messages and total are the frames kept; pending includes what is being processed; retained_bytes is the compressed size of the payloads.
+// A queue and its counts. messages and total both count retained messages. pending includes messages being processed. retained_bytes is the compressed size of the payloads.
 type QueenQueueStatsRow struct {
 	ID            uuid.UUID
 	Name          string
@@ -296,7 +296,7 @@ type QueenQueueStatsRow struct {
 	Processing    int64
 }
 
-// What retention may take from one queue now, all by one reading of the clock (at): what is older than age_before goes, what is older than completed_before and consumed, what is older than evict_before whatever else holds it, hash rows older than hashes_before, and what is over max_bytes or max_messages; null switches a rule off. Groups of idle_groups that did nothing since idle_before hold nothing back. hold_before is how far a sink lets the first two go, hold where that comes from: empty, pointer or cap.
+// The retention rules of a queue, evaluated at the time in column at; null disables a rule. Messages are deleted if older than age_before, if consumed and older than completed_before, if older than evict_before regardless of any hold, or if over max_bytes or max_messages. Deduplication entries older than hashes_before are deleted. Groups in idle_groups with no activity since idle_before do not delay deletion. hold_before is the limit that a sink puts on the first two cutoffs, and hold its source: empty, pointer or cap.
 type QueenRetentionCutoffRow struct {
 	TenantID        uuid.UUID
 	QueueID         uuid.UUID
@@ -314,7 +314,7 @@ type QueenRetentionCutoffRow struct {
 	At              time.Time
 }
 
-// The newest minute of a queue and its age. lag_ms is the sum of the ages at delivery of lag_count messages. A name that two tenants use has two rows.
+// The most recent minute of metrics for a queue, and its age. lag_ms is the total age at delivery of lag_count messages. A queue name used by two tenants has two rows.
 type QueueMetricsRow struct {
 	Queue        string
 	AgeSeconds   float64
@@ -332,7 +332,7 @@ type QueueMetricsRow struct {
 	Parked       float64
 }
 
-// One queue as queen.queue_status shows it.
+// A row of queue_status.
 type QueueStatusRow struct {
 	Queue              string
 	Namespace          string
@@ -356,7 +356,7 @@ type QueueStatusRow struct {
 	QueueID            uuid.UUID
 }
 
-// What became of one dead letter: moved (message_id and offset are those of the new message), duplicate, failed or busy (the dead letter is kept, error says why), gone, or movable in a dry run. queue and partition are where it went or would go; transaction_id is that of the message that failed.
+// The result of replaying a dead letter: moved (message_id and offset identify the new message); duplicate, failed or busy (the dead letter is kept and error gives the reason); gone; or movable in a dry run. queue and partition name the destination; transaction_id is that of the original message.
 type ReplayRow struct {
 	DlqID         uuid.UUID
 	Result        string
@@ -371,7 +371,7 @@ type ReplayRow struct {
 	Error         *string
 }
 
-// What a queue keeps on disk, as the retained-bytes lane measured it last. series is how many queues keep anything, shown or not.
+// The stored size of a queue as last measured. series is the number of non-empty queues before the limit is applied.
 type RetainedBytesRow struct {
 	Queue         string
 	RetainedBytes int64
@@ -379,7 +379,7 @@ type RetainedBytesRow struct {
 	Series        int64
 }
 
-// A partition that a sweep has to look at: phase 1 is log_retention_step_v1 with the rules of the row, 2 log_purge_hashes_step_v1 and 3 log_evict_max_wait_step_v1, both with before. All times are by one reading of the clock, at.
+// A partition that is due for retention. For phase 1, pass the row's rules to log_retention_step_v1. For phases 2 and 3, pass before to log_purge_hashes_step_v1 and log_evict_max_wait_step_v1 respectively. All cutoffs are relative to the time in column at.
 type RetentionDueRow struct {
 	Phase           int32
 	QueueID         uuid.UUID
@@ -395,7 +395,7 @@ type RetentionDueRow struct {
 	At              time.Time
 }
 
-// What one step took away: segments with their frames, bytes as sent and frames that some group had not consumed; rows of earlier steps that it deleted; where the log starts now, null for a partition that is gone; and whether nothing is left to do now.
+// The result of a retention step: the segments, messages (frames), uncompressed bytes and unread messages removed from the log; the rows hidden by earlier steps and now deleted (reclaimed); the new log start, or null if the partition no longer exists; and whether no work remains.
 type RetentionStepRow struct {
 	Segments  int32
 	Frames    int64
@@ -406,7 +406,7 @@ type RetentionStepRow struct {
 	Done      bool
 }
 
-// What a replay of a piece of a spool file did: stored now, or nothing because the file already stands at another position; the position; the groups of which something was stored, from 0, and how many messages of each.
+// The result of replaying part of a spool file. replayed is false if the file was at a different position and nothing was stored. position is the current position. groups lists the zero-based push groups that stored messages, and frames the number stored by each.
 type SpoolStepRow struct {
 	Replayed bool
 	Position int64
@@ -420,7 +420,7 @@ type StepRow struct {
 	Done   bool
 }
 
-// A won claim: the fence that renews and releases it, and for how many milliseconds it holds from now.
+// A successful task claim: the fencing token needed to renew and release it, and the lease duration in milliseconds.
 type TaskClaimRow struct {
 	Fence   int64
 	LeaseMs int64
@@ -440,7 +440,7 @@ type TransactionRow struct {
 	Noop          bool
 }
 
-// A partition to verify, and which offsets it holds.
+// A partition to verify and its range of offsets.
 type VerifyRangeRow struct {
 	Queue       string
 	Partition   string
@@ -449,7 +449,7 @@ type VerifyRangeRow struct {
 	HeadOffset  int64
 }
 
-// One breach: the invariant, where, the offset it shows at if it has one, and what was found beside what should be.
+// An invariant violation: the check, the partition, the offset if there is one, and the actual and expected values.
 type VerifyRow struct {
 	CheckName   string
 	Queue       string
@@ -459,7 +459,7 @@ type VerifyRow struct {
 	Finding     string
 }
 
-// A step of a walk over all partitions: how many it looked at, how many it had to mend, and the id to go on from.
+// The result of one step of a scan over all partitions: the number checked (worked), the number repaired (mended) and the id to continue from.
 type WalkRow struct {
 	Worked int32
 	Mended int32

@@ -13,184 +13,262 @@ import (
 )
 
 type Querier interface {
-	// Acknowledge by transaction id; group g is Counts[g] consecutive items of one partition, group and lease.
+	// Ack acknowledges messages by transaction id. Group g is Counts[g] consecutive items with the same partition,
+	// consumer group and lease.
 	Ack(ctx context.Context, arg AckParams) ([]AckRow, error)
+	// AckMessages acknowledges messages of one partition by transaction id.
 	AckMessages(ctx context.Context, arg AckMessagesParams) ([]AckRow, error)
-	// Complete every leased message up to the given offsets.
+	// AckUpto completes all leased messages up to the given offsets.
 	AckUpto(ctx context.Context, arg AckUptoParams) ([]AckRow, error)
-	// Try to become the one that runs a task now; no row is somebody else's. The claim has to be renewed.
+	// ClaimTask tries to claim a task and returns no row if it is unavailable. The caller must renew the claim.
 	ClaimTask(ctx context.Context, task string, holder string) ([]TaskClaimRow, error)
-	// One bounded step that deletes partitions that are empty and were not used for so many days.
+	// CleanupPartitionsStep deletes empty partitions that have been unused for the given number of days.
 	CleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error)
-	// Lifetime totals of all servers.
+	// ClusterMetrics returns the lifetime push, pop and ack totals of all servers, with the dead letter count and
+	// retained bytes.
 	ClusterMetrics(ctx context.Context) (ClusterMetricsRow, error)
-	// Partitions that compaction has something to do in, by id, after one.
+	// CompactDue returns the partitions that are due for compaction, in id order.
 	CompactDue(ctx context.Context, maxRows int32, after uuid.UUID) ([]uuid.UUID, error)
-	// One bounded step of compaction on one partition.
+	// CompactStep runs one bounded compaction step on a partition.
 	CompactStep(ctx context.Context, partitionID uuid.UUID, maxFrames int32) (CompactRow, error)
+	// ConfigureQueue creates a queue or changes its options, and returns the full configuration.
 	ConfigureQueue(ctx context.Context, arg ConfigureQueueParams) (json.RawMessage, error)
-	// For a caller that keeps no ids: how many of the messages were stored.
+	// CountPushed pushes messages like PushMany and returns only the number stored.
 	CountPushed(ctx context.Context, arg CountPushedParams) (int64, error)
-	// Add an API key; SHA256 is the hash of the key as it is sent.
+	// CreateAPIKey creates an API key from the SHA-256 hash of the key as clients send it.
 	CreateAPIKey(ctx context.Context, arg CreateAPIKeyParams) (APIKeyRow, error)
+	// DatabaseClock returns the current time on the database server.
 	DatabaseClock(ctx context.Context) (time.Time, error)
+	// DeleteConsumerGroup deletes a consumer group from one queue or from all queues.
 	DeleteConsumerGroup(ctx context.Context, arg DeleteConsumerGroupParams) ([]byte, error)
-	// Delete at most MaxRows dead letters of a queue; call it until it answers less.
+	// DeleteDeadLetters deletes up to MaxRows dead letters of a queue. Repeat until it returns fewer.
 	DeleteDeadLetters(ctx context.Context, arg DeleteDeadLettersParams) (int32, error)
-	// Delete the dead letters of one message.
+	// DeleteMessage deletes a message's dead letters for all groups and returns the count.
 	DeleteMessage(ctx context.Context, arg DeleteMessageParams) (int32, error)
+	// DeleteQueue deletes a queue with its messages, cursors and dead letters.
 	DeleteQueue(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
+	// Doctor checks the installation and returns one row per finding, most severe first, with statements that fix
+	// it.
 	Doctor(ctx context.Context, sizeBytes int64) ([]DoctorRow, error)
-	// One bounded step of maxWaitTimeSeconds on one partition.
+	// EvictMaxWaitStep enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the
+	// cutoff.
 	EvictMaxWaitStep(ctx context.Context, arg EvictMaxWaitStepParams) (RetentionStepRow, error)
-	// Extend every live lease under a lease id.
+	// ExtendLease extends all active leases with the given lease id.
 	ExtendLease(ctx context.Context, arg ExtendLeaseParams) (LeaseRow, error)
-	// Messages from absolute offsets; the first row of each entry has its bounds.
+	// Fetch reads messages by offset. The first row of each entry has the bounds of its log.
 	Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error)
-	// The segments a push with this nonce stored, none when it never committed.
+	// FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
 	FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, error)
-	// The segments that the groups of a doubtful push stored; a group without a row never committed.
+	// FindPushes returns the segments stored by a push with an unknown commit outcome. A group without a row did
+	// not commit.
 	FindPushes(ctx context.Context, arg FindPushesParams) ([]FoundPushRow, error)
-	// Store what a server counted since its last flush; once for each flush id.
+	// FlushMetrics stores the metrics that a server has collected since its last flush, once per flush id.
 	FlushMetrics(ctx context.Context, arg FlushMetricsParams) (StepRow, error)
-	// One bounded step that adds created and deleted partitions to the minutes of their queues.
+	// FoldPartitionEventsStep adds a batch of partition creations and deletions to the per-minute queue metrics.
 	FoldPartitionEventsStep(ctx context.Context, maxRows int32) (StepRow, error)
-	// One bounded step that drops the activity of groups whose queue is gone.
+	// ForgetGroupsStep deletes the group activity records of removed queues, and superseded records older than an
+	// hour.
 	ForgetGroupsStep(ctx context.Context, maxRows int32) (StepRow, error)
-	// Drop the positions of a spool's files, but those to keep.
+	// ForgetSpool deletes the replay positions of a spool's files, except the listed ones.
 	ForgetSpool(ctx context.Context, spoolID uuid.UUID, keep []int64) (StepRow, error)
+	// GetConsumerGroup returns a consumer group's lag, consumed count and lease state for each partition where it
+	// has a cursor.
 	GetConsumerGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) ([]byte, error)
-	// One dead letter; no row when there is none.
+	// GetDeadLetter returns one dead letter by id, or no row if the tenant has none with that id.
 	GetDeadLetter(ctx context.Context, iD uuid.UUID, tenantID uuid.UUID) ([]DeadLetterRow, error)
+	// GetDeadLetterSignatures summarizes a queue's dead letters by error pattern, day, consumer group and retry
+	// count.
 	GetDeadLetterSignatures(ctx context.Context, arg GetDeadLetterSignaturesParams) ([]byte, error)
-	// The newest message of a key; none when it has none or was deleted.
+	// GetLatest returns the newest message of a key in a compacted queue, or no row if the key is missing or
+	// deleted.
 	GetLatest(ctx context.Context, arg GetLatestParams) ([]LatestRow, error)
-	// Which maintenance switches are on.
+	// GetMaintenance reports whether pushes and pops are paused.
 	GetMaintenance(ctx context.Context) (MaintenanceRow, error)
-	// One message in detail; no row when there is none.
+	// GetMessage returns a message with its payload, its state for each consumer group and its dead letter error,
+	// if any.
 	GetMessage(ctx context.Context, arg GetMessageParams) ([]MessageRow, error)
+	// GetMessageSeries counts retained messages by the UTC minute, hour or day in which they were stored.
 	GetMessageSeries(ctx context.Context, arg GetMessageSeriesParams) ([]byte, error)
+	// GetOverview returns a JSON summary of queues, messages, lag and throughput.
 	GetOverview(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
+	// GetPartitionLiveness returns each queue's partition count and how many were written in the last hour, day and
+	// week.
 	GetPartitionLiveness(ctx context.Context, arg GetPartitionLivenessParams) ([]byte, error)
+	// GetPostgresStats returns PostgreSQL statistics for this database and Regent's tables: cache hits, dead rows,
+	// vacuum, sessions and sizes.
 	GetPostgresStats(ctx context.Context) ([]byte, error)
+	// GetQueue returns a queue's options, totals and partitions as JSON.
 	GetQueue(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
+	// GetQueueLag returns the age of messages at delivery, by queue and time bucket.
 	GetQueueLag(ctx context.Context, arg GetQueueLagParams) ([]byte, error)
+	// GetQueueOps returns request, message, ack, partition, lag and waiting pop metrics by queue and time bucket.
 	GetQueueOps(ctx context.Context, arg GetQueueOpsParams) ([]byte, error)
+	// GetQueueParkedReplicas returns the average number of waiting pops by queue, server and time bucket.
 	GetQueueParkedReplicas(ctx context.Context, arg GetQueueParkedReplicasParams) ([]byte, error)
+	// GetQueueStatus returns a queue's current counts, with the consumed total and last lease time of each
+	// partition.
 	GetQueueStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
-	// What the next sweep would delete from a queue.
+	// GetRetentionPreview reports what the next retention run would delete from a queue, by rule, without deleting
+	// anything.
 	GetRetentionPreview(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
-	// What retention deleted, by rule, over time.
+	// GetRetentionSeries returns the number of messages deleted by each retention rule over time.
 	GetRetentionSeries(ctx context.Context, arg GetRetentionSeriesParams) ([]byte, error)
+	// GetStatus returns server throughput over a time range and the state of queues, leases and dead letters, for
+	// all tenants.
 	GetStatus(ctx context.Context, arg GetStatusParams) ([]byte, error)
+	// GetSystemMetrics returns the CPU, memory and connection pool usage of each server process by time bucket.
 	GetSystemMetrics(ctx context.Context, arg GetSystemMetricsParams) ([]byte, error)
+	// GetWorkerMetrics returns server activity by time bucket, the servers seen in the last five minutes, delivery
+	// lag by queue and lifetime totals.
 	GetWorkerMetrics(ctx context.Context, arg GetWorkerMetricsParams) ([]byte, error)
+	// GetWorkload returns activity over a time range and the current backlog, by namespace, task or queue and for
+	// the whole tenant.
 	GetWorkload(ctx context.Context, arg GetWorkloadParams) ([]byte, error)
-	// Bound what follows in this transaction, in milliseconds: each statement, and each pause between two.
+	// LimitTransaction sets the statement and idle timeouts for the rest of the transaction, in milliseconds.
 	LimitTransaction(ctx context.Context, milliseconds int64) error
-	// The API keys of a tenant, without their secrets.
+	// ListAPIKeys returns a tenant's API keys, including revoked ones, without their secrets.
 	ListAPIKeys(ctx context.Context, tenantID *uuid.UUID) ([]APIKeyRow, error)
+	// ListConsumerGroups returns the consumer groups as JSON, one entry per group and queue.
 	ListConsumerGroups(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
-	// Dead letters, newest first.
+	// ListDeadLetters returns dead letters, newest first, optionally for one queue or group.
 	ListDeadLetters(ctx context.Context, arg ListDeadLettersParams) ([]DeadLetterRow, error)
-	// The encrypted queues of all tenants.
+	// ListEncryptedQueues returns the encrypted queues of all tenants.
 	ListEncryptedQueues(ctx context.Context) ([]EncryptedQueueRow, error)
-	// How far behind queues and groups are, at most so many of each.
+	// ListLag returns the queues and consumer groups with the most lag, up to the given number of each.
 	ListLag(ctx context.Context, maxRows int32) ([]LagRow, error)
+	// ListLaggingPartitions returns the partitions where a group lags by at least the given time, longest lag
+	// first.
 	ListLaggingPartitions(ctx context.Context, minLagSeconds int32, tenantID uuid.UUID) ([]byte, error)
+	// ListMaintenanceStatus returns the last run and next due time of each maintenance task, as in
+	// maintenance_status.
 	ListMaintenanceStatus(ctx context.Context) ([]MaintenanceStatusRow, error)
-	// Browse messages, newest first.
+	// ListMessages returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
 	ListMessages(ctx context.Context, arg ListMessagesParams) ([]MessageRow, error)
+	// ListNamespaces returns each namespace with its queue, partition and message counts.
 	ListNamespaces(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
-	// The newest minute of every queue that was busy in the last five.
+	// ListQueueMetrics returns the most recent minute of metrics for each recently active queue.
 	ListQueueMetrics(ctx context.Context) ([]QueueMetricsRow, error)
+	// ListQueueStatus returns the current counts of each queue, as in queue_status.
 	ListQueueStatus(ctx context.Context) ([]QueueStatusRow, error)
+	// ListQueues returns all queues with their counts as JSON, newest first.
 	ListQueues(ctx context.Context, tenantID uuid.UUID, cached bool) ([]byte, error)
-	// What queues keep on disk, at most so many.
+	// ListRetainedBytes returns the largest queues by stored payload size as last measured, up to the given number.
 	ListRetainedBytes(ctx context.Context, maxRows int32) ([]RetainedBytesRow, error)
+	// ListStoredQueues returns a page of queues, newest first, with their counts from the last statistics refresh.
 	ListStoredQueues(ctx context.Context, arg ListStoredQueuesParams) ([]byte, error)
+	// ListTasks returns each task label with its queue, partition and message counts.
 	ListTasks(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
+	// ListTraceNames returns trace names with their trace and message counts, most recently used first.
 	ListTraceNames(ctx context.Context, arg ListTraceNamesParams) ([]byte, error)
+	// ListTraces returns the first 1000 traces of a message, oldest first.
 	ListTraces(ctx context.Context, arg ListTracesParams) ([]byte, error)
+	// ListTracesByName returns the traces recorded under a name, oldest first.
 	ListTracesByName(ctx context.Context, arg ListTracesByNameParams) ([]byte, error)
+	// ListVerifyRanges returns a page of partitions in id order with their offset ranges, for use with
+	// verify_partitions_v1.
 	ListVerifyRanges(ctx context.Context, after *uuid.UUID, maxRows int32) ([]VerifyRangeRow, error)
-	// Note the clock beside a transaction id.
+	// MarkClock records the current time, so that message timestamps and the safe time remain correct if the clock
+	// steps back.
 	MarkClock(ctx context.Context) (StepRow, error)
-	// How what a browse looks at is consumed.
+	// MessageMode reports whether the matching partitions have consumers without a group, and how many named groups
+	// consume them.
 	MessageMode(ctx context.Context, arg MessageModeParams) (MessageModeRow, error)
-	// Partitions written since a time, or all; the first row has the safe time.
+	// PartitionsChanged returns all partitions, or those written since a given time. The first row has the safe
+	// time.
 	PartitionsChanged(ctx context.Context, arg PartitionsChangedParams) ([]ChangedRow, error)
-	// Positions of the probed (queue, partition, group) triples that may have something to deliver.
+	// Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.
 	Pending(ctx context.Context, arg PendingParams) ([]int32, error)
-	// Positions of the probed (namespace, task, group) triples that may have something to deliver.
+	// PendingDiscovery returns the positions of the (namespace, task, group) entries that may have messages to
+	// deliver.
 	PendingDiscovery(ctx context.Context, arg PendingDiscoveryParams) ([]int32, error)
-	// Claim the next messages of a queue for a group. MaxPartitions -1 is not given.
+	// Pop leases the next messages of a queue for a group. MaxPartitions -1 selects the default.
 	Pop(ctx context.Context, arg PopParams) ([]PopRow, error)
-	// Claim the next messages of all queues with the given labels for a group. MaxPartitions -1 is not given.
+	// PopDiscovery leases the next messages of all queues with the given labels. MaxPartitions -1 selects the
+	// default.
 	PopDiscovery(ctx context.Context, arg PopDiscoveryParams) ([]PopRow, error)
-	// What a pop could take now, and the queue's minPopWaitTime.
+	// PopFill returns the number of messages available to a pop and the queue's minPopWaitTime.
 	PopFill(ctx context.Context, arg PopFillParams) (PopFillRow, error)
-	// Claim the next messages of the given partitions, if they have any, each under a lease of its own.
+	// PopLanes leases the next messages of the given partitions, with a separate lease for each partition.
 	PopLanes(ctx context.Context, arg PopLanesParams) ([]PopRow, error)
+	// PopMessages pops messages and returns one row for each.
 	PopMessages(ctx context.Context, arg PopMessagesParams) ([]PoppedMessage, error)
-	// One bounded step that removes dead letters past their queue's deadLetterRetentionSeconds.
+	// PurgeDeadLettersStep deletes dead letters older than their queue's deadLetterRetentionSeconds.
 	PurgeDeadLettersStep(ctx context.Context, maxRows int32) (StepRow, error)
-	// One bounded step that forgets old transaction ids of one partition.
+	// PurgeHashesStep removes a batch of old transaction ids from a partition's deduplication index.
 	PurgeHashesStep(ctx context.Context, arg PurgeHashesStepParams) (RetentionStepRow, error)
-	// One bounded step that removes metrics and audit rows older than so many days.
+	// PurgeMetricsStep deletes metrics and retention history older than the given number of days.
 	PurgeMetricsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error)
-	// Push groups of messages; group g is Counts[g] consecutive items of (Queues[g], Partitions[g]).
+	// Push stores groups of messages. Group g is Counts[g] consecutive items for (Queues[g], Partitions[g]).
 	Push(ctx context.Context, arg PushParams) ([]PushRow, error)
+	// PushMany pushes messages to one queue and returns a result for each.
 	PushMany(ctx context.Context, arg PushManyParams) ([]PushedMessage, error)
+	// PushMessage pushes one message.
 	PushMessage(ctx context.Context, arg PushMessageParams) (PushedMessage, error)
+	// QueueDepth returns the backlog of a queue, in total and per partition.
 	QueueDepth(ctx context.Context, arg QueueDepthParams) ([]byte, error)
+	// QueueStats returns one row of counts per queue, newest first.
 	QueueStats(ctx context.Context, tenantID uuid.UUID) ([]QueenQueueStatsRow, error)
+	// ReadPartition reads messages from a partition without consuming them.
 	ReadPartition(ctx context.Context, arg ReadPartitionParams) ([]PoppedMessage, error)
-	// One bounded step that removes the rows of deleted queues.
+	// ReclaimStep removes the rows of deleted queues.
 	ReclaimStep(ctx context.Context, maxRows int32) (StepRow, error)
-	// Note something about a message.
+	// RecordTrace records a trace event for a message and returns the trace id.
 	RecordTrace(ctx context.Context, arg RecordTraceParams) (uuid.UUID, error)
-	// One bounded step of a bulk replay, oldest failure first.
+	// RedriveDeadLettersStep moves a batch of matching dead letters back to their partitions, oldest first, and
+	// returns one result for each.
 	RedriveDeadLettersStep(ctx context.Context, arg RedriveDeadLettersStepParams) ([]ReplayRow, error)
-	// Measure what every queue keeps on disk.
+	// RefreshRetainedBytes measures and stores the compressed payload size and segment count of every queue.
 	RefreshRetainedBytes(ctx context.Context) ([]byte, error)
-	// One cycle of the reconciler; wait stands in line when another one runs.
+	// RefreshStats recounts all queues. If another refresh is running, it reports busy unless wait is true.
 	RefreshStats(ctx context.Context, wait bool) ([]byte, error)
-	// Make a task known to all instances, with its period.
+	// RegisterTask registers a maintenance task or changes its period, in milliseconds.
 	RegisterTask(ctx context.Context, task string, periodMs int64) error
-	// End a claim; false when it was lost before.
+	// ReleaseTask releases a task claim, or returns false if the claim is no longer held.
 	ReleaseTask(ctx context.Context, arg ReleaseTaskParams) (bool, error)
-	// Hold a claim longer; false when it is lost.
+	// RenewTask extends a task claim, or returns false if the claim was lost or the task was paused.
 	RenewTask(ctx context.Context, task string, fence int64) (bool, error)
-	// Move one dead letter back, or to another queue or partition.
+	// ReplayDeadLetter atomically moves a dead letter to the end of its partition, or to another queue or
+	// partition.
 	ReplayDeadLetter(ctx context.Context, arg ReplayDeadLetterParams) (ReplayRow, error)
-	// Store a piece of a spool file, and its position, in one transaction.
+	// ReplaySpool stores part of a server's spool file exactly once, by recording the file position in the same
+	// transaction.
 	ReplaySpool(ctx context.Context, arg ReplaySpoolParams) (SpoolStepRow, error)
-	// What retention may take from each queue now.
+	// RetentionCutoffs returns the current retention cutoffs, size limits and idle groups of each queue.
 	RetentionCutoffs(ctx context.Context) ([]QueenRetentionCutoffRow, error)
-	// The partitions that a sweep has to look at now, with the rules of their queues.
+	// RetentionDue returns the partitions that are due for retention, oldest first, with the rules of their queues.
 	RetentionDue(ctx context.Context, arg RetentionDueParams) ([]RetentionDueRow, error)
-	// One bounded step of retention on one partition; a nil cut-off or limit switches its rule off.
+	// RetentionStep deletes a batch of a partition's oldest segments by age and size; a null cutoff or limit
+	// disables its rule.
 	RetentionStep(ctx context.Context, arg RetentionStepParams) (RetentionStepRow, error)
-	// Move the newest dead letter of one message back; no row when it has none.
+	// RetryMessage moves a message's newest dead letter back to the end of its partition, or returns no row if it
+	// has none.
 	RetryMessage(ctx context.Context, arg RetryMessageParams) ([]ReplayRow, error)
-	// Revoke an API key by its name or id.
+	// RevokeAPIKey revokes an API key by name or id.
 	RevokeAPIKey(ctx context.Context, name string, tenantID *uuid.UUID) (APIKeyRow, error)
+	// SeekConsumerGroup moves a consumer group to the end of a queue or partition, or to the first message stored
+	// at or after a timestamp.
 	SeekConsumerGroup(ctx context.Context, arg SeekConsumerGroupParams) ([]byte, error)
-	// Turn maintenance switches on or off; nil leaves one as it is.
+	// SetMaintenance pauses or resumes pushes and pops on all servers; a null argument leaves its flag unchanged.
 	SetMaintenance(ctx context.Context, pushPaused *bool, popPaused *bool) (MaintenanceRow, error)
-	// One bounded step that writes back the heads of quiet partitions.
+	// SettleHeadsStep copies the head of idle partitions to their partition rows, which saves readers a segment
+	// lookup.
 	SettleHeadsStep(ctx context.Context, maxRows int32, quietSeconds int32) (StepRow, error)
-	// Note that groups are active on queues, by name, or by labels where the name is nil.
+	// TouchGroups marks consumer groups as active on queues, selected by name, or by namespace and task if the name
+	// is null.
 	TouchGroups(ctx context.Context, arg TouchGroupsParams) error
-	// Pushes and acks, all or nothing; groups as in Push and Ack. LockTimeoutMs 0 leaves the session's.
+	// Transaction applies pushes and acks atomically, grouped as in Push and Ack. LockTimeoutMs 0 keeps the
+	// session's timeout.
 	Transaction(ctx context.Context, arg TransactionParams) ([]TransactionRow, error)
+	// UpdateSubscription sets the time from which a consumer group starts in partitions that it has not read yet.
 	UpdateSubscription(ctx context.Context, arg UpdateSubscriptionParams) ([]byte, error)
-	// The live key with this hash, or nothing.
+	// UseAPIKey returns the active API key with the given SHA-256 hash, or no row.
 	UseAPIKey(ctx context.Context, sha256 []byte) ([]APIKeyRow, error)
+	// VerifyOrphans finds rows whose partition or queue does not exist.
 	VerifyOrphans(ctx context.Context) ([]VerifyRow, error)
+	// VerifyPartitions checks the storage invariants of the given partitions and returns one row per violation.
 	VerifyPartitions(ctx context.Context, arg VerifyPartitionsParams) ([]VerifyRow, error)
-	// One bounded step that checks the times by which partitions become due.
+	// WalkWatermarksStep checks and repairs the recorded times of the oldest message and deduplication entry for a
+	// batch of partitions.
 	WalkWatermarksStep(ctx context.Context, after uuid.UUID, maxRows int32) (WalkRow, error)
 }
 

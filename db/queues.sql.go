@@ -30,6 +30,7 @@ type ConfigureQueueParams struct {
 	DryRun   bool
 }
 
+// ConfigureQueue creates a queue or changes its options, and returns the full configuration.
 func (q *Queries) ConfigureQueue(ctx context.Context, arg ConfigureQueueParams) (json.RawMessage, error) {
 	row := q.db.QueryRow(ctx, configureQueue,
 		arg.Queue,
@@ -47,6 +48,7 @@ const deleteQueue = `-- name: DeleteQueue :one
 SELECT queen.delete_queue_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
 `
 
+// DeleteQueue deletes a queue with its messages, cursors and dead letters.
 func (q *Queries) DeleteQueue(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, deleteQueue, queue, tenantID)
 	var result []byte
@@ -58,6 +60,7 @@ const getQueue = `-- name: GetQueue :one
 SELECT queen.get_queue_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
 `
 
+// GetQueue returns a queue's options, totals and partitions as JSON.
 func (q *Queries) GetQueue(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getQueue, queue, tenantID)
 	var result []byte
@@ -69,6 +72,7 @@ const listQueues = `-- name: ListQueues :one
 SELECT queen.list_queues_v1(p_tenant_id => $1::uuid, p_cached => $2::boolean)::json AS result
 `
 
+// ListQueues returns all queues with their counts as JSON, newest first.
 func (q *Queries) ListQueues(ctx context.Context, tenantID uuid.UUID, cached bool) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listQueues, tenantID, cached)
 	var result []byte
@@ -90,6 +94,7 @@ type QueueDepthParams struct {
 	TenantID      uuid.UUID
 }
 
+// QueueDepth returns the backlog of a queue, in total and per partition.
 func (q *Queries) QueueDepth(ctx context.Context, arg QueueDepthParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, queueDepth, arg.Queue, arg.ConsumerGroup, arg.TenantID)
 	var result []byte
@@ -101,6 +106,7 @@ const queueStats = `-- name: QueueStats :many
 SELECT id, name, namespace, task, created_at, partitions, retained_bytes, segments, messages, total, pending, processing FROM queen.log_queue_stats_all_v1(p_tenant_id => $1::uuid)
 `
 
+// QueueStats returns one row of counts per queue, newest first.
 func (q *Queries) QueueStats(ctx context.Context, tenantID uuid.UUID) ([]QueenQueueStatsRow, error) {
 	rows, err := q.db.Query(ctx, queueStats, tenantID)
 	if err != nil {

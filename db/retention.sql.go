@@ -25,7 +25,8 @@ type EvictMaxWaitStepParams struct {
 	MaxRows     int32
 }
 
-// One bounded step of maxWaitTimeSeconds on one partition.
+// EvictMaxWaitStep enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the
+// cutoff.
 func (q *Queries) EvictMaxWaitStep(ctx context.Context, arg EvictMaxWaitStepParams) (RetentionStepRow, error) {
 	row := q.db.QueryRow(ctx, evictMaxWaitStep, arg.PartitionID, arg.Before, arg.MaxRows)
 	var i RetentionStepRow
@@ -45,7 +46,8 @@ const forgetGroupsStep = `-- name: ForgetGroupsStep :one
 SELECT worked, done FROM queen.log_forget_groups_step_v1(p_max_rows => $1::integer)
 `
 
-// One bounded step that drops the activity of groups whose queue is gone.
+// ForgetGroupsStep deletes the group activity records of removed queues, and superseded records older than an
+// hour.
 func (q *Queries) ForgetGroupsStep(ctx context.Context, maxRows int32) (StepRow, error) {
 	row := q.db.QueryRow(ctx, forgetGroupsStep, maxRows)
 	var i StepRow
@@ -66,7 +68,7 @@ type PurgeHashesStepParams struct {
 	MaxRows     int32
 }
 
-// One bounded step that forgets old transaction ids of one partition.
+// PurgeHashesStep removes a batch of old transaction ids from a partition's deduplication index.
 func (q *Queries) PurgeHashesStep(ctx context.Context, arg PurgeHashesStepParams) (RetentionStepRow, error) {
 	row := q.db.QueryRow(ctx, purgeHashesStep, arg.PartitionID, arg.Before, arg.MaxRows)
 	var i RetentionStepRow
@@ -86,7 +88,7 @@ const retentionCutoffs = `-- name: RetentionCutoffs :many
 SELECT tenant_id, queue_id, queue, age_before, completed_before, evict_before, hashes_before, max_bytes, max_messages, idle_before, idle_groups, hold_before, hold, at FROM queen.log_retention_cutoffs_v1()
 `
 
-// What retention may take from each queue now.
+// RetentionCutoffs returns the current retention cutoffs, size limits and idle groups of each queue.
 func (q *Queries) RetentionCutoffs(ctx context.Context) ([]QueenRetentionCutoffRow, error) {
 	rows, err := q.db.Query(ctx, retentionCutoffs)
 	if err != nil {
@@ -145,7 +147,8 @@ type RetentionStepParams struct {
 	MaxRows         int32
 }
 
-// One bounded step of retention on one partition; a nil cut-off or limit switches its rule off.
+// RetentionStep deletes a batch of a partition's oldest segments by age and size; a null cutoff or limit
+// disables its rule.
 func (q *Queries) RetentionStep(ctx context.Context, arg RetentionStepParams) (RetentionStepRow, error) {
 	row := q.db.QueryRow(ctx, retentionStep,
 		arg.PartitionID,
@@ -187,7 +190,8 @@ type TouchGroupsParams struct {
 	TenantIds      []uuid.UUID
 }
 
-// Note that groups are active on queues, by name, or by labels where the name is nil.
+// TouchGroups marks consumer groups as active on queues, selected by name, or by namespace and task if the name
+// is null.
 func (q *Queries) TouchGroups(ctx context.Context, arg TouchGroupsParams) error {
 	_, err := q.db.Exec(ctx, touchGroups,
 		arg.Queues,

@@ -25,7 +25,8 @@ type GetMessageParams struct {
 	TenantID      uuid.UUID
 }
 
-// One message in detail; no row when there is none.
+// GetMessage returns a message with its payload, its state for each consumer group and its dead letter error,
+// if any.
 func (q *Queries) GetMessage(ctx context.Context, arg GetMessageParams) ([]MessageRow, error) {
 	rows, err := q.db.Query(ctx, getMessage, arg.PartitionID, arg.TransactionID, arg.TenantID)
 	if err != nil {
@@ -98,7 +99,7 @@ type ListMessagesParams struct {
 	TenantID  uuid.UUID
 }
 
-// Browse messages, newest first.
+// ListMessages returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
 func (q *Queries) ListMessages(ctx context.Context, arg ListMessagesParams) ([]MessageRow, error) {
 	rows, err := q.db.Query(ctx, listMessages,
 		arg.Queue,
@@ -168,6 +169,7 @@ type ListTraceNamesParams struct {
 	TenantID uuid.UUID
 }
 
+// ListTraceNames returns trace names with their trace and message counts, most recently used first.
 func (q *Queries) ListTraceNames(ctx context.Context, arg ListTraceNamesParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listTraceNames, arg.MaxRows, arg.Skip, arg.TenantID)
 	var result []byte
@@ -188,6 +190,7 @@ type ListTracesParams struct {
 	TenantID      uuid.UUID
 }
 
+// ListTraces returns the first 1000 traces of a message, oldest first.
 func (q *Queries) ListTraces(ctx context.Context, arg ListTracesParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listTraces, arg.PartitionID, arg.TransactionID, arg.TenantID)
 	var result []byte
@@ -210,6 +213,7 @@ type ListTracesByNameParams struct {
 	TenantID  uuid.UUID
 }
 
+// ListTracesByName returns the traces recorded under a name, oldest first.
 func (q *Queries) ListTracesByName(ctx context.Context, arg ListTracesByNameParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listTracesByName,
 		arg.TraceName,
@@ -239,7 +243,8 @@ type MessageModeParams struct {
 	TenantID  uuid.UUID
 }
 
-// How what a browse looks at is consumed.
+// MessageMode reports whether the matching partitions have consumers without a group, and how many named groups
+// consume them.
 func (q *Queries) MessageMode(ctx context.Context, arg MessageModeParams) (MessageModeRow, error) {
 	row := q.db.QueryRow(ctx, messageMode,
 		arg.Queue,
@@ -274,7 +279,7 @@ type RecordTraceParams struct {
 	TenantID      uuid.UUID
 }
 
-// Note something about a message.
+// RecordTrace records a trace event for a message and returns the trace id.
 func (q *Queries) RecordTrace(ctx context.Context, arg RecordTraceParams) (uuid.UUID, error) {
 	row := q.db.QueryRow(ctx, recordTrace,
 		arg.PartitionID,

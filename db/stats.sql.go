@@ -33,6 +33,7 @@ type GetMessageSeriesParams struct {
 	TenantID  uuid.UUID
 }
 
+// GetMessageSeries counts retained messages by the UTC minute, hour or day in which they were stored.
 func (q *Queries) GetMessageSeries(ctx context.Context, arg GetMessageSeriesParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getMessageSeries,
 		arg.Since,
@@ -52,6 +53,7 @@ const getOverview = `-- name: GetOverview :one
 SELECT queen.get_overview_v1(p_tenant_id => $1::uuid)::json AS result
 `
 
+// GetOverview returns a JSON summary of queues, messages, lag and throughput.
 func (q *Queries) GetOverview(ctx context.Context, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getOverview, tenantID)
 	var result []byte
@@ -63,6 +65,8 @@ const getQueueStatus = `-- name: GetQueueStatus :one
 SELECT queen.get_queue_status_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
 `
 
+// GetQueueStatus returns a queue's current counts, with the consumed total and last lease time of each
+// partition.
 func (q *Queries) GetQueueStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getQueueStatus, queue, tenantID)
 	var result []byte
@@ -87,6 +91,8 @@ type GetStatusParams struct {
 	Task      *string
 }
 
+// GetStatus returns server throughput over a time range and the state of queues, leases and dead letters, for
+// all tenants.
 func (q *Queries) GetStatus(ctx context.Context, arg GetStatusParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getStatus,
 		arg.Since,
@@ -105,7 +111,7 @@ SELECT set_config('statement_timeout', ($1::bigint)::text, true),
     set_config('idle_in_transaction_session_timeout', ($1::bigint)::text, true)
 `
 
-// Bound what follows in this transaction, in milliseconds: each statement, and each pause between two.
+// LimitTransaction sets the statement and idle timeouts for the rest of the transaction, in milliseconds.
 func (q *Queries) LimitTransaction(ctx context.Context, milliseconds int64) error {
 	_, err := q.db.Exec(ctx, limitTransaction, milliseconds)
 	return err
@@ -115,6 +121,7 @@ const listNamespaces = `-- name: ListNamespaces :one
 SELECT queen.list_namespaces_v1(p_tenant_id => $1::uuid)::json AS result
 `
 
+// ListNamespaces returns each namespace with its queue, partition and message counts.
 func (q *Queries) ListNamespaces(ctx context.Context, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listNamespaces, tenantID)
 	var result []byte
@@ -141,6 +148,7 @@ type ListStoredQueuesParams struct {
 	TenantID  uuid.UUID
 }
 
+// ListStoredQueues returns a page of queues, newest first, with their counts from the last statistics refresh.
 func (q *Queries) ListStoredQueues(ctx context.Context, arg ListStoredQueuesParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listStoredQueues,
 		arg.Queue,
@@ -159,6 +167,7 @@ const listTasks = `-- name: ListTasks :one
 SELECT queen.list_tasks_v1(p_tenant_id => $1::uuid)::json AS result
 `
 
+// ListTasks returns each task label with its queue, partition and message counts.
 func (q *Queries) ListTasks(ctx context.Context, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listTasks, tenantID)
 	var result []byte
@@ -170,7 +179,7 @@ const refreshRetainedBytes = `-- name: RefreshRetainedBytes :one
 SELECT queen.log_refresh_retained_bytes_v1()::json AS result
 `
 
-// Measure what every queue keeps on disk.
+// RefreshRetainedBytes measures and stores the compressed payload size and segment count of every queue.
 func (q *Queries) RefreshRetainedBytes(ctx context.Context) ([]byte, error) {
 	row := q.db.QueryRow(ctx, refreshRetainedBytes)
 	var result []byte
@@ -182,7 +191,7 @@ const refreshStats = `-- name: RefreshStats :one
 SELECT queen.log_refresh_all_stats_v1(p_wait => $1::boolean)::json AS result
 `
 
-// One cycle of the reconciler; wait stands in line when another one runs.
+// RefreshStats recounts all queues. If another refresh is running, it reports busy unless wait is true.
 func (q *Queries) RefreshStats(ctx context.Context, wait bool) ([]byte, error) {
 	row := q.db.QueryRow(ctx, refreshStats, wait)
 	var result []byte

@@ -1,5 +1,5 @@
 -- name: CreateAPIKey :one
--- Add an API key; SHA256 is the hash of the key as it is sent.
+-- CreateAPIKey creates an API key from the SHA-256 hash of the key as clients send it.
 SELECT * FROM queen.create_api_key_v1(
     p_name => @name::text,
     p_role => @role::text,
@@ -7,15 +7,15 @@ SELECT * FROM queen.create_api_key_v1(
     p_tenant_id => sqlc.narg('tenant_id')::uuid);
 
 -- name: ListAPIKeys :many
--- The API keys of a tenant, without their secrets.
+-- ListAPIKeys returns a tenant's API keys, including revoked ones, without their secrets.
 SELECT * FROM queen.list_api_keys_v1(p_tenant_id => sqlc.narg('tenant_id')::uuid);
 
 -- name: RevokeAPIKey :one
--- Revoke an API key by its name or id.
+-- RevokeAPIKey revokes an API key by name or id.
 SELECT * FROM queen.revoke_api_key_v1(
     p_name => @name::text,
     p_tenant_id => sqlc.narg('tenant_id')::uuid);
 
 -- name: UseAPIKey :many
--- The live key with this hash, or nothing.
+-- UseAPIKey returns the active API key with the given SHA-256 hash, or no row.
 SELECT * FROM queen.log_use_api_key_v1(p_sha256 => @sha256::bytea);

@@ -1,7 +1,9 @@
 -- name: PushMessage :one
+-- PushMessage pushes one message.
 SELECT * FROM queen.push_v1(p_queue => @queue::text, p_payload => @payload::json, p_partition => @partition::text);
 
 -- name: PushMany :many
+-- PushMany pushes messages to one queue and returns a result for each.
 SELECT * FROM queen.push_many_v1(
     p_queue => @queue::text,
     p_payloads => @payloads::json[],
@@ -11,7 +13,7 @@ SELECT * FROM queen.push_many_v1(
 );
 
 -- name: CountPushed :one
--- For a caller that keeps no ids: how many of the messages were stored.
+-- CountPushed pushes messages like PushMany and returns only the number stored.
 SELECT count(*) FROM queen.push_many_v1(
     p_queue => @queue::text,
     p_payloads => @payloads::json[],
@@ -20,6 +22,7 @@ SELECT count(*) FROM queen.push_many_v1(
 ) m WHERE m.status = 'queued';
 
 -- name: PopMessages :many
+-- PopMessages pops messages and returns one row for each.
 SELECT * FROM queen.pop_v1(
     p_queue => @queue::text,
     p_batch => @batch::integer,
@@ -34,6 +37,7 @@ SELECT * FROM queen.pop_v1(
 );
 
 -- name: ReadPartition :many
+-- ReadPartition reads messages from a partition without consuming them.
 SELECT * FROM queen.read_v1(
     p_queue => @queue::text,
     p_partition => @partition::text,
@@ -43,6 +47,7 @@ SELECT * FROM queen.read_v1(
 );
 
 -- name: AckMessages :many
+-- AckMessages acknowledges messages of one partition by transaction id.
 SELECT * FROM queen.ack_v1(
     p_partition_id => @partition_id::uuid,
     p_transaction_ids => @transaction_ids::text[],

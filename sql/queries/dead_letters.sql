@@ -1,5 +1,5 @@
 -- name: ListDeadLetters :many
--- Dead letters, newest first.
+-- ListDeadLetters returns dead letters, newest first, optionally for one queue or group.
 SELECT * FROM queen.list_dead_letters_v1(
     p_queue => sqlc.narg('queue')::text,
     p_consumer_group => sqlc.narg('consumer_group')::text,
@@ -8,11 +8,11 @@ SELECT * FROM queen.list_dead_letters_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: GetDeadLetter :many
--- One dead letter; no row when there is none.
+-- GetDeadLetter returns one dead letter by id, or no row if the tenant has none with that id.
 SELECT * FROM queen.get_dead_letter_v1(p_id => @id::uuid, p_tenant_id => @tenant_id::uuid);
 
 -- name: DeleteDeadLetters :one
--- Delete at most MaxRows dead letters of a queue; call it until it answers less.
+-- DeleteDeadLetters deletes up to MaxRows dead letters of a queue. Repeat until it returns fewer.
 SELECT queen.delete_dead_letters_v1(
     p_queue => @queue::text,
     p_consumer_group => sqlc.narg('consumer_group')::text,
@@ -20,7 +20,8 @@ SELECT queen.delete_dead_letters_v1(
     p_tenant_id => @tenant_id::uuid)::integer AS deleted;
 
 -- name: ReplayDeadLetter :one
--- Move one dead letter back, or to another queue or partition.
+-- ReplayDeadLetter atomically moves a dead letter to the end of its partition, or to another queue or
+-- partition.
 SELECT * FROM queen.replay_dead_letter_v1(
     p_id => @id::uuid,
     p_queue => sqlc.narg('queue')::text,
@@ -29,7 +30,8 @@ SELECT * FROM queen.replay_dead_letter_v1(
     p_sealed_payload => sqlc.narg('sealed_payload')::text);
 
 -- name: RedriveDeadLettersStep :many
--- One bounded step of a bulk replay, oldest failure first.
+-- RedriveDeadLettersStep moves a batch of matching dead letters back to their partitions, oldest first, and
+-- returns one result for each.
 SELECT * FROM queen.redrive_dead_letters_step_v1(
     p_queue => sqlc.narg('queue')::text,
     p_consumer_group => sqlc.narg('consumer_group')::text,
@@ -44,14 +46,15 @@ SELECT * FROM queen.redrive_dead_letters_step_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: DeleteMessage :one
--- Delete the dead letters of one message.
+-- DeleteMessage deletes a message's dead letters for all groups and returns the count.
 SELECT queen.delete_message_v1(
     p_partition_id => @partition_id::uuid,
     p_transaction_id => @transaction_id::text,
     p_tenant_id => @tenant_id::uuid)::integer AS deleted;
 
 -- name: RetryMessage :many
--- Move the newest dead letter of one message back; no row when it has none.
+-- RetryMessage moves a message's newest dead letter back to the end of its partition, or returns no row if it
+-- has none.
 SELECT * FROM queen.retry_message_v1(
     p_partition_id => @partition_id::uuid,
     p_transaction_id => @transaction_id::text,

@@ -1,5 +1,6 @@
 -- name: PopDiscovery :many
--- Claim the next messages of all queues with the given labels for a group. MaxPartitions -1 is not given.
+-- PopDiscovery leases the next messages of all queues with the given labels. MaxPartitions -1 selects the
+-- default.
 SELECT * FROM queen.log_pop_discovery_v1(
     p_namespace => @namespace::text,
     p_task => @task::text,
@@ -15,7 +16,8 @@ SELECT * FROM queen.log_pop_discovery_v1(
     p_waited_ms => sqlc.narg('waited_ms')::integer);
 
 -- name: PendingDiscovery :many
--- Positions of the probed (namespace, task, group) triples that may have something to deliver.
+-- PendingDiscovery returns the positions of the (namespace, task, group) entries that may have messages to
+-- deliver.
 SELECT p.item::integer AS item FROM queen.log_pending_discovery_v1(
     p_namespaces => @namespaces::text[],
     p_tasks => @tasks::text[],
@@ -23,18 +25,24 @@ SELECT p.item::integer AS item FROM queen.log_pending_discovery_v1(
     p_tenant_ids => @tenant_ids::uuid[]) AS p (item);
 
 -- name: ListConsumerGroups :one
+-- ListConsumerGroups returns the consumer groups as JSON, one entry per group and queue.
 SELECT queen.list_consumer_groups_v1(p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: ListLaggingPartitions :one
+-- ListLaggingPartitions returns the partitions where a group lags by at least the given time, longest lag
+-- first.
 SELECT queen.list_lagging_partitions_v1(
     p_min_lag_seconds => @min_lag_seconds::integer,
     p_tenant_id => @tenant_id::uuid
 )::json AS result;
 
 -- name: GetConsumerGroup :one
+-- GetConsumerGroup returns a consumer group's lag, consumed count and lease state for each partition where it
+-- has a cursor.
 SELECT queen.get_consumer_group_v1(p_group => @consumer_group::text, p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: UpdateSubscription :one
+-- UpdateSubscription sets the time from which a consumer group starts in partitions that it has not read yet.
 SELECT queen.update_subscription_v1(
     p_group => @consumer_group::text,
     p_timestamp => @since::text,
@@ -42,6 +50,8 @@ SELECT queen.update_subscription_v1(
 )::json AS result;
 
 -- name: SeekConsumerGroup :one
+-- SeekConsumerGroup moves a consumer group to the end of a queue or partition, or to the first message stored
+-- at or after a timestamp.
 SELECT queen.seek_consumer_group_v1(
     p_queue => @queue::text,
     p_group => @consumer_group::text,
@@ -52,6 +62,7 @@ SELECT queen.seek_consumer_group_v1(
 )::json AS result;
 
 -- name: DeleteConsumerGroup :one
+-- DeleteConsumerGroup deletes a consumer group from one queue or from all queues.
 SELECT queen.delete_consumer_group_v1(
     p_group => @consumer_group::text,
     p_queue => sqlc.narg('queue')::text,

@@ -1,29 +1,32 @@
 -- name: SettleHeadsStep :one
--- One bounded step that writes back the heads of quiet partitions.
+-- SettleHeadsStep copies the head of idle partitions to their partition rows, which saves readers a segment
+-- lookup.
 SELECT * FROM queen.log_settle_heads_step_v1(
     p_max_rows => @max_rows::integer,
     p_quiet_seconds => @quiet_seconds::integer);
 
 -- name: MarkClock :one
--- Note the clock beside a transaction id.
+-- MarkClock records the current time, so that message timestamps and the safe time remain correct if the clock
+-- steps back.
 SELECT * FROM queen.log_mark_clock_v1();
 
 -- name: PurgeDeadLettersStep :one
--- One bounded step that removes dead letters past their queue's deadLetterRetentionSeconds.
+-- PurgeDeadLettersStep deletes dead letters older than their queue's deadLetterRetentionSeconds.
 SELECT * FROM queen.log_purge_dead_letters_step_v1(p_max_rows => @max_rows::integer);
 
 -- name: GetMaintenance :one
--- Which maintenance switches are on.
+-- GetMaintenance reports whether pushes and pops are paused.
 SELECT * FROM queen.get_maintenance_v1();
 
 -- name: SetMaintenance :one
--- Turn maintenance switches on or off; nil leaves one as it is.
+-- SetMaintenance pauses or resumes pushes and pops on all servers; a null argument leaves its flag unchanged.
 SELECT * FROM queen.set_maintenance_v1(
     p_push_paused => sqlc.narg('push_paused')::boolean,
     p_pop_paused => sqlc.narg('pop_paused')::boolean);
 
 -- name: ReplaySpool :one
--- Store a piece of a spool file, and its position, in one transaction.
+-- ReplaySpool stores part of a server's spool file exactly once, by recording the file position in the same
+-- transaction.
 SELECT * FROM queen.log_replay_spool_v1(
     p_spool_id => @spool_id::uuid,
     p_file => @file::bigint,
@@ -40,11 +43,11 @@ SELECT * FROM queen.log_replay_spool_v1(
     p_producer_subs => (@producer_subs::queen.opt_text[])::text[]);
 
 -- name: ForgetSpool :one
--- Drop the positions of a spool's files, but those to keep.
+-- ForgetSpool deletes the replay positions of a spool's files, except the listed ones.
 SELECT * FROM queen.log_forget_spool_v1(
     p_spool_id => @spool_id::uuid,
     p_keep => @keep::bigint[]);
 
 -- name: ListEncryptedQueues :many
--- The encrypted queues of all tenants.
+-- ListEncryptedQueues returns the encrypted queues of all tenants.
 SELECT * FROM queen.log_encrypted_queues_v1();

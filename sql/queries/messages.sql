@@ -1,5 +1,5 @@
 -- name: Push :many
--- Push groups of messages; group g is Counts[g] consecutive items of (Queues[g], Partitions[g]).
+-- Push stores groups of messages. Group g is Counts[g] consecutive items for (Queues[g], Partitions[g]).
 SELECT * FROM queen.log_push_v1(
     p_queues => @queues::text[],
     p_partitions => @partitions::text[],
@@ -15,14 +15,15 @@ SELECT * FROM queen.log_push_v1(
     p_sealed => @sealed::boolean[]);
 
 -- name: FindPush :many
--- The segments a push with this nonce stored, none when it never committed.
+-- FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
 SELECT * FROM queen.log_find_push_v1(
     p_partition_id => @partition_id::uuid,
     p_nonce => @nonce::bigint,
     p_started_at => @started_at::timestamptz);
 
 -- name: FindPushes :many
--- The segments that the groups of a doubtful push stored; a group without a row never committed.
+-- FindPushes returns the segments stored by a push with an unknown commit outcome. A group without a row did
+-- not commit.
 SELECT * FROM queen.log_find_pushes_v1(
     p_queues => @queues::text[],
     p_partitions => @partitions::text[],
@@ -31,7 +32,7 @@ SELECT * FROM queen.log_find_pushes_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: Pop :many
--- Claim the next messages of a queue for a group. MaxPartitions -1 is not given.
+-- Pop leases the next messages of a queue for a group. MaxPartitions -1 selects the default.
 SELECT * FROM queen.log_pop_v1(
     p_queue => @queue::text,
     p_partition => sqlc.narg('partition')::text,
@@ -49,7 +50,7 @@ SELECT * FROM queen.log_pop_v1(
     p_apart => @apart::boolean);
 
 -- name: PopLanes :many
--- Claim the next messages of the given partitions, if they have any, each under a lease of its own.
+-- PopLanes leases the next messages of the given partitions, with a separate lease for each partition.
 SELECT * FROM queen.log_pop_lanes_v1(
     p_queue => @queue::text,
     p_partition_ids => @partition_ids::uuid[],
@@ -60,7 +61,7 @@ SELECT * FROM queen.log_pop_lanes_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: Pending :many
--- Positions of the probed (queue, partition, group) triples that may have something to deliver.
+-- Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.
 SELECT p.item::integer AS item FROM queen.log_pending_v1(
     p_queues => @queues::text[],
     p_partitions => (@partitions::queen.opt_text[])::text[],
@@ -68,7 +69,7 @@ SELECT p.item::integer AS item FROM queen.log_pending_v1(
     p_tenant_ids => @tenant_ids::uuid[]) AS p (item);
 
 -- name: PopFill :one
--- What a pop could take now, and the queue's minPopWaitTime.
+-- PopFill returns the number of messages available to a pop and the queue's minPopWaitTime.
 SELECT * FROM queen.log_pop_fill_v1(
     p_queue => @queue::text,
     p_partition => sqlc.narg('partition')::text,
@@ -77,7 +78,8 @@ SELECT * FROM queen.log_pop_fill_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: Ack :many
--- Acknowledge by transaction id; group g is Counts[g] consecutive items of one partition, group and lease.
+-- Ack acknowledges messages by transaction id. Group g is Counts[g] consecutive items with the same partition,
+-- consumer group and lease.
 SELECT * FROM queen.log_ack_v1(
     p_partition_ids => @partition_ids::uuid[],
     p_consumer_groups => @consumer_groups::text[],
@@ -91,7 +93,8 @@ SELECT * FROM queen.log_ack_v1(
     p_skip_locked => @skip_locked::boolean);
 
 -- name: Transaction :many
--- Pushes and acks, all or nothing; groups as in Push and Ack. LockTimeoutMs 0 leaves the session's.
+-- Transaction applies pushes and acks atomically, grouped as in Push and Ack. LockTimeoutMs 0 keeps the
+-- session's timeout.
 SELECT * FROM queen.log_transaction_v1(
     p_queues => @queues::text[],
     p_partitions => @partitions::text[],
@@ -116,7 +119,7 @@ SELECT * FROM queen.log_transaction_v1(
     p_producer_sub => sqlc.narg('producer_sub')::text);
 
 -- name: AckUpto :many
--- Complete every leased message up to the given offsets.
+-- AckUpto completes all leased messages up to the given offsets.
 SELECT * FROM queen.log_ack_upto_v1(
     p_partition_ids => @partition_ids::uuid[],
     p_consumer_groups => @consumer_groups::text[],
@@ -125,14 +128,14 @@ SELECT * FROM queen.log_ack_upto_v1(
     p_ok => @ok::boolean);
 
 -- name: ExtendLease :one
--- Extend every live lease under a lease id.
+-- ExtendLease extends all active leases with the given lease id.
 SELECT * FROM queen.log_extend_lease_v1(
     p_lease_id => @lease_id::text,
     p_seconds => @seconds::integer,
     p_tenant_id => @tenant_id::uuid);
 
 -- name: Fetch :many
--- Messages from absolute offsets; the first row of each entry has its bounds.
+-- Fetch reads messages by offset. The first row of each entry has the bounds of its log.
 SELECT * FROM queen.log_fetch_v1(
     p_queues => @queues::text[],
     p_partitions => @partitions::text[],
@@ -141,7 +144,8 @@ SELECT * FROM queen.log_fetch_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: PartitionsChanged :many
--- Partitions written since a time, or all; the first row has the safe time.
+-- PartitionsChanged returns all partitions, or those written since a given time. The first row has the safe
+-- time.
 SELECT * FROM queen.log_partitions_changed_v1(
     p_queues => @queues::text[],
     p_sinces => (@sinces::queen.opt_text[])::timestamptz[],

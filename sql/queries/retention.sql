@@ -1,5 +1,6 @@
 -- name: RetentionStep :one
--- One bounded step of retention on one partition; a nil cut-off or limit switches its rule off.
+-- RetentionStep deletes a batch of a partition's oldest segments by age and size; a null cutoff or limit
+-- disables its rule.
 SELECT * FROM queen.log_retention_step_v1(
     p_partition_id => @partition_id::uuid,
     p_age_before => sqlc.narg('age_before')::timestamptz,
@@ -11,25 +12,27 @@ SELECT * FROM queen.log_retention_step_v1(
     p_max_rows => @max_rows::integer);
 
 -- name: EvictMaxWaitStep :one
--- One bounded step of maxWaitTimeSeconds on one partition.
+-- EvictMaxWaitStep enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the
+-- cutoff.
 SELECT * FROM queen.log_evict_max_wait_step_v1(
     p_partition_id => @partition_id::uuid,
     p_before => @before::timestamptz,
     p_max_rows => @max_rows::integer);
 
 -- name: PurgeHashesStep :one
--- One bounded step that forgets old transaction ids of one partition.
+-- PurgeHashesStep removes a batch of old transaction ids from a partition's deduplication index.
 SELECT * FROM queen.log_purge_hashes_step_v1(
     p_partition_id => @partition_id::uuid,
     p_before => @before::timestamptz,
     p_max_rows => @max_rows::integer);
 
 -- name: RetentionCutoffs :many
--- What retention may take from each queue now.
+-- RetentionCutoffs returns the current retention cutoffs, size limits and idle groups of each queue.
 SELECT * FROM queen.log_retention_cutoffs_v1();
 
 -- name: TouchGroups :exec
--- Note that groups are active on queues, by name, or by labels where the name is nil.
+-- TouchGroups marks consumer groups as active on queues, selected by name, or by namespace and task if the name
+-- is null.
 SELECT queen.log_touch_groups_v1(
     p_queues => (@queues::queen.opt_text[])::text[],
     p_namespaces => @namespaces::text[],
@@ -38,5 +41,6 @@ SELECT queen.log_touch_groups_v1(
     p_tenant_ids => @tenant_ids::uuid[]);
 
 -- name: ForgetGroupsStep :one
--- One bounded step that drops the activity of groups whose queue is gone.
+-- ForgetGroupsStep deletes the group activity records of removed queues, and superseded records older than an
+-- hour.
 SELECT * FROM queen.log_forget_groups_step_v1(p_max_rows => @max_rows::integer);

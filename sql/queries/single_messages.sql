@@ -1,5 +1,5 @@
 -- name: ListMessages :many
--- Browse messages, newest first.
+-- ListMessages returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
 SELECT * FROM queen.list_messages_v1(
     p_queue => sqlc.narg('queue')::text,
     p_partition => sqlc.narg('partition')::text,
@@ -13,7 +13,8 @@ SELECT * FROM queen.list_messages_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: MessageMode :one
--- How what a browse looks at is consumed.
+-- MessageMode reports whether the matching partitions have consumers without a group, and how many named groups
+-- consume them.
 SELECT * FROM queen.message_mode_v1(
     p_queue => sqlc.narg('queue')::text,
     p_partition => sqlc.narg('partition')::text,
@@ -22,14 +23,15 @@ SELECT * FROM queen.message_mode_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: GetMessage :many
--- One message in detail; no row when there is none.
+-- GetMessage returns a message with its payload, its state for each consumer group and its dead letter error,
+-- if any.
 SELECT * FROM queen.get_message_v1(
     p_partition_id => @partition_id::uuid,
     p_transaction_id => @transaction_id::text,
     p_tenant_id => @tenant_id::uuid);
 
 -- name: RecordTrace :one
--- Note something about a message.
+-- RecordTrace records a trace event for a message and returns the trace id.
 SELECT queen.record_trace_v1(
     p_partition_id => @partition_id::uuid,
     p_transaction_id => @transaction_id::text,
@@ -40,12 +42,14 @@ SELECT queen.record_trace_v1(
     p_tenant_id => @tenant_id::uuid)::uuid AS id;
 
 -- name: ListTraces :one
+-- ListTraces returns the first 1000 traces of a message, oldest first.
 SELECT queen.list_traces_v1(
     p_partition_id => @partition_id::uuid,
     p_transaction_id => @transaction_id::text,
     p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: ListTracesByName :one
+-- ListTracesByName returns the traces recorded under a name, oldest first.
 SELECT queen.list_traces_by_name_v1(
     p_trace_name => @trace_name::text,
     p_limit => @max_rows::integer,
@@ -53,6 +57,7 @@ SELECT queen.list_traces_by_name_v1(
     p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: ListTraceNames :one
+-- ListTraceNames returns trace names with their trace and message counts, most recently used first.
 SELECT queen.list_trace_names_v1(
     p_limit => @max_rows::integer,
     p_offset => @skip::integer,

@@ -1,26 +1,30 @@
 -- name: LimitTransaction :exec
--- Bound what follows in this transaction, in milliseconds: each statement, and each pause between two.
+-- LimitTransaction sets the statement and idle timeouts for the rest of the transaction, in milliseconds.
 SELECT set_config('statement_timeout', (@milliseconds::bigint)::text, true),
     set_config('idle_in_transaction_session_timeout', (@milliseconds::bigint)::text, true);
 
 -- name: RefreshStats :one
--- One cycle of the reconciler; wait stands in line when another one runs.
+-- RefreshStats recounts all queues. If another refresh is running, it reports busy unless wait is true.
 SELECT queen.log_refresh_all_stats_v1(p_wait => @wait::boolean)::json AS result;
 
 -- name: RefreshRetainedBytes :one
--- Measure what every queue keeps on disk.
+-- RefreshRetainedBytes measures and stores the compressed payload size and segment count of every queue.
 SELECT queen.log_refresh_retained_bytes_v1()::json AS result;
 
 -- name: GetOverview :one
+-- GetOverview returns a JSON summary of queues, messages, lag and throughput.
 SELECT queen.get_overview_v1(p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: ListNamespaces :one
+-- ListNamespaces returns each namespace with its queue, partition and message counts.
 SELECT queen.list_namespaces_v1(p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: ListTasks :one
+-- ListTasks returns each task label with its queue, partition and message counts.
 SELECT queen.list_tasks_v1(p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: ListStoredQueues :one
+-- ListStoredQueues returns a page of queues, newest first, with their counts from the last statistics refresh.
 SELECT queen.list_stored_queues_v1(
     p_queue => sqlc.narg('queue')::text,
     p_namespace => sqlc.narg('namespace')::text,
@@ -30,9 +34,12 @@ SELECT queen.list_stored_queues_v1(
     p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: GetQueueStatus :one
+-- GetQueueStatus returns a queue's current counts, with the consumed total and last lease time of each
+-- partition.
 SELECT queen.get_queue_status_v1(p_queue => @queue::text, p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: GetMessageSeries :one
+-- GetMessageSeries counts retained messages by the UTC minute, hour or day in which they were stored.
 SELECT queen.get_message_series_v1(
     p_from => sqlc.narg('since')::timestamptz,
     p_to => sqlc.narg('until')::timestamptz,
@@ -43,6 +50,8 @@ SELECT queen.get_message_series_v1(
     p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: GetStatus :one
+-- GetStatus returns server throughput over a time range and the state of queues, leases and dead letters, for
+-- all tenants.
 SELECT queen.get_status_v1(
     p_from => sqlc.narg('since')::timestamptz,
     p_to => sqlc.narg('until')::timestamptz,

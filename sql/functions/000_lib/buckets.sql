@@ -1,11 +1,4 @@
-/*
- * Purpose:     the width in minutes of the buckets in which a time range is shown.
- * Locks:       none.  Isolation: any.
- * Volatility:  IMMUTABLE.
- * Bounds:      none.  Idempotency: yes.
- * Raises:      nothing.
- * Source:      S-40, spec 5.2 of the HTTP API.
- */
+-- Chooses the bucket width for a time series.
 CREATE OR REPLACE FUNCTION queen._bucket_minutes(
     p_from timestamptz,
     p_to timestamptz
@@ -19,18 +12,13 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         ELSE 360
     END
 $$;
-COMMENT ON FUNCTION queen._bucket_minutes(timestamptz, timestamptz) IS 'Minutes a bucket for a time range: 1 up to an hour, 5 up to six, 15 up to a day, 60 up to a week, else 360.';
+COMMENT ON FUNCTION queen._bucket_minutes(timestamptz, timestamptz) IS
+'Returns the bucket width in minutes: 1 for a range of up to an hour, 5 up to six hours, 15 up to a day, 60 up to a '
+'week, otherwise 360.';
 REVOKE ALL ON FUNCTION queen._bucket_minutes(timestamptz, timestamptz) FROM PUBLIC;
 
-/*
- * Purpose:     the beginning of the bucket that a time lies in. Buckets count from the epoch in UTC, so the session's
- *              time zone has no say, and minute buckets nest in all wider ones.
- * Locks:       none.  Isolation: any.
- * Volatility:  IMMUTABLE.
- * Bounds:      none.  Idempotency: yes.
- * Raises:      nothing.
- * Source:      spec 5.2 of the HTTP API, F125.
- */
+-- Returns the start of the bucket that contains a timestamp. Buckets are aligned to the UTC epoch, so they do not
+-- depend on the session's time zone and minute buckets nest in all wider ones.
 CREATE OR REPLACE FUNCTION queen._bucket(
     p_at timestamptz,
     p_minutes integer
@@ -38,5 +26,5 @@ CREATE OR REPLACE FUNCTION queen._bucket(
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT date_bin(make_interval(mins => p_minutes), p_at, '1970-01-01 00:00:00+00'::timestamptz)
 $$;
-COMMENT ON FUNCTION queen._bucket(timestamptz, integer) IS 'Beginning of the bucket of that many minutes that a time lies in.';
+COMMENT ON FUNCTION queen._bucket(timestamptz, integer) IS 'Returns the start of the bucket that contains a timestamp.';
 REVOKE ALL ON FUNCTION queen._bucket(timestamptz, integer) FROM PUBLIC;

@@ -1,11 +1,7 @@
 /*
- * Purpose:     argument checks shared by every public function: names, and the isolation level.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE: reads a setting, never a table.
- * Bounds:      the text given.
- * Idempotency: yes.
- * Raises:      QN400; the detail names the field.
- * Source:      design 3.3 and 7, F004, F145.
+ * Rejects a name that is NULL, is longer than 255 characters or contains a control character.
+ *
+ * Raises:    QN400; the detail names the field.
  */
 CREATE OR REPLACE FUNCTION queen._check_name(
     p_value text,
@@ -23,13 +19,14 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._check_name(text, text) FROM PUBLIC;
 
--- The same rule as a test that is inlined, for hot paths; _check_name then says what is wrong.
+-- Inlinable form of _check_name for hot paths. Call _check_name afterwards to raise the error.
 CREATE OR REPLACE FUNCTION queen._is_bad_name(p_value text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_value IS NULL OR char_length(p_value) > 255 OR p_value COLLATE "C" ~ '[\x01-\x1f\x7f]'
 $$;
 REVOKE ALL ON FUNCTION queen._is_bad_name(text) FROM PUBLIC;
 
+-- Raises QN400 unless the transaction runs at READ COMMITTED.
 CREATE OR REPLACE FUNCTION queen._require_read_committed() RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 BEGIN

@@ -1,12 +1,10 @@
 /*
- * Purpose:     id of the live queue of a name; the queue is made with column defaults when it is missing.
- * Locks:       none while the queue exists; the new row and its name when it is made.
- * Isolation:   READ COMMITTED; above it a lost race is 40001, never a second queue.
- * Volatility:  VOLATILE: may write, and each look needs a snapshot of its own.
- * Bounds:      one index probe; at most three rounds when queues of this name come and go.
- * Idempotency: yes.
- * Raises:      QN400 for a name that breaks the rules; 40001 when the queue keeps vanishing.
- * Source:      E-8, P-11, P-14.
+ * Returns the id of the named queue, creating it with the column defaults if it does not exist.
+ *
+ * Locks:     none if the queue exists; otherwise the new row and its name.
+ * Isolation: READ COMMITTED, with a new snapshot for each attempt. At higher levels a lost race raises 40001.
+ * Bounds:    three attempts of one index lookup each.
+ * Raises:    QN400 for an invalid name; 40001 if the queue is deleted concurrently on every attempt.
  */
 CREATE OR REPLACE FUNCTION queen._ensure_queue(
     p_queue text,
@@ -16,7 +14,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_id uuid;
 BEGIN
-    -- A round ends without an id only when the queue that blocked the insert is gone again.
+    -- An attempt fails only if the queue that conflicted with the insert has since been deleted.
     FOR v_round IN 1..3 LOOP
         SELECT q.id INTO v_id
         FROM queen.queues q

@@ -1,14 +1,8 @@
 /*
- * Purpose:     message ids, hashes and lease ids. A segment keeps one id_base (UUIDv7: milliseconds, the microsecond
- *              fraction in rand_a, 42 random bits, 20 zero bits); frame k has the id id_base + k. A hash is seeded by
- *              the partition, so equal ids of two partitions differ. A lease id is a UUIDv7 whose last ten digits are
- *              the first ten of the (first) leased partition's id, so that extending a lease is a key lookup.
- * Locks:       none.  Isolation: any.
- * Volatility:  IMMUTABLE where pure, STABLE where the body is (else PostgreSQL would not inline it), VOLATILE where random.
- * Bounds:      k < 2^20.
- * Idempotency: yes, but for the random ones.
- * Raises:      nothing.
- * Source:      design 3.1, 3.4, I-31, E-6, F-9.
+ * Returns the message id of frame p_k of a segment: the segment's id_base + p_k. The functions in this file declare
+ * the same volatility as their bodies, so that PostgreSQL can inline them.
+ *
+ * Bounds:    p_k < 2^20.
  */
 CREATE OR REPLACE FUNCTION queen._frame_id(p_id_base uuid, p_k bigint) RETURNS uuid
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
@@ -16,8 +10,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._frame_id(uuid, bigint) FROM PUBLIC;
 
--- The first 64 bits of a UUIDv7 in hex digits: milliseconds, version, microseconds. A float holds whole microseconds
--- until the year 2255, and costs half of what numeric does.
+-- Returns the first 64 bits of a UUIDv7 in hex: milliseconds, version, microseconds. A float represents whole
+-- microseconds until the year 2255 and costs half as much as numeric.
 CREATE OR REPLACE FUNCTION queen._uuid_head(p_stamp timestamptz) RETURNS text
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT lpad(to_hex(((date_part('epoch', p_stamp) * 1000000)::bigint / 1000 << 16) | 28672
@@ -25,6 +19,8 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._uuid_head(timestamptz) FROM PUBLIC;
 
+-- Builds a segment's id_base, a UUIDv7: milliseconds, the microsecond fraction in rand_a, 42 bits of the nonce and 20
+-- zero bits.
 CREATE OR REPLACE FUNCTION queen._id_base(p_stamp timestamptz, p_nonce bigint) RETURNS uuid
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT (queen._uuid_head(p_stamp)
@@ -32,8 +28,8 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._id_base(timestamptz, bigint) FROM PUBLIC;
 
--- random() costs a tenth of what gen_random_uuid() does. It is seeded strongly in every session; should somebody set the seed, the
--- microsecond of the stamp still tells the ids of two pushes apart.
+-- Returns 42 random bits. random() costs a tenth of gen_random_uuid() and is strongly seeded in every session. If a
+-- session calls setseed, the microsecond timestamp still distinguishes the ids of two pushes.
 CREATE OR REPLACE FUNCTION queen._draw_nonce() RETURNS bigint
 LANGUAGE sql VOLATILE AS $$
     SELECT (random() * 4398046511103)::bigint
@@ -46,12 +42,15 @@ LANGUAGE sql VOLATILE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._draw_id_base(timestamptz) FROM PUBLIC;
 
+-- Returns the hash seed of a partition, so that equal transaction ids in different partitions hash differently.
 CREATE OR REPLACE FUNCTION queen._id_seed(p_partition_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT ('x' || left(p_partition_id::text, 8) || right(p_partition_id::text, 8))::bit(64)::bigint
 $$;
 REVOKE ALL ON FUNCTION queen._id_seed(uuid) FROM PUBLIC;
 
+-- Generates a lease id: a UUIDv7 that ends in the first ten digits of the (first) leased partition's id, so that
+-- extending the lease is an index lookup.
 CREATE OR REPLACE FUNCTION queen._draw_lease_id(p_partition_id uuid, p_now timestamptz) RETURNS text
 LANGUAGE sql VOLATILE AS $$
     SELECT (queen._uuid_head(p_now)
@@ -65,4 +64,4 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT to_char(p_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')
 $$;
 REVOKE ALL ON FUNCTION queen._utc(timestamptz) FROM PUBLIC;
-COMMENT ON FUNCTION queen._utc(timestamptz) IS 'A time as UTC text with microseconds and a literal Z.';
+COMMENT ON FUNCTION queen._utc(timestamptz) IS 'Formats a timestamp as UTC text with microseconds and a Z suffix.';

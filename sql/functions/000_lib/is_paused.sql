@@ -1,10 +1,8 @@
 /*
- * Purpose:     whether a maintenance switch is on: 'maintenance_mode' (pushes) or 'pop_maintenance_mode'.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      one key probe.  Idempotency: reads only.
- * Raises:      nothing; no row, or one that was damaged by hand, means off.
- * Source:      spec 5.7 of the HTTP API, P-5, O-3, A-38.
+ * Reports whether a pause flag is set: 'maintenance_mode' for pushes or 'pop_maintenance_mode' for pops. A missing or
+ * malformed row counts as not set.
+ *
+ * Bounds:    one index lookup.
  */
 CREATE OR REPLACE FUNCTION queen._is_paused(p_key text) RETURNS boolean
 LANGUAGE sql STABLE AS $$

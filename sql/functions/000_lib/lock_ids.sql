@@ -1,12 +1,5 @@
-/*
- * Purpose:     every advisory lock id of ours, in one place. Transaction scope only, but for schema apply, which
- *              db/migrate takes as a session lock (778120010).
- * Locks:       none by itself.  Isolation: any.
- * Volatility:  IMMUTABLE.
- * Bounds:      none.  Idempotency: yes.
- * Raises:      nothing; an unknown name answers NULL.
- * Source:      spec 9.3, S-10.
- */
+-- Returns the advisory lock id for a name, or NULL for an unknown name. This file defines all advisory lock ids. The
+-- locks are transaction-level, except 'schema', which db/migrate takes as a session lock.
 CREATE OR REPLACE FUNCTION queen._lock_id(p_name text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE p_name
@@ -24,14 +17,16 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._first_contact_lock(uuid, text) FROM PUBLIC;
 
--- Held by whoever raises the floor of a search (tried), registers the group, or moves or deletes its cursors (waited for).
+-- Guards a group's scan watermark. Advancing the watermark only tries this lock; registering the group and moving or
+-- deleting its cursors wait for it.
 CREATE OR REPLACE FUNCTION queen._floor_lock(p_queue_id uuid, p_group text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text || ':' || p_group COLLATE "C", 43)
 $$;
 REVOKE ALL ON FUNCTION queen._floor_lock(uuid, text) FROM PUBLIC;
 
--- Held by whoever moves or deletes the cursors of a group (waited for), and shared by first contacts (tried).
+-- Guards a group's set of cursors. Moving or deleting cursors waits for this lock; a pop that creates a cursor tries
+-- it in shared mode.
 CREATE OR REPLACE FUNCTION queen._cursors_lock(p_queue_id uuid, p_group text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text || ':' || p_group COLLATE "C", 44)

@@ -1,9 +1,8 @@
 /*
- * Purpose:     the queue of a name, with the options that calls of many names ask for; no row when there is none. It is inlined, and
- *              stays a probe for each name whatever the statistics say: a join may become a pass over all queues.
- * Locks:       none.  Isolation: any.  Volatility: STABLE, or it would not be inlined.
- * Bounds:      one key probe.  Idempotency: reads only.  Raises: nothing.
- * Source:      E-5, F191.
+ * Returns the named queue with the options that batch calls need, or no row. STABLE allows inlining, and OFFSET 0
+ * forces one index lookup per name where a join might scan all queues.
+ *
+ * Bounds:    one index lookup.
  */
 CREATE OR REPLACE FUNCTION queen._named_queue(
     p_tenant_id uuid,

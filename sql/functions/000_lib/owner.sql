@@ -1,10 +1,9 @@
 /*
- * Purpose:     the queue of a partition and the tenant that owns it; no tenant when the queue is deleted, no row when the partition
- *              is not there. It is inlined, and stays two probes by key whatever the statistics say: a join may become a pass over
- *              a table, and a condition on deleted_at one over the index of the queues that live.
- * Locks:       none.  Isolation: any.  Volatility: STABLE, or it would not be inlined.
- * Bounds:      two key probes, one where the tenant is not asked for.  Idempotency: reads only.  Raises: nothing.
- * Source:      E-5, design 5 (a delete hides at once), F191.
+ * Returns the queue and tenant of a partition, or no row if it does not exist. tenant_id is NULL if the queue is
+ * deleted. The function is inlined and always uses primary keys: a join might scan a table, and a WHERE condition on
+ * deleted_at might scan the partial index of live queues.
+ *
+ * Bounds:    two index lookups, or one if tenant_id is not selected.
  */
 CREATE OR REPLACE FUNCTION queen._owner(p_partition_id uuid) RETURNS TABLE (queue_id uuid, tenant_id uuid)
 LANGUAGE sql STABLE AS $$

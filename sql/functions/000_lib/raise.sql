@@ -1,12 +1,6 @@
-/*
- * Purpose:     the one way to raise an error of ours; codes are those of the error table (QN400, QN404, QN409 ...).
- * Locks:       none.  Isolation: any.
- * Volatility:  VOLATILE, so that no caller folds it away.
- * Bounds:      none.  Idempotency: none.
- * Raises:      always, with SQLSTATE p_code; p_detail names the
- *              field of an argument error (sent as the error's column too).
- * Source:      house style B3.
- */
+-- Raises an error with SQLSTATE p_code (QN400, QN404, QN409, ...). All Regent errors go through this function. For an
+-- argument error, p_detail names the field and is also sent as the error's column. VOLATILE prevents constant
+-- folding.
 CREATE OR REPLACE FUNCTION queen._raise(
     p_code text,
     p_message text,
@@ -15,7 +9,7 @@ CREATE OR REPLACE FUNCTION queen._raise(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    -- An empty DETAIL or HINT is one for psql too, which prints it as an empty line.
+    -- Omit an empty DETAIL or HINT, which psql would print as an empty line.
     IF p_detail IS NULL AND p_hint IS NULL THEN
         RAISE EXCEPTION USING ERRCODE = p_code, MESSAGE = p_message;
     ELSIF p_hint IS NULL THEN

@@ -1,9 +1,5 @@
-/*
- * Purpose:     where each group of a call ends among its items (from 1): the running sums of the counts.
- * Locks:       none.  Isolation: any.  Volatility: IMMUTABLE.
- * Bounds:      one pass; a loop, which costs less than setting up a window does.  Idempotency: yes.  Raises: nothing.
- * Source:      design 4 (set face).
- */
+-- Returns the running sums of p_counts, that is, the 1-based position of each group's last item. A loop is cheaper
+-- here than setting up a window function.
 CREATE OR REPLACE FUNCTION queen._running_sums(p_counts integer[]) RETURNS integer[]
 LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE AS $$
 BEGIN

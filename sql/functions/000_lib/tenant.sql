@@ -1,15 +1,9 @@
 /*
- * Purpose:     which tenant a call works for. A session's own tenant is that of its login role in tenant_roles, else the
- *              default one, whatever role it has set; only the server's role (queen_server, or the owner of the schema)
- *              may name another, and only who works for the default one may touch the switches of the whole server.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE: depends on the session's role.
- * Bounds:      one key probe.
- * Idempotency: yes.
- * Raises:      QN403 when another tenant is named without the right to, or the server is not the session's to switch.
- * Source:      E-5, design 4.
+ * Returns the tenant of the session's login role in tenant_roles, or the default tenant. SET ROLE has no effect on
+ * it. Written in PL/pgSQL because a SQL function would be replanned on every call (120 us instead of 10).
+ *
+ * Bounds:    one index lookup.
  */
--- Not in SQL, which would plan it anew in every call of every function: 120 us instead of 10.
 CREATE OR REPLACE FUNCTION queen._current_tenant() RETURNS uuid
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -19,6 +13,11 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._current_tenant() FROM PUBLIC;
 
+/*
+ * Returns the tenant that a call acts for: p_tenant_id, or the session's tenant if it is NULL.
+ *
+ * Raises:    QN403 if a role other than queen_server or the schema owner names another tenant.
+ */
 CREATE OR REPLACE FUNCTION queen._tenant(p_tenant_id uuid) RETURNS uuid
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -38,6 +37,7 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._tenant(uuid) FROM PUBLIC;
 
+-- Guards operations that affect all tenants. Raises QN403 unless the session may act for the default tenant.
 CREATE OR REPLACE FUNCTION queen._require_whole_server() RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -45,16 +45,7 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._require_whole_server() FROM PUBLIC;
 
-/*
- * Purpose:     whose queues an operator's function shows: all of them to the server's role and to the owner of the schema,
- *              to everybody else those of the own tenant; the size of a partition by the formula; and a number with its noun.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE: depends on the session's role; one statement.
- * Bounds:      the roles; one key probe of segments.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      E-5, design 3.2 rule 7.
- */
+-- Reports whether the session may see the queues of all tenants, as queen_server and the schema owner can.
 CREATE OR REPLACE FUNCTION queen._sees_all_tenants() RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT EXISTS (

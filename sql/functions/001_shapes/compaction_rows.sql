@@ -1,7 +1,4 @@
-/*
- * Purpose:     shapes of the rows about compaction. Views that are never read.
- * Source:      house style B1, design 5 item 1.
- */
+-- Row types for compaction. The views only define columns and are never queried.
 CREATE OR REPLACE VIEW queen.compact_row AS
 SELECT
     0::integer AS worked,
@@ -9,13 +6,16 @@ SELECT
     0::bigint AS frames_read,
     0::bigint AS frames_kept
 WHERE false;
-COMMENT ON VIEW queen.compact_row IS 'What one compaction step did: segments whose keys were noted or whose frames were judged, and whether nothing is left to do now. Of the judged segments, the newest is never one: messages read, and kept.';
+COMMENT ON VIEW queen.compact_row IS
+'The result of a compaction step. worked counts the segments indexed or examined, and done is true if no work '
+'remains. frames_read and frames_kept count the messages of the examined segments, which never include the newest '
+'segment.';
 
 CREATE OR REPLACE VIEW queen.compact_due_row AS
 SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS partition_id
 WHERE false;
-COMMENT ON VIEW queen.compact_due_row IS 'A partition that compaction has something to do in.';
+COMMENT ON VIEW queen.compact_due_row IS 'A partition that is due for compaction.';
 
 CREATE OR REPLACE VIEW queen.latest_row AS
 SELECT
@@ -49,4 +49,6 @@ SELECT
     false AS tombstones,
     NULL::bit varying AS gone
 WHERE false;
-COMMENT ON VIEW queen.compacted_segment IS 'Inside of a compaction step: a segment as it shall be, what it was, the keys (and offsets) of the tombstones that go, whether tombstones stay, and which frames it was known to lose.';
+COMMENT ON VIEW queen.compacted_segment IS
+'Internal to compaction: the new contents of a segment, its old size, the keys and offsets of the tombstones to '
+'remove (buried, buried_at), whether tombstones remain, and the bitmap of obsolete frames it was built from (gone).';

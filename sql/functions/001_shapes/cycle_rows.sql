@@ -1,13 +1,11 @@
-/*
- * Purpose:     shapes of the rows about tasks that one instance runs for all. Views that are never read.
- * Source:      house style B1, S-2.
- */
+-- Row types for task leases and the retention cycle. The views only define columns and are never queried.
 CREATE OR REPLACE VIEW queen.task_claim_row AS
 SELECT
     0::bigint AS fence,
     0::bigint AS lease_ms
 WHERE false;
-COMMENT ON VIEW queen.task_claim_row IS 'A won claim: the fence that renews and releases it, and for how many milliseconds it holds from now.';
+COMMENT ON VIEW queen.task_claim_row IS
+'A successful task claim: the fencing token needed to renew and release it, and the lease duration in milliseconds.';
 
 CREATE OR REPLACE VIEW queen.retention_due_row AS
 SELECT
@@ -24,7 +22,10 @@ SELECT
     NULL::timestamptz AS before,
     'epoch'::timestamptz AS at
 WHERE false;
-COMMENT ON VIEW queen.retention_due_row IS 'A partition that a sweep has to look at: phase 1 is log_retention_step_v1 with the rules of the row, 2 log_purge_hashes_step_v1 and 3 log_evict_max_wait_step_v1, both with before. All times are by one reading of the clock, at.';
+COMMENT ON VIEW queen.retention_due_row IS
+'A partition that is due for retention. For phase 1, pass the row''s rules to log_retention_step_v1. For phases 2 and '
+'3, pass before to log_purge_hashes_step_v1 and log_evict_max_wait_step_v1 respectively. All cutoffs are relative to '
+'the time in column at.';
 
 CREATE OR REPLACE VIEW queen.walk_row AS
 SELECT
@@ -33,4 +34,6 @@ SELECT
     NULL::uuid AS last_id,
     false AS done
 WHERE false;
-COMMENT ON VIEW queen.walk_row IS 'A step of a walk over all partitions: how many it looked at, how many it had to mend, and the id to go on from.';
+COMMENT ON VIEW queen.walk_row IS
+'The result of one step of a scan over all partitions: the number checked (worked), the number repaired (mended) and '
+'the id to continue from.';

@@ -1,7 +1,4 @@
-/*
- * Purpose:     shapes of the rows about dead letters. Views that are never read.
- * Source:      house style B1, spec 4.8 and 4.9.
- */
+-- Row types for dead letters. The views only define columns and are never queried.
 CREATE OR REPLACE VIEW queen.dead_letter_row AS
 SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS id,
@@ -17,7 +14,9 @@ SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS message_id,
     0::bigint AS "offset"
 WHERE false;
-COMMENT ON VIEW queen.dead_letter_row IS 'One dead letter. The payload is as stored when it failed, null when the message was gone by then; id is that of the dead letter, message_id that of the message.';
+COMMENT ON VIEW queen.dead_letter_row IS
+'A dead letter. payload is a copy taken when the message failed, or null if the message had already been deleted. id '
+'identifies the dead letter and message_id the original message.';
 
 CREATE OR REPLACE VIEW queen.replay_row AS
 SELECT
@@ -33,4 +32,7 @@ SELECT
     NULL::text AS code,
     NULL::text AS error
 WHERE false;
-COMMENT ON VIEW queen.replay_row IS 'What became of one dead letter: moved (message_id and offset are those of the new message), duplicate, failed or busy (the dead letter is kept, error says why), gone, or movable in a dry run. queue and partition are where it went or would go; transaction_id is that of the message that failed.';
+COMMENT ON VIEW queen.replay_row IS
+'The result of replaying a dead letter: moved (message_id and offset identify the new message); duplicate, failed or '
+'busy (the dead letter is kept and error gives the reason); gone; or movable in a dry run. queue and partition name '
+'the destination; transaction_id is that of the original message.';

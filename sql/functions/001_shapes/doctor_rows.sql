@@ -1,8 +1,4 @@
-/*
- * Purpose:     shapes of the rows for operators: status, findings of the doctor, breaches found by verify. Views that are
- *              never read.
- * Source:      house style B1, S-11 to S-18.
- */
+-- Row types for the status views, doctor and verify. The views only define columns and are never queried.
 CREATE OR REPLACE VIEW queen.queue_status_row AS
 SELECT
     ''::text AS queue,
@@ -26,7 +22,7 @@ SELECT
     'epoch'::timestamptz AS created_at,
     '00000000-0000-0000-0000-000000000000'::uuid AS queue_id
 WHERE false;
-COMMENT ON VIEW queen.queue_status_row IS 'One queue as queen.queue_status shows it.';
+COMMENT ON VIEW queen.queue_status_row IS 'A row of queue_status.';
 
 CREATE OR REPLACE VIEW queen.group_status_row AS
 SELECT
@@ -43,7 +39,7 @@ SELECT
     NULL::text AS subscription_mode,
     '00000000-0000-0000-0000-000000000000'::uuid AS queue_id
 WHERE false;
-COMMENT ON VIEW queen.group_status_row IS 'One consumer group on one queue as queen.group_status shows it.';
+COMMENT ON VIEW queen.group_status_row IS 'A row of group_status.';
 
 CREATE OR REPLACE VIEW queen.partition_status_row AS
 SELECT
@@ -67,7 +63,7 @@ SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS queue_id,
     '00000000-0000-0000-0000-000000000000'::uuid AS partition_id
 WHERE false;
-COMMENT ON VIEW queen.partition_status_row IS 'One partition as queen.partition_status shows it.';
+COMMENT ON VIEW queen.partition_status_row IS 'A row of partition_status.';
 
 CREATE OR REPLACE VIEW queen.retention_status_row AS
 SELECT
@@ -93,7 +89,7 @@ SELECT
     NULL::timestamptz AS last_deleted_at,
     '00000000-0000-0000-0000-000000000000'::uuid AS queue_id
 WHERE false;
-COMMENT ON VIEW queen.retention_status_row IS 'What deletes from one queue, as queen.retention_status shows it.';
+COMMENT ON VIEW queen.retention_status_row IS 'A row of retention_status.';
 
 CREATE OR REPLACE VIEW queen.maintenance_status_row AS
 SELECT
@@ -109,7 +105,7 @@ SELECT
     NULL::bigint AS last_duration_ms,
     0::bigint AS runs
 WHERE false;
-COMMENT ON VIEW queen.maintenance_status_row IS 'One maintenance task as queen.maintenance_status shows it.';
+COMMENT ON VIEW queen.maintenance_status_row IS 'A row of maintenance_status.';
 
 CREATE OR REPLACE VIEW queen.doctor_row AS
 SELECT
@@ -119,7 +115,9 @@ SELECT
     ''::text AS finding,
     NULL::text AS statement
 WHERE false;
-COMMENT ON VIEW queen.doctor_row IS 'One finding: which check, how bad (error, warning, or note for what is no fault), about what, and the statements that mend it, one a line.';
+COMMENT ON VIEW queen.doctor_row IS
+'A doctor finding: the check, its severity (error, warning or note), the affected object, a description and the '
+'statements that fix it, one per line.';
 
 CREATE OR REPLACE VIEW queen.verify_row AS
 SELECT
@@ -130,7 +128,8 @@ SELECT
     NULL::bigint AS "offset",
     ''::text AS finding
 WHERE false;
-COMMENT ON VIEW queen.verify_row IS 'One breach: the invariant, where, the offset it shows at if it has one, and what was found beside what should be.';
+COMMENT ON VIEW queen.verify_row IS
+'An invariant violation: the check, the partition, the offset if there is one, and the actual and expected values.';
 
 CREATE OR REPLACE VIEW queen.verify_range_row AS
 SELECT
@@ -140,4 +139,4 @@ SELECT
     0::bigint AS log_start,
     0::bigint AS head_offset
 WHERE false;
-COMMENT ON VIEW queen.verify_range_row IS 'A partition to verify, and which offsets it holds.';
+COMMENT ON VIEW queen.verify_range_row IS 'A partition to verify and its range of offsets.';

@@ -1,7 +1,4 @@
-/*
- * Purpose:     shapes of the rows of reads by offset and of the list of changed partitions. See 010_rows.sql.
- * Source:      house style B1, design 4.
- */
+-- Row types for reads by offset and lists of changed partitions. The views only define columns and are never queried.
 CREATE OR REPLACE VIEW queen.fetch_row AS
 SELECT
     0::integer AS entry,
@@ -17,7 +14,10 @@ SELECT
     NULL::bigint[] AS offsets,
     NULL::text[] AS keys
 WHERE false;
-COMMENT ON VIEW queen.fetch_row IS 'A slice of one segment for entry number entry (from 0). The first row of each entry has no payloads, only the bounds of the log or an error. Frame i is at first_offset + i (offsets[i] after compaction) and has the id id_base + (offset - segment_base).';
+COMMENT ON VIEW queen.fetch_row IS
+'A slice of one segment for the request entry with the zero-based index entry. The first row of each entry has no '
+'payloads, only the log bounds or an error. Message i has offset first_offset + i (offsets[i] after compaction) and '
+'id id_base + (offset - segment_base).';
 
 CREATE OR REPLACE VIEW queen.changed_row AS
 SELECT
@@ -32,7 +32,9 @@ SELECT
     NULL::text AS next,
     NULL::text AS error
 WHERE false;
-COMMENT ON VIEW queen.changed_row IS 'A partition of entry number entry (from 0), or the error of an entry; the first row (entry -1) stands for the call. All carry the same safe time. next is set on the last row of a full page.';
+COMMENT ON VIEW queen.changed_row IS
+'A partition or an error for the request entry with the zero-based index entry. The first row has entry -1 and '
+'describes the call. All rows have the same safe time. next is set on the last row of a full page.';
 
 CREATE OR REPLACE VIEW queen.changed_partition AS
 SELECT
@@ -45,4 +47,6 @@ SELECT
     false AS safe_time_degraded,
     NULL::text AS safe_time_held_by
 WHERE false;
-COMMENT ON VIEW queen.changed_partition IS 'A partition written lately, for psql and applications; one row without a name when there is none.';
+COMMENT ON VIEW queen.changed_partition IS
+'A partition returned by partitions_changed_v1. If no partition matches, one row with a null name carries the safe '
+'time.';

@@ -1,7 +1,4 @@
-/*
- * Purpose:     shape of the rows about single messages. A view that is never read.
- * Source:      house style B1, spec 4.8.
- */
+-- Row types for message lookups. The views only define columns and are never queried.
 CREATE OR REPLACE VIEW queen.message_row AS
 SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS id,
@@ -29,11 +26,15 @@ SELECT
     'null'::json AS groups,
     'null'::json AS options
 WHERE false;
-COMMENT ON VIEW queen.message_row IS 'One message with where it stands: status is dead_letter, else by the cursor of the consumers without a group (completed, processing, pending), which queue_status says in any case; consumed_by of total_groups named groups are past it. Payload null means unreadable. groups and options are filled in for one message only.';
+COMMENT ON VIEW queen.message_row IS
+'A message and its delivery state. queue_status is completed, processing or pending, according to the cursor of '
+'consumers without a group. status is the same, or dead_letter. consumed_by of total_groups named groups have '
+'consumed the message. payload is null if it is unreadable. Only get_message_v1 fills in groups and options.';
 
 CREATE OR REPLACE VIEW queen.message_mode_row AS
 SELECT
     false AS has_queue_mode,
     0::bigint AS bus_groups
 WHERE false;
-COMMENT ON VIEW queen.message_mode_row IS 'How some partitions are consumed: by consumers without a group, and by how many named groups.';
+COMMENT ON VIEW queen.message_mode_row IS
+'Whether a set of partitions has consumers without a group, and how many named groups consume it.';

@@ -1,7 +1,4 @@
-/*
- * Purpose:     shapes of the rows about what servers counted. Views that are never read.
- * Source:      house style B1, spec 9 of the HTTP API.
- */
+-- Row types for server metrics. The views only define columns and are never queried.
 CREATE OR REPLACE VIEW queen.cluster_metrics_row AS
 SELECT
     0::bigint AS push_requests,
@@ -19,7 +16,9 @@ SELECT
     NULL::timestamptz AS updated_at,
     0::bigint AS retained_bytes
 WHERE false;
-COMMENT ON VIEW queen.cluster_metrics_row IS 'Lifetime totals of all servers, the dead letters there are, as the reconciler counted them last, and the bytes that queues keep on disk, as measured last. updated_at is the last flush of any server, null before the first.';
+COMMENT ON VIEW queen.cluster_metrics_row IS
+'Lifetime totals of all servers, with the dead letter count and retained bytes as last refreshed. updated_at is the '
+'time of the latest metrics flush, or null before the first.';
 
 CREATE OR REPLACE VIEW queen.queue_metrics_row AS
 SELECT
@@ -38,7 +37,9 @@ SELECT
     0::bigint AS max_lag_ms,
     0::double precision AS parked
 WHERE false;
-COMMENT ON VIEW queen.queue_metrics_row IS 'The newest minute of a queue and its age. lag_ms is the sum of the ages at delivery of lag_count messages. A name that two tenants use has two rows.';
+COMMENT ON VIEW queen.queue_metrics_row IS
+'The most recent minute of metrics for a queue, and its age. lag_ms is the total age at delivery of lag_count '
+'messages. A queue name used by two tenants has two rows.';
 
 CREATE OR REPLACE VIEW queen.lag_row AS
 SELECT
@@ -49,7 +50,9 @@ SELECT
     0::bigint AS dead_letters,
     0::bigint AS series
 WHERE false;
-COMMENT ON VIEW queen.lag_row IS 'How far behind a queue is, as the reconciler counted it last, or a group on it, live: consumer_group is null for the queue, lag_seconds and dead_letters are 0 for a group. series is how many there are of the kind, shown or not.';
+COMMENT ON VIEW queen.lag_row IS
+'The lag of a queue as of the last statistics refresh (consumer_group is null), or the current lag of a group '
+'(lag_seconds and dead_letters are 0). series is the number of rows of that kind before the limit is applied.';
 
 CREATE OR REPLACE VIEW queen.retained_bytes_row AS
 SELECT
@@ -58,4 +61,5 @@ SELECT
     0::bigint AS segments,
     0::bigint AS series
 WHERE false;
-COMMENT ON VIEW queen.retained_bytes_row IS 'What a queue keeps on disk, as the retained-bytes lane measured it last. series is how many queues keep anything, shown or not.';
+COMMENT ON VIEW queen.retained_bytes_row IS
+'The stored size of a queue as last measured. series is the number of non-empty queues before the limit is applied.';

@@ -1,7 +1,4 @@
-/*
- * Purpose:     shapes of the rows about doubtful pushes, maintenance and the spool. Views that are never read.
- * Source:      house style B1, design 3.1.
- */
+-- Row types for push recovery, pause flags and spool replay. The views only define columns and are never queried.
 CREATE OR REPLACE VIEW queen.found_push_row AS
 SELECT
     0::integer AS grp,
@@ -9,21 +6,23 @@ SELECT
     0::integer AS frames,
     NULL::text[] AS transaction_ids
 WHERE false;
-COMMENT ON VIEW queen.found_push_row IS 'A segment that a doubtful push stored: frame k has the id id_base + k and the transaction id transaction_ids[k + 1], or its own id where that is null.';
+COMMENT ON VIEW queen.found_push_row IS
+'A segment stored by a push whose commit outcome was unknown. Message k has id id_base + k and transaction id '
+'transaction_ids[k + 1], or its message id if that is null.';
 
 CREATE OR REPLACE VIEW queen.maintenance_row AS
 SELECT
     false AS push_paused,
     false AS pop_paused
 WHERE false;
-COMMENT ON VIEW queen.maintenance_row IS 'Which of the two maintenance switches are on.';
+COMMENT ON VIEW queen.maintenance_row IS 'Whether pushes and pops are paused.';
 
 CREATE OR REPLACE VIEW queen.encrypted_queue_row AS
 SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS tenant_id,
     ''::text AS queue
 WHERE false;
-COMMENT ON VIEW queen.encrypted_queue_row IS 'A queue that is encrypted: its tenant and its name.';
+COMMENT ON VIEW queen.encrypted_queue_row IS 'The tenant and name of an encrypted queue.';
 
 CREATE OR REPLACE VIEW queen.spool_step_row AS
 SELECT
@@ -32,4 +31,7 @@ SELECT
     ARRAY[]::integer[] AS groups,
     ARRAY[]::integer[] AS frames
 WHERE false;
-COMMENT ON VIEW queen.spool_step_row IS 'What a replay of a piece of a spool file did: stored now, or nothing because the file already stands at another position; the position; the groups of which something was stored, from 0, and how many messages of each.';
+COMMENT ON VIEW queen.spool_step_row IS
+'The result of replaying part of a spool file. replayed is false if the file was at a different position and nothing '
+'was stored. position is the current position. groups lists the zero-based push groups that stored messages, and '
+'frames the number stored by each.';

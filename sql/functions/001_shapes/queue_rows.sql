@@ -1,7 +1,4 @@
-/*
- * Purpose:     shapes of the rows about queues, their options and their backlog. Views that are never read.
- * Source:      house style B1, spec 7.3 and 8.
- */
+-- Row types for queues, their options and their backlog. The views only define columns and are never queried.
 CREATE OR REPLACE VIEW queen.option_row AS
 SELECT
     0::integer AS pos,
@@ -17,7 +14,10 @@ SELECT
     ''::text AS demand,
     false AS quiet
 WHERE false;
-COMMENT ON VIEW queen.option_row IS 'One option of a queue: its wire key, its column, its JSON type and default, the bounds outside of which a value is refused or clamped, what to tell a caller who breaks them, and whether it is shown only when it is not at its default.';
+COMMENT ON VIEW queen.option_row IS
+'The definition of a queue option: its JSON key, column, JSON type and default; the bounds outside which a value is '
+'rejected or clamped; the requirement quoted in errors (demand); and whether it is hidden while at its default '
+'(quiet).';
 
 CREATE OR REPLACE VIEW queen.backlog_row AS
 SELECT
@@ -33,7 +33,9 @@ SELECT
     0::bigint AS pending,
     0::bigint AS processing
 WHERE false;
-COMMENT ON VIEW queen.backlog_row IS 'Where one partition stands: frames kept, the first offset still owed, how many are owed (pending, leased ones included) and how many of those are under a live lease.';
+COMMENT ON VIEW queen.backlog_row IS
+'The backlog of a partition: retained messages (total), the first unconsumed offset, unconsumed messages including '
+'leased ones (pending), and messages under an active lease (processing).';
 
 CREATE OR REPLACE VIEW queen.queue_stats_row AS
 SELECT
@@ -50,11 +52,14 @@ SELECT
     0::bigint AS pending,
     0::bigint AS processing
 WHERE false;
-COMMENT ON VIEW queen.queue_stats_row IS 'One queue with its counts. messages and total are the frames kept; pending includes what is being processed; retained_bytes is the compressed size of the payloads.';
+COMMENT ON VIEW queen.queue_stats_row IS
+'A queue and its counts. messages and total both count retained messages. pending includes messages being processed. '
+'retained_bytes is the compressed size of the payloads.';
 
 CREATE OR REPLACE VIEW queen.stored_row AS
 SELECT
     0::bigint AS segments,
     0::bigint AS bytes
 WHERE false;
-COMMENT ON VIEW queen.stored_row IS 'What a partition keeps: visible segment rows, and the size of their payloads as stored.';
+COMMENT ON VIEW queen.stored_row IS
+'The number of visible segments in a partition and the stored size of their payloads.';

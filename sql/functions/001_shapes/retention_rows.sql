@@ -1,7 +1,4 @@
-/*
- * Purpose:     shapes of the rows about retention. Views that are never read.
- * Source:      house style B1, R-9..R-27.
- */
+-- Row types for retention and the key-value store. The views only define columns and are never queried.
 CREATE OR REPLACE VIEW queen.retention_cut_row AS
 SELECT
     ''::text AS rule,
@@ -13,7 +10,10 @@ SELECT
     0::bigint AS unread,
     false AS clipped
 WHERE false;
-COMMENT ON VIEW queen.retention_cut_row IS 'A run of whole segments at the start of a partition that a rule lets go: from first_offset to before boundary, with their segments, frames, bytes as sent, the frames that some group has not consumed (all of them when there is no group), and whether more is beyond the most rows that were looked at.';
+COMMENT ON VIEW queen.retention_cut_row IS
+'The whole segments at the start of a partition that a rule would delete, from first_offset up to but excluding '
+'boundary. bytes is their uncompressed size. unread counts messages that some group has not consumed, or all if there '
+'is no group. clipped is true if the row limit ended the search.';
 
 CREATE OR REPLACE VIEW queen.retention_step_row AS
 SELECT
@@ -25,7 +25,10 @@ SELECT
     NULL::bigint AS log_start,
     false AS done
 WHERE false;
-COMMENT ON VIEW queen.retention_step_row IS 'What one step took away: segments with their frames, bytes as sent and frames that some group had not consumed; rows of earlier steps that it deleted; where the log starts now, null for a partition that is gone; and whether nothing is left to do now.';
+COMMENT ON VIEW queen.retention_step_row IS
+'The result of a retention step: the segments, messages (frames), uncompressed bytes and unread messages removed from '
+'the log; the rows hidden by earlier steps and now deleted (reclaimed); the new log start, or null if the partition '
+'no longer exists; and whether no work remains.';
 
 CREATE OR REPLACE VIEW queen.retention_cutoff_row AS
 SELECT
@@ -44,7 +47,12 @@ SELECT
     ''::text AS hold,
     'epoch'::timestamptz AS at
 WHERE false;
-COMMENT ON VIEW queen.retention_cutoff_row IS 'What retention may take from one queue now, all by one reading of the clock (at): what is older than age_before goes, what is older than completed_before and consumed, what is older than evict_before whatever else holds it, hash rows older than hashes_before, and what is over max_bytes or max_messages; null switches a rule off. Groups of idle_groups that did nothing since idle_before hold nothing back. hold_before is how far a sink lets the first two go, hold where that comes from: empty, pointer or cap.';
+COMMENT ON VIEW queen.retention_cutoff_row IS
+'The retention rules of a queue, evaluated at the time in column at; null disables a rule. Messages are deleted if '
+'older than age_before, if consumed and older than completed_before, if older than evict_before regardless of any '
+'hold, or if over max_bytes or max_messages. Deduplication entries older than hashes_before are deleted. Groups in '
+'idle_groups with no activity since idle_before do not delay deletion. hold_before is the limit that a sink puts on '
+'the first two cutoffs, and hold its source: empty, pointer or cap.';
 
 CREATE OR REPLACE VIEW queen.kv_row AS
 SELECT
@@ -55,7 +63,8 @@ SELECT
     NULL::timestamptz AS expires_at,
     'epoch'::timestamptz AS updated_at
 WHERE false;
-COMMENT ON VIEW queen.kv_row IS 'A stored value with its version, which only tells whether it changed, and when it ends.';
+COMMENT ON VIEW queen.kv_row IS
+'A stored value with its version and expiry time. The version only indicates whether the value has changed.';
 
 CREATE OR REPLACE VIEW queen.partition_pin_row AS
 SELECT
@@ -71,4 +80,4 @@ SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
     '00000000-0000-0000-0000-000000000000'::uuid AS queue_id
 WHERE false;
-COMMENT ON VIEW queen.partition_pin_row IS 'A group that keeps a partition''s messages from counting as consumed, as queen.partition_pins shows it.';
+COMMENT ON VIEW queen.partition_pin_row IS 'A row of partition_pins.';

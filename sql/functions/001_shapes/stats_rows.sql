@@ -1,7 +1,4 @@
-/*
- * Purpose:     shapes of the rows about stored numbers. Views that are never read.
- * Source:      house style B1, spec 7.3.
- */
+-- Row types for stored statistics. The views only define columns and are never queried.
 CREATE OR REPLACE VIEW queen.queue_count_row AS
 SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS queue_id,
@@ -13,4 +10,6 @@ SELECT
     0::bigint AS dead,
     NULL::timestamptz AS oldest_pending_at
 WHERE false;
-COMMENT ON VIEW queen.queue_count_row IS 'One queue as the reconciler counts it, summed over its partitions: frames kept, owed to the slowest group, under a live lease, the rest, dead letters, and the stamp of the oldest message owed.';
+COMMENT ON VIEW queen.queue_count_row IS
+'The counts of a queue, summed over its partitions: retained messages, those pending for the slowest group, those '
+'under an active lease, completed messages, dead letters, and the timestamp of the oldest pending message.';
