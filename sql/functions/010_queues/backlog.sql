@@ -1,14 +1,11 @@
 /*
- * Purpose:     where every partition of some queues stands, for one group or, without a group, for the slowest one.
- *              The slowest cursor is that of the named groups; the queue-mode cursor counts only when no named group has
- *              one, because a single group-less pop would otherwise hold the number up for ever.
- * Locks:       none.  Isolation: any; one statement, so every number is of one moment.
- * Volatility:  STABLE.
- * Bounds:      partitions x groups rows, and one key probe of segments a partition that is not settled; in partitions that
- *              lost frames to compaction also _owed.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      S-11 to S-14, S-17, S-20, C-24, C-25, design 3.2 rule 4, F121, F123.
+ * Returns the backlog of each partition of the given queues for p_group, or for the slowest named group if p_group is
+ * NULL. The queue-mode cursor counts only if no named group has a cursor; otherwise a single pop without a group
+ * would inflate the backlog forever.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    partitions x groups rows, one segment lookup per unsettled partition, and _frames_behind for compacted
+ *            partitions.
  */
 CREATE OR REPLACE FUNCTION queen._backlog(
     p_queue_ids uuid[],
@@ -54,7 +51,8 @@ CREATE OR REPLACE FUNCTION queen._oldest_pending_at(
     p_offset bigint
 ) RETURNS timestamptz
 LANGUAGE sql STABLE AS $$
-    -- Two key probes: the segment that covers the offset, else the first one behind it; what compaction took is passed over.
+    -- Two index lookups: the segment that covers the offset, otherwise the next one. Frames removed by compaction are
+    -- skipped.
     SELECT coalesce(
         (SELECT c.created_at
          FROM (
@@ -72,15 +70,14 @@ LANGUAGE sql STABLE AS $$
          LIMIT 1))
 $$;
 REVOKE ALL ON FUNCTION queen._oldest_pending_at(uuid, bigint, bigint) FROM PUBLIC;
-COMMENT ON FUNCTION queen._oldest_pending_at(uuid, bigint, bigint) IS 'Stamp of the first segment that still holds something at or behind an offset.';
+COMMENT ON FUNCTION queen._oldest_pending_at(uuid, bigint, bigint) IS
+'Returns the timestamp of the first segment that holds a message at or after an offset.';
 
 /*
- * Purpose:     how many messages a cursor that has passed p_done will still get. Offsets tell, unless compaction took some
- *              of them: then the frames behind the cursor are counted.
- * Locks:       none.  Isolation: any.  Volatility: STABLE, or it would not be inlined.
- * Bounds:      none without compaction, or when nothing was consumed; else as _frames_behind.
- * Idempotency: reads only.  Raises: nothing.
- * Source:      C-24, design 5 item 1, I-18, F112.
+ * Counts the messages after offset p_done. This is offset arithmetic unless compaction has removed frames. STABLE
+ * allows inlining.
+ *
+ * Bounds:    constant without compaction or if nothing was consumed; otherwise as _frames_behind.
  */
 CREATE OR REPLACE FUNCTION queen._owed(
     p_partition_id uuid,
@@ -98,12 +95,10 @@ $$;
 REVOKE ALL ON FUNCTION queen._owed(uuid, bigint, bigint, bigint, bigint) FROM PUBLIC;
 
 /*
- * Purpose:     the frames behind an offset, in a partition that compaction took frames of: the distance to the head without
- *              what was taken. With more than 10000 segments behind the offset the smaller of the distance and of all frames
- *              there are, which is never too low.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.  Bounds: 10001 segment rows, one array of offsets.
- * Idempotency: reads only.  Raises: nothing.
- * Source:      I-18, F112.
+ * Counts the frames after an offset in a compacted partition. If more than 10000 segments follow, returns an upper
+ * bound: the smaller of the distance to the head and the partition's total.
+ *
+ * Bounds:    10001 segment rows, one array of offsets.
  */
 CREATE OR REPLACE FUNCTION queen._frames_behind(
     p_partition_id uuid,
@@ -128,11 +123,7 @@ LANGUAGE sql STABLE COST 10000 AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._frames_behind(uuid, bigint, bigint, bigint, bigint) FROM PUBLIC;
 
-/*
- * Purpose:     offset of the last frame that a segment holds, NULL when compaction emptied it.
- * Locks:       none.  Isolation: any.  Volatility: IMMUTABLE.  Bounds: one array.
- * Idempotency: yes.  Raises: nothing.  Source: design 3 (offsets).
- */
+-- Returns the offset of a segment's last frame, or NULL if compaction emptied the segment.
 CREATE OR REPLACE FUNCTION queen._last_offset(
     r_seg queen.log_segments
 ) RETURNS bigint
@@ -141,12 +132,13 @@ LANGUAGE sql IMMUTABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._last_offset(queen.log_segments) FROM PUBLIC;
 
+-- Returns the number of visible segments in a partition and the stored size of their payloads.
 CREATE OR REPLACE FUNCTION queen._stored(
     p_partition_id uuid,
     p_log_start bigint
 ) RETURNS SETOF queen.stored_row
 LANGUAGE sql STABLE AS $$
-    -- Summed beside the scan: a sort or a hash on the way would rewrite the arrays and change their size.
+    -- Aggregate directly over the scan: a sort or hash step would rewrite the arrays and change their size.
     SELECT count(*), coalesce(sum(pg_column_size(s.payloads)), 0)::bigint
     FROM queen.log_segments s
     WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start

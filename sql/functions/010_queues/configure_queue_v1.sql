@@ -1,15 +1,14 @@
 /*
- * Purpose:     creates a queue or edits its options; an edit keeps what it does not mention, mode replace does not.
- * Locks:       the queue row FOR NO KEY UPDATE: edits queue up, pushes that make a partition (FOR KEY SHARE) do not wait. A
- *              call that switches encryption on notifies servers at the commit, so its transaction cannot be prepared.
- * Isolation:   READ COMMITTED; above it the row read after a wait would be the old one and an edit would be lost.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row of queues; no partition is made. With p_dry_run nothing is kept: the edit is made, the preview of
- *              retention is taken under it, and the edit is undone.
- * Idempotency: yes.
- * Raises:      QN400 with the option, queue, options or mode as detail, nothing written; 55P03 when the row
- *              stays locked for 5 s; 40001 when the queue keeps vanishing.
- * Source:      C-1 to C-15, seed "Queues and resources", design 4.
+ * Creates a queue or changes its options, and returns the full configuration. A dry run applies the change, takes a
+ * retention preview and rolls the change back. Enabling encryption sends a NOTIFY, so that transaction cannot be
+ * prepared.
+ *
+ * Locks:     the queue row FOR NO KEY UPDATE. This serializes changes without blocking pushes that create a partition
+ *            (FOR KEY SHARE).
+ * Isolation: READ COMMITTED only: the row must be read after the lock, or a concurrent change would be lost.
+ * Bounds:    one queue row; creates no partition.
+ * Raises:    QN400 with the option name, queue, options or mode as detail; 55P03 if the row stays locked for 5 s;
+ *            40001 if the queue is deleted concurrently on every attempt.
  */
 CREATE OR REPLACE FUNCTION queen.configure_queue_v1(
     p_queue text,
@@ -44,19 +43,24 @@ BEGIN
             'dryRun', true,
             'queueId', CASE WHEN v_known THEN v_answer ->> 'queueId' ELSE '00000000-0000-0000-0000-000000000000' END,
             'retention', queen.get_retention_preview_v1(p_queue, p_tenant_id => p_tenant_id));
-        PERFORM queen._raise('QN000', 'dry run'); -- undoes the edit; the variables stay
+        PERFORM queen._raise('QN000', 'dry run'); -- rolls back the change; variables keep their values
     EXCEPTION WHEN SQLSTATE 'QN000' THEN
         RETURN v_answer;
     END;
 END $$;
 COMMENT ON FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean) IS
-'Creates a queue, or changes the options you name and keeps the rest; null sets an option back to its default, mode replace sets back all you do not name. Answers the whole configuration as it now stands; with p_dry_run as it would stand, and what retention would then delete, and nothing is changed.';
+'Creates a queue or changes its options, and returns the full configuration. Omitted options are kept, or reset to '
+'their defaults if p_mode is replace. A null value resets that option. With p_dry_run, changes nothing and returns '
+'the resulting configuration and what retention would then delete.';
 REVOKE ALL ON FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean) FROM PUBLIC;
 
 /*
- * Purpose:     the edit itself, by columns that were read before.
- * Locks:       as configure_queue_v1.  Isolation: READ COMMITTED.  Volatility: VOLATILE: writes.  Bounds: one row.
- * Idempotency: yes.  Raises: 40001, 55P03.  Source: C-2, C-7, C-12.
+ * Creates or updates the queue row from parsed column values.
+ *
+ * Locks:     as configure_queue_v1.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row.
+ * Raises:    40001, 55P03.
  */
 CREATE OR REPLACE FUNCTION queen._configure_queue(
     p_queue text,
@@ -69,7 +73,7 @@ DECLARE
     r_queue queen.queues;
     v_encrypted boolean;
 BEGIN
-    -- A round ends without a row only when the queue that blocked the insert is gone again.
+    -- An attempt fails only if the queue that conflicted with the insert has since been deleted.
     FOR v_round IN 1..3 LOOP
         SELECT q.* INTO r_queue
         FROM queen.queues q
@@ -112,11 +116,11 @@ END $$;
 REVOKE ALL ON FUNCTION queen._configure_queue(text, uuid, jsonb) FROM PUBLIC;
 
 /*
- * Purpose:     tell every server, at the commit, that a queue is encrypted now: one without a key spools nothing for it from then
- *              on, should this database go away before it looks. Names never travel, so it is a hash.
- * Locks:       that of NOTIFY, at the commit.  Isolation: any.  Volatility: VOLATILE: notifies.
- * Bounds:      one notification.  Idempotency: yes.  Raises: nothing.
- * Source:      issue 3 items 7 and 8 (plaintext is never stored silently), F195.
+ * Notifies all servers at commit that a queue is now encrypted, so that a server without a key stops spooling its
+ * messages even if the database becomes unavailable before the next poll. The payload holds a hash, never the name.
+ *
+ * Locks:     the NOTIFY lock, at commit.
+ * Bounds:    one notification.
  */
 CREATE OR REPLACE FUNCTION queen._tell_sealed(
     p_tenant_id uuid,

@@ -1,14 +1,12 @@
 /*
- * Purpose:     hides a queue with everything in it, and frees its name, at once. Nothing of it is listed, delivered, acked or
- *              counted from then on; log_reclaim_step_v1 removes the rows in bounded steps. A push that found the queue before
- *              it was hidden may still store in it: that push came before the delete.
- * Locks:       the queue row FOR NO KEY UPDATE: it waits for an edit of the options, but for no push, pop or ack.
- * Isolation:   READ COMMITTED; above it a lost race is 40001.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row of queues.
- * Idempotency: yes: a second call answers existed false.
- * Raises:      55P03 when an edit of the queue is not committed for 5 s; nothing is deleted then.
- * Source:      C-28, W-15, E-24, design 5 (queue delete hides at once), F143.
+ * Marks a queue as deleted and frees its name. Its messages are no longer listed, delivered, acknowledged or counted;
+ * log_reclaim_step_v1 removes the rows later. A push that has already resolved the queue may still write to it and
+ * counts as preceding the delete.
+ *
+ * Locks:     the queue row FOR NO KEY UPDATE; waits for a configuration change, but not for a push, pop or ack.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    one row of queues.
+ * Raises:    55P03 if the row stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.delete_queue_v1(
     p_queue text,
@@ -33,5 +31,6 @@ BEGIN
     RETURN json_build_object('deleted', true, 'queue', p_queue, 'existed', true);
 END $$;
 COMMENT ON FUNCTION queen.delete_queue_v1(text, uuid) IS
-'Deletes a queue with its messages, cursors and dead letters, and frees its name; the space comes back with the maintenance that follows. Deleting what is not there is no error: look at deleted in the answer.';
+'Deletes a queue with its messages, cursors and dead letters. The name can be reused immediately; maintenance '
+'reclaims the space later. If the queue does not exist, the result has deleted set to false.';
 REVOKE ALL ON FUNCTION queen.delete_queue_v1(text, uuid) FROM PUBLIC;

@@ -1,10 +1,8 @@
 /*
- * Purpose:     the live queue of a name, for readers.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      one index probe.  Idempotency: yes.
- * Raises:      QN404 when the tenant has no such queue, whoever else has one.
- * Source:      C-22, C-27, E-5.
+ * Returns the named queue.
+ *
+ * Bounds:    one index lookup.
+ * Raises:    QN404 if the tenant has no such queue.
  */
 CREATE OR REPLACE FUNCTION queen._find_queue(
     p_queue text,

@@ -1,13 +1,4 @@
-/*
- * Purpose:     one queue in detail: identity, all 21 options, every partition with its counts, totals.
- * Locks:       none.
- * Isolation:   any; STABLE keeps every read on one snapshot.
- * Volatility:  STABLE.
- * Bounds:      partitions x groups rows, the queue's visible segment rows (no payload is read) and its dead letters.
- * Idempotency: yes.
- * Raises:      QN404 when there is no such queue.
- * Source:      C-20 to C-22, S-15 to S-17, E-6.
- */
+-- Builds the JSON object for one partition of a queue.
 CREATE OR REPLACE FUNCTION queen._partition_document(
     p_row queen.backlog_row,
     p_dead bigint
@@ -30,6 +21,13 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._partition_document(queen.backlog_row, bigint) FROM PUBLIC;
 
+/*
+ * Returns one queue in detail.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    partitions x groups rows, the queue's visible segment rows (without payloads) and its dead letters.
+ * Raises:    QN404 if there is no such queue.
+ */
 CREATE OR REPLACE FUNCTION queen.get_queue_v1(
     p_queue text,
     p_tenant_id uuid DEFAULT NULL
@@ -80,5 +78,6 @@ BEGIN
         FROM whole w);
 END $$;
 COMMENT ON FUNCTION queen.get_queue_v1(text, uuid) IS
-'Everything about one queue: its options, its partitions with their counts, oldest pending and newest message, and the totals.';
+'Returns a queue''s options, totals and partitions as JSON. Each partition has its counts and the times of its oldest '
+'pending and newest message.';
 REVOKE ALL ON FUNCTION queen.get_queue_v1(text, uuid) FROM PUBLIC;

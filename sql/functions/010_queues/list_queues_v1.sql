@@ -1,13 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/resources/queues. Its pending counts in what is being processed, as on
- *              every route. With p_cached all of it is as last counted and measured.
- * Locks:       none.
- * Isolation:   any; one statement.
- * Volatility:  STABLE.
- * Bounds:      as log_queue_stats_all_v1.
- * Idempotency: yes.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      C-16 to C-19, E-6; design 5 (pending includes processing on every route) over C-18.
+ * Builds the response of GET /api/v1/resources/queues.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    as log_queue_stats_all_v1.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_queues_v1(
     p_tenant_id uuid DEFAULT NULL,
@@ -33,5 +29,6 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
     FROM queen.log_queue_stats_all_v1(p_tenant_id, p_cached) s
 $$;
 COMMENT ON FUNCTION queen.list_queues_v1(uuid, boolean) IS
-'All queues, newest first, each with its counts, as one JSON document.';
+'Returns all queues with their counts as JSON, newest first. pending includes messages being processed. With '
+'p_cached, all counts come from the last statistics refresh.';
 REVOKE ALL ON FUNCTION queen.list_queues_v1(uuid, boolean) FROM PUBLIC;

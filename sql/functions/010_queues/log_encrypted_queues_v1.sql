@@ -1,13 +1,9 @@
 /*
- * Purpose:     the queues that are encrypted, of all tenants. A server without a key asks twice a second, so that it knows what it
- *              may not spool when the database goes away.
- * Locks:       none.
- * Isolation:   any.
- * Volatility:  STABLE.
- * Bounds:      one pass over the queues; one row an encrypted queue.
- * Idempotency: reads only.
- * Raises:      QN403 for a session of another tenant than the default one.
- * Source:      issue 3 items 7 and 8 (plaintext is never stored silently).
+ * Returns the encrypted queues of all tenants. A server without a key polls this twice a second, so that it knows
+ * which queues it must not spool when the database is unavailable.
+ *
+ * Bounds:    one scan of the queues.
+ * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_encrypted_queues_v1() RETURNS SETOF queen.encrypted_queue_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
@@ -18,5 +14,5 @@ BEGIN
     RETURN QUERY SELECT q.tenant_id, q.name FROM queen.queues q WHERE q.encryption_enabled AND q.deleted_at IS NULL;
 END $$;
 COMMENT ON FUNCTION queen.log_encrypted_queues_v1() IS
-'The queues that are encrypted, of all tenants: what a server without a key may not keep on its disk.';
+'Returns the encrypted queues of all tenants. A server without an encryption key must not spool messages for them.';
 REVOKE ALL ON FUNCTION queen.log_encrypted_queues_v1() FROM PUBLIC;

@@ -1,12 +1,9 @@
 /*
- * Purpose:     how much work waits in a queue, for one group or for the slowest one, in total and a partition.
- * Locks:       none.
- * Isolation:   any; STABLE keeps every read on one snapshot.
- * Volatility:  STABLE.
- * Bounds:      partitions x groups rows, one key probe of segments a partition that is not settled; no payload.
- * Idempotency: yes.
- * Raises:      QN404 when there is no such queue.
- * Source:      C-24 to C-27, S-11 to S-14, F121.
+ * Returns the backlog of a queue, in total and per partition.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    partitions x groups rows and one segment lookup per unsettled partition; reads no payload.
+ * Raises:    QN404 if there is no such queue.
  */
 CREATE OR REPLACE FUNCTION queen.log_queue_depth_v1(
     p_queue text,
@@ -55,5 +52,6 @@ BEGIN
         FROM whole w);
 END $$;
 COMMENT ON FUNCTION queen.log_queue_depth_v1(text, text, uuid) IS
-'How many messages of a queue wait: pending is all that is owed, processing is under a live lease, ready is the rest. Name a group to see its own backlog.';
+'Returns the backlog of a queue, in total and per partition. pending counts unconsumed messages, processing those '
+'under an active lease, and ready the difference. The counts are for p_group, or by default for the slowest group.';
 REVOKE ALL ON FUNCTION queen.log_queue_depth_v1(text, text, uuid) FROM PUBLIC;

@@ -1,15 +1,10 @@
 /*
- * Purpose:     one row of counts a live queue of the tenant, newest queue first. Three clocks: partitions and total are of
- *              this moment; pending and processing are the reconciler's; segments and retained_bytes are those of the
- *              retained-bytes lane. With p_cached partitions and total are the reconciler's, too.
- * Locks:       none.
- * Isolation:   any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the partitions of the tenant, and one key probe of segments each that is not settled; with p_cached a row
- *              a queue.
- * Idempotency: yes.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      C-16, C-17, C-19, S-32, S-42, design 3.2 rules 4 and 7.
+ * Returns one row of counts per queue, newest first.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the tenant's partitions and one segment lookup per unsettled partition; with p_cached, one row per
+ *            queue.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_queue_stats_all_v1(
     p_tenant_id uuid DEFAULT NULL,
@@ -46,5 +41,7 @@ SET jit = off AS $$
     ORDER BY l.created_at DESC, l.name
 $$;
 COMMENT ON FUNCTION queen.log_queue_stats_all_v1(uuid, boolean) IS
-'One row a queue: partitions and messages kept now; messages pending for the slowest group, and how many of those are being processed, as last counted; bytes and segments kept as last measured.';
+'Returns one row of counts per queue, newest first. Partition and message totals are current unless p_cached is set. '
+'pending (for the slowest group) and processing come from the last statistics refresh, and retained_bytes and '
+'segments from the last size measurement.';
 REVOKE ALL ON FUNCTION queen.log_queue_stats_all_v1(uuid, boolean) FROM PUBLIC;

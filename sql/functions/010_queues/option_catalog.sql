@@ -1,12 +1,5 @@
-/*
- * Purpose:     the options of a queue, one line each: everything that parses, defaults or shows an option reads this.
- *              A new option is a column, a line here and a name in _store_options.
- * Locks:       none.  Isolation: any.
- * Volatility:  IMMUTABLE: constants.
- * Bounds:      28 rows.  Idempotency: yes.
- * Raises:      nothing.
- * Source:      spec 8.2, C-10, C-11, design 5 and 7.
- */
+-- Defines the queue options for all code that parses, defaults or displays them. To add an option, add a column to
+-- queen.queues, a row here and the column name in _store_options.
 CREATE OR REPLACE FUNCTION queen._option_catalog() RETURNS SETOF queen.option_row
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     WITH kind (name, json_type, low, high, pattern, demand) AS (
@@ -14,7 +7,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
             ('int', 'number', -2147483648, 2147483647, NULL, 'a whole number of 32 bits'),
             ('age', 'number', 0, 2147483647, NULL, 'a whole number of seconds from 0 to 2147483647'),
             ('size', 'number', 0, 9223372036854775807, NULL, 'a whole number from 0 to 9223372036854775807'),
-            -- A group that waits at a long poll says so well within five minutes, so that less cannot tell idle from waiting.
+            -- A long-polling group reports activity well within five minutes. A shorter limit could mistake it for an
+            -- idle group.
             ('idle', 'number', 0, 2147483647, '^(0|[3-9][0-9]{2}|[1-9][0-9]{3,})$', '0 or a whole number of seconds from 300 to 2147483647'),
             ('cap', 'number', 60, 31536000, NULL, 'a whole number from 60 to 31536000'),
             ('bool', 'boolean', NULL, NULL, NULL, 'true or false'),
@@ -47,7 +41,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         (19, 'dedupWindowSeconds', 'dedup_window_seconds', 'int', '3600', 0, NULL),
         (20, 'retentionSinkHold', 'retention_sink_hold', 'sink', '""', NULL, NULL),
         (21, 'retentionSinkHoldMaxSeconds', 'retention_sink_hold_max_seconds', 'cap', '604800', NULL, NULL),
-        -- Those beyond the 21 of the wire are shown only when they are not at their default (design 5).
+        -- Options after the 21 of the Queen MQ API are shown only if they differ from their default.
         (22, 'deadLetterRetentionSeconds', 'dead_letter_retention_seconds', 'age', '0', NULL, NULL),
         (23, 'retentionBytes', 'retention_bytes', 'size', '0', NULL, NULL),
         (24, 'retentionMessages', 'retention_messages', 'size', '0', NULL, NULL),

@@ -1,12 +1,7 @@
 /*
- * Purpose:     a bag of options as sent, turned into column values; keys that are absent stay absent, null becomes the
- *              default. With p_fill, absent keys become defaults too (create, replace).
- * Locks:       none.  Isolation: any.
- * Volatility:  IMMUTABLE parts; _parse_options is VOLATILE because it tells the session about keys it does not know.
- * Bounds:      the options, whatever the size of the bag.
- * Idempotency: yes.
- * Raises:      QN400; the detail is the option, or options when the bag is no object.
- * Source:      spec 8.1 and 8.2, C-5, C-9, C-11, F134, F135, F137.
+ * Validates and clamps one option value. JSON null yields the default.
+ *
+ * Raises:    QN400 with the option name as detail.
  */
 CREATE OR REPLACE FUNCTION queen._parse_option(
     p_option queen.option_row,
@@ -33,13 +28,19 @@ BEGIN
         PERFORM queen._raise('QN400', format('%s must be %s', p_option.key, p_option.demand), p_option.key);
     END IF;
     IF p_option.json_type = 'number' THEN
-        -- greatest and least pass over a bound that is NULL.
+        -- greatest and least ignore a NULL bound.
         RETURN to_jsonb(least(greatest(v_text::numeric::bigint, p_option.clamp_below), p_option.clamp_above));
     END IF;
     RETURN p_value;
 END $$;
 REVOKE ALL ON FUNCTION queen._parse_option(queen.option_row, jsonb) FROM PUBLIC;
 
+/*
+ * Converts an options object to column values. Omitted options are left out, or set to their defaults if p_fill is
+ * true. VOLATILE because it sends a NOTICE for unknown keys.
+ *
+ * Raises:    QN400; the detail is the option name, or options if the argument is not an object.
+ */
 CREATE OR REPLACE FUNCTION queen._parse_options(
     p_options jsonb,
     p_fill boolean

@@ -1,12 +1,9 @@
 /*
- * Purpose:     writes column values over a queue row that the caller has locked, and shows the options of a row.
- * Locks:       the queue row, already held.
- * Isolation:   READ COMMITTED: p_queue must be the row as it was when it was locked.
- * Volatility:  _store_options VOLATILE (writes), _options_document STABLE (row to JSON).
- * Bounds:      one row.
- * Idempotency: yes.
- * Raises:      nothing of its own.
- * Source:      C-1, C-8, C-12, C-20, design 5.
+ * Writes column values to a queue row.
+ *
+ * Locks:     the caller holds the queue row.
+ * Isolation: READ COMMITTED: p_queue must have been read under the lock.
+ * Bounds:    one row.
  */
 CREATE OR REPLACE FUNCTION queen._store_options(
     p_queue queen.queues,
@@ -36,6 +33,7 @@ LANGUAGE sql VOLATILE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._store_options(queen.queues, jsonb) FROM PUBLIC;
 
+-- Returns the options of a queue as JSON, in catalog order.
 CREATE OR REPLACE FUNCTION queen._options_document(p_queue queen.queues) RETURNS json
 LANGUAGE sql STABLE AS $$
     SELECT json_object_agg(o.key, v.value ORDER BY o.pos)

@@ -1,13 +1,10 @@
 /*
- * Purpose:     note that a group did something on a queue, at most once a second; with p_lease_seconds, that it may hold a
- *              lease for so long.
- * Locks:       a row of the group that nobody holds, if there is one; else a row of its own. Never waits.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one key probe, once a second one row.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      design 5 (groupIdleSeconds).
+ * Records a group's activity on a queue, at most once a second. p_lease_seconds also records how long the group may
+ * hold a lease.
+ *
+ * Locks:     one unlocked activity row of the group, or a new row if there is none. Never waits.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one index lookup; writes one row per second.
  */
 CREATE OR REPLACE FUNCTION queen._touch_group(
     p_queue_id uuid,
@@ -29,7 +26,7 @@ BEGIN
     UPDATE queen.group_activity a
     SET last_active_at = greatest(a.last_active_at, v_now), leased_until = greatest(a.leased_until, v_until)
     WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.slot = (
-        -- Not joined: a join may run it once for each row of the group, and so take them all.
+        -- A scalar subquery, because a join might run it once per row of the group and lock them all.
         SELECT x.slot FROM queen.group_activity x
         WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group
         LIMIT 1
@@ -42,10 +39,11 @@ END $$;
 REVOKE ALL ON FUNCTION queen._touch_group(uuid, text, integer) FROM PUBLIC;
 
 /*
- * Purpose:     the same for the group and the queue of each partition given.
- * Locks:       as _touch_group.  Isolation: READ COMMITTED.  Volatility: VOLATILE: writes.
- * Bounds:      two key probes a different partition and group.  Idempotency: yes.  Raises: nothing.
- * Source:      design 5 (groupIdleSeconds).
+ * Calls _touch_group for the queue and group of each given partition.
+ *
+ * Locks:     as _touch_group.
+ * Isolation: READ COMMITTED.
+ * Bounds:    two index lookups per distinct partition and group.
  */
 CREATE OR REPLACE FUNCTION queen._touch_lanes(
     p_partition_ids uuid[],
@@ -69,14 +67,12 @@ END $$;
 REVOKE ALL ON FUNCTION queen._touch_lanes(uuid[], text[], integer) FROM PUBLIC;
 
 /*
- * Purpose:     whether a group did nothing on a queue since a time. No row means active now, and so does a row that
- *              somebody holds; with p_look nothing is locked to find that out.
- * Locks:       the group's rows, SKIP LOCKED; none with p_look.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE when it locks.
- * Bounds:      the rows of one group: as many as sessions wrote at the same time.
- * Idempotency: yes.  Raises: nothing.
- * Source:      design 5 (groupIdleSeconds).
+ * Reports whether a group has been inactive on a queue since p_before. A group with no activity row, or with a row
+ * locked by another session, counts as active.
+ *
+ * Locks:     the group's rows, SKIP LOCKED; none with p_look.
+ * Isolation: READ COMMITTED.
+ * Bounds:    the group's activity rows, one per concurrent writer.
  */
 CREATE OR REPLACE FUNCTION queen._is_idle(
     p_queue_id uuid,
@@ -103,10 +99,11 @@ END $$;
 REVOKE ALL ON FUNCTION queen._is_idle(uuid, text, timestamptz, boolean) FROM PUBLIC;
 
 /*
- * Purpose:     drop what is known of a group's activity on a queue, but for rows that somebody holds.
- * Locks:       the group's rows, SKIP LOCKED.  Isolation: READ COMMITTED.  Volatility: VOLATILE: writes.
- * Bounds:      the rows of one group.  Idempotency: yes.  Raises: nothing.
- * Source:      design 5 (groupIdleSeconds).
+ * Deletes a group's activity rows for a queue, except those locked by other sessions.
+ *
+ * Locks:     the group's rows, SKIP LOCKED.
+ * Isolation: READ COMMITTED.
+ * Bounds:    the rows of one group.
  */
 CREATE OR REPLACE FUNCTION queen._forget_activity(
     p_queue_id uuid,

@@ -1,13 +1,11 @@
 /*
- * Purpose:     note the clock, and a transaction id beside what was noted before: see _mark_clock. Floors stamps when the clock
- *              jumps back, and serves safeTime without activity. Also drops marks older than a day and the member rows of
- *              leases that ended an hour ago.
- * Locks:       rows of marks and leases, SKIP LOCKED.  Isolation: READ COMMITTED.
- * Volatility:  VOLATILE: reads the clock, writes.
- * Bounds:      one row written; at most 1000 old rows of each kind removed.
- * Idempotency: none.
- * Raises:      nothing.
- * Source:      design 3.2 rule 6, design 4 (safeTime).
+ * Records a clock mark (see _mark_clock). Marks are a lower bound for new timestamps if the clock steps back, and
+ * provide the safe time when session activity is not visible. Also deletes marks older than a day and the member rows
+ * of leases that expired over an hour ago.
+ *
+ * Locks:     rows of marks and leases, SKIP LOCKED.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row written; at most 1000 old rows of each kind removed.
  */
 CREATE OR REPLACE FUNCTION queen.log_mark_clock_v1() RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
@@ -28,25 +26,25 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_mark_clock_v1() IS
-'Note the clock, and a transaction id beside the readings noted before; called every two seconds by the settle loop and by run_maintenance_v1.';
+'Records the current time, so that message timestamps and the safe time remain correct if the clock steps back. '
+'Servers call it every two seconds, and run_maintenance_v1 on every run.';
 REVOKE ALL ON FUNCTION queen.log_mark_clock_v1() FROM PUBLIC;
 
 /*
- * Purpose:     note the clock in a new mark, without an id as yet (the largest there is), and give the marks that are there
- *              already an id that is drawn now. So whoever reads a mark with an id knows: every transaction with a later id
- *              could see the mark when it stamped, and honours it, whatever the clock did since. An id drawn together with the
- *              reading would not do: while its own transaction runs nobody sees the mark, and a clock that steps back just then
- *              lets a push with a later id stamp below it. Not so of a push above READ COMMITTED, whose snapshot may be older than the
- *              mark and its id later: when the clock steps back while such a transaction is open, its stamp may lie below the mark.
- *              A mark by_search is no sign that somebody settles heads.
- * Locks:       the newest marks without an id, FOR UPDATE SKIP LOCKED.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: reads the clock, writes. The id is drawn by the row locks, after the snapshot that sees the marks; in a
- *              transaction that has one already it would be older than they may be, so there none is given.
- * Bounds:      one row written, and the newest ten looked at.
- * Idempotency: none.
- * Raises:      nothing.
- * Source:      design 3.2 rule 6, design 4 (safeTime), C-40.
+ * Inserts a clock mark with a placeholder transaction id (the maximum xid8) and assigns the current transaction id to
+ * earlier marks that have none. Every transaction with a later id than a mark's could see that mark, so its
+ * timestamps are not below it, whatever the clock has done since.
+ *
+ * Assigning the id together with the time would be wrong: the mark is invisible until commit, and if the clock
+ * stepped back meanwhile, a push with a later id could use an earlier timestamp. The row locks allocate the id after
+ * the snapshot that sees the marks. A transaction that already has an id assigns none, because it may predate them.
+ *
+ * The guarantee does not cover a push above READ COMMITTED that is open while the clock steps back: its snapshot may
+ * be older than the mark and its id later. A mark with by_search set does not indicate that the settler is running.
+ *
+ * Locks:     the newest marks without an id, FOR UPDATE SKIP LOCKED.
+ * Isolation: READ COMMITTED.
+ * Bounds:    inserts one row and reads the newest ten.
  */
 CREATE OR REPLACE FUNCTION queen._mark_clock(p_by_search boolean DEFAULT false) RETURNS timestamptz
 LANGUAGE plpgsql VOLATILE AS $$

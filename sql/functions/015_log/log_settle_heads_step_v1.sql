@@ -1,12 +1,10 @@
 /*
- * Purpose:     write the head of quiet partitions back to their rows, so that readers need no tail probe.
- * Locks:       partition rows, FOR NO KEY UPDATE SKIP LOCKED, ascending id: never waits, so order cannot deadlock.
- * Isolation:   READ COMMITTED only: the tail must be read after the lock.
- * Volatility:  VOLATILE: writes.
- * Bounds:      at most p_max_rows partitions (500) that were quiet for p_quiet_seconds (3).
- * Idempotency: yes.
- * Raises:      QN400 at another isolation level.
- * Source:      design 3.2 rule 3.
+ * Copies the head of idle partitions to their partition rows, which saves readers a segment lookup.
+ *
+ * Locks:     partition rows FOR NO KEY UPDATE SKIP LOCKED; never waits, so it cannot deadlock.
+ * Isolation: READ COMMITTED only: the last segment must be read after the lock.
+ * Bounds:    p_max_rows partitions (at most 500) with no write for p_quiet_seconds.
+ * Raises:    QN400 at another isolation level.
  */
 CREATE OR REPLACE FUNCTION queen.log_settle_heads_step_v1(
     p_max_rows integer DEFAULT 500,
@@ -42,15 +40,16 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_settle_heads_step_v1(integer, integer, timestamptz) IS
-'One bounded step that writes back the head of partitions nobody pushes to; answers how many and whether none is left.';
+'Copies the head of idle partitions to their partition rows, which saves readers a segment lookup. Processes one '
+'batch and returns its size; repeat until done is true.';
 REVOKE ALL ON FUNCTION queen.log_settle_heads_step_v1(integer, integer, timestamptz) FROM PUBLIC;
 
 /*
- * Purpose:     settle one partition whose row the caller has locked in an earlier statement: read the tail, write it back.
- * Locks:       none of its own.  Isolation: READ COMMITTED.
- * Volatility:  VOLATILE: writes; the tail is read in a statement after the lock.
- * Bounds:      one tail probe, one update.  Idempotency: yes.  Raises: nothing.
- * Source:      design 3.2 rules 1 and 3; also for whoever removes the last segment of a partition.
+ * Copies a partition's head from its last segment to the partition row.
+ *
+ * Locks:     the caller must have locked the partition row in an earlier statement.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one index lookup and one update.
  */
 CREATE OR REPLACE FUNCTION queen._settle_head(p_partition_id uuid) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

@@ -1,16 +1,12 @@
 /*
- * Purpose:     move the start of a partition's log up to p_new_start: what is below becomes invisible at once. The caller
- *              holds the partition row by an earlier statement. When nothing is left the head is settled here, since no
- *              segment carries it any more. What compaction had removed of the prefix is no part of the log any more
- *              either, so removed_frames and removed_bytes go down by it.
- * Locks:       none of its own.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      two key probes, one update; after compaction a walk over the segments that go. Rows below the start are
- *              deleted by _reclaim_prefix, outside of the lock.
- * Idempotency: yes: the start never moves back, nor past the head, nor into a segment.
- * Raises:      nothing.
- * Source:      design 3.2 rules 3, 5 and 7, design 5 item 1, T-1, T-9, T-10.
+ * Advances a partition's log start to p_new_start, which hides everything below it. The start never moves back, past
+ * the head or into a segment. If no segment remains, the head is saved in the partition row. removed_frames and
+ * removed_bytes decrease by what compaction had removed from the hidden segments. _reclaim_prefix deletes the rows
+ * later, outside the lock.
+ *
+ * Locks:     the caller must have locked the partition row in an earlier statement.
+ * Isolation: READ COMMITTED.
+ * Bounds:    two index lookups and one update; after compaction, also a scan of the hidden segments.
  */
 CREATE OR REPLACE FUNCTION queen._move_log_start(
     p_partition_id uuid,

@@ -1,14 +1,11 @@
 /*
- * Purpose:     delete rows of a partition that nobody reads any more, oldest first: segments below the start of the log, hash
- *              rows below txns_start. The partition notes how far that came, so that the next call begins there.
- * Locks:       the rows deleted; the partition row only when it is free: whoever deletes the partition holds it while waiting
- *              for those rows.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows rows.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      design 3.2 rule 5, I-10, R-24.
+ * Deletes a partition's hidden rows, oldest first: segments below log_start or hash rows below txns_start. Records
+ * its progress in the partition row.
+ *
+ * Locks:     the deleted rows, then the partition row SKIP LOCKED, because a session that deletes the partition holds
+ *            that row while it waits for the others.
+ * Isolation: READ COMMITTED.
+ * Bounds:    p_max_rows rows.
  */
 CREATE OR REPLACE FUNCTION queen._reclaim_below(
     p_table regclass,
@@ -24,7 +21,7 @@ DECLARE
     v_start bigint;
     v_rows integer;
 BEGIN
-    -- Dynamic, since both kinds of rows are taken away alike: only the table and the two columns of the partition differ.
+    -- Dynamic SQL, because the two cases differ only in the table and two partition columns.
     EXECUTE format(
         'SELECT max(x.done_to), max(x.base_offset), max(x.start), count(*)
          FROM (
@@ -48,7 +45,7 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._reclaim_below(regclass, text, text, uuid, integer) FROM PUBLIC;
 
--- Segments below the start of the log.
+-- Deletes segments below log_start.
 CREATE OR REPLACE FUNCTION queen._reclaim_prefix(
     p_partition_id uuid,
     p_max_rows integer
@@ -58,7 +55,7 @@ LANGUAGE sql VOLATILE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._reclaim_prefix(uuid, integer) FROM PUBLIC;
 
--- Hash rows below txns_start.
+-- Deletes hash rows below txns_start.
 CREATE OR REPLACE FUNCTION queen._reclaim_hashes(
     p_partition_id uuid,
     p_max_rows integer

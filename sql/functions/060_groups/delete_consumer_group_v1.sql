@@ -1,14 +1,11 @@
 /*
- * Purpose:     forget a consumer group: its cursors, and with p_delete_metadata its registration, on one queue or on all.
- *              The next pop begins anew, as a new group, or where the kept registration says.
- * Locks:       for each queue, by id, the advisory locks of (queue, group); then the registrations; then the cursors,
- *              partitions ascending. Waits for acks and pops that hold a cursor, 5 s at most.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row a partition; without a queue a key probe a partition of the tenant.
- * Idempotency: yes: deleting what is not there answers zeros.
- * Raises:      QN400 for bad names or another isolation level; 55P03 when somebody holds a cursor for 5 s.
- * Source:      A-37, O-12, http-api 4.7, F085.
+ * Deletes a consumer group from one queue or from all queues.
+ *
+ * Locks:     the (queue, group) advisory locks in queue id order; the registrations; then the cursors in partition id
+ *            order. Waits up to 5 s for a pop or ack that holds a cursor.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    one row per partition; without p_queue, one index lookup per partition of the tenant.
+ * Raises:    QN400 for an invalid name or another isolation level; 55P03 if a cursor stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.delete_consumer_group_v1(
     p_group text,
@@ -50,7 +47,8 @@ BEGIN
         WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
           AND (m.queue_id = ANY (v_queue_ids) OR (p_queue IS NULL AND m.queue_id IS NULL));
     ELSE
-        -- A registration at new gave every partition a cursor. Now they are gone, and only its time tells old from new.
+        -- Mode new relies on the cursors created at registration. Without them, only the registration time separates
+        -- old messages from new ones.
         UPDATE queen.consumer_groups_metadata m SET subscription_mode = 'timestamp'
         WHERE m.queue_id = ANY (v_queue_ids) AND m.consumer_group = p_group AND m.subscription_mode = 'new';
     END IF;
@@ -73,5 +71,7 @@ BEGIN
         'success', true, 'consumerGroup', p_group, 'deletedPartitions', v_count, 'metadataDeleted', v_whole);
 END $$;
 COMMENT ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid) IS
-'Forget a consumer group on a queue, or on every queue: its cursors and, unless told otherwise, its subscription. If it pops again it begins as a new group.';
+'Deletes a consumer group from one queue or from all queues. Its next pop starts as a new group. If p_delete_metadata '
+'is false, only the cursors are deleted and the group restarts from its stored subscription. Deleting an unknown '
+'group is not an error.';
 REVOKE ALL ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid) FROM PUBLIC;

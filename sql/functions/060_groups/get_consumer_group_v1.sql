@@ -1,12 +1,9 @@
 /*
- * Purpose:     where one group stands on each partition it has a cursor on, by queue.
- * Locks:       none.
- * Isolation:   any; one statement.
- * Volatility:  VOLATILE: ages and leases are of this moment.
- * Bounds:      as _group_standing, for one group.
- * Idempotency: reads only.
- * Raises:      QN400 for a bad name; nothing for an unknown group, which is an empty object.
- * Source:      http-api 4.7.
+ * Returns a consumer group's lag, consumed count and lease state for each partition where it has a cursor.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    as _group_standing, for one group.
+ * Raises:    QN400 for an invalid name.
  */
 CREATE OR REPLACE FUNCTION queen.get_consumer_group_v1(
     p_group text,
@@ -41,5 +38,6 @@ BEGIN
         ) d);
 END $$;
 COMMENT ON FUNCTION queen.get_consumer_group_v1(text, uuid) IS
-'One consumer group in detail: on each partition of each queue its lag, what it has consumed, and whether a lease is live.';
+'Returns a consumer group''s lag, consumed count and lease state for each partition where it has a cursor. The result '
+'is a JSON object keyed by queue, and is empty for an unknown group.';
 REVOKE ALL ON FUNCTION queen.get_consumer_group_v1(text, uuid) FROM PUBLIC;

@@ -1,13 +1,10 @@
 /*
- * Purpose:     where every group of a tenant stands on every partition: one row a cursor, and one a partition of a registered
- *              queue that the group has not touched yet (it owes all of it).
- * Locks:       none.  Isolation: any; one statement, so every number is of one moment.
- * Volatility:  STABLE.
- * Bounds:      partitions x groups of the tenant, a key probe of segments where the head is not settled, two where
- *              something is owed.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      C-24 (the same lag as depth shows), S-17, F123.
+ * Returns the lag of a tenant's groups: one row per cursor, plus one per partition that a registered group has not
+ * read yet, where all messages are pending.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    partitions x groups of the tenant; one segment lookup per unsettled partition and two per lagging
+ *            cursor.
  */
 CREATE OR REPLACE FUNCTION queen._group_standing(
     p_tenant_id uuid,
@@ -47,7 +44,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._group_standing(uuid, text) FROM PUBLIC;
 
--- Whole seconds since a time, never negative; 0 for none.
+-- Returns the whole seconds since p_at, or 0 if it is NULL or in the future.
 CREATE OR REPLACE FUNCTION queen._age_seconds(p_at timestamptz) RETURNS bigint
 LANGUAGE sql VOLATILE AS $$
     SELECT coalesce(floor(greatest(extract(epoch FROM clock_timestamp() - queen._shown_time(p_at)), 0)), 0)::bigint

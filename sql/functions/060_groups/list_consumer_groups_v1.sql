@@ -1,12 +1,9 @@
 /*
- * Purpose:     every consumer group with its backlog, one object a (group, queue).
- * Locks:       none.
- * Isolation:   any; one statement.
- * Volatility:  VOLATILE: ages are of this moment.
- * Bounds:      as _group_standing.
- * Idempotency: reads only.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      http-api 4.7, E-34.
+ * Returns the consumer groups as JSON, one entry per group and queue.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    as _group_standing.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_consumer_groups_v1(
     p_tenant_id uuid DEFAULT NULL
@@ -53,5 +50,6 @@ SET jit = off AS $$
     LEFT JOIN registered r ON r.queue_id = g.queue_id AND r.consumer_group = g.consumer_group
 $$;
 COMMENT ON FUNCTION queen.list_consumer_groups_v1(uuid) IS
-'Every consumer group, once for each queue: how many partitions it follows, how far it is behind in messages and seconds, and how it subscribed.';
+'Returns the consumer groups as JSON, one entry per group and queue. Each entry has the partition count, the lag in '
+'messages and seconds, and the subscription.';
 REVOKE ALL ON FUNCTION queen.list_consumer_groups_v1(uuid) FROM PUBLIC;

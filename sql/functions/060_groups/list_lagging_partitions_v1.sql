@@ -1,12 +1,10 @@
 /*
- * Purpose:     the partitions on which a group is behind by a time at least, the longest lag first.
- * Locks:       none.
- * Isolation:   any; one statement.
- * Volatility:  VOLATILE: ages are of this moment.
- * Bounds:      as _group_standing.
- * Idempotency: reads only.
- * Raises:      QN400 for a negative lag; QN403 when a tenant is named without the right to.
- * Source:      http-api 4.7.
+ * Returns the partitions where a group's oldest unconsumed message is at least p_min_lag_seconds old, longest lag
+ * first.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    as _group_standing.
+ * Raises:    QN400 for a negative lag; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_lagging_partitions_v1(
     p_min_lag_seconds integer DEFAULT 3600,
@@ -43,5 +41,6 @@ BEGIN
         WHERE s.age >= p_min_lag_seconds);
 END $$;
 COMMENT ON FUNCTION queen.list_lagging_partitions_v1(integer, uuid) IS
-'Partitions on which a consumer group has left a message unfinished for this many seconds, the longest first.';
+'Returns the partitions where a group''s oldest unconsumed message is at least p_min_lag_seconds old, longest lag '
+'first.';
 REVOKE ALL ON FUNCTION queen.list_lagging_partitions_v1(integer, uuid) FROM PUBLIC;

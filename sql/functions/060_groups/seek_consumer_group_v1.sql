@@ -1,17 +1,14 @@
 /*
- * Purpose:     move the cursors of a group, forwards or back: on one partition or on all of a queue, to the end or to a time.
- *              Nothing else moves a cursor back. Live leases end, counters of retries and attempts start anew; a late ack
- *              finds its lease gone. The cursor is made where there is none.
- * Locks:       the advisory locks of (queue, group), which keep off registration, whoever raises the floor, and first
- *              contacts; the queue row FOR KEY SHARE; partitions without a cursor FOR KEY SHARE, ids ascending; then the
- *              cursors, ids ascending. Waits for acks and pops that hold a cursor, 5 s at most.
- * Isolation:   READ COMMITTED only: heads are read after the cursors are locked.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row a partition of the queue; for a time also a walk along the key from the log start to it.
- * Idempotency: to a time yes; to the end it is the end of now.
- * Raises:      QN400 for bad names, neither end nor time, a time that cannot be read; QN404 for an unknown queue or
- *              partition, or a queue without partitions; 55P03 when somebody holds a cursor for 5 s.
- * Source:      A-36, O-12, O-15, http-api 4.7.
+ * Moves a group's cursors, creating missing ones. No other function moves a cursor backward. Ends active leases, so a
+ * late ack is rejected, and resets the retry and attempt counters.
+ *
+ * Locks:     the (queue, group) advisory locks, which exclude registration, scan watermark updates and cursor
+ *            creation; the queue row FOR KEY SHARE; partitions without a cursor FOR KEY SHARE in id order; then the
+ *            cursors in id order.
+ * Isolation: READ COMMITTED only: heads are read after the cursors are locked.
+ * Bounds:    one row per partition; for a timestamp, also an index scan from the log start to that time.
+ * Raises:    QN400 for an invalid name or timestamp, or if no target is given; QN404 for an unknown queue or
+ *            partition, or a queue without partitions; 55P03 if a cursor stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.seek_consumer_group_v1(
     p_queue text,
@@ -69,16 +66,17 @@ BEGIN
         'seekToEnd', v_since IS NULL, 'targetTimestamp', queen._utc_ms(v_since), 'partitionsUpdated', v_count);
 END $$;
 COMMENT ON FUNCTION queen.seek_consumer_group_v1(text, text, boolean, text, text, uuid) IS
-'Move a consumer group to the end of a queue (or of one partition), or to just before the first messages stored at or after a time. Leases end, and what was in flight may come again.';
+'Moves a consumer group to the end of a queue or partition, or to the first message stored at or after a timestamp. '
+'Active leases end, so messages in flight may be delivered again.';
 REVOKE ALL ON FUNCTION queen.seek_consumer_group_v1(text, text, boolean, text, text, uuid) FROM PUBLIC;
 
 /*
- * Purpose:     the move itself; p_since NULL is the end, p_partition NULL every partition. Answers how many there are.
- * Locks:       as seek_consumer_group_v1.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      as seek_consumer_group_v1.  Idempotency: as there.  Raises: 55P03.
- * Source:      A-36.
+ * Moves the cursors and returns their number. A NULL p_since means the end; a NULL p_partition means all partitions.
+ *
+ * Locks:     as seek_consumer_group_v1.
+ * Isolation: READ COMMITTED.
+ * Bounds:    as seek_consumer_group_v1.
+ * Raises:    55P03.
  */
 CREATE OR REPLACE FUNCTION queen._seek(
     p_queue_id uuid,
@@ -99,7 +97,7 @@ BEGIN
         SELECT p.id FROM queen.log_partitions p
         WHERE p.queue_id = p_queue_id AND (p_partition IS NULL OR p.name = p_partition)
         ORDER BY p.id);
-    -- A cursor that is missing is made under the lock of its partition, or it could outlive it.
+    -- Create missing cursors under the partition lock, so that they cannot outlive the partition.
     INSERT INTO queen.log_consumers (partition_id, consumer_group)
     SELECT l.id, p_group
     FROM (
@@ -126,8 +124,9 @@ BEGIN
     FROM queen.partition_head h
     WHERE h.id = ANY (v_ids) AND c.partition_id = h.id AND c.consumer_group = p_group;
     GET DIAGNOSTICS v_count = ROW_COUNT;
-    -- What is owed again may lie below the floor: all of it is searched anew, or the one partition is held. At the end
-    -- nothing is owed but what was not visible before the heads were read.
+    -- Messages that are pending again may be below the scan watermark, so reset it, or add the single partition to
+    -- its held list. After a seek to the end, only messages that were not visible when the heads were read are
+    -- pending.
     IF p_partition IS NOT NULL THEN
         UPDATE queen.consumer_watermarks w SET held = ARRAY(SELECT DISTINCT x.id FROM unnest(w.held || v_ids) x (id))
         WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;

@@ -1,14 +1,11 @@
 /*
- * Purpose:     move the stored subscription of a group on every queue it registered on: where cursors begin that do not exist
- *              yet. From then on the mode is timestamp, or the time would not be read. No cursor moves, and no floor:
- *              a partition without a cursor counts as owed, and stays in the search.
- * Locks:       the registration rows of the group, by id.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row a queue.
- * Idempotency: yes.
- * Raises:      QN400 for a bad name, an empty time or one that cannot be read; 55P03 when somebody holds a row for 5 s.
- * Source:      http-api 4.7, O-12, O-16.
+ * Sets a group's subscription time on all its queues, and the mode to timestamp so that the time is used. Cursors and
+ * scan watermarks are unchanged: a partition without a cursor counts as pending and is still scanned.
+ *
+ * Locks:     the registration rows of the group, by id.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    one row per queue.
+ * Raises:    QN400 for an invalid name or a missing or invalid timestamp; 55P03 if a row stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.update_subscription_v1(
     p_group text,
@@ -43,15 +40,14 @@ BEGIN
         'rowsUpdated', v_rows);
 END $$;
 COMMENT ON FUNCTION queen.update_subscription_v1(text, text, uuid) IS
-'Change the instant from which a consumer group reads partitions that it has not touched yet, on every queue where it is registered. Cursors stay: use seek_consumer_group_v1 to move them.';
+'Sets the time from which a consumer group starts in partitions that it has not read yet. Applies to every queue '
+'where the group is registered. Use seek_consumer_group_v1 to move existing cursors.';
 REVOKE ALL ON FUNCTION queen.update_subscription_v1(text, text, uuid) FROM PUBLIC;
 
 /*
- * Purpose:     a time as people write it; without a zone it is UTC in the functions that use this.
- * Locks:       none.  Isolation: any.  Volatility: STABLE: "now" is the transaction's.
- * Bounds:      none.  Idempotency: yes.
- * Raises:      QN400 naming the field, when it is empty, cannot be read, or is infinite.
- * Source:      http-api 4.7, F141.
+ * Parses a timestamp. Callers set the time zone to UTC, which applies to input without a zone.
+ *
+ * Raises:    QN400, naming the field, if the text is empty, invalid or infinite.
  */
 CREATE OR REPLACE FUNCTION queen._parse_time(
     p_text text,

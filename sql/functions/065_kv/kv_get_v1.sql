@@ -1,12 +1,8 @@
 /*
- * Purpose:     one small stored value of the caller's tenant, by namespace and key. No row when there is none or it ended.
- * Locks:       none.
- * Isolation:   any.
- * Volatility:  VOLATILE: reads the clock, for values that end.
- * Bounds:      one key probe.
- * Idempotency: reads only.
- * Raises:      QN400 for a namespace or key that none can have (detail: namespace or key); QN403 for a foreign tenant.
- * Source:      E-40, R-44.
+ * Returns the value stored under a namespace and key, or no row if it is missing or has expired.
+ *
+ * Bounds:    one index lookup.
+ * Raises:    QN400 for an invalid namespace or key; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.kv_get_v1(
     p_namespace text,
@@ -24,14 +20,13 @@ BEGIN
       AND (k.expires_at IS NULL OR k.expires_at > clock_timestamp());
 END $$;
 COMMENT ON FUNCTION queen.kv_get_v1(text, text, uuid) IS
-'Read one small stored value by namespace and key; no row when there is none, or when it ended.';
+'Returns the value stored under a namespace and key, or no row if it is missing or has expired.';
 REVOKE ALL ON FUNCTION queen.kv_get_v1(text, text, uuid) FROM PUBLIC;
 
 /*
- * Purpose:     refuse a namespace or key that breaks the rules.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.  Bounds: the text given.  Idempotency: yes.
- * Raises:      QN400; the detail is namespace or key.
- * Source:      http-api 6.3 (names), design 7.
+ * Validates a namespace and key.
+ *
+ * Raises:    QN400; the detail is namespace or key.
  */
 CREATE OR REPLACE FUNCTION queen._check_kv_name(
     p_namespace text,

@@ -1,14 +1,12 @@
 /*
- * Purpose:     store one small value of the caller's tenant under a namespace and key, over what is there. With
- *              p_ttl_seconds it ends so many seconds from now, else never.
- * Locks:       the value's row; first in the lock order, so call it before anything else of ours in a transaction.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row; a value of at most 64 KiB as text.
- * Idempotency: yes, but for the version.
- * Raises:      QN400 for a namespace, key or p_ttl_seconds out of bounds, or no value (the detail names it); QN413 for a
- *              larger value; QN403 for a foreign tenant; 55P03 when somebody holds the row for 5 s.
- * Source:      E-40, L-1, R-44.
+ * Stores a JSON value of up to 64 KiB under a namespace and key, replacing any existing value.
+ *
+ * Locks:     the value's row. It comes first in the lock order, so call this before other Regent functions in a
+ *            transaction.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row; a value of at most 64 KiB as text.
+ * Raises:    QN400 for an invalid namespace, key or p_ttl_seconds, or a NULL value; QN413 for a larger value; QN403
+ *            if the session may not act for the given tenant; 55P03 if the row stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.kv_put_v1(
     p_namespace text,
@@ -38,5 +36,6 @@ BEGIN
     RETURNING k.namespace, k.key, k.value, k.version, k.expires_at, k.updated_at;
 END $$;
 COMMENT ON FUNCTION queen.kv_put_v1(text, text, jsonb, integer, uuid) IS
-'Store one small value under a namespace and key, for good or for p_ttl_seconds; answers it with its version, which only tells whether it changed.';
+'Stores a JSON value of up to 64 KiB under a namespace and key, replacing any existing value. It expires after '
+'p_ttl_seconds, or by default never. Returns the value with its version, which only indicates whether it has changed.';
 REVOKE ALL ON FUNCTION queen.kv_put_v1(text, text, jsonb, integer, uuid) FROM PUBLIC;

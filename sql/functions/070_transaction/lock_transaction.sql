@@ -1,16 +1,14 @@
 /*
- * Purpose:     create what a transaction pushes to, then lock every partition that it touches, in the one order: those it
- *              pushes to, and weakly those whose messages it acknowledges. An ack needs no partition, but a queue delete
- *              goes from each partition to its cursors, so a transaction that held a partition and then waited for a
- *              cursor of another one could meet it half way. The weak lock stands in nobody's way but a delete's.
- * Locks:       missing queues and partitions as _provision; then partitions by id ascending, FOR NO KEY UPDATE where
- *              something is pushed, FOR KEY SHARE where something is only acknowledged.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: locks, and creates.
- * Bounds:      the partitions of the call.
- * Idempotency: yes.
- * Raises:      as _provision; 40001 when a queue or a partition that is pushed to was removed meanwhile.
- * Source:      A-31, design 3.3, L-2, L-8.
+ * Creates the queues and partitions that a transaction pushes to, then locks all partitions that it touches. An ack
+ * alone needs no partition lock, but queue deletion locks a partition before its cursors and could deadlock with a
+ * transaction that holds one partition and waits for a cursor of another. FOR KEY SHARE prevents this without
+ * blocking pushes.
+ *
+ * Locks:     missing queues and partitions as _provision; then partitions in id order, FOR NO KEY UPDATE for pushes
+ *            and FOR KEY SHARE for acks only.
+ * Isolation: READ COMMITTED.
+ * Bounds:    the partitions of the call.
+ * Raises:    as _provision; 40001 if a target queue or partition is deleted concurrently.
  */
 CREATE OR REPLACE FUNCTION queen._lock_transaction(
     p_queues text[],
@@ -33,7 +31,7 @@ BEGIN
             PERFORM queen._raise('40001', 'a queue was deleted meanwhile; retry the call');
         END IF;
     END IF;
-    -- A loop, so that partitions are locked in id order whatever the plan (set-based forms deadlocked).
+    -- A loop guarantees id order under any plan; a set-based statement can deadlock.
     FOR r IN
         SELECT u.id, bool_or(u.pushed) AS pushed
         FROM (SELECT i AS id, true AS pushed FROM unnest(v_ids) i UNION ALL SELECT i, false FROM unnest(p_ack_partition_ids) i) u

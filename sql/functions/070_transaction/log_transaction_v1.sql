@@ -1,18 +1,17 @@
 /*
- * Purpose:     pushes and acks of any queues, all or nothing, the face for servers: push groups as in log_push_v1, ack groups
- *              as in log_ack_v1. Answers one row a pushed item and one row an ack, or raises, and then nothing happened.
- * Locks:       missing queues by name, missing partitions, then every partition touched by id ascending (pushed to: FOR NO
- *              KEY UPDATE; only acknowledged: FOR KEY SHARE), then consumer rows in (partition, group) order. With
- *              p_lock_timeout_ms no wait is longer, until the end of the surrounding transaction.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE: writes.
- * Bounds:      the call given.
- * Idempotency: by transaction id inside the dedup window: a second call is refused as a duplicate. Without ids on the pushes
- *              an ack whose lease is over refuses it.
- * Raises:      QN400 as log_push_v1 and log_ack_v1, or for another isolation level; 23505 'QDUP: ...' when a pushed id is there
- *              already; QN409 'QTXN: ...' when an ack cannot be carried out (detail of both: the item); QN409 when a queue
- *              is encrypted and its group is not, or p_sealed says of it what it is not (detail: p_sealed[g]); 40001 when a partition was removed meanwhile; 55P03 after p_lock_timeout_ms.
- * Source:      A-30..A-35, http-api 3.5, design 3.3.
+ * Atomically pushes and acknowledges messages across any queues, partitions and groups. A repeated call fails as a
+ * duplicate if its pushes have transaction ids within the deduplication window; without ids, it fails on an ack whose
+ * lease has ended.
+ *
+ * Locks:     missing queues in name order; missing partitions; all touched partitions in id order (see
+ *            _lock_transaction); then cursors in (partition, group) order. p_lock_timeout_ms limits each wait until
+ *            the surrounding transaction ends.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    the items of the call.
+ * Raises:    QN400 as log_push_v1 and log_ack_v1, or at another isolation level; 23505 'QDUP: ...' for a duplicate
+ *            transaction id and QN409 'QTXN: ...' for a rejected ack, both with the item as detail; QN409 if a
+ *            group's encryption does not match its queue or p_sealed (detail: p_sealed[g]); 40001 if a partition is
+ *            deleted concurrently; 55P03 after p_lock_timeout_ms.
  */
 CREATE OR REPLACE FUNCTION queen.log_transaction_v1(
     p_queues text[],
@@ -68,8 +67,7 @@ BEGIN
                 CASE WHEN p_producer_sub IS NOT NULL THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed),
             p_counts);
     END IF;
-    -- Only now: what is said of another tenant's partition must not come before what is said of the pushes, as with
-    -- one that is not there.
+    -- Check ownership after the pushes, so that another tenant's partition and a missing one fail at the same point.
     SELECT (SELECT coalesce(sum(c), 0) FROM unnest(p_ack_counts[1 : u.ord - 1]) c), u.owned IS NULL INTO v_foreign, v_hidden
     FROM (SELECT w.id, w.ord, queen._owns_partition(v_tenant, w.id) AS owned FROM unnest(p_ack_partition_ids) WITH ORDINALITY w (id, ord)) u
     WHERE u.owned IS NOT TRUE
@@ -81,8 +79,9 @@ BEGIN
     RETURN QUERY SELECT * FROM queen._transaction_acks(p_ack_partition_ids, p_ack_groups, p_ack_lease_ids, p_ack_counts,
         p_ack_transaction_ids, p_ack_statuses, p_ack_errors, p_required_leases, p_require_lease);
 END $$;
-COMMENT ON FUNCTION queen.log_transaction_v1(text[], text[], integer[], text[], text[], uuid[], text[], text[], integer[], text[], text[], text[],
-    text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text) IS
-'Push messages and acknowledge others, of any queues, partitions and groups, all or nothing: an error means that nothing happened.';
+COMMENT ON FUNCTION queen.log_transaction_v1(text[], text[], integer[], text[], text[], uuid[], text[], text[],
+    integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text) IS
+'Atomically pushes and acknowledges messages across any queues, partitions and groups. Arguments are grouped as in '
+'log_push_v1 and log_ack_v1. Returns one row per push or ack item. If it raises an error, nothing has changed.';
 REVOKE ALL ON FUNCTION queen.log_transaction_v1(text[], text[], integer[], text[], text[], uuid[], text[], text[], integer[], text[], text[], text[],
     text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text) FROM PUBLIC;

@@ -1,15 +1,13 @@
 /*
- * Purpose:     carry out the acks of a transaction, one row an item. What an ack alone would refuse item by item undoes
- *              everything here, but for what the cursor has passed: completed is a noop then, and a signal answers success
- *              false. A group without a lease id takes the cursor's holder when the call names any lease at all, else the one
- *              lease that it requires, else none.
- * Locks:       consumer rows in (partition, group) order, FOR UPDATE.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      the items of the call; see _resolve_ids.
- * Idempotency: what is below the cursor stays.
- * Raises:      QN409 'QTXN: ...', detail: the item, as p_ack_transaction_ids[k] from 0.
- * Source:      A-31..A-34, http-api 3.5, T-7.
+ * Applies the acks of a transaction and returns one row per item. A rejected ack aborts the call, unless the cursor
+ * has already passed the message: then completed is a no-op and any other status returns success false. If the call
+ * names any lease, a group without a lease id uses the cursor's current lease, or failing that the only required
+ * lease.
+ *
+ * Locks:     consumer rows in (partition, group) order, FOR UPDATE.
+ * Isolation: READ COMMITTED.
+ * Bounds:    the items of the call; see _resolve_ids.
+ * Raises:    QN409 'QTXN: ...' with detail p_ack_transaction_ids[k], k counted from 0.
  */
 CREATE OR REPLACE FUNCTION queen._transaction_acks(
     p_partition_ids uuid[],
@@ -42,7 +40,7 @@ BEGIN
         WHERE u.cnt > 0
         ORDER BY u.id, u.grp COLLATE "C", u.ord
     LOOP
-        -- Lock first, look later: the holder is read under the lock.
+        -- Lock the cursor before reading its lease holder.
         PERFORM FROM queen.log_consumers c WHERE c.partition_id = r_grp.id AND c.consumer_group = r_grp.grp FOR UPDATE;
         v_lease := nullif(r_grp.lease, '');
         IF v_lease IS NULL AND v_named THEN

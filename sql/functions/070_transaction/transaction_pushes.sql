@@ -1,12 +1,10 @@
 /*
- * Purpose:     one row an item that a transaction pushed, in order of the items. A repeat inside the call has the id and
- *              offset of its first; an id that was there before, or a group that is refused, undoes everything.
- * Locks:       none.  Isolation: any.  Volatility: VOLATILE: raises.
- * Bounds:      the items of the call.
- * Idempotency: yes.
- * Raises:      23505 'QDUP: ...', detail: the item, as p_transaction_ids[k] from 0; QN409 of a group whose payloads must be sealed,
- *              or must not, detail: p_sealed[g].
- * Source:      A-33, http-api 3.5.
+ * Expands the push results of a transaction to one row per item, in input order. A duplicate within the call gets the
+ * id and offset of its first occurrence. A previously stored id or a rejected group aborts the call.
+ *
+ * Bounds:    the items of the call.
+ * Raises:    23505 'QDUP: ...' with detail p_transaction_ids[k], k counted from 0; QN409 with detail p_sealed[g] for
+ *            an encryption mismatch.
  */
 CREATE OR REPLACE FUNCTION queen._transaction_pushes(
     p_rows queen.push_row[],
@@ -20,7 +18,7 @@ BEGIN
     IF FOUND THEN
         PERFORM queen._raise(r_bad.code, r_bad.error, format('p_sealed[%s]', r_bad.grp));
     END IF;
-    -- A repeat of this call lies among what the call stored; whatever lies below was there before.
+    -- A duplicate within this call points at an offset that the call stored. A lower offset existed before.
     SELECT (SELECT coalesce(sum(c), 0) FROM unnest(p_counts[1 : r.grp]) c) + u.item AS item INTO r_bad
     FROM unnest(p_rows) r
     CROSS JOIN LATERAL unnest(r.items, r.item_offsets) u (item, off)

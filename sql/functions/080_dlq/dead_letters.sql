@@ -1,11 +1,7 @@
 /*
- * Purpose:     the dead letters a tenant may see: those whose queue is there. One place for the join, inlined.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      what the caller's filter leaves; never called without one.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      E-5, F073, F075.
+ * Returns the dead letters of a tenant's live queues. The function is inlined.
+ *
+ * Bounds:    depends on the caller's filter; always supply one.
  */
 CREATE OR REPLACE FUNCTION queen._dead_letters(p_tenant_id uuid) RETURNS SETOF queen.dead_letter_row
 LANGUAGE sql STABLE AS $$
@@ -19,9 +15,9 @@ $$;
 REVOKE ALL ON FUNCTION queen._dead_letters(uuid) FROM PUBLIC;
 
 /*
- * Purpose:     ids of the dead letters of one message, newest first.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.  Bounds: one index probe.
- * Idempotency: reads only.  Raises: nothing.  Source: spec 4.8.
+ * Returns the ids of a message's dead letters, newest first.
+ *
+ * Bounds:    one index lookup.
  */
 CREATE OR REPLACE FUNCTION queen._letters_of(
     p_partition_id uuid,

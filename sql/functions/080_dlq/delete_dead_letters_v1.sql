@@ -1,13 +1,11 @@
 /*
- * Purpose:     delete dead letters of a queue, at most p_max_rows of them; call it until it answers less. One that a
- *              replay holds is waited for, and counts only when it is still there.
- * Locks:       the dead letters, FOR UPDATE in (partition, id) order, under a lock_timeout of 5 s.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows rows (at most 10000).
- * Idempotency: yes: a second call answers 0.
- * Raises:      QN400 for p_max_rows below 1 or a missing queue; 55P03 when a replay holds one longer than 5 s.
- * Source:      spec 4.9 (DELETE /api/v1/dlq).
+ * Deletes a batch of dead letters of a queue or consumer group and returns the count. Waits for a dead letter that is
+ * being replayed, and counts it only if it still exists afterwards.
+ *
+ * Locks:     the dead letters, FOR UPDATE in (partition, id) order, under a lock_timeout of 5 s.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    p_max_rows rows (at most 10000).
+ * Raises:    QN400 for p_max_rows below 1 or a NULL queue; 55P03 if a row stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.delete_dead_letters_v1(
     p_queue text,
@@ -34,14 +32,16 @@ BEGIN
         LIMIT least(p_max_rows, 10000)));
 END $$;
 COMMENT ON FUNCTION queen.delete_dead_letters_v1(text, text, integer, uuid) IS
-'Delete the dead letters of a queue, or of one of its groups; answers how many. Call it until it answers less than p_max_rows.';
+'Deletes a batch of dead letters of a queue or consumer group and returns the count. Repeat until the count is less '
+'than p_max_rows, which is capped at 10000.';
 REVOKE ALL ON FUNCTION queen.delete_dead_letters_v1(text, text, integer, uuid) FROM PUBLIC;
 
 /*
- * Purpose:     delete dead letters by id, in the one order that all who lock several of them keep.
- * Locks:       the dead letters, FOR UPDATE in (partition, id) order.  Isolation: READ COMMITTED.
- * Volatility:  VOLATILE: writes.  Bounds: the ids given.  Idempotency: yes.  Raises: nothing.
- * Source:      design 3.3.
+ * Deletes dead letters by id. All code that locks several dead letters must use this lock order.
+ *
+ * Locks:     the dead letters, FOR UPDATE in (partition, id) order.
+ * Isolation: READ COMMITTED.
+ * Bounds:    the given ids.
  */
 CREATE OR REPLACE FUNCTION queen._delete_letters(p_ids uuid[]) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$

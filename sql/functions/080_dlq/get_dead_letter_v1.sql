@@ -1,11 +1,7 @@
 /*
- * Purpose:     one dead letter, by its id.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      one row.
- * Idempotency: reads only.
- * Raises:      nothing; no row when there is no such dead letter, or it is another tenant's.
- * Source:      E-32, A-38 (what a server seals before it replays it).
+ * Returns one dead letter by id, or no row if the tenant has none with that id.
+ *
+ * Bounds:    one row.
  */
 CREATE OR REPLACE FUNCTION queen.get_dead_letter_v1(
     p_id uuid,
@@ -17,5 +13,6 @@ BEGIN
     RETURN QUERY SELECT d.* FROM queen._dead_letters(queen._tenant(p_tenant_id)) d WHERE d.id = p_id;
 END $$;
 COMMENT ON FUNCTION queen.get_dead_letter_v1(uuid, uuid) IS
-'Look at one dead letter: what failed, for which group, why, and the payload as it was.';
+'Returns one dead letter by id, or no row if the tenant has none with that id. The row includes the group, the error '
+'and the original payload.';
 REVOKE ALL ON FUNCTION queen.get_dead_letter_v1(uuid, uuid) FROM PUBLIC;

@@ -1,11 +1,8 @@
 /*
- * Purpose:     dead letters, newest first, of one queue, one group or all.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      p_limit rows (at most 1000) after p_offset skipped ones; with a filter, the rows passed over on the way.
- * Idempotency: reads only.
- * Raises:      QN400 for a negative limit or offset.
- * Source:      spec 4.9 (GET /api/v1/dlq), E-32.
+ * Returns dead letters, newest first, optionally for one queue or group.
+ *
+ * Bounds:    p_offset + p_limit rows (p_limit at most 1000), plus the rows that the filters skip.
+ * Raises:    QN400 for a negative limit or offset.
  */
 CREATE OR REPLACE FUNCTION queen.list_dead_letters_v1(
     p_queue text DEFAULT NULL,
@@ -30,13 +27,14 @@ BEGIN
     OFFSET p_offset;
 END $$;
 COMMENT ON FUNCTION queen.list_dead_letters_v1(text, text, integer, integer, uuid) IS
-'Look at dead letters, newest first: what failed, for which group, why, and the payload as it was.';
+'Returns dead letters, newest first, optionally for one queue or group. Each row includes the group, the error and '
+'the original payload.';
 REVOKE ALL ON FUNCTION queen.list_dead_letters_v1(text, text, integer, integer, uuid) FROM PUBLIC;
 
 /*
- * Purpose:     refuse a page that cannot be.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.  Bounds: none.
- * Idempotency: yes.  Raises: QN400, detail: the argument.  Source: design 7.
+ * Rejects a NULL or negative limit or offset.
+ *
+ * Raises:    QN400, detail: the argument.
  */
 CREATE OR REPLACE FUNCTION queen._check_page(
     p_limit integer,

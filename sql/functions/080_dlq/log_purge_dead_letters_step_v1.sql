@@ -1,14 +1,14 @@
 /*
- * Purpose:     one bounded step that removes dead letters older than their queue's deadLetterRetentionSeconds, and counts
- *              them for the queue in dead_letter_removals. A queue that has not set the option loses nothing.
- * Locks:       advisory 737001 shared (whoever holds it exclusively stops every sweep), then the dead letters, SKIP LOCKED:
- *              what a replay holds is left to the next step; then the queue's row of the account.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows dead letters (at most 10000); one key probe a partition of the queues that set the option.
- * Idempotency: yes.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 for p_max_rows below 1. Never on a stored option value.
- * Source:      design 5 (deadLetterRetentionSeconds), I-24, W-4, design 7.
+ * Deletes dead letters older than their queue's deadLetterRetentionSeconds. Counts them per queue in
+ * dead_letter_removals. Queues without the option keep their dead letters.
+ *
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the dead letters SKIP
+ *            LOCKED; then the queue's row in dead_letter_removals.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    p_max_rows dead letters (at most 10000); one index lookup per partition of the queues that set the
+ *            option.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1. No stored option
+ *            value causes an error.
  */
 CREATE OR REPLACE FUNCTION queen.log_purge_dead_letters_step_v1(
     p_max_rows integer DEFAULT 1000,
@@ -64,5 +64,6 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_purge_dead_letters_step_v1(integer, timestamptz) IS
-'One bounded step that removes dead letters past deadLetterRetentionSeconds; answers how many and whether none is left.';
+'Deletes dead letters older than their queue''s deadLetterRetentionSeconds. Processes one batch and returns its size; '
+'repeat until done is true.';
 REVOKE ALL ON FUNCTION queen.log_purge_dead_letters_step_v1(integer, timestamptz) FROM PUBLIC;

@@ -1,16 +1,14 @@
 /*
- * Purpose:     one bounded step of a bulk replay, oldest failure first: move the dead letters that a filter leaves back to
- *              their own partitions, and say for each what became of it. Go on from the failed_at and dlq_id of the last
- *              row until no row comes; pass the time of the start as p_to, or a message that fails again is moved again.
- *              A run that was cut off is simply started anew: what was moved is no dead letter any more.
- * Locks:       partitions by id ascending, FOR NO KEY UPDATE SKIP LOCKED; then their dead letters, SKIP LOCKED. It waits for
- *              nobody: what another session holds answers busy, to be replayed alone.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows rows (at most 1000) and 4 MiB of payload, or one row; with a filter, the rows passed over.
- * Idempotency: yes: each dead letter is moved once, however many run.
- * Raises:      QN503 in push maintenance; QN400 for p_max_rows below 1. Refusals are results: failed, duplicate, busy, gone.
- * Source:      issue item 4, A-38, design 5 item 2, I-24, F071, F073.
+ * Moves a batch of matching dead letters back to their partitions, oldest first, and returns one result for each.
+ * Each dead letter moves only once, so runs can overlap and an interrupted run can be restarted.
+ *
+ * Locks:     partitions in id order FOR NO KEY UPDATE SKIP LOCKED, then their dead letters SKIP LOCKED. Never waits:
+ *            a locked row is reported as busy and can be replayed individually.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    p_max_rows rows (at most 1000) and 4 MiB of payload, but at least one row; plus the rows that the
+ *            filters skip.
+ * Raises:    QN503 while pushes are paused; QN400 for p_max_rows below 1. failed, duplicate, busy and gone are
+ *            returned as results.
  */
 CREATE OR REPLACE FUNCTION queen.redrive_dead_letters_step_v1(
     p_queue text DEFAULT NULL,
@@ -64,28 +62,34 @@ BEGIN
     ) x
     WHERE x.ord = 1 OR coalesce(x.total, 0) <= 4194304;
 
-    -- Only the choice above is better planned for its filter; the pushes below take long to plan.
+    -- Only the selection above benefits from a custom plan. The pushes below are expensive to plan.
     PERFORM set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_seqscan', 'off', true);
-    -- A loop, so that partitions are locked in id order whatever the plan.
+    -- A loop guarantees that partitions are locked in id order under any plan.
     FOR v_lane IN SELECT DISTINCT u.id FROM unnest(v_lanes) u (id) ORDER BY 1
     LOOP
         v_rows := v_rows || ARRAY(SELECT r FROM queen._redrive_lane(v_lane,
             ARRAY(SELECT u.id FROM unnest(v_ids, v_lanes) WITH ORDINALITY u (id, lane, ord) WHERE u.lane = v_lane ORDER BY u.ord), p_dry_run) r);
     END LOOP;
-    -- The time of one that is gone is what it was when it was chosen: the caller goes on from it.
+    -- Return failed_at as selected above even if the row has since been deleted, because the caller continues from
+    -- it.
     RETURN QUERY
     SELECT u.id, r.result, r.queue, r.partition, r.consumer_group, r.transaction_id, u.at, r.message_id, r."offset", r.code, r.error
     FROM unnest(v_ids, v_times) WITH ORDINALITY u (id, at, ord) JOIN unnest(v_rows) r ON r.dlq_id = u.id ORDER BY u.ord;
 END $$;
-COMMENT ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer, timestamptz, uuid, boolean, uuid) IS
-'Move dead letters back to their partitions in bounded steps, oldest first, one answer row each; p_dry_run only says which.';
+COMMENT ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer,
+    timestamptz, uuid, boolean, uuid) IS
+'Moves a batch of matching dead letters back to their partitions, oldest first, and returns one result for each. To '
+'continue, pass the last row''s failed_at and dlq_id as p_after_failed_at and p_after_id until no rows are returned. '
+'Set p_to to the start time of the run, so that messages that fail again are not moved again. p_dry_run only reports '
+'what would move.';
 REVOKE ALL ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer, timestamptz, uuid, boolean, uuid) FROM PUBLIC;
 
 /*
- * Purpose:     the part of a step that goes to one partition, or what would become of it.
- * Locks:       the partition FOR NO KEY UPDATE SKIP LOCKED, then its dead letters; none in a dry run.
- * Isolation:   READ COMMITTED.  Volatility: VOLATILE: writes.  Bounds: the rows given.
- * Idempotency: as the step.  Raises: nothing of its own.  Source: issue item 4, design 3.3.
+ * Replays the dead letters of one partition, or predicts the results in a dry run.
+ *
+ * Locks:     the partition FOR NO KEY UPDATE SKIP LOCKED, then its dead letters; none in a dry run.
+ * Isolation: READ COMMITTED.
+ * Bounds:    the given rows.
  */
 CREATE OR REPLACE FUNCTION queen._redrive_lane(
     p_partition_id uuid,

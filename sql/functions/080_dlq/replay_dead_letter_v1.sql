@@ -1,17 +1,15 @@
 /*
- * Purpose:     move one dead letter back: to the tail of its partition, or to another queue or partition, which is created
- *              when it is missing. The message is new: its transactionId is dlq:<id>, and every group sees it. The queue
- *              that the dead letter came from is never created again. An encrypted queue takes no plaintext: a server that
- *              has a key passes the payload sealed, which is stored instead of a plain one there, and ignored otherwise.
- * Locks:       a missing queue and partition by name, the destination partition FOR NO KEY UPDATE, the dead letter FOR
- *              UPDATE; under a lock_timeout of 5 s.
- * Isolation:   READ COMMITTED only: the dead letter is read after the wait.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one message.
- * Idempotency: yes: a second call answers gone.
- * Raises:      QN503 in push maintenance; QN400 for a bad name or a p_sealed_payload that is no envelope; 40001 when a queue or partition is deleted meanwhile; 55P03. A refusal that
- *              keeps the dead letter is the row's result: failed or duplicate.
- * Source:      A-38, spec 4.9, F071, F073.
+ * Atomically moves a dead letter to the end of its partition, or to another queue or partition. A named destination
+ * is created if it is missing; a deleted source queue is never recreated. When a plaintext dead letter moves to an
+ * encrypted queue, the server passes its encrypted form as p_sealed_payload, which is otherwise ignored.
+ *
+ * Locks:     a missing queue and partition by name, the destination partition FOR NO KEY UPDATE, the dead letter FOR
+ *            UPDATE; under a lock_timeout of 5 s.
+ * Isolation: READ COMMITTED only: the dead letter is read after the wait.
+ * Bounds:    one message.
+ * Raises:    QN503 while pushes are paused; QN400 for an invalid name or if p_sealed_payload is not an envelope;
+ *            40001 if a queue or partition is deleted concurrently; 55P03. failed and duplicate are returned as
+ *            results and keep the dead letter.
  */
 CREATE OR REPLACE FUNCTION queen.replay_dead_letter_v1(
     p_id uuid,
@@ -49,7 +47,7 @@ BEGIN
     ELSIF r_from.id IS NOT NULL AND (p_queue IS NOT NULL OR p_partition IS NOT NULL) THEN
         PERFORM queen._raise('40001', 'the destination was removed meanwhile; retry the call');
     END IF;
-    -- It went with its queue, or it never was.
+    -- The dead letter does not exist or was deleted with its queue.
     r_out.dlq_id := p_id;
     r_out.result := 'gone';
     r_out.queue := coalesce(r_from.queue, '');
@@ -60,16 +58,19 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text) IS
-'Move one dead letter back to its partition, or to another queue or partition, as a new message; it is either stored and no dead letter any more, or still one.';
+'Atomically moves a dead letter to the end of its partition, or to another queue or partition. It becomes a new '
+'message with transaction id dlq:<id> and is delivered to every group. If it cannot be stored, the dead letter is '
+'kept. Repeating a successful call returns the result gone.';
 REVOKE ALL ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text) FROM PUBLIC;
 
 /*
- * Purpose:     partition that a replay goes to, with the options of its queue. Without a destination that is the partition it
- *              came from; a named queue or partition is created when missing, the queue it came from is not.
- * Locks:       a missing queue and partition by name.
- * Isolation:   READ COMMITTED.  Volatility: VOLATILE: may write.  Bounds: one partition.
- * Idempotency: yes.  Raises: QN400, 40001.
- * Source:      spec 4.9, P-11, F073.
+ * Returns the destination partition of a replay and its queue's options. The default is the source partition. A named
+ * queue or partition is created if it is missing.
+ *
+ * Locks:     a missing queue and partition by name.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one partition.
+ * Raises:    QN400, 40001.
  */
 CREATE OR REPLACE FUNCTION queen._replay_destination(
     p_from_partition_id uuid,
@@ -106,9 +107,12 @@ END $$;
 REVOKE ALL ON FUNCTION queen._replay_destination(uuid, text, text, uuid) FROM PUBLIC;
 
 /*
- * Purpose:     add a partition to a queue known by id, so that a queue deleted meanwhile is not made anew by its name.
- * Locks:       the new row's key; the queue FOR KEY SHARE.  Isolation: READ COMMITTED.  Volatility: VOLATILE: writes.
- * Bounds:      one row.  Idempotency: yes.  Raises: 40001 when the queue is deleted meanwhile.  Source: P-12, F073.
+ * Adds a partition by queue id, so that a concurrently deleted queue is not recreated by name.
+ *
+ * Locks:     the new row's key; the queue FOR KEY SHARE.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row.
+ * Raises:    40001 if the queue is deleted concurrently.
  */
 CREATE OR REPLACE FUNCTION queen._add_partition(
     p_queue_id uuid,
@@ -123,9 +127,10 @@ END $$;
 REVOKE ALL ON FUNCTION queen._add_partition(uuid, text) FROM PUBLIC;
 
 /*
- * Purpose:     refuse to move dead letters while pushes are paused: they are nowhere safer than where they are.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.  Bounds: one key probe.
- * Idempotency: yes.  Raises: QN503 in push maintenance.  Source: A-38.
+ * Rejects a replay while pushes are paused; the dead letters remain stored.
+ *
+ * Bounds:    one index lookup.
+ * Raises:    QN503.
  */
 CREATE OR REPLACE FUNCTION queen._refuse_while_paused() RETURNS void
 LANGUAGE plpgsql STABLE AS $$

@@ -1,15 +1,13 @@
 /*
- * Purpose:     move dead letters to the tail of one partition: push each snapshot under the id dlq:<row id>, and delete the
- *              rows that were stored, and only those. What the message carried (key, trace id, producer) goes along; an envelope
- *              stays one. With p_sealed_payload, plaintext goes to an encrypted queue as that. The caller locked the partition row in an earlier statement. Rows come out
- *              in the order of p_ids; one that another session moved or deleted meanwhile is gone.
- * Locks:       the dead letters, FOR UPDATE in id order (p_skip_locked: a held one is busy); they are leaves.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      the rows given.
- * Idempotency: yes: a row that was moved is gone.
- * Raises:      nothing of its own.
- * Source:      A-38, P-27, E-32, design 3.3, F067, F071, F073.
+ * Appends dead letters to one partition with transaction ids dlq:<id>, and deletes exactly those that were stored.
+ * Keys, trace ids, producers and encryption envelopes are preserved. In an encrypted queue, p_sealed_payload replaces
+ * a plaintext payload. Results follow the order of p_ids; a row that was moved or deleted concurrently is reported as
+ * gone.
+ *
+ * Locks:     the caller must have locked the partition row in an earlier statement. Then the dead letters, last in
+ *            the lock order, FOR UPDATE in id order; with p_skip_locked, a locked row is reported as busy.
+ * Isolation: READ COMMITTED.
+ * Bounds:    the given rows.
  */
 CREATE OR REPLACE FUNCTION queen._replay_letters(
     r_part queen.log_partitions,
@@ -48,7 +46,7 @@ BEGIN
     INTO r_did
     FROM queen._push_letters(r_part, p_window, v_good, v_payloads, v_keys, v_traces, v_subs) s;
 
-    -- A loop, because the answer keeps the order asked for and every row is told apart.
+    -- A loop, because results keep the input order and each outcome is handled differently.
     FOR r_out IN
         SELECT u.id, CASE WHEN s.status = 'queued' THEN 'moved' WHEN s.status IS NOT NULL THEN s.status
                           WHEN d.id IS NULL THEN 'gone' WHEN d.id <> ALL (v_held) THEN 'busy' ELSE 'failed' END,
@@ -76,10 +74,10 @@ END $$;
 REVOKE ALL ON FUNCTION queen._replay_letters(queen.log_partitions, text, integer, boolean, uuid[], boolean, text) FROM PUBLIC;
 
 /*
- * Purpose:     push the snapshots through the one allocator; a verdict a row.
- * Locks:       none of its own.  Isolation: READ COMMITTED.  Volatility: VOLATILE: writes.
- * Bounds:      the rows given.  Idempotency: by the id dlq:<row id>.  Raises: nothing of its own.
- * Source:      A-38, P-27.
+ * Pushes dead letter payloads through _push_group and returns one result for each.
+ *
+ * Isolation: READ COMMITTED.
+ * Bounds:    the given rows.
  */
 CREATE OR REPLACE FUNCTION queen._push_letters(
     r_part queen.log_partitions,
@@ -109,10 +107,9 @@ END $$;
 REVOKE ALL ON FUNCTION queen._push_letters(queen.log_partitions, integer, uuid[], text[], text[], text[], text[]) FROM PUBLIC;
 
 /*
- * Purpose:     why a snapshot can never be pushed to a queue, or NULL.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.  Bounds: one payload.
- * Idempotency: yes.  Raises: nothing: a payload that is no JSON any more is told apart.
- * Source:      design 3.4 (payload null), design 4 (encryptionEnabled), F079.
+ * Returns the reason why a dead letter's payload cannot be pushed to a queue, or NULL if it can.
+ *
+ * Bounds:    one payload.
  */
 CREATE OR REPLACE FUNCTION queen._replay_refusal(
     p_payload text,

@@ -1,3 +1,11 @@
+/*
+ * Replays the newest dead letter of a message, identified by partition and transaction id.
+ *
+ * Locks:     as replay_dead_letter_v1.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    the dead letters of one message.
+ * Raises:    as replay_dead_letter_v1.
+ */
 CREATE OR REPLACE FUNCTION queen.retry_message_v1(
     p_partition_id uuid,
     p_transaction_id text,
@@ -20,5 +28,5 @@ BEGIN
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.retry_message_v1(uuid, text, uuid) IS
-'Move the newest dead letter of one message back to the tail of its partition; no row when it has none.';
+'Moves a message''s newest dead letter back to the end of its partition, or returns no row if it has none.';
 REVOKE ALL ON FUNCTION queen.retry_message_v1(uuid, text, uuid) FROM PUBLIC;

@@ -1,12 +1,8 @@
 /*
- * Purpose:     offset of the newest message of a partition with a transaction id, or NULL: by the sidecar, and where that is
- *              purged by the newest 5000 segments themselves.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      two index probes; without a sidecar row, the ids of 5000 segments (no payload is read).
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      spec 4.8 (detail), design 3.4.
+ * Returns the offset of the newest message with a transaction id in a partition, or NULL. Uses the deduplication
+ * index, then searches the newest 5000 segments whose hash rows have been purged.
+ *
+ * Bounds:    two index lookups; on a miss, the ids of 5000 segments, without payloads.
  */
 CREATE OR REPLACE FUNCTION queen._find_message(
     p_partition_id uuid,
@@ -51,7 +47,7 @@ BEGIN
             FROM unnest(s.transaction_ids) WITH ORDINALITY u (txn, ord)
             WHERE u.txn = p_transaction_id COLLATE "C"
             UNION ALL
-            -- A minted id names its segment and its place there.
+            -- A generated id encodes its segment and its position in it.
             SELECT s.base_offset + k.n
             FROM (SELECT CASE WHEN p_transaction_id COLLATE "C" ~ '^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$'
                                    AND left(p_transaction_id, 31) = left(s.id_base::text, 31) COLLATE "C"
@@ -62,11 +58,7 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._find_message(uuid, bigint, text) FROM PUBLIC;
 
-/*
- * Purpose:     position of an offset in the arrays of a segment, NULL when it is not there (any more).
- * Locks:       none.  Isolation: any.  Volatility: IMMUTABLE.  Bounds: one array.
- * Idempotency: yes.  Raises: nothing.  Source: design 3 (offsets).
- */
+-- Returns the array position of an offset in a segment, or NULL if the segment does not hold it.
 CREATE OR REPLACE FUNCTION queen._frame_position(
     r_seg queen.log_segments,
     p_offset bigint
@@ -79,11 +71,10 @@ $$;
 REVOKE ALL ON FUNCTION queen._frame_position(queen.log_segments, bigint) FROM PUBLIC;
 
 /*
- * Purpose:     base of the first segment stamped at or after a time, NULL when there is none. Stamps rise with the offset,
- *              so it is found by halving, not by walking.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.
- * Bounds:      two key probes for each halving of the offsets between start and head.
- * Idempotency: reads only.  Raises: nothing.  Source: E-18, spec 4.8 (from, to).
+ * Returns the base offset of the first segment created at or after p_since, or NULL. Timestamps increase with
+ * offsets, which allows a binary search.
+ *
+ * Bounds:    a logarithmic number of index lookups in the length of the log.
  */
 CREATE OR REPLACE FUNCTION queen._first_base_since(
     p_partition_id uuid,
@@ -98,7 +89,7 @@ DECLARE
     v_mid bigint;
     r_seg record;
 BEGIN
-    -- Every segment that begins below v_low is too old, none that begins at or above v_high is.
+    -- Invariant: segments that start below v_low are too old, and those at or above v_high are not.
     WHILE v_low < v_high LOOP
         v_mid := v_low + (v_high - v_low) / 2;
         SELECT s.base_offset, s.created_at INTO r_seg FROM queen.log_segments s

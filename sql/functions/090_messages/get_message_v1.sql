@@ -1,12 +1,8 @@
 /*
- * Purpose:     one message in detail: payload, status, every group's stand, the options of its queue. When the log has it no
- *              more but a dead letter does, the dead letter answers. Of several messages with the id, the newest.
- * Locks:       none.  Isolation: any; STABLE keeps every read on one snapshot.
- * Volatility:  STABLE.
- * Bounds:      as _find_message; the consumers of one partition.
- * Idempotency: reads only.
- * Raises:      nothing; no row when there is no such message, or it is another tenant's.
- * Source:      spec 4.8 (GET /api/v1/messages/:partitionId/:transactionId).
+ * Returns a message with its payload, its state for each consumer group and its dead letter error, if any.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    as _find_message; the consumers of one partition.
  */
 CREATE OR REPLACE FUNCTION queen.get_message_v1(
     p_partition_id uuid,
@@ -57,5 +53,7 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.get_message_v1(uuid, text, uuid) IS
-'One message in detail: its payload, where every consumer group stands with it, and whether and why it is a dead letter.';
+'Returns a message with its payload, its state for each consumer group and its dead letter error, if any. If several '
+'messages have the transaction id, returns the newest. If the message is no longer in the log, returns its dead '
+'letter. Returns no row if the tenant has neither.';
 REVOKE ALL ON FUNCTION queen.get_message_v1(uuid, text, uuid) FROM PUBLIC;

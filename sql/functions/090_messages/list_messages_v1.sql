@@ -1,13 +1,10 @@
 /*
- * Purpose:     browse messages, newest first, by queue, partition, labels, time and status. Status is that of the consumers
- *              without a group; a message with a dead letter is dead_letter and nothing else.
- * Locks:       none.  Isolation: any; STABLE keeps every read on one snapshot.
- * Volatility:  STABLE.
- * Bounds:      p_limit messages (at most 1000) after p_offset; looks at the 10000 partitions written last among those that
- *              the filter leaves, and in each at as many offsets as the page needs. Payloads only of the page.
- * Idempotency: reads only.
- * Raises:      QN400 for a negative limit or offset, or an unknown status.
- * Source:      spec 4.8 (GET /api/v1/messages).
+ * Returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    p_limit messages (at most 1000) after p_offset, from the 10000 most recently written matching
+ *            partitions. Reads up to p_offset + p_limit offsets per partition, and payloads only for the page.
+ * Raises:    QN400 for a negative limit or offset, or an unknown status.
  */
 CREATE OR REPLACE FUNCTION queen.list_messages_v1(
     p_queue text DEFAULT NULL,
@@ -28,7 +25,7 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_from timestamptz := coalesce(p_from, statement_timestamp() - interval '1 hour');
-    -- To the end of its minute, so that a reader who asks by the minute sees all of it.
+    -- Round up, so that a range given in minutes includes all of its last minute.
     v_to timestamptz := date_trunc('minute', coalesce(p_to, clock_timestamp())) + interval '1 minute';
     v_rows integer := least(p_limit, 1000);
 BEGIN
@@ -49,14 +46,17 @@ BEGIN
     CROSS JOIN LATERAL queen._message_at(x.queue, x.id, x.name, x.at) m
     ORDER BY x.created_at DESC, x.id, x.at DESC;
 END $$;
-COMMENT ON FUNCTION queen.list_messages_v1(text, text, text, text, text, timestamptz, timestamptz, integer, integer, uuid) IS
-'Browse messages, newest first, with where each stands; the last hour unless you say from when.';
+COMMENT ON FUNCTION queen.list_messages_v1(text, text, text, text, text, timestamptz, timestamptz, integer, integer,
+    uuid) IS
+'Returns messages, newest first, filtered by queue, partition, namespace, task, status and time. The default range is '
+'the last hour. The status is dead_letter if the message has a dead letter, otherwise its state for consumers without '
+'a group.';
 REVOKE ALL ON FUNCTION queen.list_messages_v1(text, text, text, text, text, timestamptz, timestamptz, integer, integer, uuid) FROM PUBLIC;
 
 /*
- * Purpose:     partitions that a browse looks at: those written last, at most 10000.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.  Bounds: 10000 rows; the partitions of the queues chosen.
- * Idempotency: reads only.  Raises: nothing.  Source: spec 4.8.
+ * Returns the most recently written partitions that match the filters.
+ *
+ * Bounds:    reads the partitions of the matching queues and returns at most 10000.
  */
 CREATE OR REPLACE FUNCTION queen._browsed(
     p_tenant_id uuid,
@@ -75,7 +75,7 @@ LANGUAGE sql STABLE AS $$
       AND (p_namespace IS NULL OR q.namespace = p_namespace COLLATE "C")
       AND (p_task IS NULL OR q.task = p_task COLLATE "C")
       AND (p_partition IS NULL OR p.name = p_partition COLLATE "C")
-      -- The row's stamp is whole seconds and may be a second behind (design 3.2 rule 2).
+      -- last_write_at is truncated to seconds and can lag by another second.
       AND p.last_write_at >= p_from - interval '3 seconds'
     ORDER BY p.last_write_at DESC, p.id
     LIMIT 10000
@@ -83,11 +83,9 @@ $$;
 REVOKE ALL ON FUNCTION queen._browsed(uuid, text, text, text, text, timestamptz) FROM PUBLIC;
 
 /*
- * Purpose:     the newest offsets of a partition in a span of time and with a status.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.
- * Bounds:      p_max_rows offsets; the segments that hold them; halving for the ends of the span.
- * Idempotency: reads only.  Raises: nothing.
- * Source:      spec 4.8.
+ * Returns the newest offsets of a partition that match a time range and status.
+ *
+ * Bounds:    p_max_rows offsets and their segments; a binary search for each end of the range.
  */
 CREATE OR REPLACE FUNCTION queen._browsed_offsets(
     p_partition_id uuid,
@@ -112,7 +110,7 @@ BEGIN
     v_high := CASE WHEN r_head.head_stamp < p_to THEN r_head.head_offset
                    ELSE coalesce(queen._first_base_since(p_partition_id, r_head.log_start, r_head.head_offset, p_to) - 1, r_head.head_offset) END;
     IF v_low IS NULL THEN
-        RETURN; -- nothing that young, and greatest would pass over it
+        RETURN; -- no message is recent enough, and greatest would ignore the NULL
     END IF;
     v_low := greatest(v_low, CASE p_status WHEN 'processing' THEN r_cur.committed + 1
                                            WHEN 'pending' THEN coalesce(v_leased, r_cur.committed) + 1 END);

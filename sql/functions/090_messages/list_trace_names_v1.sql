@@ -1,3 +1,9 @@
+/*
+ * Lists the trace names of a tenant.
+ *
+ * Bounds:    reads all of the tenant's trace name rows; returns p_limit names (at most 1000).
+ * Raises:    QN400 for a negative limit or offset.
+ */
 CREATE OR REPLACE FUNCTION queen.list_trace_names_v1(
     p_limit integer DEFAULT 50,
     p_offset integer DEFAULT 0,
@@ -32,5 +38,6 @@ BEGIN
             'pagination', json_build_object('limit', v_limit, 'offset', p_offset))
         FROM page p);
 END $$;
-COMMENT ON FUNCTION queen.list_trace_names_v1(integer, integer, uuid) IS 'The names that traces go by, the one used last first, with how many traces and messages each ties together.';
+COMMENT ON FUNCTION queen.list_trace_names_v1(integer, integer, uuid) IS
+'Returns trace names with their trace and message counts, most recently used first.';
 REVOKE ALL ON FUNCTION queen.list_trace_names_v1(integer, integer, uuid) FROM PUBLIC;

@@ -1,3 +1,9 @@
+/*
+ * Lists the traces that share a name.
+ *
+ * Bounds:    reads the index rows of the name; returns p_limit traces (at most 1000).
+ * Raises:    QN400 for a negative limit or offset.
+ */
 CREATE OR REPLACE FUNCTION queen.list_traces_by_name_v1(
     p_trace_name text,
     p_limit integer DEFAULT 100,
@@ -31,5 +37,6 @@ BEGIN
             OFFSET p_offset
         ) x);
 END $$;
-COMMENT ON FUNCTION queen.list_traces_by_name_v1(text, integer, integer, uuid) IS 'Traces of any message under one name, oldest first.';
+COMMENT ON FUNCTION queen.list_traces_by_name_v1(text, integer, integer, uuid) IS
+'Returns the traces recorded under a name, oldest first.';
 REVOKE ALL ON FUNCTION queen.list_traces_by_name_v1(text, integer, integer, uuid) FROM PUBLIC;

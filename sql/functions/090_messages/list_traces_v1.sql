@@ -1,3 +1,8 @@
+/*
+ * Lists the traces of one message.
+ *
+ * Bounds:    the first 1000 traces.
+ */
 CREATE OR REPLACE FUNCTION queen.list_traces_v1(
     p_partition_id uuid,
     p_transaction_id text,
@@ -19,5 +24,6 @@ BEGIN
             LIMIT 1000
         ) x);
 END $$;
-COMMENT ON FUNCTION queen.list_traces_v1(uuid, text, uuid) IS 'What was noted about one message, oldest first; also when the message is gone.';
+COMMENT ON FUNCTION queen.list_traces_v1(uuid, text, uuid) IS
+'Returns the first 1000 traces of a message, oldest first. Traces remain after the message or its queue is deleted.';
 REVOKE ALL ON FUNCTION queen.list_traces_v1(uuid, text, uuid) FROM PUBLIC;

@@ -1,11 +1,8 @@
 /*
- * Purpose:     one message with where it stands, for lists and for the detail.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      one key probe of segments, the consumers of the partition, its dead letters at the offset.
- * Idempotency: reads only.
- * Raises:      nothing; no row when the segment is gone.
- * Source:      spec 4.8.
+ * Returns the message at an offset with its delivery state, or no row if it has been deleted.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    one segment lookup, the consumers of the partition, its dead letters at the offset.
  */
 CREATE OR REPLACE FUNCTION queen._message_at(
     r_queue queen.queues,

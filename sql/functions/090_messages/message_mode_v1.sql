@@ -1,11 +1,7 @@
 /*
- * Purpose:     how what a browse looks at is consumed: by consumers without a group, by how many named groups.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      the consumers of at most 10000 partitions.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      spec 4.8 (mode).
+ * Reports whether the matching partitions have consumers without a group, and how many named groups consume them.
+ *
+ * Bounds:    the consumers of at most 10000 partitions.
  */
 CREATE OR REPLACE FUNCTION queen.message_mode_v1(
     p_queue text DEFAULT NULL,
@@ -22,5 +18,5 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
     JOIN queen.log_consumers c ON c.partition_id = l.id
 $$;
 COMMENT ON FUNCTION queen.message_mode_v1(text, text, text, text, uuid) IS
-'How queues are consumed: whether without a group, and by how many named groups.';
+'Reports whether the matching partitions have consumers without a group, and how many named groups consume them.';
 REVOKE ALL ON FUNCTION queen.message_mode_v1(text, text, text, text, uuid) FROM PUBLIC;

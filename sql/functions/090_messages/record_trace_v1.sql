@@ -1,14 +1,9 @@
 /*
- * Purpose:     note something about a message. Whether there is such a message is not checked; a partition of another tenant
- *              is refused like one that does not exist for it. The names of queue and partition are copied, because the
- *              trace outlives both.
- * Locks:       none.
- * Isolation:   any.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row, and one for each name (at most 100).
- * Idempotency: none.
- * Raises:      QN404 for a partition of somebody else; QN400 (detail: the argument).
- * Source:      spec 4.10, E-5, R-49.
+ * Records a trace event for a message and returns the trace id. Does not check that the message exists. Copies the
+ * queue and partition names, because the trace outlives both.
+ *
+ * Bounds:    one row, and one for each name (at most 100).
+ * Raises:    QN404 for another tenant's partition; QN400 with the argument as detail.
  */
 CREATE OR REPLACE FUNCTION queen.record_trace_v1(
     p_partition_id uuid,
@@ -59,5 +54,6 @@ BEGIN
     RETURN v_id;
 END $$;
 COMMENT ON FUNCTION queen.record_trace_v1(uuid, text, json, text, text, text[], uuid) IS
-'Note something about a message, under any number of names that tie it to traces of other messages; answers the id of the trace.';
+'Records a trace event for a message and returns the trace id. Up to 100 trace names link it to the traces of other '
+'messages.';
 REVOKE ALL ON FUNCTION queen.record_trace_v1(uuid, text, json, text, text, text[], uuid) FROM PUBLIC;

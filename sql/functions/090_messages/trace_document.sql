@@ -1,13 +1,4 @@
-/*
- * Purpose:     traces of one message, traces that share a name, and the names there are. All of them outlive the queue.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      the first 1000 traces of a message; p_limit rows (at most 1000) after p_offset; the index rows of a name, and
- *              for the names those of all names of the tenant.
- * Idempotency: reads only.
- * Raises:      QN400 for a negative limit or offset.
- * Source:      spec 4.10.
- */
+-- Builds the JSON object for a trace, with the fields of p_more added.
 CREATE OR REPLACE FUNCTION queen._trace_document(
     r_trace queen.message_traces,
     p_more jsonb
@@ -24,11 +15,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._trace_document(queen.message_traces, jsonb) FROM PUBLIC;
 
-/*
- * Purpose:     add the data of a trace to its document, as it was sent: it never becomes jsonb.
- * Locks:       none.  Isolation: any.  Volatility: IMMUTABLE.  Bounds: one document.
- * Idempotency: yes.  Raises: nothing.  Source: design 3.1 (payloads), F003.
- */
+-- Adds a trace's data to its JSON object verbatim, without conversion to jsonb.
 CREATE OR REPLACE FUNCTION queen._with_data(
     p_document jsonb,
     p_data text

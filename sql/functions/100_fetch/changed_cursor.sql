@@ -1,12 +1,9 @@
 /*
- * Purpose:     the cursor of a sweep over partitions: mode (n: by name, t: by time), check sum, queue id, safe time of the
- *              first page, time and name of the last partition shown; times in microseconds. The check sum tells a cursor
- *              that was cut or written by hand; a safe time in it can only lower the answer's.
- * Locks:       none.  Isolation: any.  Volatility: IMMUTABLE.
- * Bounds:      400 characters.
- * Idempotency: yes.
- * Raises:      nothing: what is no cursor has no mode.
- * Source:      C-36, C-37, design 4, F151, F153.
+ * Encodes a pagination cursor: mode (n: by name, t: by time), checksum, queue id, safe time of the first page, and
+ * the time and name of the last partition returned. Times are in microseconds. The checksum detects truncated or
+ * edited cursors. A cursor's safe time can only lower that of the response.
+ *
+ * Bounds:    400 characters.
  */
 CREATE OR REPLACE FUNCTION queen._changed_cursor(
     p_mode text,
@@ -21,6 +18,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._changed_cursor(text, uuid, timestamptz, timestamptz, text) FROM PUBLIC;
 
+-- Decodes a pagination cursor. mode is NULL if the cursor is invalid.
 CREATE OR REPLACE FUNCTION queen._parse_changed_cursor(
     p_cursor text,
     OUT mode text,
@@ -45,7 +43,7 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._parse_changed_cursor(text) FROM PUBLIC;
 
--- Microseconds since the epoch; times before it count as it.
+-- Returns microseconds since the epoch, or 0 for earlier times.
 CREATE OR REPLACE FUNCTION queen._micros(p_at timestamptz) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT (extract(epoch FROM greatest(queen._shown_time(p_at), 'epoch'::timestamptz)) * 1000000)::bigint

@@ -1,15 +1,13 @@
 /*
- * Purpose:     read messages of partitions from absolute offsets: no group, no lease, no cursor. Each entry answers its
- *              bounds first, then slices of segments in offset order. A partition that nobody pushed to is an empty log.
- *              For psql there is read_v1.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE: bounds and messages are read under one snapshot, so that nothing can go between the two.
- * Bounds:      1024 entries; an entry 10000 frames and its byte limit (1 MiB, at most 8) of payloads as they are stored,
- *              a call 64 MiB as stored and 64 MiB as answered. Only the first segment of a call may be larger.
- * Idempotency: reads only.
- * Raises:      QN400 for more than 1024 entries, arrays of unequal length, a bad name, a negative offset. An unknown
- *              queue, or an offset below the log's start or above its end, is the error of its entry.
- * Source:      O-57..O-59, http-api 6.1.
+ * Reads messages by offset. For each entry, returns the log bounds and then segment slices in offset order. A
+ * partition that was never written is an empty log.
+ *
+ * Isolation: any; STABLE, so bounds and messages come from one snapshot.
+ * Bounds:    1024 entries. Per entry, 10000 frames and p_max_bytes of stored payload (default 1 MiB, at most 8 MiB).
+ *            Per call, 64 MiB as stored and 64 MiB as returned. Only the first segment of a call may exceed the byte
+ *            limits.
+ * Raises:    QN400 for more than 1024 entries, arrays of unequal length, an invalid name or a negative offset. An
+ *            unknown queue or an offset out of range is returned as the entry's error.
  */
 CREATE OR REPLACE FUNCTION queen.log_fetch_v1(
     p_queues text[],
@@ -37,7 +35,7 @@ DECLARE
     v_shown bigint := 0;
 BEGIN
     PERFORM queen._check_fetch(p_queues, p_partitions, p_offsets, p_max_bytes);
-    -- Loops, because how many segments an entry may have is known only while the ones before are read.
+    -- Loops, because the remaining limits depend on the segments already read.
     FOR v_i IN 1 .. coalesce(cardinality(p_queues), 0)
     LOOP
         SELECT q.id AS queue_id, h.id, h.log_start, h.head_offset INTO r_head
@@ -83,15 +81,11 @@ BEGIN
     END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.log_fetch_v1(text[], text[], bigint[], integer[], uuid) IS
-'Read messages of partitions from absolute offsets, with the bounds of each log; takes no lease and moves no cursor.';
+'Reads messages from given offsets in several partitions, without taking a lease or moving a cursor. The first row '
+'for each entry has the bounds of its log. From psql, read_v1 is more convenient.';
 REVOKE ALL ON FUNCTION queen.log_fetch_v1(text[], text[], bigint[], integer[], uuid) FROM PUBLIC;
 
-/*
- * Purpose:     the first row of an entry: the bounds of its log, or why there is nothing to read.
- * Locks:       none.  Isolation: any.  Volatility: IMMUTABLE.  Bounds: none.
- * Idempotency: yes.  Raises: nothing.
- * Source:      O-57, O-58.
- */
+-- Builds the first row of an entry: the log bounds and the error, if any.
 CREATE OR REPLACE FUNCTION queen._fetch_bounds(
     p_entry integer,
     p_known boolean,
@@ -120,11 +114,9 @@ END $$;
 REVOKE ALL ON FUNCTION queen._fetch_bounds(integer, boolean, bigint, bigint, bigint) FROM PUBLIC;
 
 /*
- * Purpose:     refuse what no entry can be read from; touches no table.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.
- * Bounds:      the arrays given.  Idempotency: yes.
- * Raises:      QN400; the detail names the argument.
- * Source:      http-api 6.1.
+ * Validates the arguments of log_fetch_v1.
+ *
+ * Raises:    QN400; the detail names the argument.
  */
 CREATE OR REPLACE FUNCTION queen._check_fetch(
     p_queues text[],

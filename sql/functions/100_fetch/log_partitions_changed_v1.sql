@@ -1,16 +1,14 @@
 /*
- * Purpose:     partitions of queues, by name, or those written at or after a time, by time and name, a page an entry; with
- *              the time below which the answer is complete. Feed it back as the next p_sinces: no overlap is needed, since
- *              last_write_at may be up to 1 s older than the newest write and p_sinces is widened by 2 s here.
- * Locks:       none.
- * Isolation:   READ COMMITTED only: under one snapshot a transaction could be in neither the activity nor the pages.
- * Volatility:  VOLATILE though it writes nothing: the safe time comes first, and each later statement needs a newer
- *              snapshot, for the same reason. Never declare it STABLE, never read a table before _watermark.
- * Bounds:      64 entries of 1000 partitions, one tail probe each; every page is a walk along an index.
- * Idempotency: reads only.
- * Raises:      QN400 for another isolation level, more than 64 entries, arrays of unequal length or that are no lists, a bad queue name. An
- *              unknown queue or a cursor of another mode or queue is the error of its entry.
- * Source:      seed queues-and-resources, C-32..C-43, design 4, F144..F153.
+ * Returns a page of partitions for each queue: all in name order, or those written since a given time. Callers need
+ * no overlap between polls: last_write_at can lag the newest write by 1 s, and this function widens p_sinces by 2 s.
+ *
+ * The function must stay VOLATILE and must not read a table before _watermark. The pages need a snapshot taken after
+ * the safe time is computed; otherwise a transaction could be missing from both the session activity and the pages.
+ *
+ * Isolation: READ COMMITTED only, for the same reason.
+ * Bounds:    64 entries of 1000 partitions; one index scan per page and one segment lookup per partition.
+ * Raises:    QN400 for another isolation level, more than 64 entries, malformed arrays or an invalid queue name. An
+ *            unknown queue, or a cursor of another mode or queue, is returned as the entry's error.
  */
 CREATE OR REPLACE FUNCTION queen.log_partitions_changed_v1(
     p_queues text[],
@@ -94,7 +92,8 @@ BEGIN
         FROM (
             SELECT p.name, p.head_offset, p.log_start, p.last_write_at
             FROM (
-                -- The page first: the partitions of a second are sorted, and only those shown are probed for their tails.
+                -- Select the page first: partitions written in the same second must be sorted, and only those
+                -- returned need a head lookup.
                 SELECT l.id FROM queen.log_partitions l
                 WHERE l.queue_id = v_queue_id AND l.last_write_at >= greatest(v_from, r_cursor.at)
                   AND (v_after IS NULL OR (l.last_write_at, l.name) > (r_cursor.at, v_after))
@@ -107,15 +106,14 @@ BEGIN
     END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.log_partitions_changed_v1(text[], timestamptz[], text[], integer[], uuid) IS
-'List partitions of queues, all by name or those written since a time, page by page, with the safe time to ask from next.';
+'Returns a page of partitions for each queue: all in name order, or those written since a given time. The first row '
+'has the safe time, before which the result is complete. Pass it in p_sinces on the next poll.';
 REVOKE ALL ON FUNCTION queen.log_partitions_changed_v1(text[], timestamptz[], text[], integer[], uuid) FROM PUBLIC;
 
 /*
- * Purpose:     refuse what no entry can be read from; touches no table.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.
- * Bounds:      the arrays given.  Idempotency: yes.
- * Raises:      QN400; the detail names the argument.
- * Source:      C-32.
+ * Validates the arguments of log_partitions_changed_v1.
+ *
+ * Raises:    QN400; the detail names the argument.
  */
 CREATE OR REPLACE FUNCTION queen._check_changed(
     p_queues text[],

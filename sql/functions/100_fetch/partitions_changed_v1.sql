@@ -1,13 +1,10 @@
 /*
- * Purpose:     log_partitions_changed_v1 for psql and applications: one queue, one row a partition, or one row without a
- *              name when there is none, so that there is always a safe time.
- * Locks:       none.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE, as log_partitions_changed_v1; reads no table of its own.
- * Bounds:      1000 partitions.
- * Idempotency: reads only.
- * Raises:      QN404 for an unknown queue; QN400 for a cursor of another mode or queue, and as log_partitions_changed_v1.
- * Source:      design 4.
+ * Single-queue form of log_partitions_changed_v1, and VOLATILE for the same reason.
+ *
+ * Isolation: READ COMMITTED only.
+ * Bounds:    1000 partitions.
+ * Raises:    QN404 for an unknown queue; QN400 for a cursor of another mode or queue, and as
+ *            log_partitions_changed_v1.
  */
 CREATE OR REPLACE FUNCTION queen.partitions_changed_v1(
     p_queue text,
@@ -41,5 +38,7 @@ BEGIN
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.partitions_changed_v1(text, timestamptz, text, integer) IS
-'List the partitions of a queue, all by name or those written since a time, with the safe time to pass as the next p_since.';
+'Returns a page of a queue''s partitions: all in name order, or those written since p_since. Pass next as p_after for '
+'the following page, and safe_time as p_since on the next poll. If no partition matches, one row with a null name '
+'carries the safe time.';
 REVOKE ALL ON FUNCTION queen.partitions_changed_v1(text, timestamptz, text, integer) FROM PUBLIC;

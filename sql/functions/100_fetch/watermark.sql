@@ -1,17 +1,17 @@
 /*
- * Purpose:     the safe time: no segment with an earlier stamp can become visible to a statement that starts later. A
- *              stamp is read off the clock after its transaction started and drew its id, so the floor is the start of
- *              the oldest open transaction. Where some cannot be seen (masked by privileges, prepared, on the primary of
- *              this standby) it is the newest clock mark whose transaction id is below all that run: each of these, and
- *              whatever comes, could see the mark when it stamped, and honours it (_mark_clock). Without such a mark: p_fallback, what the caller knows already.
- *              A clock that steps back undercuts no answer as long as a mark is noted within the five seconds of the guard.
- * Locks:       none.
- * Isolation:   READ COMMITTED: a later statement must see what committed before the activity was read.
- * Volatility:  VOLATILE: clock, then activity, then prepared transactions, each as of its own moment. A transaction that
- *              is prepared in between is in one of the two; one that is in neither is visible or has not begun.
- * Bounds:      one pass over the sessions; a walk back over the clock marks of at most a day.
- * Idempotency: reads only.  Raises: nothing.
- * Source:      design 4, C-40..C-43, F144, F146, F147, F149.
+ * Computes the safe time: no segment with an earlier timestamp can still become visible. A push reads the clock after
+ * its transaction has started and has an id, so the start of the oldest open transaction is a lower bound.
+ *
+ * Some transactions may not be visible: those hidden by privileges, prepared ones, and those on a standby's primary.
+ * The bound is then the newest clock mark whose transaction id is below all running ones (see _mark_clock), or
+ * p_fallback if there is no such mark. A backward clock step invalidates no result as long as a mark is recorded
+ * within the five-second margin.
+ *
+ * The order of reads matters: clock, session activity, prepared transactions. A transaction prepared in between
+ * appears in one of the two lists; one in neither is already visible or has not started.
+ *
+ * Isolation: READ COMMITTED: a later statement must see what committed before the activity was read.
+ * Bounds:    one scan of the sessions and of at most a day of clock marks.
  */
 CREATE OR REPLACE FUNCTION queen._watermark(
     p_fallback timestamptz,
@@ -26,8 +26,9 @@ DECLARE
     r_prepared record;
     v_mark timestamptz;
 BEGIN
-    PERFORM pg_stat_clear_snapshot(); -- or activity is as it was when this transaction looked first
-    -- usesysid is null for autovacuum only. A walsender decodes under an old xact_start, and has an id only if it writes.
+    PERFORM pg_stat_clear_snapshot(); -- activity is otherwise cached from the transaction's first read
+    -- usesysid is NULL only for autovacuum. A walsender decodes with an old xact_start and has a transaction id only
+    -- if it writes.
     SELECT a.pid, a.state, a.xact_start, bool_or(
                a.backend_type IS NULL OR a.state = 'disabled' OR (a.xact_start IS NULL AND a.backend_xid IS NOT NULL)
            ) OVER () AS hidden
