@@ -1,10 +1,8 @@
 /*
- * Purpose:     tell which maintenance switches are on. Servers look twice a second, so that all follow without a restart.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      two key probes.  Idempotency: reads only.
- * Raises:      QN403 for a session of another tenant than the default one.
- * Source:      spec 5.7 of the HTTP API.
+ * Returns the pause flags. Servers poll them twice a second.
+ *
+ * Bounds:    two index lookups.
+ * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_maintenance_v1() RETURNS SETOF queen.maintenance_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
@@ -15,5 +13,6 @@ BEGIN
     RETURN QUERY SELECT queen._is_paused('maintenance_mode'), queen._is_paused('pop_maintenance_mode');
 END $$;
 COMMENT ON FUNCTION queen.get_maintenance_v1() IS
-'Which maintenance switches are on: servers then keep pushes on their disk, or answer pops with nothing.';
+'Reports whether pushes and pops are paused. While paused, servers spool pushes to disk and return no messages for '
+'pops.';
 REVOKE ALL ON FUNCTION queen.get_maintenance_v1() FROM PUBLIC;

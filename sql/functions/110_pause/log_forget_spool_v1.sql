@@ -1,11 +1,9 @@
 /*
- * Purpose:     drop the positions of spool files that are gone from the server's disk: all of a spool but those in p_keep.
- * Locks:       the rows removed.  Isolation: any.
- * Volatility:  VOLATILE: writes.
- * Bounds:      the rows of one spool, one a file.
- * Idempotency: yes.
- * Raises:      QN400 when p_keep is no list.
- * Source:      P-34.
+ * Deletes the replay positions of a spool's files, except the listed ones.
+ *
+ * Locks:     the rows removed.
+ * Bounds:    one row per file of the spool.
+ * Raises:    QN400 if p_keep is not a one-dimensional array starting at 1.
  */
 CREATE OR REPLACE FUNCTION queen.log_forget_spool_v1(
     p_spool_id uuid,
@@ -26,5 +24,6 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_forget_spool_v1(uuid, bigint[]) IS
-'Forget the replay positions of a spool''s files, but those named; called when a file was removed from the disk.';
+'Deletes the replay positions of a spool''s files, except the listed ones. A server calls it after removing a file '
+'from disk.';
 REVOKE ALL ON FUNCTION queen.log_forget_spool_v1(uuid, bigint[]) FROM PUBLIC;

@@ -1,14 +1,14 @@
 /*
- * Purpose:     push a piece of a server's spool file and note in the same transaction how far the file was replayed: a kill at
- *              any instant leaves both or neither. A file that stands elsewhere than p_from (an earlier, unanswered replay
- *              did happen) is left alone, and the answer says where it stands. Without groups the piece is only passed over.
- * Locks:       the file's row, then as log_push_v1. Only the file's own server comes here, so the order is safe.
- * Isolation:   READ COMMITTED only: the position must be read after the lock.
- * Volatility:  VOLATILE: writes.
- * Bounds:      the call given; the server sends at most 4 MiB, or one record.
- * Idempotency: by (spool, file, position), whatever the dedup window.
- * Raises:      QN400 for a position or a file that cannot be; as log_push_v1, and what a group is refused with: then nothing of the piece is stored.
- * Source:      P-34, issue 3 item 7, design 3.1.
+ * Stores part of a server's spool file exactly once, by recording the file position in the same transaction. If the
+ * stored position is not p_from, an earlier replay has committed: nothing is stored and that position is returned.
+ * This does not depend on the deduplication window. A call without groups only advances the position.
+ *
+ * Locks:     the file's row, then as log_push_v1. Only the server that owns the file locks its row, so this order is
+ *            safe.
+ * Isolation: READ COMMITTED only: the position must be read after the lock.
+ * Bounds:    the server sends at most 4 MiB, or one record.
+ * Raises:    QN400 for an invalid file or position; as log_push_v1; the error of any rejected group. Nothing is
+ *            stored after an error.
  */
 CREATE OR REPLACE FUNCTION queen.log_replay_spool_v1(
     p_spool_id uuid,
@@ -65,6 +65,7 @@ BEGIN
     END IF;
     RETURN NEXT r_out;
 END $$;
-COMMENT ON FUNCTION queen.log_replay_spool_v1(uuid, bigint, bigint, bigint, text[], text[], integer[], text[], text[], text[], uuid, boolean[], text[]) IS
-'Store a piece of a server''s disk spool exactly once: the position in the file is written by the same transaction.';
+COMMENT ON FUNCTION queen.log_replay_spool_v1(uuid, bigint, bigint, bigint, text[], text[], integer[], text[], text[],
+    text[], uuid, boolean[], text[]) IS
+'Stores part of a server''s spool file exactly once, by recording the file position in the same transaction.';
 REVOKE ALL ON FUNCTION queen.log_replay_spool_v1(uuid, bigint, bigint, bigint, text[], text[], integer[], text[], text[], text[], uuid, boolean[], text[]) FROM PUBLIC;

@@ -1,11 +1,10 @@
 /*
- * Purpose:     turn a maintenance switch on or off for every server; a NULL leaves a switch as it is. Answers both. The
- *              switches are for servers: SQL callers push and pop as before, so that an operator can work in psql meanwhile.
- * Locks:       the switch's row.  Isolation: READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      two rows.  Idempotency: yes.
- * Raises:      QN400 at another isolation level; QN403 for a session of another tenant than the default one.
- * Source:      spec 5.7 of the HTTP API.
+ * Sets the pause flags. They apply only to servers, so that an operator can still push and pop in psql.
+ *
+ * Locks:     the rows of the changed flags.
+ * Isolation: READ COMMITTED.
+ * Bounds:    two rows.
+ * Raises:    QN400 at another isolation level; QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.set_maintenance_v1(
     p_push_paused boolean DEFAULT NULL,
@@ -25,5 +24,6 @@ BEGIN
     RETURN QUERY SELECT * FROM queen.get_maintenance_v1();
 END $$;
 COMMENT ON FUNCTION queen.set_maintenance_v1(boolean, boolean) IS
-'Pause or resume pushes and pops of all servers; pushes are kept on the servers'' disks meanwhile. A NULL leaves a switch as it is.';
+'Pauses or resumes pushes and pops on all servers; a null argument leaves its flag unchanged. Returns both flags. '
+'Servers spool pushes to disk while paused. Pushes and pops made directly in SQL are not affected.';
 REVOKE ALL ON FUNCTION queen.set_maintenance_v1(boolean, boolean) FROM PUBLIC;

@@ -1,16 +1,15 @@
 /*
- * Purpose:     try to become the one instance that runs a task now: it must be enabled, due (or p_force) and not claimed, as
- *              the clock of the database has it. No row: not yours. Where the task's advisory lock is held by another (an
- *              operator stops the task so), the period counts as served. With p_renews the caller promises to renew the claim
- *              every third of its lease for as long as it works, and gets a lease that is short enough for its death to be
- *              noticed within two periods (of 3 s and more); else the lease lasts twice the period, a minute at least.
- * Locks:       the task's advisory id, shared and tried (737001 retention, 737002 stats, 737003 retained bytes); the task's row.
- * Isolation:   READ COMMITTED only: who waited for the row must see the claim that was made meanwhile.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row.
- * Idempotency: none: a second call is refused while the claim holds.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 at another isolation level.
- * Source:      S-2, S-5, S-6, S-8, S-9, F096.
+ * Claims a task that is enabled, unclaimed and due by the database clock (or forced). An operator can stop a task by
+ * holding its advisory lock; the period is then skipped.
+ *
+ * With p_renews, the caller must renew every third of the lease. The lease is then short enough to detect a failed
+ * holder within two periods (for periods of 3 s or more). Otherwise it lasts two periods, and at least a minute.
+ *
+ * Locks:     tries the task's advisory lock in shared mode (737001 retention, 737002 stats, 737003 retained bytes);
+ *            then the task's row.
+ * Isolation: READ COMMITTED only: a caller that waited for the row must see a concurrent claim.
+ * Bounds:    one row.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level.
  */
 CREATE OR REPLACE FUNCTION queen.log_claim_task_v1(
     p_task text,
@@ -42,5 +41,6 @@ BEGIN
     RETURNING l.fence, queen._task_lease_ms(l.period_ms, coalesce(p_renews, false));
 END $$;
 COMMENT ON FUNCTION queen.log_claim_task_v1(text, text, boolean, boolean) IS
-'Claim a maintenance task: one row with a fence for the one caller that may run it now, no row for everybody else.';
+'Tries to claim a maintenance task. Returns a row with a fencing token to the one caller that may run it now, and no '
+'row to others.';
 REVOKE ALL ON FUNCTION queen.log_claim_task_v1(text, text, boolean, boolean) FROM PUBLIC;

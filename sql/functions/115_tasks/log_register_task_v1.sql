@@ -1,12 +1,12 @@
 /*
- * Purpose:     make a task known, or give it another period. A shorter period also pulls the next run forward; the switch,
- *              the fence and a running claim are never touched. With p_keep a task that is known stays as it is.
- * Locks:       the task's row.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row.  Idempotency: yes.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 for a bad name, or a period below 1 ms.
- * Source:      S-1.
+ * Registers a maintenance task or changes its period, in milliseconds. Never changes the enabled flag, the fencing
+ * token or an active claim.
+ *
+ * Locks:     the task's row.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 for an invalid name, or a period below 1
+ *            ms.
  */
 CREATE OR REPLACE FUNCTION queen.log_register_task_v1(
     p_task text,
@@ -29,5 +29,6 @@ BEGIN
     WHERE l.period_ms <> EXCLUDED.period_ms AND NOT coalesce(p_keep, false);
 END $$;
 COMMENT ON FUNCTION queen.log_register_task_v1(text, bigint, boolean) IS
-'Make a maintenance task known to all instances, with the milliseconds between its runs.';
+'Registers a maintenance task or changes its period, in milliseconds. A shorter period also brings the next run '
+'forward. With p_keep, an existing task is left unchanged.';
 REVOKE ALL ON FUNCTION queen.log_register_task_v1(text, bigint, boolean) FROM PUBLIC;

@@ -1,12 +1,11 @@
 /*
- * Purpose:     end a claim. After a success the next run is one period after the last was due, but not in the past; after an
- *              error the task stays due. False: the fence is an older one's, nothing was changed.
- * Locks:       the task's row.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row.  Idempotency: yes: a second call changes nothing.
- * Raises:      QN403 for a session of another tenant than the default one.
- * Source:      S-3, S-4, S-5, S-7.
+ * Releases a task claim, or returns false if the claim is no longer held. The next run is scheduled from the previous
+ * due time, but never in the past.
+ *
+ * Locks:     the task's row.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row.
+ * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_release_task_v1(
     p_task text,
@@ -30,5 +29,6 @@ BEGIN
     RETURN FOUND;
 END $$;
 COMMENT ON FUNCTION queen.log_release_task_v1(text, bigint, boolean) IS
-'End a claimed maintenance task: after a success it is due one period later, after an error at once.';
+'Releases a task claim, or returns false if the claim is no longer held. After a success the task is due one period '
+'later; after a failure it remains due.';
 REVOKE ALL ON FUNCTION queen.log_release_task_v1(text, bigint, boolean) FROM PUBLIC;

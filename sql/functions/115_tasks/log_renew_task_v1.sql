@@ -1,12 +1,11 @@
 /*
- * Purpose:     hold a claim longer, while its task still runs. False: the claim ran out and another has it, so stop. p_renews as
- *              in log_claim_task_v1.
- * Locks:       the task's row.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row.  Idempotency: yes.
- * Raises:      QN403 for a session of another tenant than the default one.
- * Source:      S-6, S-7; a run may take longer than its lease.
+ * Extends a task claim, or returns false if the claim was lost or the task was paused. The caller must then stop. See
+ * log_claim_task_v1 for p_renews.
+ *
+ * Locks:     the task's row.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row.
+ * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_renew_task_v1(
     p_task text,
@@ -23,5 +22,5 @@ BEGIN
     RETURN FOUND;
 END $$;
 COMMENT ON FUNCTION queen.log_renew_task_v1(text, bigint, boolean) IS
-'Hold a claimed maintenance task longer; false when the claim is lost or the task was paused.';
+'Extends a task claim, or returns false if the claim was lost or the task was paused.';
 REVOKE ALL ON FUNCTION queen.log_renew_task_v1(text, bigint, boolean) FROM PUBLIC;

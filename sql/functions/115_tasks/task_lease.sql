@@ -1,14 +1,5 @@
-/*
- * Purpose:     how long a claim of a task holds, and whether nobody keeps the task stopped by its advisory lock. A holder that
- *              renews its claim all the time it works holds it for one and a half periods: when it dies, whoever looks for work
- *              every tenth of a period follows within two periods. Who renews now and then, or never, holds it longer.
- * Locks:       _task_is_free: the task's advisory id, shared, tried, until the end of the transaction.
- * Isolation:   any.
- * Volatility:  IMMUTABLE; _task_is_free VOLATILE (locks).
- * Bounds:      none.  Idempotency: yes.
- * Raises:      nothing.
- * Source:      S-6 (twice the period, 60 s to 30 min, for who does not renew), S-8, S-10, F096 (two intervals).
- */
+-- Returns the lease duration of a task claim. A holder that renews continuously gets 1.5 periods, so an instance that
+-- polls every tenth of a period takes over within two periods of a failure. Other holders get a longer lease.
 CREATE OR REPLACE FUNCTION queen._task_lease_ms(
     p_period_ms bigint,
     p_renews boolean
@@ -19,6 +10,11 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._task_lease_ms(bigint, boolean) FROM PUBLIC;
 
+/*
+ * Returns false if another session has stopped the task by holding its advisory lock.
+ *
+ * Locks:     tries the task's advisory lock in shared mode and holds it until the transaction ends.
+ */
 CREATE OR REPLACE FUNCTION queen._task_is_free(p_task text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -28,7 +24,7 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._task_is_free(text) FROM PUBLIC;
 
--- The pause between two runs, at most a year: a stored period, however absurd, must not overflow a time.
+-- Returns a period as an interval, capped at a year so that no stored value can overflow a timestamp.
 CREATE OR REPLACE FUNCTION queen._task_period(p_period_ms bigint) RETURNS interval
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT least(p_period_ms, 31536000000) * interval '1 ms'

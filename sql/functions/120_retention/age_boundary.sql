@@ -1,11 +1,9 @@
 /*
- * Purpose:     where an age rule ends: the base of the first segment from p_from on whose stamp is not older than p_before,
- *              among the first p_max_rows. Without one it is the base of the segment after those (the horizon), else one
- *              past the head. It stops at the first that is young enough: a later, older one never makes a hole.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.
- * Bounds:      p_max_rows + 1 steps along the key.
- * Idempotency: yes.  Raises: nothing.
- * Source:      R-10, R-11, M-6..M-8, X-1, F089.
+ * Returns the offset where an age rule stops: the base of the first segment from p_from that is not older than
+ * p_before. If the first p_max_rows segments are all older, returns the base of the next one, or head + 1. Stopping
+ * at the first recent segment ensures that deletion never leaves a gap.
+ *
+ * Bounds:    p_max_rows + 1 index entries.
  */
 CREATE OR REPLACE FUNCTION queen._age_boundary(
     p_partition_id uuid,

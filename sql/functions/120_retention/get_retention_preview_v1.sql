@@ -1,15 +1,10 @@
 /*
- * Purpose:     what the next sweep would delete from a queue, by which rule, without deleting anything: the cuts are those
- *              that the steps make. The document has at most 1000 partitions, those with the oldest messages; totals are over
- *              all that were looked at, and complete is false when there was more than p_max_partitions, or more in one
- *              of them than p_max_rows segments.
- * Locks:       none.
- * Isolation:   READ COMMITTED; at another level the answer is of one moment.
- * Volatility:  VOLATILE: reads the clock.
- * Bounds:      p_max_partitions (1 to 100000) partitions, p_max_rows (1 to 100000) segments in each.
- * Idempotency: reads only.
- * Raises:      QN404 for an unknown queue.
- * Source:      issue 4 item 6, R-9..R-15, R-25, design 5 item 2.
+ * Previews retention with the same computation as the retention steps. Lists at most 1000 partitions, those with the
+ * oldest messages; the totals cover all that were examined.
+ *
+ * Isolation: any.
+ * Bounds:    p_max_partitions (1 to 100000) partitions, p_max_rows (1 to 100000) segments in each.
+ * Raises:    QN404 for an unknown queue.
  */
 CREATE OR REPLACE FUNCTION queen.get_retention_preview_v1(
     p_queue text,
@@ -82,15 +77,15 @@ BEGIN
                 AND NOT (SELECT h.clipped FROM hash h)));
 END $$;
 COMMENT ON FUNCTION queen.get_retention_preview_v1(text, integer, integer, uuid) IS
-'What the next sweep would delete from a queue, and by which rule; nothing is deleted.';
+'Reports what the next retention run would delete from a queue, by rule, without deleting anything. complete is false '
+'if p_max_partitions, or p_max_rows segments in one partition, was not enough to examine everything.';
 REVOKE ALL ON FUNCTION queen.get_retention_preview_v1(text, integer, integer, uuid) FROM PUBLIC;
 
 /*
- * Purpose:     the cuts that the phases of a sweep would make in one partition, one after the other: the rules of retention, then
- *              maxWaitTimeSeconds from where they stop.
- * Locks:       none.  Isolation: any.  Volatility: VOLATILE, as _retention_cut.
- * Bounds:      p_max_rows segments.  Idempotency: reads only.  Raises: nothing.
- * Source:      issue 4 item 6.
+ * Returns the ranges that retention would delete from one partition: first by the retention rules, then by
+ * maxWaitTimeSeconds from where those stop.
+ *
+ * Bounds:    p_max_rows segments.
  */
 CREATE OR REPLACE FUNCTION queen._preview_cuts(
     p_partition_id uuid,

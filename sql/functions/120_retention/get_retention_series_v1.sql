@@ -1,15 +1,11 @@
 /*
- * Purpose:     what retention deleted over time: messages by rule in buckets of a range, totals, and, when asked, one row a
- *              namespace, task or queue. The account of each deleting step is read, so it goes back as far as METRICS_RETENTION_DAYS.
- *              Types with two underscores (partitions, deleted queues) are not retention and not counted. A deleted queue counts
- *              on, under its name; after its rows are gone too, under the empty one.
- * Locks:       none.
- * Isolation:   any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the rows of the range.
- * Idempotency: reads only.
- * Raises:      QN400 for another p_group_by.
- * Source:      spec 5.2 and 5.5 of the HTTP API, R-23, F101.
+ * Aggregates retention_history, which is kept for METRICS_RETENTION_DAYS. Types that start with two underscores
+ * record partition and queue deletions and are excluded. A deleted queue is reported under its name until its row is
+ * removed, then under the empty name.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the rows in the range.
+ * Raises:    QN400 for an invalid p_group_by.
  */
 CREATE OR REPLACE FUNCTION queen.get_retention_series_v1(
     p_from timestamptz DEFAULT NULL,
@@ -76,10 +72,11 @@ BEGIN
                 ) g))::jsonb - CASE WHEN p_group_by IS NULL THEN 'rows' ELSE '' END);
 END $$;
 COMMENT ON FUNCTION queen.get_retention_series_v1(timestamptz, timestamptz, text, text, uuid) IS
-'How many messages retention deleted by each rule over time, for all queues or one, or summed by namespace, task or queue.';
+'Returns the number of messages deleted by each retention rule over time. It can be limited to one queue, or grouped '
+'by namespace, task or queue.';
 REVOKE ALL ON FUNCTION queen.get_retention_series_v1(timestamptz, timestamptz, text, text, uuid) FROM PUBLIC;
 
--- Sums of one rule.
+-- Builds the totals of one rule.
 CREATE OR REPLACE FUNCTION queen._rule_sums(
     p_messages numeric,
     p_unread numeric,
@@ -91,7 +88,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._rule_sums(numeric, numeric, numeric, numeric) FROM PUBLIC;
 
--- The five sums of the wire and those of each rule, from {by_rule, n} and, where they are given, bucket, key and queues.
+-- Builds the five totals of the response and the totals per rule from {by_rule, n}. Copies bucket, key and queues if
+-- present.
 CREATE OR REPLACE FUNCTION queen._retention_sums(p_sums jsonb) RETURNS jsonb
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT jsonb_strip_nulls(jsonb_build_object('bucket', p_sums -> 'bucket', 'key', p_sums -> 'key', 'queues', p_sums -> 'queues'))

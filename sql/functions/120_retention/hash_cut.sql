@@ -1,9 +1,9 @@
 /*
- * Purpose:     the run of hash rows from p_from on that are older than p_before, at most p_max_rows, up to the first that
- *              is not: how many, their ids, where the next begins, and its stamp.
- * Locks:       none.  Isolation: any; the step holds the partition row.  Volatility: STABLE.
- * Bounds:      p_max_rows + 1 steps along the key.
- * Idempotency: yes.  Raises: nothing.  Source: R-24, T-10.
+ * Finds up to p_max_rows consecutive hash rows from p_from that are older than p_before. Returns the number of rows
+ * and ids, and the offset and timestamp of the next row.
+ *
+ * Isolation: any; the step holds the partition row.
+ * Bounds:    p_max_rows + 1 index entries.
  */
 CREATE OR REPLACE FUNCTION queen._hash_cut(
     p_partition_id uuid,

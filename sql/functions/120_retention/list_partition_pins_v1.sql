@@ -1,13 +1,10 @@
 /*
- * Purpose:     which group pins which partition: the slowest cursor of each partition that still owes something (all of them
- *              when several stand there), from where on it holds messages, and since when. Groups that count as idle are
- *              passed over, as retention does, unless all are.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  VOLATILE: what is idle depends on the clock.
- * Bounds:      the cursors of the tenant's partitions, of those of one queue where it is named.
- * Idempotency: reads only.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      R-3, design 5 item 2, F085.
+ * Returns the slowest cursors of each partition that has pending messages, including ties. As in retention, idle
+ * groups are ignored unless all groups are idle.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the cursors of the tenant, or of the named queue.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_partition_pins_v1(
     p_queue text DEFAULT NULL,
@@ -47,5 +44,6 @@ SET jit = off AS $$
     ORDER BY q.name, h.name COLLATE "C", c.consumer_group
 $$;
 COMMENT ON FUNCTION queen.list_partition_pins_v1(text, uuid) IS
-'Which consumer group pins which partition, from which offset on and since when: the rows of the view queen.partition_pins, for one queue where it is named.';
+'Returns the rows of partition_pins, optionally for one queue. They show which group prevents a partition''s messages '
+'from counting as consumed.';
 REVOKE ALL ON FUNCTION queen.list_partition_pins_v1(text, uuid) FROM PUBLIC;

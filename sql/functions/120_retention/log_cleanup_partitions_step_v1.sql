@@ -1,15 +1,12 @@
 /*
- * Purpose:     one bounded step that deletes partitions which hold nothing and which nobody has written or read for p_days: no
- *              segment, no dead letter, no cursor that was made, leased or is leased in that time. The next push of the name
- *              makes a new partition. Each one deleted leaves a row of the audit.
- * Locks:       advisory 737001 shared; the partitions FOR UPDATE SKIP LOCKED, then their cursors, SKIP LOCKED: it waits for
- *              nobody who writes or reads, and looks again when it holds both.
- * Isolation:   READ COMMITTED only: the second look decides.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows partitions (1 to 1000).
- * Idempotency: yes.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 for p_max_rows below 1. p_days below 1 counts as 1.
- * Source:      R-28..R-34, L-5, L-12, F100.
+ * Deletes partitions that have no segments or dead letters, and no write, new cursor or lease in the last p_days days
+ * (at least 1). Records each in retention_history. A later push to the name creates a new partition.
+ *
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the partitions FOR
+ *            UPDATE SKIP LOCKED; then their cursors SKIP LOCKED. Never waits.
+ * Isolation: READ COMMITTED only: the conditions are rechecked under the locks.
+ * Bounds:    p_max_rows partitions (1 to 1000).
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1.
  */
 CREATE OR REPLACE FUNCTION queen.log_cleanup_partitions_step_v1(
     p_days integer DEFAULT 30,
@@ -63,16 +60,16 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_cleanup_partitions_step_v1(integer, integer, timestamptz) IS
-'One bounded step that deletes partitions that are empty and were not used for so many days; answers how many and whether none is left.';
+'Deletes empty partitions that have been unused for the given number of days. Processes one batch and returns its '
+'size; repeat until done is true.';
 REVOKE ALL ON FUNCTION queen.log_cleanup_partitions_step_v1(integer, integer, timestamptz) FROM PUBLIC;
 
 /*
- * Purpose:     whether a partition is empty and was not used since p_before: the one predicate of both looks. A partition of a
- *              deleted queue is not: log_reclaim_step_v1 takes it. Traces are no reason to keep one.
- * Locks:       none.  Isolation: READ COMMITTED.  Volatility: VOLATILE: each look takes a new snapshot.
- * Bounds:      a few key probes and the cursors of the partition.
- * Idempotency: reads only.  Raises: nothing.
- * Source:      R-28..R-30.
+ * Reports whether a partition is empty and unused since p_before; traces do not count. Returns false for a deleted
+ * queue, which log_reclaim_step_v1 handles. VOLATILE, so that the recheck gets a new snapshot.
+ *
+ * Isolation: READ COMMITTED.
+ * Bounds:    a few index lookups and the cursors of the partition.
  */
 CREATE OR REPLACE FUNCTION queen._is_abandoned(
     p_partition_id uuid,

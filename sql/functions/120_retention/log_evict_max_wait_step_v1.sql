@@ -1,13 +1,11 @@
 /*
- * Purpose:     one bounded step of maxWaitTimeSeconds on one partition: segments older than p_before go for every group,
- *              read or not, leased or not. This loses data by design: no dead letter is written and no client is told.
- * Locks:       as log_retention_step_v1.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows (1 to 10000) segments; one history row.
- * Idempotency: yes.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 at another isolation level; 55P03 when somebody holds the partition for 5 s.
- * Source:      R-7, R-21, R-22, F087.
+ * Enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the cutoff.
+ *
+ * Locks:     as log_retention_step_v1.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    p_max_rows (1 to 10000) segments; one history row.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if the
+ *            partition stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.log_evict_max_wait_step_v1(
     p_partition_id uuid,
@@ -27,5 +25,7 @@ BEGIN
     RETURN NEXT queen._retention_step(p_partition_id, p_before, NULL, NULL, NULL, NULL, NULL, p_max_rows, 'max_wait_time_eviction');
 END $$;
 COMMENT ON FUNCTION queen.log_evict_max_wait_step_v1(uuid, timestamptz, integer) IS
-'One bounded step that drops segments older than a time for every group, leased ones too: data loss by design. Answers what it took and whether nothing is left to do.';
+'Enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the cutoff. Unread and '
+'leased messages are deleted too, for all groups, with no dead letter or notification. Returns what was removed; '
+'repeat until done is true.';
 REVOKE ALL ON FUNCTION queen.log_evict_max_wait_step_v1(uuid, timestamptz, integer) FROM PUBLIC;

@@ -1,13 +1,11 @@
 /*
- * Purpose:     one bounded step that tidies the activity of groups: rows of queues that are gone, and all but the newest row
- *              of a group once they are an hour old.
- * Locks:       rows of group_activity, SKIP LOCKED.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows (1 to 10000) rows deleted; one pass over the table, a row a group and queue.
- * Idempotency: yes.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 at another isolation level.
- * Source:      design 5 (groupIdleSeconds), F099.
+ * Deletes the group activity records of removed queues, and superseded records older than an hour.
+ *
+ * Locks:     rows of group_activity, SKIP LOCKED.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    deletes p_max_rows rows (1 to 10000); one scan of the table, which has about one row per group and
+ *            queue.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level.
  */
 CREATE OR REPLACE FUNCTION queen.log_forget_groups_step_v1(
     p_max_rows integer DEFAULT 1000
@@ -36,5 +34,6 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_forget_groups_step_v1(integer) IS
-'One bounded step that drops what is known of the activity of groups whose queue is gone; answers how many rows and whether none is left.';
+'Deletes the group activity records of removed queues, and superseded records older than an hour. Processes one batch '
+'and returns its size; repeat until done is true.';
 REVOKE ALL ON FUNCTION queen.log_forget_groups_step_v1(integer) FROM PUBLIC;

@@ -1,14 +1,14 @@
 /*
- * Purpose:     one bounded step that forgets the hash rows of a partition that are older than p_before: ids in them are no
- *              duplicates any more, and late acks of them resolve by the segments alone. In two moves, as retention: rows
- *              below txns_start are deleted without the partition's lock, then txns_start moves under it. No history.
- * Locks:       advisory 737001 shared, hidden hash rows, then the one partition row (not waited for when rows were deleted).
- * Isolation:   READ COMMITTED only: a push reads txns_start under the lock.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows (1 to 10000) rows hidden, and as many deleted.
- * Idempotency: yes.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 at another isolation level; 55P03 when somebody holds the partition for 5 s.
- * Source:      R-24..R-27, design 3.2 rule 1.
+ * Purges hash rows older than p_before; late acks of their ids are then resolved from the segments. Like retention,
+ * it first deletes the rows already below txns_start without the partition lock, then advances txns_start under the
+ * lock. Writes no history.
+ *
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the hidden hash rows;
+ *            then the partition row, SKIP LOCKED if rows were deleted.
+ * Isolation: READ COMMITTED only: a push reads txns_start under the lock.
+ * Bounds:    p_max_rows (1 to 10000) rows hidden, and as many deleted.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if the
+ *            partition stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.log_purge_hashes_step_v1(
     p_partition_id uuid,
@@ -60,5 +60,6 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_purge_hashes_step_v1(uuid, timestamptz, integer) IS
-'One bounded step that forgets transaction ids of a partition older than a time; segments counts the hash rows, frames the ids. Answers whether nothing is left to do.';
+'Removes a batch of old transaction ids from a partition''s deduplication index. They are no longer detected as '
+'duplicates. In the result, segments counts index rows and frames counts ids. Repeat until done is true.';
 REVOKE ALL ON FUNCTION queen.log_purge_hashes_step_v1(uuid, timestamptz, integer) FROM PUBLIC;

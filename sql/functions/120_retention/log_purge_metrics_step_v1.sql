@@ -1,13 +1,10 @@
 /*
- * Purpose:     one bounded step that forgets numbers older than p_days: what servers and queues did by the minute, samples of
- *              the servers, sizes of queues by the hour, and the audit of deletions. A new table is one more line of the list.
- * Locks:       the rows removed, SKIP LOCKED.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows rows (1 to 10000) of all tables together.
- * Idempotency: yes.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 for p_max_rows below 1. p_days below 1 counts as 1.
- * Source:      R-46, R-47; issue 5.2.
+ * Deletes rows older than p_days days (at least 1) from the metrics and history tables listed below.
+ *
+ * Locks:     the rows removed, SKIP LOCKED.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    p_max_rows rows (1 to 10000) across all tables.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1.
  */
 CREATE OR REPLACE FUNCTION queen.log_purge_metrics_step_v1(
     p_days integer DEFAULT 90,
@@ -43,7 +40,7 @@ BEGIN
         ) t (tab, col)
     LOOP
         EXIT WHEN r_out.worked >= v_max;
-        -- Dynamic: one statement for tables that differ only in the name of their time.
+        -- Dynamic SQL, because the statements differ only in the table and its time column.
         EXECUTE format(
             'DELETE FROM queen.%1$I WHERE ctid = ANY (ARRAY(SELECT ctid FROM queen.%1$I WHERE %2$I < $1 ORDER BY %2$I LIMIT $2 FOR UPDATE SKIP LOCKED))',
             r.tab, r.col) USING v_before, v_max - r_out.worked;
@@ -54,5 +51,6 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_purge_metrics_step_v1(integer, integer, timestamptz) IS
-'One bounded step that removes metrics and audit rows older than so many days; answers how many and whether none is left.';
+'Deletes metrics and retention history older than the given number of days. Processes one batch and returns its size; '
+'repeat until done is true.';
 REVOKE ALL ON FUNCTION queen.log_purge_metrics_step_v1(integer, integer, timestamptz) FROM PUBLIC;

@@ -1,16 +1,13 @@
 /*
- * Purpose:     one bounded step that removes the rows of deleted queues: messages from the oldest on, hashes, keys, cursors
- *              and dead letters, then the partition, then what hangs on the queue, then the queue. Each step leaves a state
- *              from which the next goes on, whoever runs it. Traces stay.
- * Locks:       advisory 737001 shared (whoever holds it exclusively stops every sweep); the queue FOR UPDATE SKIP LOCKED, so that
- *              nobody who adds a partition or a group to it is half way; its partitions FOR UPDATE SKIP LOCKED; their cursors and
- *              dead letters, SKIP LOCKED. It never waits: what another session holds is left to the next step.
- * Isolation:   READ COMMITTED only: what is left is looked for after the locks.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows rows (at most 10000) of all tables together.
- * Idempotency: yes.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 for p_max_rows below 1.
- * Source:      issue 4 item 8, R-49, design 5, T-13, F099.
+ * Removes the rows of deleted queues in this order: segments (oldest first), hashes, keys, cursors, dead letters, the
+ * partition, rows that reference the queue, the queue. Any session can continue after any step. Traces are kept.
+ *
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the queue FOR UPDATE,
+ *            which excludes the creation of partitions and groups; its partitions FOR UPDATE; their cursors and dead
+ *            letters. All use SKIP LOCKED and leave locked rows for a later step.
+ * Isolation: READ COMMITTED only: remaining rows are checked after locking.
+ * Bounds:    p_max_rows rows (at most 10000) across all tables.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1.
  */
 CREATE OR REPLACE FUNCTION queen.log_reclaim_step_v1(p_max_rows integer DEFAULT 1000) RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
@@ -44,5 +41,5 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_reclaim_step_v1(integer) IS
-'One bounded step that removes the rows of deleted queues; answers how many went and whether none is left that can go now.';
+'Removes the rows of deleted queues. Processes one batch and returns its size; repeat until done is true.';
 REVOKE ALL ON FUNCTION queen.log_reclaim_step_v1(integer) FROM PUBLIC;

@@ -1,16 +1,12 @@
 /*
- * Purpose:     what retention may take from each queue now: one row a live queue with all cut-offs and limits by one reading
- *              of the clock, and the groups that are idle. A rule that is off is NULL. SQL holds the policy here and nowhere
- *              else: the steps take what this answers. No stored value makes it fail: negative windows and limits are off,
- *              and a sink's pointer that is missing or unreadable leaves the cap, for that queue alone.
- * Locks:       none.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: reads the clock.
- * Bounds:      one row a queue; a key probe for the pointer of a queue with a sink; for a queue with groupIdleSeconds its
- *              groups, and its cursors when an idle group may hold a long lease.
- * Idempotency: reads only.
- * Raises:      QN400 when p_queue_ids is no list.
- * Source:      R-1, R-2, R-8, R-25, R-42..R-45, design 5 and 7, F082, F093, F103.
+ * Defines the retention policy; the retention steps only apply the cutoffs returned here. No stored value causes an
+ * error: a negative age or limit disables its rule, and a queue whose sink checkpoint is missing or invalid falls
+ * back to retentionSinkHoldMaxSeconds.
+ *
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row per queue and one index lookup per queue with a sink. With groupIdleSeconds, also the queue's
+ *            groups, and its cursors if an idle group may hold a long lease.
+ * Raises:    QN400 if p_queue_ids is not a one-dimensional array starting at 1.
  */
 CREATE OR REPLACE FUNCTION queen.log_retention_cutoffs_v1(
     p_queue_ids uuid[] DEFAULT NULL,
@@ -59,15 +55,15 @@ BEGIN
       AND q.deleted_at IS NULL AND (p_queue_ids IS NULL OR q.id = ANY (p_queue_ids));
 END $$;
 COMMENT ON FUNCTION queen.log_retention_cutoffs_v1(uuid[], timestamptz) IS
-'What retention may take from each queue now (or from those given): cut-off times, size limits and idle groups, all by one reading of the clock; null is off.';
+'Returns the current retention cutoffs, size limits and idle groups of each queue. p_queue_ids restricts the result. '
+'All cutoffs are relative to the same instant; null means that a rule is disabled.';
 REVOKE ALL ON FUNCTION queen.log_retention_cutoffs_v1(uuid[], timestamptz) FROM PUBLIC;
 
 /*
- * Purpose:     the groups of a queue that did nothing since p_before and hold no live lease on any of its partitions.
- * Locks:       none.  Isolation: READ COMMITTED.  Volatility: STABLE.
- * Bounds:      the groups of the queue; its cursors for a group whose last lease may not have ended.
- * Idempotency: yes.  Raises: nothing.
- * Source:      design 5 (groupIdleSeconds).
+ * Returns the groups of a queue that have been inactive since p_before and hold no active lease.
+ *
+ * Isolation: READ COMMITTED.
+ * Bounds:    the groups of the queue; its cursors for a group whose last lease may not have ended.
  */
 CREATE OR REPLACE FUNCTION queen._idle_groups(
     p_queue_id uuid,
@@ -89,12 +85,11 @@ $$;
 REVOKE ALL ON FUNCTION queen._idle_groups(uuid, timestamptz, timestamptz) FROM PUBLIC;
 
 /*
- * Purpose:     how far a sink has copied a queue, from the tenant's value s3:<sink>:<queue>:committed in namespace queen-s3.
- *              NULL when there is none, when it ended, or when it is anything but {"tEnd": an RFC 3339 time}.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.
- * Bounds:      one key probe.  Idempotency: yes.
- * Raises:      nothing: whatever stands there, this queue is held by the cap and no other is touched.
- * Source:      R-42, R-44, R-45, F103.
+ * Returns the time up to which a sink has copied a queue, from the tenant's key s3:<sink>:<queue>:committed in
+ * namespace queen-s3. Returns NULL if the value is missing, expired or not of the form {"tEnd": <RFC 3339 time>}, so
+ * a bad value cannot affect other queues.
+ *
+ * Bounds:    one index lookup.
  */
 CREATE OR REPLACE FUNCTION queen._sink_pointer(
     p_tenant_id uuid,
@@ -114,13 +109,15 @@ BEGIN
         RETURN v_text::timestamptz;
     END IF;
     RETURN NULL;
--- Not a hot path: only queues with a sink come here. A day or an hour that does not exist passes the pattern.
+-- The pattern accepts impossible dates and times. The subtransaction is acceptable because only queues with a sink
+-- get here.
 EXCEPTION WHEN data_exception THEN
     RETURN NULL;
 END $$;
 REVOKE ALL ON FUNCTION queen._sink_pointer(uuid, text, text, timestamptz) FROM PUBLIC;
 
--- The queue's name percent-encoded as in a URL (all but A-Z a-z 0-9 - . _ ~), so that its colons do not end it.
+-- Builds a sink's checkpoint key. The queue name is percent-encoded (except A-Z a-z 0-9 - . _ ~), because it may
+-- contain colons.
 CREATE OR REPLACE FUNCTION queen._sink_key(
     p_sink text,
     p_queue text

@@ -1,18 +1,16 @@
 /*
- * Purpose:     what a sweep has to look at now: the partitions whose oldest segment is older than a rule allows (phase 1, and 3 for
- *              maxWaitTimeSeconds), whose oldest hash row is (2), that are over a size limit (1), or that hold rows which an
- *              earlier step hid and nobody has deleted yet (1 and 2); with the rules of their queue, all by one reading of the
- *              clock. Oldest first, in the order of the phases. Idle partitions cost nothing: each look is a range of an index.
- *              A limit of size is looked at where something was written since p_written_since (NULL: everywhere). p_skip are
- *              partitions of phase 1 that the caller looked at a moment ago without finding anything.
- * Locks:       none.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: reads the clock.
- * Bounds:      p_max_rows (1 to 100000) a phase; one index probe a queue and phase; the partitions with a size limit that were
- *              written since, with one or two key probes each.
- * Idempotency: reads only.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 when p_skip is no list.
- * Source:      R-36, R-37, R-39, issue 4 item 2, F082.
+ * Lists due partitions by phase, oldest first. Phase 1: the oldest segment is past an age cutoff, or the partition
+ * exceeds a size limit. Phase 2: the oldest hash row has expired. Phase 3: the oldest segment is past
+ * maxWaitTimeSeconds. Phases 1 and 2 also include partitions with hidden rows still to delete.
+ *
+ * Size limits are checked only for partitions written since p_written_since (NULL: all). p_skip lists phase 1
+ * partitions where the caller recently found nothing to delete.
+ *
+ * Isolation: READ COMMITTED.
+ * Bounds:    p_max_rows (1 to 100000) per phase; one index range scan per queue and phase, so idle partitions are not
+ *            read; up to two index lookups per partition checked for size.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 if p_skip is not a one-dimensional array
+ *            starting at 1.
  */
 CREATE OR REPLACE FUNCTION queen.log_retention_due_v1(
     p_max_rows integer DEFAULT 5000,
@@ -28,7 +26,7 @@ SET jit = off
 AS $$
 DECLARE
     v_max integer := least(greatest(coalesce(p_max_rows, 5000), 1), 100000);
-    -- What is skipped is the oldest as a rule: look that much further.
+    -- Skipped partitions are usually the oldest, so read that many more.
     v_wide integer := v_max + least(coalesce(cardinality(p_skip), 0), 100000);
 BEGIN
     PERFORM queen._require_whole_server();
@@ -113,16 +111,15 @@ BEGIN
     ORDER BY d.phase, d.oldest;
 END $$;
 COMMENT ON FUNCTION queen.log_retention_due_v1(integer, uuid[], timestamptz, timestamptz) IS
-'The partitions that a sweep has to look at now, with the rules of their queues, oldest first; idle partitions are not among them and cost nothing.';
+'Returns the partitions that are due for retention, oldest first, with the rules of their queues.';
 REVOKE ALL ON FUNCTION queen.log_retention_due_v1(integer, uuid[], timestamptz, timestamptz) FROM PUBLIC;
 
 /*
- * Purpose:     partitions of a queue that are over a limit of size, of those written since p_since (NULL: of all). What a
- *              lone segment holds is never too much. Not SQL: inlined, it would be planned as a join over all partitions.
- * Locks:       none.  Isolation: READ COMMITTED.  Volatility: STABLE.
- * Bounds:      the partitions written since; two key probes each.
- * Idempotency: yes.  Raises: nothing.
- * Source:      M-9..M-11, design 3.2 rule 7.
+ * Returns a queue's partitions that exceed a size limit, among those written since p_since (NULL: all). A partition
+ * with a single segment never qualifies. PL/pgSQL prevents inlining, which would produce a join over all partitions.
+ *
+ * Isolation: READ COMMITTED.
+ * Bounds:    two index lookups per partition checked.
  */
 CREATE OR REPLACE FUNCTION queen._over_size(
     p_queue_id uuid,
@@ -141,7 +138,7 @@ BEGIN
         ORDER BY s.base_offset LIMIT 1
     ) f
     WHERE h.queue_id = p_queue_id
-      -- last_write_at is a whole second and may be one more behind (design 3.2 rule 2).
+      -- last_write_at is truncated to seconds and can lag by another second.
       AND (p_since IS NULL OR h.last_write_at >= p_since - interval '3 seconds')
       AND f.end_offset < h.head_offset
       AND (h.head_offset - h.log_start + 1 - h.removed_frames > nullif(p_max_messages, 0)

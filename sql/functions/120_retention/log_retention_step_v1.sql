@@ -1,16 +1,13 @@
 /*
- * Purpose:     one bounded step of retention on one partition, by absolute cut-offs and limits that the caller gives; NULL
- *              switches a rule off. p_age_before: segments older than this go, read or not. p_completed_before: those older
- *              than this go that every group has consumed, but for groups of p_idle_groups that did nothing since
- *              p_idle_before. p_max_bytes, p_max_messages: the oldest go until the rest fits, never the newest. Call it until
- *              done: the call after the last that hid something deletes its rows.
- * Locks:       advisory 737001 shared, hidden segment rows, then the one partition row.
- * Isolation:   READ COMMITTED only: the boundary is looked for after the lock.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows (1 to 10000) segments; history rows: one for the age rules, one for a size limit.
- * Idempotency: yes.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 at another isolation level or when p_idle_groups is no list; 55P03 when somebody holds the partition for 5 s.
- * Source:      R-1..R-23, M-1..M-18, V-1, X-1, design 3.2 and 5, F080..F101.
+ * Applies the caller's cutoffs and limits to one partition; see _retention_step. Each call deletes the rows that the
+ * previous one hid.
+ *
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the hidden segment
+ *            rows; then the partition row.
+ * Isolation: READ COMMITTED only: the boundary is computed after the lock.
+ * Bounds:    p_max_rows (1 to 10000) segments; history rows: one for the age rules, one for a size limit.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level or if
+ *            p_idle_groups is not a one-dimensional array starting at 1; 55P03 if the partition stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.log_retention_step_v1(
     p_partition_id uuid,
@@ -38,6 +35,10 @@ BEGIN
     RETURN NEXT queen._retention_step(p_partition_id, p_age_before, p_completed_before, p_max_bytes, p_max_messages,
         p_idle_groups, p_idle_before, p_max_rows, 'retention');
 END $$;
-COMMENT ON FUNCTION queen.log_retention_step_v1(uuid, timestamptz, timestamptz, bigint, bigint, text[], timestamptz, integer) IS
-'One bounded step that removes the oldest segments of a partition by age, by age once consumed, and by size; answers what it took and whether nothing is left to do.';
+COMMENT ON FUNCTION queen.log_retention_step_v1(uuid, timestamptz, timestamptz, bigint, bigint, text[], timestamptz,
+    integer) IS
+'Deletes a batch of a partition''s oldest segments by age and size; a null cutoff or limit disables its rule. '
+'p_age_before applies to all messages. p_completed_before applies to messages consumed by every group, ignoring '
+'groups in p_idle_groups that have been inactive since p_idle_before. p_max_bytes and p_max_messages delete segments '
+'until the rest fits, but never the newest. Returns what was removed; repeat until done is true.';
 REVOKE ALL ON FUNCTION queen.log_retention_step_v1(uuid, timestamptz, timestamptz, bigint, bigint, text[], timestamptz, integer) FROM PUBLIC;

@@ -1,14 +1,12 @@
 /*
- * Purpose:     note that groups are there, for a server whose pops of theirs are parked: of the queue named, or of every
- *              queue with the labels where the name is NULL. Call it every minute while they wait; a note younger than a
- *              second is left alone.
- * Locks:       rows of group_activity that nobody holds. Never waits.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      a few key probes an element, and a queue of its labels.
- * Idempotency: yes.
- * Raises:      QN400 when the arrays differ in length or are no lists; QN403 for a foreign tenant.
- * Source:      design 5 (groupIdleSeconds: a parked pop counts as activity).
+ * Marks consumer groups as active on queues, selected by name, or by namespace and task if the name is null. Activity
+ * recorded within the last second is not updated.
+ *
+ * Locks:     unlocked rows of group_activity. Never waits.
+ * Isolation: READ COMMITTED.
+ * Bounds:    a few index lookups per element and matching queue.
+ * Raises:    QN400 for malformed arrays or arrays of unequal length; QN403 if the session may not act for the given
+ *            tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_touch_groups_v1(
     p_queues text[],
@@ -44,5 +42,6 @@ BEGIN
     ) x;
 END $$;
 COMMENT ON FUNCTION queen.log_touch_groups_v1(text[], text[], text[], text[], uuid[]) IS
-'Note that consumer groups are active on queues, by name or by labels; a server calls it for the pops that wait in it.';
+'Marks consumer groups as active on queues, selected by name, or by namespace and task if the name is null. A server '
+'calls it every minute for its waiting pops.';
 REVOKE ALL ON FUNCTION queen.log_touch_groups_v1(text[], text[], text[], text[], uuid[]) FROM PUBLIC;

@@ -1,14 +1,12 @@
 /*
- * Purpose:     one bounded step of the walk that holds the two times by which partitions become due, oldest_live_at and
- *              oldest_txn_at, against the rows, in id order: the net below everything that keeps them. Only a row that differs is
- *              written, and only when it is as it was read.
- * Locks:       the partition rows that differ, one after the other by id, FOR NO KEY UPDATE SKIP LOCKED.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows partitions (1 to 5000); two key probes each.
- * Idempotency: yes.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 for p_max_rows below 1.
- * Source:      R-38, T-10.
+ * Checks oldest_live_at and oldest_txn_at against the stored rows, in partition id order. Retention finds due
+ * partitions by these columns, so a wrong value would otherwise go unnoticed. Writes only rows that still differ
+ * under the lock.
+ *
+ * Locks:     the differing partition rows in id order, FOR NO KEY UPDATE SKIP LOCKED.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    p_max_rows partitions (1 to 5000); two index lookups each.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1.
  */
 CREATE OR REPLACE FUNCTION queen.log_walk_watermarks_step_v1(
     p_after uuid DEFAULT NULL,
@@ -51,10 +49,11 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_walk_watermarks_step_v1(uuid, integer) IS
-'One bounded step that checks when the oldest message and hash of each partition are from, in id order, and mends what is wrong.';
+'Checks and repairs the recorded times of the oldest message and deduplication entry for a batch of partitions. Pass '
+'last_id as p_after until done is true.';
 REVOKE ALL ON FUNCTION queen.log_walk_watermarks_step_v1(uuid, integer) FROM PUBLIC;
 
--- What the rows say: stamps of the first segment and of the first hash row, NULL without one (T-10).
+-- Returns the timestamps of the first visible segment and hash row, each NULL if there is none.
 CREATE OR REPLACE FUNCTION queen._watermarks(
     p_partition_id uuid,
     p_log_start bigint,
@@ -71,7 +70,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._watermarks(uuid, bigint, bigint) FROM PUBLIC;
 
--- Look again under the lock, then write; a partition that somebody holds is left to the next walk.
+-- Rechecks and updates the timestamps under the lock. A locked partition is left for the next scan.
 CREATE OR REPLACE FUNCTION queen._mend_watermarks(p_partition_id uuid) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE

@@ -1,11 +1,11 @@
 /*
- * Purpose:     the part of a step that goes to one partition of a deleted queue, whose row the caller has locked FOR UPDATE in an
- *              earlier statement: so no push, first contact or seek is half way, and what comes later finds it gone. An ack
- *              under way holds its cursor, which is then left, and with it the partition. Messages go from the oldest on,
- *              each piece with its row of the audit.
- * Locks:       cursors and dead letters, SKIP LOCKED.  Isolation: READ COMMITTED.  Volatility: VOLATILE: writes.
- * Bounds:      p_max rows.  Idempotency: yes.  Raises: nothing.
- * Source:      issue 4 item 8, design 3.2 rules 1, 3 and 5, R-6.
+ * Removes the rows of one partition of a deleted queue and returns their number. If an ack in progress holds a
+ * cursor, that cursor and the partition are left for a later step.
+ *
+ * Locks:     the caller must have locked the partition row FOR UPDATE in an earlier statement, which excludes pushes,
+ *            cursor creation and seeks. Then cursors and dead letters, SKIP LOCKED.
+ * Isolation: READ COMMITTED.
+ * Bounds:    p_max rows.
  */
 CREATE OR REPLACE FUNCTION queen._reclaim_partition(
     p_partition_id uuid,
@@ -18,7 +18,7 @@ DECLARE
 BEGIN
     v_left := v_left - queen._reclaim_segments(p_partition_id, v_left);
     v_left := v_left - queen._reclaim_txns(p_partition_id, v_left);
-    -- A compactor that reads keys holds this row, and no lock on the partition.
+    -- A compaction step holds this row while it indexes keys.
     DELETE FROM queen.log_compaction k WHERE k.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.log_compaction x WHERE x.partition_id = p_partition_id FOR UPDATE SKIP LOCKED));
     IF EXISTS (SELECT FROM queen.log_compaction k WHERE k.partition_id = p_partition_id) THEN
@@ -32,7 +32,7 @@ BEGIN
         SELECT x.ctid FROM queen.log_dirty x WHERE x.partition_id = p_partition_id LIMIT v_left FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     v_left := v_left - v_rows;
-    -- Cursors before letters: an ack that files a letter holds its cursor.
+    -- Delete cursors first: an ack holds its cursor while it writes a dead letter.
     DELETE FROM queen.log_consumers c WHERE c.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.log_consumers x WHERE x.partition_id = p_partition_id LIMIT v_left FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS v_rows = ROW_COUNT;

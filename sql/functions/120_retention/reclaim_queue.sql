@@ -1,10 +1,10 @@
 /*
- * Purpose:     the part of a step that goes to one queue, whose row the caller has locked FOR UPDATE in an earlier statement.
- *              What hangs on a queue is found in the catalogue, so that no table can be forgotten, and is removed in
- *              bounded pieces before the cascade would remove it at once.
- * Locks:       as log_reclaim_step_v1.  Isolation: READ COMMITTED.  Volatility: VOLATILE: writes.
- * Bounds:      p_max rows.  Idempotency: yes.  Raises: nothing.
- * Source:      issue 4 item 8.
+ * Removes the rows of one deleted queue and returns their number. Referencing tables are found in the system catalog,
+ * so none is missed, and are cleared in batches to avoid an unbounded cascade.
+ *
+ * Locks:     as log_reclaim_step_v1; the caller must have locked the queue row FOR UPDATE in an earlier statement.
+ * Isolation: READ COMMITTED.
+ * Bounds:    p_max rows.
  */
 CREATE OR REPLACE FUNCTION queen._reclaim_queue(
     p_queue_id uuid,
@@ -35,7 +35,7 @@ BEGIN
         WHERE c.confrelid = 'queen.queues'::regclass AND c.contype = 'f' AND c.conrelid <> 'queen.log_partitions'::regclass
         ORDER BY c.oid
     LOOP
-        -- Dynamic: the tables are those of the catalogue.
+        -- Dynamic SQL, because the table names come from the catalog.
         EXECUTE format('DELETE FROM %1$s WHERE ctid = ANY (ARRAY(SELECT ctid FROM %1$s WHERE %2$I = $1 LIMIT $2 FOR UPDATE SKIP LOCKED))',
             r_leaf.tab, r_leaf.col) USING p_queue_id, p_max - v_done;
         GET DIAGNOSTICS v_rows = ROW_COUNT;

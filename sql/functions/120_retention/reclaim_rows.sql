@@ -1,9 +1,10 @@
 /*
- * Purpose:     remove the oldest segments of a partition of a deleted queue. The start of the log moves first, in the same
- *              transaction; the audit counts what was visible, since what is below the start was counted when it went.
- * Locks:       none of its own: the caller holds the partition.  Isolation: READ COMMITTED.  Volatility: VOLATILE: writes.
- * Bounds:      p_max segments.  Idempotency: yes.  Raises: nothing.
- * Source:      issue 4 item 8, design 3.2 rule 5.
+ * Deletes the oldest segments of a deleted queue's partition, advancing the log start first. The history row counts
+ * only visible segments; the others were counted when they were hidden.
+ *
+ * Locks:     the caller holds the partition row; the segments, SKIP LOCKED.
+ * Isolation: READ COMMITTED.
+ * Bounds:    p_max segments.
  */
 CREATE OR REPLACE FUNCTION queen._reclaim_segments(
     p_partition_id uuid,
@@ -15,7 +16,8 @@ DECLARE
     v_bases bigint[];
     v_end bigint;
 BEGIN
-    -- What is locked lies below the start and is being removed by a step of retention: to wait for it would be a deadlock.
+    -- A locked segment is below the log start and is being deleted by a retention step. Waiting for it would
+    -- deadlock.
     SELECT array_agg(x.base_offset), max(x.end_offset) INTO v_bases, v_end
     FROM (
         SELECT s.base_offset, s.end_offset FROM queen.log_segments s WHERE s.partition_id = p_partition_id
@@ -45,10 +47,11 @@ END $$;
 REVOKE ALL ON FUNCTION queen._reclaim_segments(uuid, integer) FROM PUBLIC;
 
 /*
- * Purpose:     remove the oldest hash rows of a partition of a deleted queue, and move their watermark along.
- * Locks:       none of its own: the caller holds the partition.  Isolation: READ COMMITTED.  Volatility: VOLATILE: writes.
- * Bounds:      p_max rows.  Idempotency: yes.  Raises: nothing.
- * Source:      issue 4 item 8, T-10.
+ * Deletes the oldest hash rows of a deleted queue's partition and advances txns_start.
+ *
+ * Locks:     the caller holds the partition row; the hash rows, SKIP LOCKED.
+ * Isolation: READ COMMITTED.
+ * Bounds:    p_max rows.
  */
 CREATE OR REPLACE FUNCTION queen._reclaim_txns(
     p_partition_id uuid,

@@ -1,16 +1,12 @@
 /*
- * Purpose:     what the rules let go from the start of a partition now, without taking it away: one row a rule, in order,
- *              each a run of whole segments; no row when there is nothing. Age rules choose first and are named as one
- *              (completed_retention when that rule moved the boundary beyond the other); a size limit adds the oldest
- *              segments until the rest fits, never the newest. A retention preview calls it as well as the step.
- * Locks:       none with p_look; else none of its own, but see _slowest_active for idle groups. A step holds the partition row by an earlier
- *              statement.
- * Isolation:   any for a look; READ COMMITTED for a step.
- * Volatility:  VOLATILE only because of _slowest_active.
- * Bounds:      p_max_rows + 1 steps along the key, a few times over.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      R-2..R-6, R-9..R-15, R-22, M-5..M-18, V-1, X-1, design 3.2 rule 7, design 5.
+ * Computes the ranges of whole segments that retention may delete from the start of a partition, for both the step
+ * and the preview. The age rules yield the first row, named completed_retention if that rule reaches further. A size
+ * limit yields a row of further segments until the rest fits, never including the newest.
+ *
+ * Locks:     none with p_look; otherwise as _slowest_active. A step must have locked the partition row in an earlier
+ *            statement.
+ * Isolation: any for a preview; READ COMMITTED for a step.
+ * Bounds:    a few index scans of p_max_rows + 1 rows.
  */
 CREATE OR REPLACE FUNCTION queen._retention_cut(
     p_partition_id uuid,
@@ -50,7 +46,7 @@ BEGIN
     END IF;
     IF v_first.created_at < p_completed_before THEN
         v_slowest := queen._slowest_active(p_partition_id, r_head.queue_id, p_idle_groups, p_idle_before, p_look);
-        -- The first segment must be consumed whole, or the cap keeps it and all after it.
+        -- Unless the first segment is fully consumed, this rule deletes nothing.
         IF v_slowest >= v_first.end_offset THEN
             v_completed := least(v_slowest + 1,
                 queen._age_boundary(p_partition_id, r_head.log_start, r_head.head_offset, p_completed_before, p_max_rows));

@@ -1,17 +1,14 @@
 /*
- * Purpose:     one step of a rule that deletes segments: rows that earlier steps hid are deleted first, without the
- *              partition's lock; then the start of the log moves under it, and what the rules let go is hidden and noted in
- *              retention_history. The rows themselves are the next step's work, so that no push waits for a delete. A step
- *              that is cut off anywhere leaves nothing half done.
- * Locks:       advisory 737001 shared (whoever holds it exclusively stops every sweep); the hidden segment rows; the
- *              partition row, for which a step that deleted rows does not wait: whoever deletes the partition holds it and
- *              waits for those rows.
- * Isolation:   READ COMMITTED only: the cut is made by a statement after the lock.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows (1 to 10000) segments hidden, and as many rows deleted.
- * Idempotency: yes: what is hidden is hidden once, under the lock.
- * Raises:      QN400 at another isolation level, 55P03 when somebody holds the partition longer than the caller's lock_timeout.
- * Source:      R-16..R-22, design 3.2 rules 1, 3 and 5, F095..F097.
+ * Runs one atomic retention step. First deletes the rows hidden by earlier steps, without the partition lock. Then
+ * locks the partition, advances the log start and records the hidden range in retention_history. Those rows are left
+ * for the next step, so that no push waits for a DELETE.
+ *
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the hidden segment
+ *            rows; then the partition row. After deleting rows it uses SKIP LOCKED, because a session that deletes
+ *            the partition holds that row while it waits for them.
+ * Isolation: READ COMMITTED only: the range is computed after the lock.
+ * Bounds:    p_max_rows (1 to 10000) segments hidden, and as many rows deleted.
+ * Raises:    QN400 at another isolation level; 55P03 after the caller's lock_timeout.
  */
 CREATE OR REPLACE FUNCTION queen._retention_step(
     p_partition_id uuid,

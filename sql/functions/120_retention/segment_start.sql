@@ -1,4 +1,4 @@
--- The base of the segment that holds an offset, or the offset itself where no segment does (past the head) (R-5).
+-- Returns the base of the segment that contains an offset, or the offset itself if it is past the head.
 CREATE OR REPLACE FUNCTION queen._segment_start(
     p_partition_id uuid,
     p_log_start bigint,

@@ -1,11 +1,9 @@
 /*
- * Purpose:     how far size limits go: to the first segment from which on everything fits, the newest segment counted and
- *              never passed. p_frames are the partition's messages, p_cum its running byte sum less what compaction took.
- *              Answers the boundary and the limit that asked for it.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.
- * Bounds:      p_max_rows segments from the log start on.
- * Idempotency: yes.  Raises: nothing, whatever the limits are.
- * Source:      M-9..M-11, M-18, design 3.2 rule 7, design 5.
+ * Returns the base of the first segment from which the log fits the size limits, and the limit that determined it.
+ * The newest segment counts toward the size but is always kept. p_frames is the partition's message count; p_cum is
+ * its cumulative byte count minus the bytes removed by compaction.
+ *
+ * Bounds:    p_max_rows segments from the log start.
  */
 CREATE OR REPLACE FUNCTION queen._size_boundary(
     p_partition_id uuid,
@@ -28,7 +26,7 @@ LANGUAGE sql STABLE AS $$
     ), whole AS (
         SELECT p_frames AS frames, p_cum - (SELECT f.before FROM seg f WHERE f.n = 1) AS bytes
     ), rest AS (
-        -- What is left when everything before this segment is gone.
+        -- The size that remains if all earlier segments are deleted.
         SELECT s.base_offset, s.end_offset, s.n,
                w.frames - coalesce(sum(s.frames) OVER b, 0) AS frames,
                w.bytes - coalesce(sum(s.bytes) OVER b, 0) AS bytes

@@ -1,13 +1,12 @@
 /*
- * Purpose:     the slowest cursor of a partition, and the slowest of the groups that count: a group of p_idle_groups does
- *              not when it did nothing since p_idle_before. When none would be left, all count: what nobody reads any more
- *              is not consumed by that. NULL without a cursor. A cursor that is NULL has consumed nothing.
- * Locks:       activity and cursor of the idle groups, SKIP LOCKED: what somebody holds is active. None with p_look.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE when it locks, which it does only for idle groups.
- * Bounds:      the cursors of one partition.
- * Idempotency: yes.  Raises: nothing.
- * Source:      R-3, R-4, T-11, design 5 (groupIdleSeconds), F080, F085.
+ * Returns the lowest committed offset among a partition's active groups, or NULL if it has no cursor. A group in
+ * p_idle_groups is ignored if it has been inactive since p_idle_before. If all groups are idle, all count, so that
+ * unread messages are not treated as consumed.
+ *
+ * Locks:     the cursors and activity rows of idle groups, SKIP LOCKED; a locked row means that the group is active.
+ *            None with p_look.
+ * Isolation: READ COMMITTED.
+ * Bounds:    the cursors of one partition.
  */
 CREATE OR REPLACE FUNCTION queen._slowest_active(
     p_partition_id uuid,

@@ -1,9 +1,7 @@
 /*
- * Purpose:     the row of a run of whole segments: how many, what is in them, what of it some group has not consumed.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.
- * Bounds:      the segments of the run.
- * Idempotency: yes.  Raises: nothing.
- * Source:      R-22, F087, F101, design 5 item 1.
+ * Counts the segments, frames, bytes and unread frames in a range of whole segments.
+ *
+ * Bounds:    the segments in the range.
  */
 CREATE OR REPLACE FUNCTION queen._weigh_cut(
     p_partition_id uuid,

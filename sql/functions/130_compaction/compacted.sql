@@ -1,19 +1,15 @@
 /*
- * Purpose:     the next segments that compaction rewrites, as they shall be: without the frames that a newer one of their key
- *              supersedes, and without the tombstones that are the newest of their key and old enough. Frames without a key
- *              stay (M-23), and so does a frame that the map does not know. Also which segments it judged on the way
- *              without having to look into them: all frames stay.
- * Locks:       none: the caller locks and looks again.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: as its caller.
- * Bounds:      segments until they hold p_max_frames frames or 16 MiB together.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      design 5 item 1 (builds before it locks), M-19..M-29, Z-1..Z-5, F107, F113, F117.
+ * Builds the compacted form of the next segments, without writing them. Drops frames superseded by a newer frame with
+ * the same key, and expired tombstones that are the newest frame of their key. Keeps frames that have no key or are
+ * not in the key index.
  *
- * p_upto is the offset below which segments may be rewritten (the base of the newest), p_young the stamp from which on frames
- * are too young (NULL: none), p_dead the stamp before which tombstones may go (NULL: all). Answers: segments, judged_to (new
- * compacted_to), untouched (frames judged but not looked at), more (the bounds ended it).
+ * Only segments below p_upto (the base of the newest) and not newer than p_young (NULL: no limit) are considered.
+ * Tombstones older than p_dead (NULL: all) have expired. Also returns judged_to, the new compacted_to; untouched, the
+ * number of frames in segments that need no rewrite; and more, which is true if a limit was reached.
+ *
+ * Locks:     none; the caller locks and rechecks.
+ * Isolation: READ COMMITTED.
+ * Bounds:    p_max_frames frames or 16 MiB, in whole segments.
  */
 CREATE OR REPLACE FUNCTION queen._compacted(
     r_at queen.log_compaction,
@@ -39,7 +35,8 @@ BEGIN
     judged := 0;
     untouched := 0;
     more := false;
-    -- Below compacted_to only what is dirty; above, every segment in turn. A loop, because it ends when there is enough.
+    -- Visit only dirty segments below compacted_to, and every segment above it. A loop, so that it can stop at the
+    -- limits.
     FOR r IN
         (SELECT s.base_offset, s.end_offset, s.frames, s.bytes, true AS again,
                 d.obsolete OR d.created_at < coalesce(p_dead, 'infinity') AS due
@@ -103,8 +100,8 @@ BEGIN
                array_agg(x.at) FILTER (WHERE x.buried) AS buried_at,
                coalesce(bool_or(x.kept AND x.latest AND x.dead), false) AS tombstones
         FROM (
-            -- In the order of the arrays: a probe for some of their elements can only be a nested loop over them. What is
-            -- noted as obsolete needs none, nor what is not, unless it is a tombstone.
+            -- Array order is preserved, because the lateral lookup can only be a nested loop. If the bitmap of
+            -- obsolete frames is present, only tombstones need the lookup.
             SELECT f.*, k."offset" = f.at AS latest, v.buried,
                    NOT (f.gone OR v.buried OR f.unsure AND coalesce(k."offset" > f.at, false)) AS kept
             FROM (
@@ -125,10 +122,10 @@ BEGIN
             CROSS JOIN LATERAL (
                 SELECT coalesce(k."offset" = f.at AND f.dead AND s.created_at < coalesce(p_dead, 'infinity'), false) AS buried
             ) v
-            OFFSET 0 -- judged once, not once an aggregate
+            OFFSET 0 -- evaluate once, not once per aggregate
         ) x
     ) f
-    -- What was damaged by hand is not touched.
+    -- Skip corrupt segments.
     WHERE f.slots = s.frames AND f.whole = s.frames AND (s.offsets IS NULL OR cardinality(s.offsets) = s.frames);
 END $$;
 REVOKE ALL ON FUNCTION queen._compacted(queen.log_compaction, bigint, bigint, timestamptz, timestamptz, integer) FROM PUBLIC;

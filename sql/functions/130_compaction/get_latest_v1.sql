@@ -1,14 +1,10 @@
 /*
- * Purpose:     the newest message of a key in a partition of a queue that compacts: from the compactor's map, or from what was
- *              pushed since. No row when there is none, or when it is a tombstone. A payload that the server encrypted
- *              comes as it is stored; the server looks into it.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE: map, watermark and segments are of one snapshot.
- * Bounds:      two key probes; before them a walk back over the keys of what was pushed since the last compaction.
- * Idempotency: reads only.
- * Raises:      QN404 for an unknown queue; QN409 for one whose cleanupPolicy is delete: it keeps no map; QN400 for a bad name or
- *              key.
- * Source:      design 5 item 1, issue 4 item 7.
+ * Finds the newest message of a key in the segments that are not indexed yet, then in the key index.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    a backward scan of the keys pushed since the last compaction, then two index lookups.
+ * Raises:    QN404 for an unknown queue; QN409 if its cleanupPolicy is delete, because it has no key index; QN400 for
+ *            an invalid name or key.
  */
 CREATE OR REPLACE FUNCTION queen.get_latest_v1(
     p_queue text,
@@ -64,5 +60,6 @@ BEGIN
         r_seg.keys[v_pos : v_pos], r_seg.offsets[v_pos : v_pos]) m;
 END $$;
 COMMENT ON FUNCTION queen.get_latest_v1(text, text, text, uuid) IS
-'The newest message of a key in a queue whose cleanupPolicy is compact; no row when the key has none or was deleted by a null payload.';
+'Returns the newest message of a key in a compacted queue, or no row if the key is missing or deleted. A message with '
+'a JSON null payload deletes its key. Encrypted payloads are returned as stored.';
 REVOKE ALL ON FUNCTION queen.get_latest_v1(text, text, text, uuid) FROM PUBLIC;

@@ -1,13 +1,9 @@
 /*
- * Purpose:     partitions in which compaction has something to do: frames whose keys are not noted, segments whose obsolete
- *              frames or tombstones came of age (also because an option was changed), or keys below the log start.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      p_max_rows rows (at most 10000) after p_after, ids ascending; looks at every partition of the queues that compact,
- *              with a tail probe where it is not settled.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      design 5 item 1, design 6 (loops), F113.
+ * Lists partitions that have unindexed frames, obsolete frames or tombstones that are now old enough to remove (also
+ * after an option change), or keys below the log start.
+ *
+ * Bounds:    returns p_max_rows rows (at most 10000); reads all partitions of compacted queues, with one segment
+ *            lookup per unsettled partition.
  */
 CREATE OR REPLACE FUNCTION queen.log_compact_due_v1(
     p_max_rows integer DEFAULT 1000,
@@ -34,5 +30,5 @@ AS $$
     LIMIT least(greatest(p_max_rows, 1), 10000)
 $$;
 COMMENT ON FUNCTION queen.log_compact_due_v1(integer, uuid, timestamptz) IS
-'Partitions that compaction has something to do in, by id; go on after the last one of a full page.';
+'Returns the partitions that are due for compaction, in id order. After a full page, pass its last id as p_after.';
 REVOKE ALL ON FUNCTION queen.log_compact_due_v1(integer, uuid, timestamptz) FROM PUBLIC;

@@ -1,16 +1,13 @@
 /*
- * Purpose:     one step of keyed compaction on one partition of a queue whose cleanupPolicy is compact or compact,delete: note
- *              the keys of what is new, or rewrite segments without what is obsolete, or forget keys that the prefix took.
- *              The newest frame of each key stays, frames without a key stay, a tombstone that is the newest of its key goes
- *              when it is older than deleteRetentionSeconds; nothing younger than minCompactionLagSeconds is touched.
- * Locks:       737001 shared, tried (whoever holds it stops the step); then those of the one thing it does: see _note_keys,
- *              _rewrite_segments, _prune_keys. Waits 1 s at most.
- * Isolation:   READ COMMITTED only: it builds, locks, and looks again.
- * Volatility:  VOLATILE: writes.
- * Bounds:      segments until they hold p_max_frames frames (three times as many where keys are noted) or 16 MiB together; 5000 keys.
- * Idempotency: yes: a run without new frames and without tombstones that came of age changes nothing (Z-7).
- * Raises:      QN403 for a session of another tenant than the default one; QN400 at another isolation level; 55P03 when a push holds the partition for 1 s.
- * Source:      design 5 item 1, M-19..M-31, Z-1..Z-7, X-2, X-3, F105..F119.
+ * Does one of three things for a partition of a compacted queue: indexes new keys, rewrites segments without their
+ * obsolete frames, or prunes keys below the log start.
+ *
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); then as _note_keys,
+ *            _rewrite_segments or _prune_keys. Waits at most 1 s.
+ * Isolation: READ COMMITTED only: results are rechecked after locking.
+ * Bounds:    p_max_frames frames (three times as many when indexing) or 16 MiB, in whole segments; 5000 keys.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if a
+ *            push holds the partition for 1 s.
  */
 CREATE OR REPLACE FUNCTION queen.log_compact_step_v1(
     p_partition_id uuid,
@@ -44,9 +41,9 @@ BEGIN
     WHERE h.id = p_partition_id AND q.deleted_at IS NULL AND q.cleanup_policy <> 'delete';
     IF FOUND AND pg_try_advisory_xact_lock_shared(queen._lock_id('retention')) THEN
         SELECT * INTO r_at FROM queen.log_compaction c WHERE c.partition_id = p_partition_id;
-        -- Now and then a rewrite gets its turn, however fast somebody pushes.
+        -- Limit consecutive indexing steps, so that constant pushes cannot starve rewrites.
         IF r_rule.head_offset >= coalesce(r_at.keyed_to, 0) AND coalesce(r_at.key_steps, 0) < 32 THEN
-            -- Of more frames, since nobody waits for it, and the map is written once for a key that comes often.
+            -- Use a larger batch: indexing blocks no push, and a frequent key is written only once per batch.
             r_out := queen._note_keys(p_partition_id, v_max * 3);
         ELSE
             r_out := queen._rewrite_segments(p_partition_id, r_rule.lag, r_rule.grace, v_max, v_now);
@@ -65,19 +62,18 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_compact_step_v1(uuid, integer, timestamptz) IS
-'One bounded step of compaction on one partition: keeps the newest message of each key; answers how many messages were judged and kept, and whether nothing is left to do now.';
+'Runs one bounded compaction step on a partition. Compaction keeps the newest message of each key, messages without a '
+'key and messages younger than minCompactionLagSeconds. It removes a key''s final tombstone after '
+'deleteRetentionSeconds. Returns the number of messages examined and kept; repeat until done is true.';
 REVOKE ALL ON FUNCTION queen.log_compact_step_v1(uuid, integer, timestamptz) FROM PUBLIC;
 
 /*
- * Purpose:     note when a partition is to be compacted again though nobody pushes: when the first obsolete frame is old enough
- *              to be touched, or the first tombstone to go. Answers whether nothing else is left to do now.
- * Locks:       those of _hold_compaction; without them nothing is noted.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      the dirty segments of the partition.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      design 5 item 1 (deleteRetentionSeconds, minCompactionLagSeconds), design 7.
+ * Schedules the next compaction of a partition for the time when its first obsolete frame or tombstone can be
+ * removed. Returns true if no other work remains now.
+ *
+ * Locks:     as _hold_compaction; does nothing if they are unavailable.
+ * Isolation: READ COMMITTED.
+ * Bounds:    the dirty segments of the partition.
  */
 CREATE OR REPLACE FUNCTION queen._note_due(
     p_partition_id uuid,

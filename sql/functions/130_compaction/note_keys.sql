@@ -1,16 +1,12 @@
 /*
- * Purpose:     read the next keyed frames of a partition into the compactor's map, and note which segments now hold a frame
- *              that a newer one of its key supersedes, or the tombstone that is the newest of its key. The newest segment is
- *              read too (M-20): its keys count, though it is never rewritten. NULL when another compactor or a deletion has
- *              the partition.
- * Locks:       the partition row FOR KEY SHARE SKIP LOCKED: it cannot go, and pushes do not wait; then the compactor's row, FOR
- *              UPDATE SKIP LOCKED. Rows of log_keys and log_dirty are leaves that only its holder writes.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      segments until they hold p_max_frames frames or 16 MiB together.
- * Idempotency: yes: what is below keyed_to is not read again.
- * Raises:      nothing.
- * Source:      design 5 item 1 (log_keys, keyed_to), M-20, M-21, Z-3, F105, F115, K-10.
+ * Adds the next keyed frames of a partition to the key index (log_keys), and records in log_dirty the segments that
+ * now hold a superseded frame or a key's final tombstone. The newest segment is indexed too, although it is never
+ * rewritten. Returns NULL if the partition is being compacted or deleted by another session.
+ *
+ * Locks:     as _hold_compaction, which does not block pushes. Only its holder writes the partition's log_keys and
+ *            log_dirty rows.
+ * Isolation: READ COMMITTED.
+ * Bounds:    p_max_frames frames or 16 MiB, in whole segments.
  */
 CREATE OR REPLACE FUNCTION queen._note_keys(
     p_partition_id uuid,
@@ -38,7 +34,7 @@ BEGIN
     r_out.done := false;
     r_out.frames_read := 0;
     r_out.frames_kept := 0;
-    -- A loop, because it ends when there is enough, and no plan knows that.
+    -- A loop, so that the scan stops at the frame or byte limit.
     FOR r_seg IN
         SELECT s.end_offset, s.frames, s.bytes FROM queen.log_segments s
         WHERE s.partition_id = p_partition_id AND s.base_offset >= v_from
@@ -51,7 +47,7 @@ BEGIN
         EXIT WHEN v_frames >= p_max_frames OR v_bytes >= 16777216;
     END LOOP;
 
-    -- One statement, so that what the map held before is what the new rows supersede.
+    -- A single statement, so that every part sees the key index as it was before this batch.
     WITH frame AS MATERIALIZED (
         SELECT f.key, f.at, f.base_offset, f.dead, lead(f.at) OVER (PARTITION BY f.key ORDER BY f.at) IS NOT NULL AS obsolete
         FROM (
@@ -60,18 +56,18 @@ BEGIN
             CROSS JOIN LATERAL unnest(s.keys, s.payloads, s.offsets) WITH ORDINALITY u (key, payload, off, ord)
             WHERE s.partition_id = p_partition_id AND s.base_offset >= v_from AND s.base_offset <= v_upto AND s.keys IS NOT NULL
               AND u.key IS NOT NULL
-            OFFSET 0 -- looked at here: the sort shall not carry the payloads
+            OFFSET 0 -- evaluate here, to keep payloads out of the sort
         ) f
     ), latest AS MATERIALIZED (
         SELECT f.key, f.at, f.base_offset, f.dead, k.row, k.at AS old_at, k.base_offset AS old_base
         FROM frame f
         LEFT JOIN LATERAL (
-            -- The limit keeps it a probe for each row, whatever the statistics say; so it does below.
+            -- LIMIT forces one index lookup per row regardless of statistics, here and below.
             SELECT l.ctid AS row, l."offset" AS at, l.base_offset FROM queen.log_keys l WHERE l.partition_id = p_partition_id AND l.key = f.key LIMIT 1
         ) k ON true
         WHERE NOT f.obsolete
     ), added AS (
-        -- Nobody else writes rows of this partition, so there is no conflict to look out for, and no row moves.
+        -- No other session writes this partition's keys, so inserts cannot conflict and ctids are stable.
         INSERT INTO queen.log_keys (partition_id, key, "offset", base_offset)
         SELECT p_partition_id, l.key, l.at, l.base_offset FROM latest l WHERE l.row IS NULL
     ), moved AS (
@@ -97,7 +93,7 @@ BEGIN
     ON CONFLICT (partition_id, base_offset) DO UPDATE
     SET obsolete = d.obsolete OR excluded.obsolete, tombstones = d.tombstones OR excluded.tombstones, gone = d.gone | excluded.gone;
 
-    -- Due until a step has looked at what this made dirty.
+    -- The partition stays due until a step has examined the newly dirty segments.
     UPDATE queen.log_compaction c SET keyed_to = greatest(c.keyed_to, v_upto + 1), key_steps = c.key_steps + 1, due_at = '-infinity'
     WHERE c.partition_id = p_partition_id;
     RETURN r_out;
@@ -105,10 +101,9 @@ END $$;
 REVOKE ALL ON FUNCTION queen._note_keys(uuid, integer) FROM PUBLIC;
 
 /*
- * Purpose:     a bit for each offset of a segment, set for those given.
- * Locks:       none.  Isolation: any.  Volatility: IMMUTABLE.  Bounds: the span of a segment, at most 1000.
- * Idempotency: yes.  Raises: nothing, for offsets of the segment.
- * Source:      design 5 item 1.
+ * Returns a bitmap with one bit per offset of a segment, set for p_offsets, which must be within the segment.
+ *
+ * Bounds:    1000 bits.
  */
 CREATE OR REPLACE FUNCTION queen._offset_bits(
     p_offsets bigint[],
@@ -129,11 +124,12 @@ END $$;
 REVOKE ALL ON FUNCTION queen._offset_bits(bigint[], bigint, bigint) FROM PUBLIC;
 
 /*
- * Purpose:     be the compactor of a partition until the transaction ends; false when another one is, or the partition goes.
- * Locks:       the partition row FOR KEY SHARE SKIP LOCKED, then the compactor's row FOR UPDATE SKIP LOCKED.
- * Isolation:   READ COMMITTED.  Volatility: VOLATILE: makes the row.
- * Bounds:      one row.  Idempotency: yes.  Raises: nothing.
- * Source:      design 3.2 rule 1, 3.3.
+ * Takes a partition's compaction lock until the transaction ends. Returns false if another session holds it or is
+ * deleting the partition.
+ *
+ * Locks:     the partition row FOR KEY SHARE SKIP LOCKED, then the log_compaction row FOR UPDATE SKIP LOCKED.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row.
  */
 CREATE OR REPLACE FUNCTION queen._hold_compaction(p_partition_id uuid) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
@@ -142,7 +138,7 @@ BEGIN
     IF NOT FOUND THEN
         RETURN false;
     END IF;
-    -- Insert-or-ignore alone would wait for whoever holds the row.
+    -- ON CONFLICT DO NOTHING alone would wait for a session that is updating the row.
     INSERT INTO queen.log_compaction (partition_id)
     SELECT p_partition_id WHERE NOT EXISTS (SELECT FROM queen.log_compaction c WHERE c.partition_id = p_partition_id)
     ON CONFLICT (partition_id) DO NOTHING;
@@ -152,11 +148,10 @@ END $$;
 REVOKE ALL ON FUNCTION queen._hold_compaction(uuid) FROM PUBLIC;
 
 /*
- * Purpose:     whether the payload of a keyed frame deletes its key: the JSON null, and nothing else (an empty text, an empty
- *              object and the string "null" are values). What a server encrypted is a value here, whatever it holds.
- * Locks:       none.  Isolation: any.  Volatility: IMMUTABLE.  Bounds: one payload, of which long ones are not looked at.
- * Idempotency: yes.  Raises: nothing.
- * Source:      design 5 item 1, M-25, M-26, F109.
+ * Reports whether a payload deletes its key. Only JSON null does; an empty string, an empty object, the string "null"
+ * and any encrypted payload are values.
+ *
+ * Bounds:    payloads over 64 bytes are not examined.
  */
 CREATE OR REPLACE FUNCTION queen._is_tombstone(p_payload text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$

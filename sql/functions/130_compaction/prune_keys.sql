@@ -1,14 +1,11 @@
 /*
- * Purpose:     forget keys whose newest frame lies below the log start: the prefix took it. Such rows are harmless, so they
- *              are looked for only when the log has lost half of its span since the last time, in rounds along the key.
- *              NULL when there is nothing to do, or another compactor or a deletion has the partition.
- * Locks:       as _note_keys.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      p_max_rows keys and as many dirty segments.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      design 5 item 1, F113, K-10.
+ * Deletes index entries for keys whose newest frame is below the log start. They are harmless, so a pass over the
+ * keys starts only when _has_stale_keys says so, and may take several calls. Returns NULL if there is nothing to do
+ * or the compaction lock is unavailable.
+ *
+ * Locks:     as _note_keys.
+ * Isolation: READ COMMITTED.
+ * Bounds:    p_max_rows keys and as many dirty segments.
  */
 CREATE OR REPLACE FUNCTION queen._prune_keys(
     p_partition_id uuid,
@@ -42,7 +39,7 @@ BEGIN
     WHERE d.partition_id = p_partition_id AND d.base_offset < r_head.log_start AND d.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.log_dirty x WHERE x.partition_id = p_partition_id AND x.base_offset < r_head.log_start
         ORDER BY x.base_offset LIMIT p_max_rows));
-    -- A round began at some log start, and says nothing about what the prefix took since.
+    -- A pass is complete only up to the log start at which it began.
     UPDATE queen.log_compaction c
     SET prune_after = CASE WHEN r_seen.seen = p_max_rows THEN r_seen.last END,
         prune_start = CASE WHEN r_at.prune_after IS NULL THEN r_head.log_start ELSE c.prune_start END,
@@ -57,11 +54,8 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._prune_keys(uuid, integer) FROM PUBLIC;
 
-/*
- * Purpose:     whether it is time to look for keys below the log start: a round is under way, or the log lost half of its span.
- * Locks:       none.  Isolation: any.  Volatility: IMMUTABLE.  Bounds: none.
- * Idempotency: yes.  Raises: nothing.  Source: design 5 item 1.
- */
+-- Reports whether keys should be pruned: a pass is in progress, or the log start has advanced by half the log's
+-- current length since the last pass.
 CREATE OR REPLACE FUNCTION queen._has_stale_keys(
     r_at queen.log_compaction,
     p_log_start bigint,

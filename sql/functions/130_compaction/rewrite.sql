@@ -1,17 +1,17 @@
 /*
- * Purpose:     judge the next segments of a partition and rewrite those that lose frames: build them first, then lock, look
- *              again, write. A segment that changed meanwhile, fell below the log start, became the newest, or lies in the span
- *              of a live lease (or of a cursor that somebody holds) stays as it is and is looked at next time. From the
- *              first one that stays, no tombstone above goes, since what it hides may be there. Offsets, ids, stamps, running
- *              byte sums and the hash sidecar never change. NULL when there is nothing to do.
- * Locks:       the partition row, FOR NO KEY UPDATE as a push, then FOR UPDATE SKIP LOCKED (so that no group makes its first
- *              contact), the compactor's row FOR UPDATE SKIP LOCKED, cursors below the segments FOR SHARE SKIP LOCKED (so that no pop takes what goes).
- * Isolation:   READ COMMITTED: everything is looked at again in statements after the locks.
- * Volatility:  VOLATILE: writes.
- * Bounds:      as _compacted.
- * Idempotency: yes: a second run finds nothing to remove (Z-7).
- * Raises:      55P03 after the caller's lock_timeout.
- * Source:      design 5 item 1, design 3.2 rule 1, M-22..M-31, Z-1..Z-7, I-18, I-22, F107, F113, F117, F119.
+ * Builds compacted segments, then locks, rechecks and writes them. Returns NULL if there is nothing to do. Offsets,
+ * ids, timestamps, cumulative byte counts and hash rows never change.
+ *
+ * A segment is skipped until the next step if it has changed, is below the log start, is the newest, or is covered by
+ * an active lease or a locked cursor. No tombstone after the first skipped segment is removed, because that segment
+ * may hold a value that the tombstone deletes.
+ *
+ * Locks:     the partition row FOR NO KEY UPDATE, then FOR UPDATE SKIP LOCKED to exclude cursor creation; the
+ *            log_compaction row FOR UPDATE SKIP LOCKED; cursors that have not passed the segments FOR SHARE SKIP
+ *            LOCKED, so that no pop leases a frame being removed.
+ * Isolation: READ COMMITTED: all conditions are rechecked after locking.
+ * Bounds:    as _compacted.
+ * Raises:    55P03 after the caller's lock_timeout.
  */
 CREATE OR REPLACE FUNCTION queen._rewrite_segments(
     p_partition_id uuid,
@@ -40,7 +40,7 @@ BEGIN
 
     IF r_new.segments IS NOT NULL THEN
         PERFORM FROM queen.log_partitions p WHERE p.id = p_partition_id FOR NO KEY UPDATE;
-        -- Whoever makes a cursor holds the key of the row. He is not waited for: pushes would queue up behind.
+        -- A session that is creating a cursor holds FOR KEY SHARE. Waiting for it would block pushes.
         PERFORM FROM queen.log_partitions p WHERE p.id = p_partition_id FOR UPDATE SKIP LOCKED;
         IF NOT FOUND THEN
             RETURN NULL;
@@ -60,7 +60,7 @@ BEGIN
         DELETE FROM queen.log_keys k
         USING (SELECT u.key, u.at FROM unnest(v_done) d CROSS JOIN LATERAL unnest(d.buried, d.buried_at) u (key, at)) g
         WHERE k.partition_id = p_partition_id AND k.key = g.key AND k."offset" = g.at;
-        -- What another step noted since these were built is still to be done.
+        -- A segment stays dirty if another step has marked more frames obsolete since it was built.
         UPDATE queen.log_dirty x SET obsolete = false, tombstones = true
         FROM unnest(v_done) d
         WHERE x.partition_id = p_partition_id AND x.base_offset = d.base_offset AND d.tombstones AND x.gone IS NOT DISTINCT FROM d.gone;
@@ -74,16 +74,17 @@ BEGIN
     INTO r_out.frames_read, r_out.frames_kept
     FROM unnest(v_done) d;
     r_out.worked := r_new.judged - coalesce(cardinality(r_new.segments), 0) + coalesce(cardinality(v_done), 0);
-    -- What is blocked waits for the next round; nothing else is left unless the bounds ended this one.
+    -- Skipped segments wait for the next run, so work remains only if a limit was reached.
     r_out.done := NOT r_new.more;
     RETURN r_out;
 END $$;
 REVOKE ALL ON FUNCTION queen._rewrite_segments(uuid, integer, integer, integer, timestamptz) FROM PUBLIC;
 
 /*
- * Purpose:     base of the newest segment, NULL when there is none.
- * Locks:       none.  Isolation: READ COMMITTED.  Volatility: STABLE.  Bounds: one key probe.
- * Idempotency: reads only.  Raises: nothing.  Source: M-2.
+ * Returns the base offset of the newest segment, or NULL if there is none.
+ *
+ * Isolation: READ COMMITTED.
+ * Bounds:    one index lookup.
  */
 CREATE OR REPLACE FUNCTION queen._newest_base(
     p_partition_id uuid,
@@ -98,14 +99,12 @@ $$;
 REVOKE ALL ON FUNCTION queen._newest_base(uuid, bigint) FROM PUBLIC;
 
 /*
- * Purpose:     those of the built segments that may be written now; the caller holds the partition row.
- * Locks:       cursors that have not passed the segments, FOR SHARE SKIP LOCKED. One that is held by a pop, an ack or an
- *              application's open transaction counts as a lease on all that is above it.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: locks.
- * Bounds:      the cursors of the partition; a key probe a segment.
- * Idempotency: reads only.  Raises: nothing.
- * Source:      design 5 item 1, I-22, F107, F117.
+ * Returns the compacted segments that can be written now. A cursor locked by another session counts as a lease on
+ * everything after it.
+ *
+ * Locks:     the caller holds the partition row; cursors that have not passed the segments, FOR SHARE SKIP LOCKED.
+ * Isolation: READ COMMITTED.
+ * Bounds:    the partition's cursors and one index lookup per segment.
  */
 CREATE OR REPLACE FUNCTION queen._rewritable(
     p_partition_id uuid,
@@ -145,10 +144,11 @@ END $$;
 REVOKE ALL ON FUNCTION queen._rewritable(uuid, queen.compacted_segment[]) FROM PUBLIC;
 
 /*
- * Purpose:     put what was removed to the partition's account and to the history.
- * Locks:       none of its own; the caller holds the partition row.  Isolation: READ COMMITTED.  Volatility: VOLATILE: writes.
- * Bounds:      one update, one row.  Idempotency: none; once a rewrite.  Raises: nothing.
- * Source:      design 3.2 rule 7, I-18.
+ * Adds the removed frames and bytes to the partition's counters and to retention_history. Call it once per rewrite.
+ *
+ * Locks:     the caller holds the partition row.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one update and one insert.
  */
 CREATE OR REPLACE FUNCTION queen._account_removed(
     p_partition_id uuid,

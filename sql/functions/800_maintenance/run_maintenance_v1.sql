@@ -1,12 +1,11 @@
 /*
- * Purpose:     run every maintenance step from psql or a scheduler, with a commit after each, until nothing is left.
- * Locks:       those of each step, one step a transaction.
- * Isolation:   READ COMMITTED; call it outside of a transaction block.
- * Volatility:  a procedure; invoker's rights, no SET, so that it may commit.
- * Bounds:      each step is bounded; at most p_max_steps of each kind.
- * Idempotency: yes.
- * Raises:      as the steps; 2D000 inside a transaction block.
- * Source:      design 1 (functions only), 4.
+ * Runs all maintenance steps, committing after each. A procedure that commits cannot have SECURITY DEFINER or a SET
+ * clause.
+ *
+ * Locks:     those of each step, one step per transaction.
+ * Isolation: READ COMMITTED; call it outside of a transaction block.
+ * Bounds:    each step is bounded; at most p_max_steps of each kind.
+ * Raises:    as the steps; 2D000 inside a transaction block.
  */
 CREATE OR REPLACE PROCEDURE queen.run_maintenance_v1(p_max_steps integer DEFAULT 1000)
 LANGUAGE plpgsql AS $$
@@ -15,7 +14,8 @@ DECLARE
     v_id uuid;
     v_fence bigint;
     r_due queen.retention_due_row;
-    -- Everything is qualified, for the caller's search_path may lead to operators of others, and || would find them.
+    -- Use a qualified function instead of ||, which the caller's search_path could resolve to another user's
+    -- operator.
     v_holder text := pg_catalog.concat('run_maintenance_v1/', pg_catalog.pg_backend_pid());
 BEGIN
     PERFORM queen.log_mark_clock_v1();
@@ -33,14 +33,14 @@ BEGIN
         EXIT WHEN v_done;
     END LOOP;
     PERFORM queen.log_register_task_v1('stats_refresh', 10000, true), queen.log_register_task_v1('retained_bytes', 600000, true);
-    -- Counted by each call, measured when it is due: that reads every row of segments.
+    -- Statistics are refreshed on every call. Sizes are measured only when due, because that reads every segment row.
     SELECT c.fence INTO v_fence FROM queen.log_claim_task_v1('stats_refresh', v_holder, true) c;
     COMMIT;
     IF v_fence IS NOT NULL THEN
         BEGIN
             PERFORM queen.log_refresh_all_stats_v1();
         EXCEPTION WHEN OTHERS THEN
-            RAISE WARNING 'counting queues failed: %', sqlerrm; -- and keeps nothing else waiting
+            RAISE WARNING 'counting queues failed: %', sqlerrm; -- continue with the other tasks
         END;
         PERFORM queen.log_release_task_v1('stats_refresh', v_fence, true);
         COMMIT;
@@ -51,7 +51,7 @@ BEGIN
         BEGIN
             PERFORM queen.log_refresh_retained_bytes_v1();
         EXCEPTION WHEN OTHERS THEN
-            RAISE WARNING 'measuring queues failed: %', sqlerrm; -- and keeps nothing else waiting
+            RAISE WARNING 'measuring queues failed: %', sqlerrm; -- continue with the other tasks
         END;
         PERFORM queen.log_release_task_v1('retained_bytes', v_fence, true);
         COMMIT;
@@ -66,7 +66,7 @@ BEGIN
     LOOP
         FOR v_step IN 1 .. p_max_steps
         LOOP
-            -- A partition that somebody holds, or that is damaged, stops no other, and no sweep.
+            -- A locked or corrupt partition must not stop other partitions or retention.
             BEGIN
                 SELECT s.done INTO v_done FROM queen.log_compact_step_v1(v_id) s;
             EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
@@ -86,7 +86,7 @@ BEGIN
         EXIT WHEN v_done;
     END LOOP;
 
-    -- One sweep at a time, over servers and sessions; the claim of a session that dies runs out.
+    -- The claim allows one retention run at a time across servers and sessions. It expires if this session dies.
     PERFORM queen.log_register_task_v1('retention', 5000, true);
     SELECT c.fence INTO v_fence FROM queen.log_claim_task_v1('retention', v_holder, true) c;
     COMMIT;
@@ -108,7 +108,7 @@ BEGIN
                     SELECT s.done INTO v_done FROM queen.log_evict_max_wait_step_v1(r_due.partition_id, r_due.before) s;
                 END IF;
             EXCEPTION WHEN OTHERS THEN
-                -- A partition that fails stops no other; the next call tries it again.
+                -- Continue with the other partitions; the next call retries this one.
                 RAISE WARNING 'retention of partition % of queue % failed: %', r_due.partition_id, r_due.queue, sqlerrm;
                 v_done := true;
             END;
@@ -140,5 +140,6 @@ BEGIN
     COMMIT;
 END $$;
 COMMENT ON PROCEDURE queen.run_maintenance_v1(integer) IS
-'Run all maintenance now, in short transactions; call it every few seconds where no server runs.';
+'Runs all maintenance in short transactions. If no Regent server is running, call it every few seconds, outside a '
+'transaction block.';
 REVOKE ALL ON PROCEDURE queen.run_maintenance_v1(integer) FROM PUBLIC;
