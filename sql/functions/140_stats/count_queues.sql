@@ -1,10 +1,7 @@
 /*
- * Purpose:     since when a cursor that has passed p_done is owed something, NULL when it is owed nothing.
- * Locks:       none.  Isolation: any.  Volatility: STABLE, or it would not be inlined.
- * Bounds:      none when nothing or all is owed, since the row knows the stamp of its first segment (which compaction may
- *              have emptied); else two key probes.
- * Idempotency: reads only.  Raises: nothing.
- * Source:      S-17.
+ * Returns the timestamp of the oldest message after offset p_done, or NULL if there is none. STABLE allows inlining.
+ *
+ * Bounds:    two index lookups; none if nothing is pending, or if all of an uncompacted partition is.
  */
 CREATE OR REPLACE FUNCTION queen._owed_since(
     p_partition_id uuid,
@@ -22,17 +19,13 @@ $$;
 REVOKE ALL ON FUNCTION queen._owed_since(uuid, bigint, bigint, bigint, timestamptz, bigint) FROM PUBLIC;
 
 /*
- * Purpose:     what every live queue keeps and owes, counted at once. The same arithmetic as _backlog, which looks at a
- *              few queues. Settled partitions, nearly all, take one pass over their rows and one over the cursors; the
- *              others, and those with live leases or dead letters, are looked at one by one.
- * Locks:       none.  Isolation: any; one statement, so every number is of one moment.
- * Volatility:  STABLE.
- * Bounds:      partitions x groups rows and the dead letters; one key probe of segments a partition that is not settled,
- *              two where something is owed in the middle of a log, and _frames_behind where compaction took frames.
- *              Never a scan of all segments.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      S-11 to S-17, S-20, S-21, design 3.2 rules 4 and 7, F112, F121, F123.
+ * Counts the messages of all live queues with the same arithmetic as _backlog. Settled partitions, normally almost
+ * all, need one scan of the partitions and one of the cursors. Unsettled partitions and those with active leases or
+ * dead letters are examined individually.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    partitions x groups rows and the dead letters; one segment lookup per unsettled partition, two per
+ *            partly consumed one, and _frames_behind for compacted ones. Never scans all segments.
  */
 CREATE OR REPLACE FUNCTION queen._count_queues(p_at timestamptz) RETURNS SETOF queen.queue_count_row
 LANGUAGE sql STABLE AS $$
@@ -45,7 +38,7 @@ LANGUAGE sql STABLE AS $$
             min(queen._owed_since(p.id, p.log_start, p.last_offset, p.removed_frames, p.oldest_live_at, w.done)) AS oldest
         FROM queen.log_partitions p
         LEFT JOIN (
-            -- Without a filter: a partition whose leases are over must not look as if nobody had read it.
+            -- Do not filter by lease: a partition whose leases have ended would appear unread.
             SELECT
                 k.partition_id,
                 coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'), min(k.committed)) AS committed

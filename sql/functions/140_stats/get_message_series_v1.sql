@@ -1,13 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/status/analytics: how many of the messages that are kept were stored in each
- *              minute, hour or day of a range (the last 24 hours by default), in UTC, with zeros in between.
- * Locks:       none.
- * Isolation:   any; one statement.
- * Volatility:  STABLE.
- * Bounds:      at most 100,000 points; the visible segment rows of the queues that match (no payload is read).
- * Idempotency: reads only.
- * Raises:      QN400 when the range has more points; QN403 when a tenant is named without the right to.
- * Source:      http-api 5.4; design 3.2 rule 5.
+ * Builds the response of GET /api/v1/status/analytics.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    at most 100,000 points; the visible segment rows of the matching queues (no payload is read).
+ * Raises:    QN400 if the range has more points; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_message_series_v1(
     p_from timestamptz DEFAULT NULL,
@@ -62,5 +58,6 @@ BEGIN
         LEFT JOIN stored s ON s.at = p.at);
 END $$;
 COMMENT ON FUNCTION queen.get_message_series_v1(timestamptz, timestamptz, text, text, text, text, uuid) IS
-'How many of the messages that are kept were stored in each minute, hour or day of a range.';
+'Counts retained messages by the UTC minute, hour or day in which they were stored. The default range is the last 24 '
+'hours. Empty intervals have a count of 0.';
 REVOKE ALL ON FUNCTION queen.get_message_series_v1(timestamptz, timestamptz, text, text, text, text, uuid) FROM PUBLIC;

@@ -1,13 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/resources/overview. The default tenant sees the whole cluster and lifetime
- *              totals; another tenant what it keeps itself. pending counts in what is being processed, as on every route.
- * Locks:       none.
- * Isolation:   any; one statement.
- * Volatility:  VOLATILE: ages are of this moment.
- * Bounds:      the queues of the tenant, and their counters of the last five minutes.
- * Idempotency: reads only.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      C-30, S-42 to S-44, http-api 4.6, design 5 (pending) over C-18.
+ * Builds the response of GET /api/v1/resources/overview.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the queues of the tenant, and their counters of the last five minutes.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_overview_v1(
     p_tenant_id uuid DEFAULT NULL
@@ -36,7 +32,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
             ELSE s.stat_type = 'tenant' AND s.tenant_id = w.id END
     ),
     ever AS (
-        -- What the servers counted; at least what is there, which SQL callers may have brought about.
+        -- Server counters miss direct SQL calls, so report at least the stored counts.
         SELECT
             greatest(m.total_push_messages, s.total_messages) AS total,
             greatest(m.total_ack_success, s.completed_messages) AS completed,
@@ -91,10 +87,11 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
     CROSS JOIN recent r
 $$;
 COMMENT ON FUNCTION queen.get_overview_v1(uuid) IS
-'Queues, messages, lag and throughput in one document. The default tenant sees all tenants, with totals since the beginning.';
+'Returns a JSON summary of queues, messages, lag and throughput. The default tenant sees all tenants and lifetime '
+'totals; other tenants see their own retained messages. pending includes messages being processed.';
 REVOKE ALL ON FUNCTION queen.get_overview_v1(uuid) FROM PUBLIC;
 
--- Whole seconds since the reconciler produced the numbers; -1 when it never did (S-43).
+-- Returns the whole seconds since the last statistics refresh, or -1 if there has been none.
 CREATE OR REPLACE FUNCTION queen._stats_age(p_at timestamptz) RETURNS bigint
 LANGUAGE sql VOLATILE AS $$
     SELECT CASE WHEN p_at IS NULL THEN -1 ELSE floor(greatest(extract(epoch FROM clock_timestamp() - queen._shown_time(p_at)), 0)) END::bigint

@@ -1,12 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/status/queues/:queue, the older detail of a queue. All of it is live.
- * Locks:       none.
- * Isolation:   any; STABLE keeps every read on one snapshot.
- * Volatility:  STABLE.
- * Bounds:      partitions x groups rows of the queue and its dead letters; key probes of segments.
- * Idempotency: reads only.
- * Raises:      QN404 when there is no such queue.
- * Source:      C-21 to C-23, http-api 5.4. batchesConsumed is 0: cursors do not count batches.
+ * Builds the response of GET /api/v1/status/queues/:queue.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    partitions x groups rows of the queue and its dead letters; segment lookups.
+ * Raises:    QN404 if there is no such queue.
  */
 CREATE OR REPLACE FUNCTION queen.get_queue_status_v1(
     p_queue text,
@@ -66,5 +63,5 @@ BEGIN
         FROM part p);
 END $$;
 COMMENT ON FUNCTION queen.get_queue_status_v1(text, uuid) IS
-'One queue with its partitions, how much of each was consumed and when it was last leased, counted now.';
+'Returns a queue''s current counts, with the consumed total and last lease time of each partition.';
 REVOKE ALL ON FUNCTION queen.get_queue_status_v1(text, uuid) FROM PUBLIC;

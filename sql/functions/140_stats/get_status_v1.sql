@@ -1,13 +1,10 @@
 /*
- * Purpose:     the document of GET /api/v1/status, over all tenants: throughput by time, queues, messages, leases, dead
- *              letters, servers. A filter by queue or label selects queues and switches the throughput to their counters.
- * Locks:       none.
- * Isolation:   any; STABLE parts read one snapshot each.
- * Volatility:  VOLATILE: ages are of this moment.
- * Bounds:      the flushes of the range, all cursors and all dead letters.
- * Idempotency: reads only.
- * Raises:      QN403 for a session of another tenant than the default one.
- * Source:      http-api 5.2 and 5.3, S-40, S-43; design 5 (pending includes processing).
+ * Builds the response of GET /api/v1/status. A queue, namespace or task filter restricts the queue list and the
+ * throughput series.
+ *
+ * Isolation: any; each STABLE helper reads one snapshot.
+ * Bounds:    the flushes in the range, all cursors and all dead letters.
+ * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_status_v1(
     p_from timestamptz DEFAULT NULL,
@@ -79,10 +76,11 @@ BEGIN
         LEFT JOIN queen.stats s ON s.stat_type = 'system' AND s.stat_key = 'global');
 END $$;
 COMMENT ON FUNCTION queen.get_status_v1(timestamptz, timestamptz, text, text, text) IS
-'What all servers did in a range of time, the last hour by default, and how queues, leases and dead letters stand.';
+'Returns server throughput over a time range and the state of queues, leases and dead letters, for all tenants. The '
+'default range is the last hour.';
 REVOKE ALL ON FUNCTION queen.get_status_v1(timestamptz, timestamptz, text, text, text) FROM PUBLIC;
 
--- Queues that keep something, as last counted, with what all groups together have consumed.
+-- Returns the queues that were non-empty at the last refresh, with the total consumed by all groups.
 CREATE OR REPLACE FUNCTION queen._status_queues(p_queue_ids uuid[]) RETURNS json
 LANGUAGE sql STABLE AS $$
     SELECT coalesce(json_agg(json_build_object(

@@ -1,11 +1,8 @@
 /*
- * Purpose:     the queues of a tenant by a label, 'namespace' or 'task'; those without one are left out.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the queues of the tenant and their partitions.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      C-31, S-26.
+ * Aggregates a tenant's queues by 'namespace' or 'task', omitting queues without that label.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the queues of the tenant and their partitions.
  */
 CREATE OR REPLACE FUNCTION queen._labels(
     p_kind text,

@@ -1,12 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/resources/namespaces: the queues of a tenant by their label.
- * Locks:       none.
- * Isolation:   any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the queues of the tenant and their partitions, which are counted live; messages are the reconciler's.
- * Idempotency: reads only.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      C-31, S-26, http-api 4.6.
+ * Builds the response of GET /api/v1/resources/namespaces.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the tenant's queues and partitions.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_namespaces_v1(
     p_tenant_id uuid DEFAULT NULL
@@ -24,5 +21,6 @@ SET jit = off AS $$
     FROM queen._labels('namespace', queen._tenant(p_tenant_id)) l
 $$;
 COMMENT ON FUNCTION queen.list_namespaces_v1(uuid) IS
-'Every namespace with its queues, partitions and messages.';
+'Returns each namespace with its queue, partition and message counts. Message counts come from the last statistics '
+'refresh.';
 REVOKE ALL ON FUNCTION queen.list_namespaces_v1(uuid) FROM PUBLIC;

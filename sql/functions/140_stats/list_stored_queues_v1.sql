@@ -1,12 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/status/queues: stored numbers of the queues of a tenant, newest first.
- * Locks:       none.
- * Isolation:   any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the queues of the tenant; at most 1000 in an answer.
- * Idempotency: reads only.
- * Raises:      QN400 for a negative limit or offset; QN403 when a tenant is named without the right to.
- * Source:      http-api 5.4.
+ * Builds the response of GET /api/v1/status/queues.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    reads the tenant's queues and returns at most 1000.
+ * Raises:    QN400 for a negative limit or offset; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_stored_queues_v1(
     p_queue text DEFAULT NULL,
@@ -54,5 +51,5 @@ BEGIN
         ) l);
 END $$;
 COMMENT ON FUNCTION queen.list_stored_queues_v1(text, text, text, integer, integer, uuid) IS
-'Queues with their counts as the reconciler last stored them, newest first, a page at a time.';
+'Returns a page of queues, newest first, with their counts from the last statistics refresh.';
 REVOKE ALL ON FUNCTION queen.list_stored_queues_v1(text, text, text, integer, integer, uuid) FROM PUBLIC;

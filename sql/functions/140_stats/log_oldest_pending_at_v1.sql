@@ -1,12 +1,7 @@
 /*
- * Purpose:     since when a partition has owed what lies at or behind an offset: the stamp of the segment that covers
- *              the offset, else of the first one behind it (the offset may lie in what retention removed).
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      two key probes, whatever lies between: never a walk over removed rows.
- * Idempotency: reads only.
- * Raises:      nothing; NULL when there is no such partition of the session's tenant or nothing at or behind the offset.
- * Source:      S-17.
+ * Returns the time when the first message at or after an offset was stored. The offset may be below the log start.
+ *
+ * Bounds:    two index lookups; never scans removed rows.
  */
 CREATE OR REPLACE FUNCTION queen.log_oldest_pending_at_v1(
     p_partition_id uuid,
@@ -20,5 +15,6 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
     WHERE p.id = p_partition_id AND (q.tenant_id = queen._current_tenant() OR queen._sees_all_tenants())
 $$;
 COMMENT ON FUNCTION queen.log_oldest_pending_at_v1(uuid, bigint) IS
-'When the oldest message of a partition at or behind an offset was stored; null when there is none.';
+'Returns the time when the first message at or after an offset was stored. Returns null if there is no such message '
+'or the session may not see the partition.';
 REVOKE ALL ON FUNCTION queen.log_oldest_pending_at_v1(uuid, bigint) FROM PUBLIC;

@@ -1,15 +1,14 @@
 /*
- * Purpose:     one cycle of the reconciler: count what every queue keeps and owes, write it to queen.stats, roll it up by
- *              namespace, task, tenant and over all. Bytes and segment rows are not its business.
- * Locks:       the advisory lock of the task (tried, or with p_wait waited for), then rows of stats in the order of queue
- *              ids. None on a queue: it neither waits for who deletes or configures one, nor makes them wait.
- * Isolation:   READ COMMITTED only: rows must be read after their locks.
- * Volatility:  VOLATILE: writes.
- * Bounds:      O(partitions x groups), no scan of segments; a written row a queue and label, none a partition.
- *              Sorts are off, since the price of rare probes would make the planner sort all partitions.
- * Idempotency: yes, but for the rates.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 at another isolation level; 55P03 when a lock is held for 5 s.
- * Source:      S-10 to S-29, seed counters-rates-lag; F127, F129.
+ * Counts all queues into queen.stats and aggregates by namespace, task, tenant and system.
+ * log_refresh_retained_bytes_v1 maintains the sizes. Sorts are disabled because the estimated cost of rarely executed
+ * lookups would make the planner sort all partitions.
+ *
+ * Locks:     the task's advisory lock (waits only with p_wait), then stats rows in queue id order. Takes no queue
+ *            lock, so it does not conflict with deleting or configuring a queue.
+ * Isolation: READ COMMITTED only: rows must be read after their locks.
+ * Bounds:    partitions x groups, without scanning segments; writes one row per queue and label.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if a
+ *            lock is held for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.log_refresh_all_stats_v1(
     p_wait boolean DEFAULT false
@@ -54,5 +53,6 @@ BEGIN
         WHERE s.stat_type <> 'queue' AND s.last_computed_at = v_at);
 END $$;
 COMMENT ON FUNCTION queen.log_refresh_all_stats_v1(boolean) IS
-'Count every queue now and store the numbers. While another call counts it answers busy and does nothing, or waits its turn when p_wait is true.';
+'Recounts all queues and stores the statistics. If another refresh is running, returns busy without doing anything, '
+'or waits if p_wait is true.';
 REVOKE ALL ON FUNCTION queen.log_refresh_all_stats_v1(boolean) FROM PUBLIC;

@@ -1,14 +1,11 @@
 /*
- * Purpose:     measure what every queue keeps on disk: the compressed bytes of its payloads and its segment rows. Writes
- *              the two columns that belong to it, and once an hour a row of queue_size_history a queue.
- * Locks:       the advisory lock of the task (tried); none on rows while it scans; then rows of stats in the order of
- *              queue ids. None on a queue.
- * Isolation:   READ COMMITTED only: rows must be read after their locks.
- * Volatility:  VOLATILE: writes.
- * Bounds:      every visible segment row (sizes come from the tuple, no payload is read); a written row a queue.
- * Idempotency: yes.
- * Raises:      QN403 for a session of another tenant than the default one; QN400 at another isolation level; 55P03 when the rows of stats are held for 5 s.
- * Source:      S-10, S-30 to S-34, design 5; issue 5.2.
+ * Measures and stores the compressed payload size and segment count of every queue.
+ *
+ * Locks:     tries the task's advisory lock; after the scan, stats rows in queue id order. Takes no queue lock.
+ * Isolation: READ COMMITTED only: rows must be read after their locks.
+ * Bounds:    all visible segment rows, without reading payloads; writes one row per queue.
+ * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if the
+ *            rows of stats are held for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.log_refresh_retained_bytes_v1() RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
@@ -27,8 +24,8 @@ BEGIN
     PERFORM queen._require_read_committed();
     v_busy := NOT pg_try_advisory_xact_lock(queen._lock_id('retained_bytes'));
     IF NOT v_busy THEN
-        -- Every queue gets a value, 0 too: a reader of quotas must see an emptied one. The size is taken where the row is
-        -- read (OFFSET 0), since a join may rewrite the array and so change its size.
+        -- Include empty queues, so that their size drops to 0. OFFSET 0 measures the size at the scan, because a join
+        -- may rewrite the array and change its size.
         SELECT array_agg(t.id ORDER BY t.id), array_agg(t.bytes ORDER BY t.id), array_agg(t.segments ORDER BY t.id)
         INTO v_queues, v_bytes, v_segments
         FROM (
@@ -57,15 +54,16 @@ BEGIN
         'busy', nullif(v_busy, false)));
 END $$;
 COMMENT ON FUNCTION queen.log_refresh_retained_bytes_v1() IS
-'Measure how many bytes and segment rows every queue keeps, store it, and note it once an hour for a look at growth.';
+'Measures and stores the compressed payload size and segment count of every queue. Also records one sample per hour '
+'for tracking growth.';
 REVOKE ALL ON FUNCTION queen.log_refresh_retained_bytes_v1() FROM PUBLIC;
 
 /*
- * Purpose:     write measured sizes: the two columns of the lane, and a row of history the first time in an hour.
- * Locks:       rows of stats in the order of queue ids.
- * Isolation:   READ COMMITTED.  Volatility: VOLATILE: writes.
- * Bounds:      a row a queue, and the noted hours of queues that are gone.  Idempotency: yes.  Raises: nothing.
- * Source:      S-31, S-32.
+ * Writes measured sizes to queen.stats, and the first measurement of each hour to queue_size_history.
+ *
+ * Locks:     rows of stats in queue id order.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row per queue, plus the history of deleted queues.
  */
 CREATE OR REPLACE FUNCTION queen._store_retained_bytes(
     p_queue_ids uuid[],
@@ -92,7 +90,7 @@ BEGIN
     FROM unnest(p_queue_ids, p_bytes, p_segments) m (queue_id, bytes, segments)
     JOIN queen.queues q ON q.id = m.queue_id AND q.deleted_at IS NULL
     ON CONFLICT DO NOTHING;
-    -- The ids are found one by one in the key, however many hours each has.
+    -- A skip scan: one index lookup per queue, however long its history.
     WITH RECURSIVE noted AS (
         (SELECT h.queue_id FROM queen.queue_size_history h ORDER BY h.queue_id LIMIT 1)
         UNION ALL

@@ -1,12 +1,9 @@
 /*
- * Purpose:     the points of the throughput series of GET /api/v1/status, newest first: what the servers counted in each
- *              bucket, or with a filter what they counted on the queues that match. Buckets without a flush are left out.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the flushes of the range, and its minutes of the queues that match.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      http-api 5.2 and 5.3, S-40.
+ * Returns the throughput series of get_status_v1, newest first, from the server counters or, with p_queue_ids, from
+ * those queues' counters. Omits buckets without a flush.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the server and queue metrics rows in the range.
  */
 CREATE OR REPLACE FUNCTION queen._status_points(
     p_from timestamptz,
@@ -95,7 +92,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._status_points(timestamptz, timestamptz, uuid[]) FROM PUBLIC;
 
--- What was dead-lettered since the beginning and lies there now, with the five commonest reasons.
+-- Returns the lifetime and current dead letter counts and the five most frequent errors.
 CREATE OR REPLACE FUNCTION queen._status_letters() RETURNS json
 LANGUAGE sql STABLE AS $$
     WITH letter AS MATERIALIZED (
@@ -121,7 +118,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._status_letters() FROM PUBLIC;
 
--- Servers that flushed their counters in the last two minutes.
+-- Returns the servers that flushed metrics in the last two minutes.
 CREATE OR REPLACE FUNCTION queen._status_workers() RETURNS json
 LANGUAGE sql VOLATILE AS $$
     SELECT coalesce(json_agg(json_build_object(

@@ -1,15 +1,5 @@
-/*
- * Purpose:     write the counts to queen.stats: one row a queue, then the roll-ups of them.
- * Locks:       rows of stats in the order of queue ids, as the lane does; the caller holds the advisory lock of the task.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      a row a queue, a row a label and tenant.
- * Idempotency: yes, but for the rates, which are over the time since the last call.
- * Raises:      nothing.
- * Source:      S-18, S-19, S-23 to S-27, S-34, F127.
- */
--- Change a second since an earlier reading. Windows under three seconds, readings that shrank and a clock that went back
--- give 0: a division by almost nothing would make a peak of a handful of messages.
+-- Returns the increase per second since an earlier reading. Returns 0 if the value decreased or less than three
+-- seconds have passed, because a short interval would turn a few messages into a spike.
 CREATE OR REPLACE FUNCTION queen._rate(
     p_new bigint,
     p_old bigint,
@@ -24,6 +14,13 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._rate(bigint, bigint, timestamptz, timestamptz) FROM PUBLIC;
 
+/*
+ * Counts all queues and writes one stats row for each. Rates cover the time since the previous call.
+ *
+ * Locks:     the caller holds the task's advisory lock; stats rows in queue id order, as in _store_retained_bytes.
+ * Isolation: READ COMMITTED.
+ * Bounds:    as _count_queues; writes one row per queue.
+ */
 CREATE OR REPLACE FUNCTION queen._store_queue_stats(
     p_at timestamptz,
     OUT updated integer,
@@ -40,7 +37,7 @@ BEGIN
     WHERE q.deleted_at IS NULL AND NOT EXISTS (SELECT FROM queen.stats s WHERE s.queue_id = q.id)
     ORDER BY q.id
     ON CONFLICT DO NOTHING;
-    -- Counted before, so that these locks are short.
+    -- Lock after counting, so that the locks are held briefly.
     PERFORM FROM queen.stats s WHERE s.stat_type = 'queue' ORDER BY s.queue_id FOR UPDATE;
     DELETE FROM queen.stats s
     WHERE s.stat_type = 'queue' AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = s.queue_id AND q.deleted_at IS NULL);
@@ -81,7 +78,8 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._store_queue_stats(timestamptz) FROM PUBLIC;
 
--- Roll-ups of the rows of queues; those of labels and tenants that are no more go.
+-- Aggregates the queue rows by namespace, task, tenant and system, and deletes aggregates that no longer have a
+-- queue.
 CREATE OR REPLACE FUNCTION queen._roll_up_stats(p_at timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
@@ -100,7 +98,7 @@ BEGIN
             ('tenant', o.tenant_id::text, o.tenant_id)) g (kind, label, tenant)
         WHERE g.label <> ''
         UNION ALL
-        -- There is always a row of the whole, even without any queue.
+        -- The system row exists even if there are no queues.
         SELECT 'system', 'global', '00000000-0000-0000-0000-000000000000', o.*
         FROM (VALUES (1)) whole (one)
         LEFT JOIN one o ON true
@@ -149,7 +147,7 @@ BEGIN
         median_lag_seconds = EXCLUDED.median_lag_seconds,
         avg_offset_lag = EXCLUDED.avg_offset_lag,
         max_offset_lag = EXCLUDED.max_offset_lag,
-        -- The whole keeps its rate over a short window; a label's is the sum of those of its queues.
+        -- The system row keeps its previous rate after a short interval. Other rows sum the rates of their queues.
         ingested_per_second = CASE
             WHEN s.stat_type <> 'system' THEN EXCLUDED.ingested_per_second
             WHEN p_at - s.prev_snapshot_at < interval '3 seconds' THEN s.ingested_per_second

@@ -1,13 +1,11 @@
 /*
- * Purpose:     add what one server counted on queues to the rows of a minute. What was counted for a queue that is gone, or
- *              for a partition that is, goes with it.
- * Locks:       the queues, then the rows of the minute, both by queue id.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row an entry.
- * Idempotency: none: call it once for what happened.
- * Raises:      22P02 for values that are no numbers.
- * Source:      S-36 (counters add, the average is weighted by its samples, the maximum is the greater one), S-37.
+ * Adds one server's queue counters to the rows for a minute. Counters of removed queues and partitions are discarded.
+ * Not idempotent.
+ *
+ * Locks:     the queues, then the rows of the minute, both by queue id.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row per entry.
+ * Raises:    22P02 for non-numeric values.
  */
 CREATE OR REPLACE FUNCTION queen._add_queue_metrics(
     p_bucket_time timestamptz,
@@ -20,7 +18,7 @@ DECLARE
     v_ids uuid[];
     v_written integer;
 BEGIN
-    -- A queue is named, or meant by one of its partitions.
+    -- An entry identifies its queue by name or by a partition id.
     v_ids := ARRAY(
         SELECT coalesce(
             (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = e.partition_id),

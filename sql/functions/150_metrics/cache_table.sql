@@ -1,10 +1,7 @@
 /*
- * Purpose:     how the tables of Regent, or their indexes, were served by the buffers: the 20 that read most.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      the statistics rows of schema queen.  Idempotency: reads only.
- * Raises:      nothing.
- * Source:      spec 5.5 of the HTTP API (postgres-stats).
+ * Returns buffer hits and reads for Regent's tables or their indexes. Lists the 20 with the most reads.
+ *
+ * Bounds:    the statistics rows of schema queen.
  */
 CREATE OR REPLACE FUNCTION queen._cache_table(p_indexes boolean) RETURNS json
 LANGUAGE sql STABLE AS $$
@@ -21,4 +18,5 @@ LANGUAGE sql STABLE AS $$
     WHERE c.hits + c.reads > 0
 $$;
 REVOKE ALL ON FUNCTION queen._cache_table(boolean) FROM PUBLIC;
-COMMENT ON FUNCTION queen._cache_table(boolean) IS 'Buffer hits and reads of the tables of Regent, or of their indexes.';
+COMMENT ON FUNCTION queen._cache_table(boolean) IS
+'Returns buffer hits and reads for Regent''s tables or their indexes.';

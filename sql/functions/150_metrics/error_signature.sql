@@ -1,10 +1,7 @@
 /*
- * Purpose:     an error text without the parts that differ from message to message.
- * Locks:       none.  Isolation: any.
- * Volatility:  IMMUTABLE.
- * Bounds:      the first 2000 characters; 120 are answered.  Idempotency: yes.
- * Raises:      nothing.
- * Source:      spec 5.5 of the HTTP API (dlq-signatures).
+ * Normalizes an error message, so that similar errors can be grouped.
+ *
+ * Bounds:    reads 2000 characters and returns at most 120.
  */
 CREATE OR REPLACE FUNCTION queen._error_signature(p_error text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
@@ -15,4 +12,5 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         '\s+', ' ', 'g')), 120)
 $$;
 REVOKE ALL ON FUNCTION queen._error_signature(text) FROM PUBLIC;
-COMMENT ON FUNCTION queen._error_signature(text) IS 'An error text with ids, dates and numbers replaced by <id>, <date> and <n>.';
+COMMENT ON FUNCTION queen._error_signature(text) IS
+'Replaces the ids, dates and numbers in an error message with <id>, <date> and <n>.';

@@ -1,11 +1,7 @@
 /*
- * Purpose:     the lifetime totals of all servers.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      one row, and one row of queen.stats a queue.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      spec 9 of the HTTP API (queen_cluster_*, queen_dlq_depth).
+ * Returns the lifetime push, pop and ack totals of all servers, with the dead letter count and retained bytes.
+ *
+ * Bounds:    the totals row and one stats row per queue.
  */
 CREATE OR REPLACE FUNCTION queen.get_cluster_metrics_v1() RETURNS SETOF queen.cluster_metrics_row
 LANGUAGE sql STABLE SECURITY DEFINER
@@ -23,5 +19,5 @@ AS $$
     WHERE (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001')
 $$;
 COMMENT ON FUNCTION queen.get_cluster_metrics_v1() IS
-'Lifetime totals of all servers: what they stored, delivered and acknowledged since the database was set up; and what queues keep.';
+'Returns the lifetime push, pop and ack totals of all servers, with the dead letter count and retained bytes.';
 REVOKE ALL ON FUNCTION queen.get_cluster_metrics_v1() FROM PUBLIC;

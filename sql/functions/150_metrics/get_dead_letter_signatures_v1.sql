@@ -1,11 +1,10 @@
 /*
- * Purpose:     the document of GET /api/v1/analytics/dlq-signatures: what the dead letters of a queue have in common.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the dead letters of the queue without their payloads, and p_limit (at most 1000) of the newest with them.
- * Idempotency: reads only.
- * Raises:      QN404 when there is no such queue; QN403 when a tenant is named without the right to.
- * Source:      spec 5.5 of the HTTP API.
+ * Builds the response of GET /api/v1/analytics/dlq-signatures.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the dead letters of the queue without their payloads, and p_limit (at most 1000) of the newest with
+ *            them.
+ * Raises:    QN404 if there is no such queue; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_dead_letter_signatures_v1(
     p_queue text,
@@ -48,5 +47,6 @@ BEGIN
                 FROM (SELECT (l.failed_at AT TIME ZONE 'UTC')::date AS day, count(*) AS n FROM letter l GROUP BY 1) y), '[]')));
 END $$;
 COMMENT ON FUNCTION queen.get_dead_letter_signatures_v1(text, integer, uuid) IS
-'What the dead letters of a queue have in common: their errors without the parts that differ, by frequency, and by day, group and attempts.';
+'Summarizes a queue''s dead letters by error pattern, day, consumer group and retry count. Error patterns ignore ids, '
+'dates and numbers, and are taken from the newest p_limit dead letters.';
 REVOKE ALL ON FUNCTION queen.get_dead_letter_signatures_v1(text, integer, uuid) FROM PUBLIC;

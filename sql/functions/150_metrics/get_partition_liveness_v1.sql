@@ -1,11 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/analytics/partition-liveness: how many partitions of queues are alive.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the partitions of the queues that match.
- * Idempotency: reads only.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      spec 5.5 of the HTTP API.
+ * Builds the response of GET /api/v1/analytics/partition-liveness.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the partitions of the matching queues.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_partition_liveness_v1(
     p_queue text DEFAULT NULL,
@@ -56,5 +54,6 @@ BEGIN
         ) l);
 END $$;
 COMMENT ON FUNCTION queen.get_partition_liveness_v1(text, text, text, integer, uuid) IS
-'How many partitions of each queue were written lately, and how many there are; queues with most partitions first.';
+'Returns each queue''s partition count and how many were written in the last hour, day and week. Queues with the most '
+'partitions come first.';
 REVOKE ALL ON FUNCTION queen.get_partition_liveness_v1(text, text, text, integer, uuid) FROM PUBLIC;

@@ -1,11 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/analytics/postgres-stats: what PostgreSQL counts about this database and the tables of Regent.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the statistics rows of schema queen, and one a session.
- * Idempotency: reads only.
- * Raises:      QN403 for a session of another tenant than the default one.
- * Source:      spec 5.5 of the HTTP API.
+ * Builds the response of GET /api/v1/analytics/postgres-stats.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the statistics rows of schema queen and one row per session.
+ * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_postgres_stats_v1() RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
@@ -64,5 +62,6 @@ BEGIN
             ) t));
 END $$;
 COMMENT ON FUNCTION queen.get_postgres_stats_v1() IS
-'What PostgreSQL counts about this database and the tables of Regent: cache, dead rows, vacuum, sessions, sizes.';
+'Returns PostgreSQL statistics for this database and Regent''s tables: cache hits, dead rows, vacuum, sessions and '
+'sizes.';
 REVOKE ALL ON FUNCTION queen.get_postgres_stats_v1() FROM PUBLIC;

@@ -1,11 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/analytics/queue-lag: deliveries and the ages of messages at delivery, by queue and bucket.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the rows of the range, one a queue and minute.
- * Idempotency: reads only.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      spec 5.5 of the HTTP API; S-40 (NULL where nothing was delivered).
+ * Builds the response of GET /api/v1/analytics/queue-lag.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the rows in the range, one per queue and minute.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_queue_lag_v1(
     p_from timestamptz DEFAULT NULL,
@@ -41,5 +39,6 @@ BEGIN
         ) b);
 END $$;
 COMMENT ON FUNCTION queen.get_queue_lag_v1(timestamptz, timestamptz, text, uuid) IS
-'How old messages were when they were delivered, by queue, over the last hour or a range; null where none was.';
+'Returns the age of messages at delivery, by queue and time bucket. The age is null if nothing was delivered. The '
+'default range is the last hour.';
 REVOKE ALL ON FUNCTION queen.get_queue_lag_v1(timestamptz, timestamptz, text, uuid) FROM PUBLIC;

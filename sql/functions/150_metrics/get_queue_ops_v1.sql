@@ -1,11 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/analytics/queue-ops: everything that servers counted on queues, by bucket.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the rows of the range, one a queue and minute.
- * Idempotency: reads only.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      spec 5.5 of the HTTP API; S-36, S-37, S-40.
+ * Builds the response of GET /api/v1/analytics/queue-ops.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the rows in the range, one per queue and minute.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_queue_ops_v1(
     p_from timestamptz DEFAULT NULL,
@@ -63,5 +61,6 @@ BEGIN
         FROM bucket b);
 END $$;
 COMMENT ON FUNCTION queen.get_queue_ops_v1(timestamptz, timestamptz, text, uuid) IS
-'What happened on queues by bucket of time, over the last hour or a range: requests, messages, acks, partitions, lag at delivery, parked pops.';
+'Returns request, message, ack, partition, lag and waiting pop metrics by queue and time bucket. The default range is '
+'the last hour.';
 REVOKE ALL ON FUNCTION queen.get_queue_ops_v1(timestamptz, timestamptz, text, uuid) FROM PUBLIC;

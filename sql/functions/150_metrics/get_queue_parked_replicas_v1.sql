@@ -1,11 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/analytics/queue-parked-replicas: parked pops of queues by server and bucket.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the rows of the range, one a queue, minute and server.
- * Idempotency: reads only.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      spec 5.5 of the HTTP API; S-36.
+ * Builds the response of GET /api/v1/analytics/queue-parked-replicas.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the rows in the range, one per queue, minute and server.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_queue_parked_replicas_v1(
     p_from timestamptz DEFAULT NULL,
@@ -45,5 +43,5 @@ BEGIN
         FROM bucket b);
 END $$;
 COMMENT ON FUNCTION queen.get_queue_parked_replicas_v1(timestamptz, timestamptz, text, uuid) IS
-'How many pops were parked on queues, on the average, by server and bucket of time.';
+'Returns the average number of waiting pops by queue, server and time bucket.';
 REVOKE ALL ON FUNCTION queen.get_queue_parked_replicas_v1(timestamptz, timestamptz, text, uuid) FROM PUBLIC;

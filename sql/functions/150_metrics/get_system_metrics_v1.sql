@@ -1,11 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/analytics/system-metrics: processor, memory and pool of each server process, by bucket.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the samples of the range, one a server and flush.
- * Idempotency: reads only.
- * Raises:      QN403 for a session of another tenant than the default one.
- * Source:      spec 5.5 of the HTTP API.
+ * Builds the response of GET /api/v1/analytics/system-metrics.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the samples in the range, one per server and flush.
+ * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_system_metrics_v1(
     p_from timestamptz DEFAULT NULL,
@@ -57,5 +55,6 @@ BEGIN
         FROM replica r);
 END $$;
 COMMENT ON FUNCTION queen.get_system_metrics_v1(timestamptz, timestamptz, text, integer) IS
-'Processor, memory and pool of each server process by bucket of time: avg, min, max and last of looks once a second.';
+'Returns the CPU, memory and connection pool usage of each server process by time bucket. Each value has the avg, '
+'min, max and last of samples taken once a second.';
 REVOKE ALL ON FUNCTION queen.get_system_metrics_v1(timestamptz, timestamptz, text, integer) FROM PUBLIC;

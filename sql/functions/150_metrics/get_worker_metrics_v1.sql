@@ -1,11 +1,9 @@
 /*
- * Purpose:     the document of GET /api/v1/analytics/worker-metrics: what servers did, by bucket; the servers of the last five minutes; delivery lag by queue; lifetime totals.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the rows of the range, one a server and flush, and one a queue and minute.
- * Idempotency: reads only.
- * Raises:      QN403 for a session of another tenant than the default one.
- * Source:      spec 5.5 of the HTTP API; S-35, S-40.
+ * Builds the response of GET /api/v1/analytics/worker-metrics.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the rows in the range, one per server and flush, and one per queue and minute.
+ * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_worker_metrics_v1(
     p_from timestamptz DEFAULT NULL,
@@ -78,5 +76,6 @@ BEGIN
             FROM queen._totals() s));
 END $$;
 COMMENT ON FUNCTION queen.get_worker_metrics_v1(timestamptz, timestamptz, text, text, integer) IS
-'What the servers did by bucket of time, which servers there are, and the lifetime totals.';
+'Returns server activity by time bucket, the servers seen in the last five minutes, delivery lag by queue and '
+'lifetime totals.';
 REVOKE ALL ON FUNCTION queen.get_worker_metrics_v1(timestamptz, timestamptz, text, text, integer) FROM PUBLIC;

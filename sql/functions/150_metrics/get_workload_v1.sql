@@ -1,14 +1,11 @@
 /*
- * Purpose:     the document of GET /api/v1/analytics/workload: what was done in a range and what is owed now, by namespace, task
- *              or queue, and for all queues of the tenant together, which no filter narrows.
- *              buckets are those in which something was counted on a queue of the tenant; a row that has nothing in one has null there.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the rows of the range, one a queue and minute; the cursors of the tenant's partitions; in the answer at most
- *              p_max_rows rows (1 to 1000), those with most messages pushed, x buckets.
- * Idempotency: reads only.
- * Raises:      QN400 for another p_group_by; QN403 when a tenant is named without the right to.
- * Source:      spec 5.5 of the HTTP API; S-36, S-37, S-40.
+ * Builds the response of GET /api/v1/analytics/workload. Filters do not apply to the tenant total. buckets lists the
+ * times with activity on any of the tenant's queues; a row has null for a bucket in which it had none.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    reads one row per queue and minute of the range, and the tenant's cursors; returns at most p_max_rows (1
+ *            to 1000) rows x buckets.
+ * Raises:    QN400 for an invalid p_group_by; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_workload_v1(
     p_from timestamptz DEFAULT NULL,
@@ -61,7 +58,7 @@ BEGIN
         ), axis AS (
             SELECT DISTINCT m.at FROM measured m
         ), member AS MATERIALIZED (
-            -- Each queue under its key, and under the whole.
+            -- Each queue appears under its grouping key and again in the tenant total.
             SELECT false AS whole, CASE v_group_by WHEN 'namespace' THEN q.namespace WHEN 'task' THEN q.task ELSE q.name END AS key, q.*
             FROM mine q
             WHERE (p_namespace IS NULL OR q.namespace = p_namespace) AND (p_task IS NULL OR q.task = p_task) AND (p_queue IS NULL OR q.name = p_queue)
@@ -78,7 +75,7 @@ BEGIN
         ), shown AS MATERIALIZED (
             SELECT b.* FROM member b WHERE b.whole OR b.key IN (SELECT p.key FROM pushed p)
         ), owed AS (
-            -- There is always a row of the whole, even without any queue.
+            -- The tenant total exists even if there are no queues.
             SELECT w.whole, w.key, count(b.id) AS queues, min(b.namespace) AS namespace, min(b.task) AS task, json_build_object(
                 'pending', coalesce(sum(b.pending), 0),
                 'processing', coalesce(sum(b.processing), 0),
@@ -151,5 +148,6 @@ BEGIN
         JOIN done d USING (whole, key));
 END $$;
 COMMENT ON FUNCTION queen.get_workload_v1(timestamptz, timestamptz, text, text, text, text, uuid, integer) IS
-'What was done in the last hour or a range, and what is owed now, by namespace, task or queue and for the tenant; those with most messages pushed first, at most so many.';
+'Returns activity over a time range and the current backlog, by namespace, task or queue and for the whole tenant. '
+'The default range is the last hour. Returns the p_max_rows rows with the most pushed messages.';
 REVOKE ALL ON FUNCTION queen.get_workload_v1(timestamptz, timestamptz, text, text, text, text, uuid, integer) FROM PUBLIC;

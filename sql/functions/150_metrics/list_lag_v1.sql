@@ -1,11 +1,9 @@
 /*
- * Purpose:     how far behind queues and groups are, the furthest first: for gauges, which cannot grow without bound.
- * Locks:       none.  Isolation: any; each of the two kinds is of one moment.
- * Volatility:  STABLE.
- * Bounds:      partitions x groups, a key probe of segments where the head is not settled; at most p_max_rows rows of each kind.
- * Idempotency: reads only.
- * Raises:      nothing; nothing is returned when p_max_rows is not positive.
- * Source:      issue 5 item 5 (lag per queue and group with a cap), S-11, S-18; the lag of a group is that of its depth (C-24).
+ * Returns the queues and consumer groups with the most lag, up to the given number of each. The limit bounds the
+ * number of metric series; a limit below 1 returns no rows.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    partitions x groups, and one segment lookup per unsettled partition.
  */
 CREATE OR REPLACE FUNCTION queen.list_lag_v1(p_max_rows integer DEFAULT 1000) RETURNS SETOF queen.lag_row
 LANGUAGE sql STABLE SECURITY DEFINER
@@ -22,7 +20,8 @@ AS $$
      ORDER BY 4 DESC, 3 DESC, 1
      LIMIT greatest(p_max_rows, 0))
     UNION ALL
-    -- As group_status has it: partitions that the group has not touched yet are owed too, what compaction took is not.
+    -- As in group_status, lag includes partitions that the group has not read yet and excludes messages removed by
+    -- compaction.
     (SELECT g.queue, g.consumer_group, sum(g.lag)::bigint, 0, 0, count(*) OVER ()
      FROM (SELECT DISTINCT q.tenant_id
            FROM queen.queues q
@@ -34,5 +33,5 @@ AS $$
      LIMIT greatest(p_max_rows, 0))
 $$;
 COMMENT ON FUNCTION queen.list_lag_v1(integer) IS
-'How far behind queues and groups are, the furthest first, at most so many of each.';
+'Returns the queues and consumer groups with the most lag, up to the given number of each.';
 REVOKE ALL ON FUNCTION queen.list_lag_v1(integer) FROM PUBLIC;

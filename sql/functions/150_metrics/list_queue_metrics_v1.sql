@@ -1,11 +1,7 @@
 /*
- * Purpose:     the newest minute of every queue that was busy lately.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE; the clock is that of the statement's transaction.
- * Bounds:      the rows of the last p_within_seconds (300; at most an hour), one a queue and minute.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      spec 9 of the HTTP API (a quiet queue disappears after about 5 minutes), S-41.
+ * Returns the most recent minute of metrics for each recently active queue.
+ *
+ * Bounds:    the rows of the last p_within_seconds (300; at most an hour), one per queue and minute.
  */
 CREATE OR REPLACE FUNCTION queen.list_queue_metrics_v1(p_within_seconds integer DEFAULT 300) RETURNS SETOF queen.queue_metrics_row
 LANGUAGE sql STABLE SECURITY DEFINER
@@ -26,5 +22,5 @@ AS $$
     WHERE q.tenant_id = (SELECT queen._current_tenant()) OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001')
 $$;
 COMMENT ON FUNCTION queen.list_queue_metrics_v1(integer) IS
-'What happened on each queue in its newest minute, of queues on which anything happened in the last five minutes.';
+'Returns the most recent minute of metrics for each recently active queue. The default window is five minutes.';
 REVOKE ALL ON FUNCTION queen.list_queue_metrics_v1(integer) FROM PUBLIC;

@@ -1,11 +1,9 @@
 /*
- * Purpose:     what queues keep on disk, the largest first: for gauges, which cannot grow without bound.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      a row of stats a queue; at most p_max_rows rows.
- * Idempotency: reads only.
- * Raises:      nothing; nothing is returned when p_max_rows is not positive.
- * Source:      issue 5 item 5, S-33, S-41 (queues of one name are added up).
+ * Returns the largest queues by stored payload size as last measured, up to the given number. The limit bounds the
+ * number of metric series; a limit below 1 returns no rows.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    one stats row per queue.
  */
 CREATE OR REPLACE FUNCTION queen.list_retained_bytes_v1(p_max_rows integer DEFAULT 1000) RETURNS SETOF queen.retained_bytes_row
 LANGUAGE sql STABLE SECURITY DEFINER
@@ -22,5 +20,5 @@ AS $$
     LIMIT greatest(p_max_rows, 0)
 $$;
 COMMENT ON FUNCTION queen.list_retained_bytes_v1(integer) IS
-'How many bytes of payload queues keep on disk, as last measured, the largest first, at most so many.';
+'Returns the largest queues by stored payload size as last measured, up to the given number.';
 REVOKE ALL ON FUNCTION queen.list_retained_bytes_v1(integer) FROM PUBLIC;

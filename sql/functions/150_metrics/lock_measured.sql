@@ -1,12 +1,10 @@
 /*
- * Purpose:     keep queues from being deleted while numbers about them are written, so that the writer never waits for a
- *              delete with rows of its own already locked.
- * Locks:       the queues by id, FOR KEY SHARE: in nobody's way but a delete's.
- * Isolation:   READ COMMITTED.
- * Volatility:  VOLATILE: locks.
- * Bounds:      the ids given.  Idempotency: yes.
- * Raises:      nothing.
- * Source:      design 3.3 (lock order).
+ * Locks queues before their metrics are written, so that the writer never waits for a queue deletion while it holds
+ * metrics rows.
+ *
+ * Locks:     the queues in id order FOR KEY SHARE, which blocks only their removal.
+ * Isolation: READ COMMITTED.
+ * Bounds:    the given ids.
  */
 CREATE OR REPLACE FUNCTION queen._lock_measured(p_queue_ids uuid[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

@@ -1,13 +1,11 @@
 /*
- * Purpose:     store what a server counted since its last flush: one row of its own, one sample of its process, and its share
- *              in the minute of every queue that it worked on. A flush that is sent again under its id counts once.
- * Locks:       the queues, the rows of the minute, last the row of the lifetime totals.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row a queue given; a server sends at most as many as it keeps counters for (20,000).
- * Idempotency: by p_flush_id. A repeat that overlaps with the first waits for it and fails with 23505, then nothing is counted twice.
- * Raises:      QN400 for documents of another kind; 22P02 for values that are no numbers.
- * Source:      S-35 to S-37, seed counters-rates-lag (the metrics collector).
+ * Writes a server's counters, a process sample and its per-queue counters. A repeated p_flush_id is ignored.
+ *
+ * Locks:     the queues, their rows for the minute, then the lifetime totals row.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    one row per queue given; a server sends at most 20,000.
+ * Raises:    QN400 for JSON arguments of the wrong type; 22P02 for non-numeric values; 23505 if a concurrent call
+ *            with the same p_flush_id commits first.
  */
 CREATE OR REPLACE FUNCTION queen.log_flush_metrics_v1(
     p_flush_id uuid,
@@ -63,18 +61,21 @@ BEGIN
         avg_event_loop_lag_ms double precision, max_event_loop_lag_ms bigint, avg_free_slots double precision, min_free_slots bigint,
         db_connections bigint)
     RETURNING * INTO r_row;
-    -- Last, for it locks the one row of all servers.
+    -- Do this last, because it locks a row shared by all servers.
     PERFORM queen._add_totals(r_row);
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_flush_metrics_v1(uuid, text, integer, integer, jsonb, jsonb, jsonb, integer) IS
-'Store what a server counted since its last flush; called every METRICS_FLUSH_MS by each server, and once when it stops.';
+'Stores the metrics that a server has collected since its last flush, once per flush id. Each server calls it every '
+'METRICS_FLUSH_MS and at shutdown.';
 REVOKE ALL ON FUNCTION queen.log_flush_metrics_v1(uuid, text, integer, integer, jsonb, jsonb, jsonb, integer) FROM PUBLIC;
 
 /*
- * Purpose:     add a flush to the lifetime totals. No trigger does it: the rows of a dump must not count again.
- * Locks:       the one row of all servers.  Isolation: READ COMMITTED.  Volatility: VOLATILE: writes.  Bounds: one row.
- * Idempotency: none.  Raises: nothing.  Source: S-35.
+ * Adds a flush to the lifetime totals. A trigger would count the rows again when a dump is restored.
+ *
+ * Locks:     the totals row, shared by all servers.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row.
  */
 CREATE OR REPLACE FUNCTION queen._add_totals(r_row queen.worker_metrics) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

@@ -1,13 +1,11 @@
 /*
- * Purpose:     add created and deleted partitions, which triggers noted one row a statement, to the minutes of their queues.
- *              What was noted for a queue that is gone, goes.
- * Locks:       the notes with SKIP LOCKED, then the queues and the rows of the minutes, both by queue id.
- * Isolation:   READ COMMITTED only.
- * Volatility:  VOLATILE: writes.
- * Bounds:      at most p_max_rows notes.
- * Idempotency: none needed: a note is counted by the transaction that removes it. Any number may run side by side.
- * Raises:      QN400 when p_max_rows is not positive.
- * Source:      E-14.
+ * Moves the events that triggers wrote to partition_events into the queue metrics, discarding those of removed
+ * queues. An event is counted and deleted in one transaction, so concurrent calls are safe.
+ *
+ * Locks:     the events SKIP LOCKED; then the queues and their metrics rows, both in queue id order.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    p_max_rows events.
+ * Raises:    QN400 if p_max_rows is not positive.
  */
 CREATE OR REPLACE FUNCTION queen.log_fold_partition_events_step_v1(p_max_rows integer DEFAULT 10000) RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
@@ -40,5 +38,6 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_fold_partition_events_step_v1(integer) IS
-'One bounded step that adds created and deleted partitions to the minutes of their queues; called before each flush and by run_maintenance_v1.';
+'Adds a batch of partition creations and deletions to the per-minute queue metrics. Called before each metrics flush '
+'and by run_maintenance_v1.';
 REVOKE ALL ON FUNCTION queen.log_fold_partition_events_step_v1(integer) FROM PUBLIC;

@@ -1,11 +1,5 @@
-/*
- * Purpose:     one value of several samples, each told as avg, min, max and last of so many looks, told the same way.
- * Locks:       none.  Isolation: any.
- * Volatility:  IMMUTABLE.
- * Bounds:      the samples given, oldest first.  Idempotency: yes.
- * Raises:      nothing.
- * Source:      spec 5.5 of the HTTP API (system-metrics).
- */
+-- Merges several {avg, min, max, last} summaries into one. The input is ordered oldest first; p_counts weights the
+-- averages.
 CREATE OR REPLACE FUNCTION queen._merged_leaf(
     p_leaves jsonb[],
     p_counts bigint[]
@@ -19,4 +13,4 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     FROM unnest(p_leaves, p_counts) WITH ORDINALITY l (leaf, looks, ord)
 $$;
 REVOKE ALL ON FUNCTION queen._merged_leaf(jsonb[], bigint[]) FROM PUBLIC;
-COMMENT ON FUNCTION queen._merged_leaf(jsonb[], bigint[]) IS 'The avg, min, max and last of samples that are told so.';
+COMMENT ON FUNCTION queen._merged_leaf(jsonb[], bigint[]) IS 'Merges several {avg, min, max, last} summaries into one.';

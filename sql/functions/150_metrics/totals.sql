@@ -1,7 +1,7 @@
 /*
- * Purpose:     the lifetime totals of all servers as one row, zeros before the first flush.
- * Locks:       none.  Isolation: any.  Volatility: STABLE.  Bounds: one row.  Idempotency: reads only.  Raises: nothing.
- * Source:      S-35.
+ * Returns the lifetime totals of all servers, or zeros before the first flush.
+ *
+ * Bounds:    one row.
  */
 CREATE OR REPLACE FUNCTION queen._totals() RETURNS SETOF queen.worker_metrics_summary
 LANGUAGE sql STABLE AS $$

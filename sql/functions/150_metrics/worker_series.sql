@@ -1,10 +1,7 @@
 /*
- * Purpose:     what servers did, by bucket, newest first.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      the rows of the range, one a server and flush.  Idempotency: reads only.
- * Raises:      nothing.
- * Source:      spec 5.5 of the HTTP API (worker-metrics, timeSeries).
+ * Builds the time series of get_worker_metrics_v1.
+ *
+ * Bounds:    the rows in the range, one per server and flush.
  */
 CREATE OR REPLACE FUNCTION queen._worker_series(
     v_from timestamptz,
@@ -55,4 +52,5 @@ LANGUAGE sql STABLE AS $$
     ) b
 $$;
 REVOKE ALL ON FUNCTION queen._worker_series(timestamptz, timestamptz, integer, text, integer) FROM PUBLIC;
-COMMENT ON FUNCTION queen._worker_series(timestamptz, timestamptz, integer, text, integer) IS 'What servers did, by bucket, newest first.';
+COMMENT ON FUNCTION queen._worker_series(timestamptz, timestamptz, integer, text, integer) IS
+'Returns server activity by time bucket, newest first.';

@@ -1,16 +1,11 @@
 /*
- * Purpose:     what is wrong with grants, functions and indexes: a role of the house that lacks what is its own, anybody who
- *              has what is nobody's, functions that are not those that the last migration stored, indexes that are not used.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE: reads the catalogue.
- * Bounds:      the objects of the schema.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      issue 5, F185, F189.
+ * Returns a checksum of the functions in schema queen.
+ *
+ * Bounds:    the objects of the schema.
  */
 CREATE OR REPLACE FUNCTION queen._functions_sum() RETURNS text
 LANGUAGE sql STABLE AS $$
-    -- As package migrate has it, which stores the sum with each release: a test holds the two together.
+    -- Must match the checksum that db/migrate stores with each release; a test compares the two.
     SELECT md5(coalesce(string_agg(md5(concat_ws('/', p.proname, p.pronargs, p.pronargdefaults, p.prokind,
         p.provolatile, p.prosecdef, p.proconfig::text, p.prosrc)), '' ORDER BY p.proname COLLATE "C", md5(p.prosrc)), ''))
     FROM pg_catalog.pg_proc p
@@ -19,6 +14,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._functions_sum() FROM PUBLIC;
 
+-- Reports privileges that the queen_* roles are missing, and privileges that no role should have.
 CREATE OR REPLACE FUNCTION queen._doctor_grants() RETURNS SETOF queen.doctor_row
 LANGUAGE sql STABLE AS $$
     WITH own AS (
@@ -38,7 +34,8 @@ LANGUAGE sql STABLE AS $$
             pg_catalog.has_function_privilege(r.oid, g.routine, 'EXECUTE') AS held,
             pg_catalog.has_schema_privilege(r.oid, 'queen'::regnamespace, 'USAGE') AS enters) h
     )
-    -- Roles are the cluster's and grants each database's: roles made for another one have nothing here, and maybe need nothing.
+    -- Roles are cluster-wide but grants are per database. Roles created for another database may need no privileges
+    -- here.
     SELECT
         'grants', 'note', 'roles ' || string_agg(DISTINCT o.rolname, ', '),
         'they exist in this cluster and may do nothing in this database, which matters only if somebody is to use them here',
@@ -96,6 +93,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._doctor_grants() FROM PUBLIC;
 
+-- Reports functions modified since the last migration, and invalid indexes.
 CREATE OR REPLACE FUNCTION queen._doctor_schema() RETURNS SETOF queen.doctor_row
 LANGUAGE sql STABLE AS $$
     SELECT
@@ -109,7 +107,7 @@ LANGUAGE sql STABLE AS $$
         'indexes', 'error', i.indexrelid::regclass::text,
         format('the index of %s is not valid, so no query uses it', i.indrelid::regclass),
         CASE
-            -- What a cut-off REINDEX CONCURRENTLY left behind.
+            -- Left over from an interrupted REINDEX CONCURRENTLY.
             WHEN c.relname ~ '_cc(new|old)[0-9]*$' THEN format('DROP INDEX CONCURRENTLY %s;', i.indexrelid::regclass)
             ELSE format('REINDEX INDEX CONCURRENTLY %s;', i.indexrelid::regclass)
         END

@@ -1,12 +1,8 @@
 /*
- * Purpose:     maintenance that does not run: the settler (no clock mark), heads that stay unsettled, tasks that are late or
- *              paused, deleted queues whose rows stay; and a clock that went back.
- * Locks:       none.  Isolation: any.
- * Volatility:  VOLATILE: ages are of this moment.
- * Bounds:      the tasks; partitions whose head is not settled.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      issue 5, S-9, S-42, design 3.2 rules 3 and 6.
+ * Reports a stopped settler, unsettled partitions, overdue or paused tasks, unreclaimed deleted queues and a clock
+ * that has stepped back.
+ *
+ * Bounds:    the tasks; partitions whose head is not settled.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_maintenance(p_late interval) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
@@ -43,7 +39,7 @@ LANGUAGE sql VOLATILE AS $$
     FROM queen.maintenance_leases l
     WHERE NOT l.enabled
     UNION ALL
-    -- A claim that ran out belongs to nobody; one that holds is a run that takes its time.
+    -- An expired claim has no holder. An active claim is a long run and is not reported.
     SELECT
         CASE l.task WHEN 'stats_refresh' THEN 'reconciler' ELSE 'maintenance' END, 'warning', format('task %s', l.task),
         format('due since %s, last ended %s%s: no server runs it. The statements do it once', queen._utc(l.next_due_at),

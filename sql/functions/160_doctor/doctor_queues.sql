@@ -1,14 +1,8 @@
 /*
- * Purpose:     what goes wrong with single queues: groups that stand still and keep consumed messages from being deleted,
- *              windows without the switch, retention that is late or held by a stamp from the future, growth that nothing bounds, segments that compaction has
- *              emptied.
- * Locks:       none.  Isolation: any; one statement each.
- * Volatility:  VOLATILE: ages are of this moment.
- * Bounds:      partitions x groups of the queues that delete what is consumed, two key probes of segments each; a week of
- *              hourly sizes a queue; the segment rows of partitions that compaction has rewritten.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      issue 5, spec 6.1, design 5, F081, F089, F123.
+ * Reports inactive groups that prevent the deletion of consumed messages.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    partitions x groups of the queues with completedRetentionSeconds, with two segment lookups each.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_groups(
     p_tenant_id uuid,
@@ -43,11 +37,12 @@ LANGUAGE sql VOLATILE AS $$
         GROUP BY q.id, q.name, c.consumer_group
     ) g
     WHERE g.active_at < clock_timestamp() - p_stuck AND coalesce(g.leased_until < clock_timestamp(), true)
-      -- A group that is idle for longer than its queue allows holds nothing any more.
+      -- A group that has been idle for longer than groupIdleSeconds no longer delays retention.
       AND NOT (g.group_idle_seconds > 0 AND queen._is_idle(g.id, g.consumer_group, clock_timestamp() - g.group_idle_seconds * interval '1 s', true))
 $$;
 REVOKE ALL ON FUNCTION queen._doctor_groups(uuid, interval) FROM PUBLIC;
 
+-- Reports retention that is configured but disabled, overdue, or blocked by a timestamp in the future.
 CREATE OR REPLACE FUNCTION queen._doctor_retention(
     p_tenant_id uuid,
     p_late interval
@@ -68,12 +63,12 @@ LANGUAGE sql VOLATILE AS $$
     FROM queen.queues q
     JOIN queen.log_partitions p ON p.queue_id = q.id
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
-      -- A sink that has not copied yet holds them on purpose.
+      -- A sink hold delays deletion intentionally.
       AND q.retention_enabled AND q.retention_seconds > 0 AND q.cleanup_policy <> 'compact' AND q.retention_sink_hold = ''
       AND p.oldest_live_at < clock_timestamp() - q.retention_seconds * interval '1 s' - p_late
     GROUP BY q.id, q.name
     UNION ALL
-    -- Age deletes a prefix, never a hole, so such a stamp holds all that is behind it.
+    -- Age rules delete only from the start of the log, so a future timestamp blocks all later messages.
     SELECT
         'retention', 'warning', format('queue %s', q.name),
         format('the first message of %s is from the future, the latest of %s, as a clock that was ahead leaves it: until then nothing behind it goes by age. '
@@ -89,6 +84,11 @@ LANGUAGE sql VOLATILE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._doctor_retention(uuid, interval) FROM PUBLIC;
 
+/*
+ * Reports queues without a retention limit that are projected to reach p_size_bytes within p_days.
+ *
+ * Bounds:    one week of hourly sizes per queue.
+ */
 CREATE OR REPLACE FUNCTION queen._doctor_growth(
     p_tenant_id uuid,
     p_size_bytes bigint,
@@ -125,6 +125,11 @@ LANGUAGE sql VOLATILE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._doctor_growth(uuid, bigint, integer) FROM PUBLIC;
 
+/*
+ * Reports queues in which compaction has left many empty segments.
+ *
+ * Bounds:    the segment rows of compacted partitions.
+ */
 CREATE OR REPLACE FUNCTION queen._doctor_emptied(
     p_tenant_id uuid,
     p_rows bigint

@@ -1,12 +1,8 @@
 /*
- * Purpose:     what holds back vacuum and safeTime: old transactions, prepared ones, replication slots that nobody reads;
- *              and what of it cannot be seen.
- * Locks:       none.  Isolation: any.
- * Volatility:  VOLATILE: activity is of this moment.
- * Bounds:      the sessions, prepared transactions and slots of the server.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      issue 5, design 4 (safeTime), F147, F149, F193.
+ * Reports old and prepared transactions, which hold back vacuum and the safe time, and settings that hide session
+ * activity.
+ *
+ * Bounds:    the server's sessions and prepared transactions.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_sessions(p_old interval) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
@@ -53,6 +49,7 @@ LANGUAGE sql VOLATILE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._doctor_sessions(interval) FROM PUBLIC;
 
+-- Reports inactive replication slots that retain WAL or dead rows.
 CREATE OR REPLACE FUNCTION queen._doctor_slots(p_wal_bytes bigint) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     SELECT

@@ -1,12 +1,7 @@
 /*
- * Purpose:     what keeps the tables from staying small and fast: autovacuum that is off, storage options that were changed,
- *              dead rows, space that nothing uses.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE: reads the catalogue and the statistics of the server.
- * Bounds:      the tables of the schema.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      issue 5, E-12, E-13, design 3.3, F192, F193.
+ * Reports settings that disable autovacuum or let vacuum truncate a busy table.
+ *
+ * Bounds:    the tables of the schema.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_autovacuum() RETURNS SETOF queen.doctor_row
 LANGUAGE sql STABLE AS $$
@@ -26,7 +21,7 @@ LANGUAGE sql STABLE AS $$
     WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind = 'r'
       AND (c.reloptions && '{autovacuum_enabled=false,autovacuum_enabled=off}' OR t.reloptions && '{autovacuum_enabled=false,autovacuum_enabled=off}')
     UNION ALL
-    -- Truncation takes an exclusive lock, for which every push and pop then waits (E-13).
+    -- Truncation takes an exclusive lock, which blocks all pushes and pops.
     SELECT
         'autovacuum', 'warning', c.oid::regclass::text, 'vacuum may truncate this table, and stops all pushes and pops while it does',
         format('ALTER TABLE %s SET (vacuum_truncate = off);', c.oid::regclass)
@@ -37,6 +32,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._doctor_autovacuum() FROM PUBLIC;
 
+-- Reports tables with many dead rows or much unused space.
 CREATE OR REPLACE FUNCTION queen._doctor_bloat(
     p_dead_rows bigint,
     p_bloat_bytes bigint

@@ -1,13 +1,9 @@
 /*
- * Purpose:     everything that is wrong with an installation as far as the database can tell, each with the statements that
- *              mend it. The server's role and the owner see the queues of all tenants, others those of their own.
- * Locks:       none.
- * Isolation:   any; each check is one statement.
- * Volatility:  VOLATILE: ages are of this moment.
- * Bounds:      as its checks: catalogue, sessions, partitions x groups of the queues that delete consumed messages.
- * Idempotency: reads only; it changes nothing.
- * Raises:      QN400 for a negative limit.
- * Source:      issue 5, design 5 item 2.
+ * Runs all doctor checks. queen_server and the schema owner see the queues of all tenants; other roles see their own.
+ *
+ * Isolation: any; each check is one statement.
+ * Bounds:    the system catalog, the sessions, and partitions x groups of the queues with completedRetentionSeconds.
+ * Raises:    QN400 for a negative limit.
  */
 CREATE OR REPLACE FUNCTION queen.doctor_v1(
     p_size_bytes bigint DEFAULT 107374182400,
@@ -21,7 +17,7 @@ CREATE OR REPLACE FUNCTION queen.doctor_v1(
     p_emptied_rows bigint DEFAULT 1000
 ) RETURNS SETOF queen.doctor_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
--- Without queen, so that the names in findings and statements come with their schema.
+-- queen is left out of the path, so that names in findings and statements are schema-qualified.
 SET search_path = pg_catalog, pg_temp
 SET jit = off AS $$
 DECLARE
@@ -49,5 +45,7 @@ BEGIN
     ORDER BY array_position('{error,warning,note}', d.severity), d.check_name COLLATE "C", d.object COLLATE "C", d.finding COLLATE "C";
 END $$;
 COMMENT ON FUNCTION queen.doctor_v1(bigint, integer, integer, integer, integer, bigint, bigint, bigint, bigint) IS
-'What is wrong here: one row a finding, worst first, with the statements that mend it. The first two limits are the size of a queue to warn of and how many days ahead; the others are ages in seconds, rows and bytes.';
+'Checks the installation and returns one row per finding, most severe first, with statements that fix it. Changes '
+'nothing. Warns about queues projected to reach p_size_bytes within p_growth_days; the other arguments are thresholds '
+'in seconds, rows or bytes.';
 REVOKE ALL ON FUNCTION queen.doctor_v1(bigint, integer, integer, integer, integer, bigint, bigint, bigint, bigint) FROM PUBLIC;

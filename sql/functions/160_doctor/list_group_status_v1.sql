@@ -1,12 +1,10 @@
 /*
- * Purpose:     where every consumer group stands on every queue that it reads or has subscribed to. A cursor that one stray
- *              pop left behind is a row of its own, with its age.
- * Locks:       none.  Isolation: any; one statement, so every number is of one moment.
- * Volatility:  VOLATILE: ages are of this moment.
- * Bounds:      as _group_standing.
- * Idempotency: reads only.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      S-13, S-14, S-17, S-18 for one group, http-api 4.7, F123.
+ * Returns the current lag of each consumer group, as in group_status, optionally for one queue. Includes every group
+ * that has a subscription or a cursor, even one left by a single pop.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    as _group_standing.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_group_status_v1(
     p_queue text DEFAULT NULL,
@@ -49,5 +47,5 @@ SET jit = off AS $$
     ORDER BY q.name, g.consumer_group
 $$;
 COMMENT ON FUNCTION queen.list_group_status_v1(text, uuid) IS
-'Consumer groups, once for each queue, with how far they are behind now: the rows of the view queen.group_status.';
+'Returns the current lag of each consumer group, as in group_status, optionally for one queue.';
 REVOKE ALL ON FUNCTION queen.list_group_status_v1(text, uuid) FROM PUBLIC;

@@ -1,12 +1,9 @@
 /*
- * Purpose:     the maintenance tasks with when they ran and when they are due. The settler, which every instance runs, is a
- *              row of its own: it last ended when the newest clock mark was written.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  VOLATILE: ages are of this moment.
- * Bounds:      the tasks.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      S-1 to S-9, design 3.2 rule 6.
+ * Returns the last run and next due time of each maintenance task, as in maintenance_status. The settler runs on
+ * every instance and has no task lease, so its row is derived from the newest clock mark.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the tasks.
  */
 CREATE OR REPLACE FUNCTION queen.list_maintenance_status_v1() RETURNS SETOF queen.maintenance_status_row
 LANGUAGE sql VOLATILE SECURITY DEFINER
@@ -27,5 +24,5 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
     ORDER BY t.task COLLATE "C"
 $$;
 COMMENT ON FUNCTION queen.list_maintenance_status_v1() IS
-'Maintenance tasks with their last run and how long they are overdue: the rows of the view queen.maintenance_status.';
+'Returns the last run and next due time of each maintenance task, as in maintenance_status.';
 REVOKE ALL ON FUNCTION queen.list_maintenance_status_v1() FROM PUBLIC;

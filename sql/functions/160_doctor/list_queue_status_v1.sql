@@ -1,12 +1,9 @@
 /*
- * Purpose:     every queue with its numbers as they are now; the rates and the stored bytes are those that the reconciler
- *              and the retained-bytes lane counted last.
- * Locks:       none.  Isolation: any; one statement, so every number is of one moment.
- * Volatility:  VOLATILE: ages are of this moment.
- * Bounds:      as _partition_standing.
- * Idempotency: reads only.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      S-11 to S-19, S-23, S-30, F131.
+ * Returns the current counts of each queue, as in queue_status. Rates and retained bytes come from queen.stats.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    as _partition_standing.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_queue_status_v1(
     p_queue text DEFAULT NULL,
@@ -39,5 +36,5 @@ SET jit = off AS $$
     ORDER BY q.name
 $$;
 COMMENT ON FUNCTION queen.list_queue_status_v1(text, uuid) IS
-'Queues with their numbers as they are now, all or the one that is named: the rows of the view queen.queue_status.';
+'Returns the current counts of each queue, as in queue_status. p_queue selects one queue.';
 REVOKE ALL ON FUNCTION queen.list_queue_status_v1(text, uuid) FROM PUBLIC;

@@ -1,12 +1,9 @@
 /*
- * Purpose:     what deletes from every queue, whether it is switched on and if not why, how old the oldest message is, and
- *              what went in the last day.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  VOLATILE: ages are of this moment.
- * Bounds:      as _partition_standing, and the history of one day.
- * Idempotency: reads only.
- * Raises:      QN403 when a tenant is named without the right to.
- * Source:      spec 6.1, design 5, F081.
+ * Returns each queue's retention rules and the last day's deletions, as in retention_status.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    as _partition_standing, and the history of one day.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_retention_status_v1(
     p_queue text DEFAULT NULL,
@@ -29,7 +26,7 @@ SET jit = off AS $$
         q.max_wait_time_seconds::bigint, q.retention_bytes, q.retention_messages, q.dead_letter_retention_seconds::bigint,
         coalesce(s.messages, 0), coalesce(s.size_bytes, 0),
         s.oldest_at, queen._age_seconds(s.oldest_at),
-        -- Only the plain age says when a message should have gone: the other rules wait for consumers too.
+        -- Only retentionSeconds sets a deadline; the completed rule also depends on consumers.
         CASE WHEN r.rules AND q.retention_seconds > 0 THEN greatest(queen._age_seconds(s.oldest_at) - q.retention_seconds, 0) ELSE 0 END,
         coalesce(s.unreclaimed, 0), coalesce(d.messages, 0), coalesce(d.bytes, 0), d.last_at, q.id
     FROM queen.queues q
@@ -56,5 +53,6 @@ SET jit = off AS $$
     ORDER BY q.name
 $$;
 COMMENT ON FUNCTION queen.list_retention_status_v1(text, uuid) IS
-'What deletes from each queue, whether it is active, and what it did in the last day: the rows of the view queen.retention_status.';
+'Returns each queue''s retention rules and the last day''s deletions, as in retention_status. p_queue selects one '
+'queue.';
 REVOKE ALL ON FUNCTION queen.list_retention_status_v1(text, uuid) FROM PUBLIC;

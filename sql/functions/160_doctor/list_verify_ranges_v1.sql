@@ -1,12 +1,8 @@
 /*
- * Purpose:     the partitions to verify, in the order of their ids, with the offsets that they hold, so that a caller can
- *              verify them in bounded pieces.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      p_max_rows partitions, at most 10000; a key probe of segments where the head is not settled.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      issue 5.
+ * Returns a page of partitions in id order with their offset ranges, for use with verify_partitions_v1.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    p_max_rows partitions (at most 10000); one segment lookup per unsettled partition.
  */
 CREATE OR REPLACE FUNCTION queen.list_verify_ranges_v1(
     p_after uuid DEFAULT NULL,
@@ -28,5 +24,6 @@ BEGIN
     LIMIT least(greatest(p_max_rows, 1), 10000);
 END $$;
 COMMENT ON FUNCTION queen.list_verify_ranges_v1(uuid, integer) IS
-'The partitions behind one, in the order of their ids, with the offsets that each holds: what to give to queen.verify_partitions_v1.';
+'Returns a page of partitions in id order with their offset ranges, for use with verify_partitions_v1. Pass the last '
+'id as p_after to continue.';
 REVOKE ALL ON FUNCTION queen.list_verify_ranges_v1(uuid, integer) FROM PUBLIC;

@@ -1,3 +1,8 @@
+/*
+ * Returns the uncompressed size of a partition, computed from its cumulative byte counts.
+ *
+ * Bounds:    one segment lookup.
+ */
 CREATE OR REPLACE FUNCTION queen._partition_size(
     p_partition_id uuid,
     p_log_start bigint,
@@ -14,6 +19,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._partition_size(uuid, bigint, bigint, bigint) FROM PUBLIC;
 
+-- Formats a count with a singular or plural noun.
 CREATE OR REPLACE FUNCTION queen._counted(p_n numeric, p_noun text) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
     SELECT p_n || ' ' || p_noun || CASE WHEN p_n = 1 THEN '' ELSE 's' END

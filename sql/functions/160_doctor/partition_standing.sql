@@ -1,12 +1,8 @@
 /*
- * Purpose:     where every partition of a tenant's queues stands, with its dead letters, its size and the age of what it
- *              owes: the rows of queen.partition_status, which queen.queue_status adds up.
- * Locks:       none.  Isolation: any; one statement, so every number is of one moment.
- * Volatility:  VOLATILE: ages are of this moment.
- * Bounds:      partitions x groups of the queues, five key probes of segments a partition, its dead letters.
- * Idempotency: reads only.
- * Raises:      nothing.
- * Source:      S-11 to S-18, S-20, design 3.2 rules 4 and 7.
+ * Computes the rows of partition_status, which queue_status aggregates.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    partitions x groups; five segment lookups per partition; the dead letters.
  */
 CREATE OR REPLACE FUNCTION queen._partition_standing(
     p_tenant_id uuid,

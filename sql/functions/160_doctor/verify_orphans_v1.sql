@@ -1,12 +1,9 @@
 /*
- * Purpose:     rows whose partition is gone, and partitions whose queue is gone: nothing shows them and nothing removes them.
- * Locks:       none.
- * Isolation:   any; STABLE, so all of one call is of one snapshot.
- * Volatility:  STABLE.
- * Bounds:      one or two key probes a partition and table, whatever a partition holds.
- * Idempotency: yes.
- * Raises:      QN403 for a role that sees only one tenant: an orphan belongs to none.
- * Source:      issue 5, E-22 to E-24, design 3.1.
+ * Finds rows whose partition or queue does not exist. No other function lists or removes such rows.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    up to two index lookups per partition and table, regardless of partition size.
+ * Raises:    QN403 for a role limited to one tenant, because orphaned rows have no tenant.
  */
 CREATE OR REPLACE FUNCTION queen.verify_orphans_v1() RETURNS SETOF queen.verify_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
@@ -18,7 +15,7 @@ BEGIN
     IF NOT queen._sees_all_tenants() THEN
         PERFORM queen._raise('QN403', 'orphans belong to no tenant: only the owner and queen_server may look for them');
     END IF;
-    -- One statement a table, made from its name: each table is walked along its own key, from partition to partition.
+    -- Dynamic SQL runs the same skip scan over the partition ids of each table.
     FOR r IN
         SELECT * FROM (VALUES
             ('log_segments', 'segments'), ('log_txns', 'hash rows'), ('log_consumers', 'cursors'), ('log_dlq', 'dead letters'),
@@ -44,5 +41,5 @@ BEGIN
     LIMIT 1000;
 END $$;
 COMMENT ON FUNCTION queen.verify_orphans_v1() IS
-'Find rows whose partition or queue does not exist: one row a partition and table, none when all is well.';
+'Finds rows whose partition or queue does not exist. Returns one row per affected partition and table.';
 REVOKE ALL ON FUNCTION queen.verify_orphans_v1() FROM PUBLIC;

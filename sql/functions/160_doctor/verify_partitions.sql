@@ -1,12 +1,9 @@
 /*
- * Purpose:     what must hold of a partition as a whole: the head, the watermarks, the sums over all its segments, its
- *              cursors. The rules are written down here a second time, without the helpers of the engine.
- * Locks:       none.  Isolation: any; one statement.
- * Volatility:  STABLE.
- * Bounds:      the segment rows of the partitions, without payloads; their cursors and dead letters.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      T-1, T-5, T-9, T-10, S-12, design 3.2 rules 2, 3 and 7, design 3.4.
+ * Checks the invariants of whole partitions: head, watermarks, totals and cursors. The checks deliberately avoid the
+ * helpers that write the data.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the segment rows of the partitions, without payloads; their cursors and dead letters.
  */
 CREATE OR REPLACE FUNCTION queen._verify_partitions(p_partition_ids uuid[]) RETURNS SETOF queen.verify_row
 LANGUAGE sql STABLE AS $$
@@ -37,7 +34,7 @@ LANGUAGE sql STABLE AS $$
         ) b ON true
         WHERE p.id = ANY (p_partition_ids)
     )
-    -- A row at a time: a join with what is found would look at all partitions for each.
+    -- LATERAL avoids a join that would scan all partitions for each finding.
     SELECT b.check_name, p.queue, p.name, p.id, b."offset", b.finding
     FROM part p
     CROSS JOIN LATERAL (
@@ -59,14 +56,14 @@ LANGUAGE sql STABLE AS $$
            OR p.head_stamp <> coalesce(p.last_at, p.head_stamp) OR p.head_cum <> coalesce(p.tail_cum, p.head_cum)
            OR (p.settled AND p.last_stamp IS DISTINCT FROM p.head_stamp) OR (NOT p.settled AND p.last_end IS NULL)
         UNION ALL
-        -- Whoever looks for work trusts it to a second.
+        -- Scans for pending work rely on last_write_at being accurate to one second.
         SELECT 'last write', p.head_offset, format('last_write_at %s, but the head is of %s', p.last_write_at, p.head_stamp)
         WHERE p.last_write_at < p.head_stamp - interval '1 second' OR p.last_write_at <> date_trunc('second', p.last_write_at)
         UNION ALL
         SELECT 'watermarks', p.log_start, format('reclaimed_to %s, log_start %s, txns_start %s, head %s are not in order', p.reclaimed_to, p.log_start, p.txns_start, p.head_offset)
         WHERE p.reclaimed_to > p.log_start OR p.log_start > p.head_offset + 1 OR p.txns_start > p.head_offset + 1
         UNION ALL
-        -- Not a difference: a stamp that is damaged may be infinite.
+        -- Avoid subtracting the two timestamps, because a corrupt one may be infinite.
         SELECT 'T-10 oldest stamp', p.log_start, format('oldest_live_at %s, but the first segment is of %s', coalesce(p.oldest_live_at::text, 'none'), coalesce(p.first_at::text, 'none'))
         WHERE coalesce(p.oldest_live_at NOT BETWEEN p.first_at - interval '1 ms' AND p.first_at + interval '1 ms', (p.oldest_live_at IS NULL) <> (p.first_at IS NULL))
         UNION ALL
@@ -84,7 +81,7 @@ LANGUAGE sql STABLE AS $$
                 coalesce(c.worker_id, 'nobody'), coalesce(c.lease_expires_at::text, 'never'), p.head_offset)
         FROM queen.log_consumers c
         WHERE c.partition_id = p.id AND (c.committed > p.head_offset OR c.committed < -1 OR c.batch_end > p.head_offset
-           -- A lease that is over may be overtaken by the seal of an emptied log, a live one never.
+           -- When the log is emptied, the cursor may advance past an expired lease, but never past an active one.
            OR (c.batch_end <= c.committed AND c.lease_expires_at > statement_timestamp())
            OR num_nulls(c.batch_end, c.worker_id, c.lease_expires_at) NOT IN (0, 3)
            OR c.batch_retry_count < 0 OR (c.attempt_offset IS NULL) <> (c.attempt_count = 0))

@@ -1,15 +1,11 @@
 /*
- * Purpose:     verify some partitions, or a range of their offsets: every invariant that storage can show. What concerns a
- *              partition as a whole is verified with the range that begins at 0. Partitions of a queue that is being deleted,
- *              and those of other tenants, are left out.
- * Locks:       none.
- * Isolation:   any; STABLE, so all of one call is of one snapshot: pushes and retention may go on.
- * Volatility:  STABLE.
- * Bounds:      the segment rows of the partitions, and the payloads of those that begin in the range, one row at a time; at
- *              most 1000 rows come back.
- * Idempotency: yes.
- * Raises:      QN400 when p_partition_ids is no list.
- * Source:      issue 5, T-1 to T-5, T-9, T-10, design 3.2 rule 7.
+ * Checks the storage invariants of the given partitions and returns one row per violation. Skips partitions of
+ * deleted queues and of other tenants.
+ *
+ * Isolation: any; all reads use one snapshot, so pushes and retention can continue.
+ * Bounds:    the partitions' segment rows, and the payloads of segments that start in the range, one at a time;
+ *            returns at most 1000 rows.
+ * Raises:    QN400 if p_partition_ids is not a one-dimensional array starting at 1.
  */
 CREATE OR REPLACE FUNCTION queen.verify_partitions_v1(
     p_partition_ids uuid[],
@@ -45,5 +41,6 @@ BEGIN
     LIMIT 1000;
 END $$;
 COMMENT ON FUNCTION queen.verify_partitions_v1(uuid[], bigint, bigint) IS
-'Verify what is stored of some partitions, all of it or a range of offsets: one row a breach, none when all is well.';
+'Checks the storage invariants of the given partitions and returns one row per violation. The check can be limited to '
+'a range of offsets; checks on a whole partition run only with the range that starts at 0.';
 REVOKE ALL ON FUNCTION queen.verify_partitions_v1(uuid[], bigint, bigint) FROM PUBLIC;

@@ -1,12 +1,9 @@
 /*
- * Purpose:     what must hold of the segments and hash rows that begin in a range of offsets, each beside the one before it:
- *              order, no hole, stamps, ids, running sums, ranges; and of their frames: sizes and hashes.
- * Locks:       none.  Isolation: any; one statement each.
- * Volatility:  STABLE.
- * Bounds:      the rows that begin in the range, read in the order of the key, payloads one row at a time.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      T-1 to T-4, E-17, E-18, E-23, design 3.1, 3.2 rule 7, 3.4, design 5 item 1.
+ * Checks each segment that starts in a range of offsets against its predecessor and its hash row: order, gaps,
+ * timestamps, ids and cumulative byte counts.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    the segments that start in the range, in index order.
  */
 CREATE OR REPLACE FUNCTION queen._verify_segments(
     p_partition_ids uuid[],
@@ -26,7 +23,7 @@ LANGUAGE sql STABLE AS $$
                 lag(x.end_offset) OVER w AS before_end, lag(x.created_at) OVER w AS before_at, lag(x.cum_bytes) OVER w AS before_cum, lag(x.id_base) OVER w AS before_id
             FROM queen.log_segments x
             WHERE x.partition_id = p.id AND x.base_offset < p_to
-              -- The one before the range too: the first of it is compared with that.
+              -- Include the segment before the range, to compare the first one with it.
               AND x.base_offset >= greatest(p.log_start, coalesce((
                   SELECT b.base_offset FROM queen.log_segments b
                   WHERE b.partition_id = p.id AND b.base_offset < p_from AND b.base_offset >= p.log_start
@@ -68,6 +65,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._verify_segments(uuid[], bigint, bigint) FROM PUBLIC;
 
+-- Checks that the hash rows in a range of offsets are contiguous, have segments and have consistent id ranges.
 CREATE OR REPLACE FUNCTION queen._verify_hash_rows(
     p_partition_ids uuid[],
     p_from bigint,
@@ -109,6 +107,8 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._verify_hash_rows(uuid[], bigint, bigint) FROM PUBLIC;
 
+-- Checks the array lengths, sizes and hashes of the frames in a range of offsets. Reads payloads one segment at a
+-- time.
 CREATE OR REPLACE FUNCTION queen._verify_frames(
     p_partition_ids uuid[],
     p_from bigint,
@@ -120,7 +120,7 @@ LANGUAGE sql STABLE AS $$
     JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
     JOIN queen.log_segments s ON s.partition_id = p.id AND s.base_offset >= greatest(p.log_start, p_from) AND s.base_offset < p_to
     LEFT JOIN queen.log_txns t ON t.partition_id = s.partition_id AND t.base_offset = s.base_offset AND t.base_offset >= p.txns_start
-    -- After compaction the hashes still have a slot for every offset.
+    -- After compaction, the hash row still has an entry for every offset.
     CROSS JOIN LATERAL (
         SELECT CASE WHEN s.offsets IS NULL THEN t.hashes ELSE ARRAY(
             SELECT h.hash

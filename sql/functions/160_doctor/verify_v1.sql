@@ -1,13 +1,9 @@
 /*
- * Purpose:     verify everything that is stored, or one queue, in one call from psql. The command regent verify does the same
- *              in short statements, which suits a large or busy database better: this one holds its snapshot to the end.
- * Locks:       none.
- * Isolation:   any; at READ COMMITTED each partition is of a snapshot of its own.
- * Volatility:  VOLATILE, so that each partition has its own snapshot.
- * Bounds:      everything stored, one partition at a time; at most 1000 rows a partition.
- * Idempotency: reads only.
- * Raises:      QN404 when there is no such queue.
- * Source:      issue 5.
+ * Checks the storage invariants of one queue or all queues and returns one row per violation.
+ *
+ * Isolation: any; VOLATILE, so at READ COMMITTED each partition gets its own snapshot.
+ * Bounds:    all stored data, one partition at a time; returns at most 1000 rows per partition.
+ * Raises:    QN404 if there is no such queue.
  */
 CREATE OR REPLACE FUNCTION queen.verify_v1(p_queue text DEFAULT NULL) RETURNS SETOF queen.verify_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
@@ -31,5 +27,6 @@ BEGIN
     END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.verify_v1(text) IS
-'Verify what is stored, everything or one queue: one row a breach of an invariant, none when all is well.';
+'Checks the storage invariants of one queue or all queues and returns one row per violation. The call holds a '
+'snapshot until it ends; on a large or busy database, prefer the regent verify command, which uses short statements.';
 REVOKE ALL ON FUNCTION queen.verify_v1(text) FROM PUBLIC;

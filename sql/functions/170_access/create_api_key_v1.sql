@@ -1,10 +1,11 @@
 /*
- * Purpose:     add an API key. The secret never comes here: p_sha256 is the SHA-256 of the key as it is sent.
- * Locks:       the new row.  Isolation: READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row.  Idempotency: none; a second call with the name is refused.
- * Raises:      QN400 for a bad name, role or hash; QN409 when a key of that name, or that hash, is there; QN403 for a foreign tenant.
- * Source:      issue 6 item 3.
+ * Creates an API key from the SHA-256 hash of the key as clients send it.
+ *
+ * Locks:     the new row.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row.
+ * Raises:    QN400 for an invalid name, role or hash; QN409 if the name or hash is in use; QN403 if the session may
+ *            not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.create_api_key_v1(
     p_name text,
@@ -38,5 +39,6 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.create_api_key_v1(text, text, bytea, uuid) IS
-'Add an API key, of which the database learns only the SHA-256.';
+'Creates an API key from the SHA-256 hash of the key as clients send it. The database never receives the secret. '
+'p_role is admin, read-write, read-only or write-only.';
 REVOKE ALL ON FUNCTION queen.create_api_key_v1(text, text, bytea, uuid) FROM PUBLIC;

@@ -1,10 +1,8 @@
 /*
- * Purpose:     the API keys of a tenant, revoked ones included, by name and age.
- * Locks:       none.  Isolation: any.
- * Volatility:  STABLE.
- * Bounds:      the keys of the tenant.  Idempotency: reads only.
- * Raises:      QN403 for a foreign tenant.
- * Source:      issue 6 item 3.
+ * Returns a tenant's API keys, including revoked ones, without their secrets.
+ *
+ * Bounds:    the keys of the tenant.
+ * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_api_keys_v1(p_tenant_id uuid DEFAULT NULL) RETURNS SETOF queen.api_key_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
@@ -20,5 +18,5 @@ BEGIN
     ORDER BY k.name, k.created_at, k.id;
 END $$;
 COMMENT ON FUNCTION queen.list_api_keys_v1(uuid) IS
-'List API keys, revoked ones included, without their secrets.';
+'Returns a tenant''s API keys, including revoked ones, without their secrets.';
 REVOKE ALL ON FUNCTION queen.list_api_keys_v1(uuid) FROM PUBLIC;

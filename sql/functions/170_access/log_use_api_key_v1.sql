@@ -1,10 +1,9 @@
 /*
- * Purpose:     find a live API key by the SHA-256 of what a client sent, and note that it is used, at most once a minute.
- * Locks:       the key's row, when the use is noted.  Isolation: READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one key probe, at most one row.  Idempotency: yes.
- * Raises:      nothing; no row when there is no such key.
- * Source:      issue 6 item 3.
+ * Returns the active API key with the given SHA-256 hash, or no row.
+ *
+ * Locks:     the key's row, if last_used_at is updated.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one index lookup, at most one row.
  */
 CREATE OR REPLACE FUNCTION queen.log_use_api_key_v1(p_sha256 bytea) RETURNS SETOF queen.api_key_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
@@ -21,5 +20,5 @@ BEGIN
     WHERE k.sha256 = p_sha256 AND k.revoked_at IS NULL;
 END $$;
 COMMENT ON FUNCTION queen.log_use_api_key_v1(bytea) IS
-'Find the API key with this SHA-256 and note that it is used.';
+'Returns the active API key with the given SHA-256 hash, or no row. Updates last_used_at at most once a minute.';
 REVOKE ALL ON FUNCTION queen.log_use_api_key_v1(bytea) FROM PUBLIC;

@@ -1,10 +1,10 @@
 /*
- * Purpose:     revoke an API key by its name or its id. Servers that have seen the key take it for up to ten more seconds.
- * Locks:       the key's row.  Isolation: READ COMMITTED.
- * Volatility:  VOLATILE: writes.
- * Bounds:      one row.  Idempotency: a second call finds no live key of the name.
- * Raises:      QN404 when no live key has the name or id; QN403 for a foreign tenant.
- * Source:      issue 6 item 3.
+ * Revokes an API key by name or id.
+ *
+ * Locks:     the key's row.
+ * Isolation: READ COMMITTED.
+ * Bounds:    one row.
+ * Raises:    QN404 if no live key has the name or id; QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.revoke_api_key_v1(
     p_name text,
@@ -18,7 +18,7 @@ DECLARE
     r_out queen.api_key_row;
 BEGIN
     PERFORM queen._require_read_committed();
-    -- A key whose name is another one's id must not be revoked in its place.
+    -- If one key's name equals another key's id, revoke only the key with that name.
     UPDATE queen.api_keys k SET revoked_at = clock_timestamp()
     WHERE k.id = (
         SELECT f.id FROM queen.api_keys f
@@ -32,5 +32,5 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.revoke_api_key_v1(text, uuid) IS
-'Revoke an API key by its name or id; servers stop taking it within ten seconds.';
+'Revokes an API key by name or id. Servers stop accepting it within ten seconds.';
 REVOKE ALL ON FUNCTION queen.revoke_api_key_v1(text, uuid) FROM PUBLIC;

@@ -1,8 +1,8 @@
 /*
- * Purpose:     the head of every partition: the row's own values when settled, else the last segment by key.
- * Locks:       none.  Isolation: any; read it in one statement with whatever it is compared to.
- * Bounds:      one key probe an unsettled partition.
- * Source:      design 3.2 rules 4 and 5.
+ * The head of each partition, from the partition row if it is settled and otherwise from its last segment.
+ *
+ * Isolation: any; read it in the same statement as the data it is compared with.
+ * Bounds:    one index lookup per unsettled partition.
  */
 CREATE OR REPLACE VIEW queen.partition_head AS
 SELECT
@@ -24,9 +24,11 @@ FROM queen.log_partitions p
 LEFT JOIN LATERAL (
     SELECT s.end_offset, s.created_at, s.cum_bytes
     FROM queen.log_segments s
-    -- In here, not a condition of the join, which would be tested after the probe.
+    -- Test settled here: a join condition would be evaluated after the lookup.
     WHERE NOT p.settled AND s.partition_id = p.id AND s.base_offset >= p.log_start
     ORDER BY s.base_offset DESC
     LIMIT 1
 ) t ON true;
-COMMENT ON VIEW queen.partition_head IS 'Head of each partition: head_offset is the last offset given (-1 before the first), head_stamp and head_cum its stamp and running byte sum.';
+COMMENT ON VIEW queen.partition_head IS
+'The head of each partition. head_offset is the last assigned offset (-1 before the first push), head_stamp its '
+'timestamp and head_cum the cumulative byte count.';

@@ -1,109 +1,148 @@
 /*
- * Purpose:     what operators look at in psql, one view a question. They read through functions with the rights of the
- *              owner, so that queen_reader needs no right on a table, and show the session's own tenant.
- * Locks:       none.  Isolation: any; read one view in one statement.
- * Bounds:      as the function behind each.
- * Source:      design 2 (900_views), S-11 to S-18, S-23.
+ * Status views for operators, limited to the session's tenant. They call SECURITY DEFINER functions, so queen_reader
+ * needs no table privileges.
+ *
+ * Isolation: any; read one view in one statement.
+ * Bounds:    as the function that each view calls.
  */
 CREATE OR REPLACE VIEW queen.queue_status AS
 SELECT s.* FROM queen.list_queue_status_v1() s;
-COMMENT ON VIEW queen.queue_status IS 'Queues with their numbers as they are now; only the rates and retained_bytes are those that were counted last.';
+COMMENT ON VIEW queen.queue_status IS
+'The current counts of each queue. The rates and retained_bytes are refreshed periodically.';
 COMMENT ON COLUMN queen.queue_status.queue IS 'Name of the queue.';
-COMMENT ON COLUMN queen.queue_status.namespace IS 'Namespace for discovery; empty for none.';
-COMMENT ON COLUMN queen.queue_status.task IS 'Task for discovery; empty for none.';
-COMMENT ON COLUMN queen.queue_status.partitions IS 'How many partitions there are.';
-COMMENT ON COLUMN queen.queue_status.messages IS 'Messages kept: head - log start + 1 less what compaction removed.';
-COMMENT ON COLUMN queen.queue_status.pending IS 'Messages that the slowest named group still owes, those being processed included; the queue-mode cursor counts only where no named group has one.';
-COMMENT ON COLUMN queen.queue_status.processing IS 'How many of pending are under a live lease.';
-COMMENT ON COLUMN queen.queue_status.ready IS 'pending less processing.';
-COMMENT ON COLUMN queen.queue_status.completed IS 'messages less pending and dead letters, never below zero: a residual, no tally of acks.';
-COMMENT ON COLUMN queen.queue_status.dead_letters IS 'Dead letters of the partitions that exist.';
-COMMENT ON COLUMN queen.queue_status.oldest_pending_at IS 'Stamp of the oldest segment that holds something pending; null when nothing is.';
-COMMENT ON COLUMN queen.queue_status.lag_seconds IS 'Whole seconds since oldest_pending_at, 0 for none.';
-COMMENT ON COLUMN queen.queue_status.newest_message_at IS 'Stamp of the newest message that is kept; null when the queue is empty.';
-COMMENT ON COLUMN queen.queue_status.size_bytes IS 'Bytes of the messages as they were sent, uncompressed: payload, transactionId and key.';
-COMMENT ON COLUMN queen.queue_status.retained_bytes IS 'Bytes of the payloads as stored, compressed, as the retained-bytes lane counted them last; 0 before its first pass.';
-COMMENT ON COLUMN queen.queue_status.ingested_per_second IS 'How fast messages grew between the last two counts of the reconciler.';
-COMMENT ON COLUMN queen.queue_status.processed_per_second IS 'How fast completed grew between the last two counts of the reconciler.';
-COMMENT ON COLUMN queen.queue_status.rates_at IS 'When the reconciler counted last; null before its first count.';
+COMMENT ON COLUMN queen.queue_status.namespace IS 'Namespace label for discovery; empty if not set.';
+COMMENT ON COLUMN queen.queue_status.task IS 'Task label for discovery; empty if not set.';
+COMMENT ON COLUMN queen.queue_status.partitions IS 'Number of partitions.';
+COMMENT ON COLUMN queen.queue_status.messages IS 'Number of retained messages.';
+COMMENT ON COLUMN queen.queue_status.pending IS
+'Messages not yet consumed by the slowest named group, including those being processed. Consumers without a group '
+'count only in partitions where no named group has a cursor.';
+COMMENT ON COLUMN queen.queue_status.processing IS 'Pending messages under an active lease.';
+COMMENT ON COLUMN queen.queue_status.ready IS 'pending minus processing.';
+COMMENT ON COLUMN queen.queue_status.completed IS
+'messages minus pending and dead_letters, at least 0. This is not a count of acks.';
+COMMENT ON COLUMN queen.queue_status.dead_letters IS 'Number of dead letters.';
+COMMENT ON COLUMN queen.queue_status.oldest_pending_at IS
+'Time when the oldest pending message was stored; null if there is none.';
+COMMENT ON COLUMN queen.queue_status.lag_seconds IS 'Whole seconds since oldest_pending_at; 0 if nothing is pending.';
+COMMENT ON COLUMN queen.queue_status.newest_message_at IS
+'Time when the newest retained message was stored; null if there is none.';
+COMMENT ON COLUMN queen.queue_status.size_bytes IS
+'Uncompressed size of the retained messages: payloads, transaction ids and keys.';
+COMMENT ON COLUMN queen.queue_status.retained_bytes IS
+'Compressed size of the stored payloads as last measured; 0 before the first measurement.';
+COMMENT ON COLUMN queen.queue_status.ingested_per_second IS
+'Increase in messages per second between the last two statistics refreshes.';
+COMMENT ON COLUMN queen.queue_status.processed_per_second IS
+'Increase in completed per second between the last two statistics refreshes.';
+COMMENT ON COLUMN queen.queue_status.rates_at IS 'Time of the last statistics refresh; null before the first.';
 COMMENT ON COLUMN queen.queue_status.created_at IS 'When the queue was created.';
-COMMENT ON COLUMN queen.queue_status.queue_id IS 'Identity of the queue.';
+COMMENT ON COLUMN queen.queue_status.queue_id IS 'Id of the queue.';
 
 CREATE OR REPLACE VIEW queen.group_status AS
 SELECT s.* FROM queen.list_group_status_v1() s;
-COMMENT ON VIEW queen.group_status IS 'Consumer groups, once for each queue, as they stand now.';
+COMMENT ON VIEW queen.group_status IS 'The current state of each consumer group, one row per group and queue.';
 COMMENT ON COLUMN queen.group_status.queue IS 'Name of the queue.';
-COMMENT ON COLUMN queen.group_status.consumer_group IS 'Name of the group; __QUEUE_MODE__ stands for consumers that name none.';
-COMMENT ON COLUMN queen.group_status.partitions IS 'On how many partitions the group has a cursor.';
-COMMENT ON COLUMN queen.group_status.partitions_behind IS 'On how many partitions it owes something.';
-COMMENT ON COLUMN queen.group_status.behind IS 'How many messages it owes, on partitions that it has not touched yet too.';
-COMMENT ON COLUMN queen.group_status.oldest_pending_at IS 'Stamp of the oldest segment that holds something it owes; null when it owes nothing.';
-COMMENT ON COLUMN queen.group_status.lag_seconds IS 'Whole seconds since oldest_pending_at, 0 for none.';
-COMMENT ON COLUMN queen.group_status.leases IS 'How many live leases it holds, one a partition.';
-COMMENT ON COLUMN queen.group_status.consumed IS 'How many messages it was done with, over its lifetime.';
-COMMENT ON COLUMN queen.group_status.last_active_at IS 'When it last did anything on the queue; null means that this was not noted yet.';
-COMMENT ON COLUMN queen.group_status.subscription_mode IS 'How it subscribed, all or new; null for a group that is not registered.';
-COMMENT ON COLUMN queen.group_status.queue_id IS 'Identity of the queue.';
+COMMENT ON COLUMN queen.group_status.consumer_group IS
+'Name of the group, or __QUEUE_MODE__ for consumers without a group.';
+COMMENT ON COLUMN queen.group_status.partitions IS 'Partitions in which the group has a cursor.';
+COMMENT ON COLUMN queen.group_status.partitions_behind IS 'Partitions with messages pending for the group.';
+COMMENT ON COLUMN queen.group_status.behind IS
+'Messages pending for the group, including those in partitions that it has not read yet.';
+COMMENT ON COLUMN queen.group_status.oldest_pending_at IS
+'Time when the oldest pending message was stored; null if there is none.';
+COMMENT ON COLUMN queen.group_status.lag_seconds IS 'Whole seconds since oldest_pending_at; 0 if nothing is pending.';
+COMMENT ON COLUMN queen.group_status.leases IS 'Active leases, one per leased partition.';
+COMMENT ON COLUMN queen.group_status.consumed IS 'Total number of messages that the group has consumed.';
+COMMENT ON COLUMN queen.group_status.last_active_at IS
+'Time of the group''s last activity on the queue; null if none is recorded.';
+COMMENT ON COLUMN queen.group_status.subscription_mode IS
+'Subscription mode: all, new or timestamp; null if the group is not registered.';
+COMMENT ON COLUMN queen.group_status.queue_id IS 'Id of the queue.';
 
 CREATE OR REPLACE VIEW queen.partition_status AS
 SELECT s.* FROM queen.list_partition_status_v1() s;
-COMMENT ON VIEW queen.partition_status IS 'Partitions as they stand now. Name a queue with queen.list_partition_status_v1(queue) where there are many.';
+COMMENT ON VIEW queen.partition_status IS
+'The current state of each partition. To read only one queue, use list_partition_status_v1(queue).';
 COMMENT ON COLUMN queen.partition_status.queue IS 'Name of the queue.';
 COMMENT ON COLUMN queen.partition_status.partition IS 'Name of the partition.';
-COMMENT ON COLUMN queen.partition_status.log_start IS 'First offset that is kept.';
-COMMENT ON COLUMN queen.partition_status.head_offset IS 'Last offset given; -1 before the first.';
-COMMENT ON COLUMN queen.partition_status.messages IS 'Messages kept: head - log start + 1 less what compaction removed.';
-COMMENT ON COLUMN queen.partition_status.pending IS 'Messages that the slowest named group still owes, those being processed included.';
-COMMENT ON COLUMN queen.partition_status.processing IS 'How many of pending are under a live lease.';
-COMMENT ON COLUMN queen.partition_status.ready IS 'pending less processing.';
-COMMENT ON COLUMN queen.partition_status.completed IS 'messages less pending and dead letters, never below zero.';
-COMMENT ON COLUMN queen.partition_status.dead_letters IS 'Dead letters of this partition.';
-COMMENT ON COLUMN queen.partition_status.oldest_pending_at IS 'Stamp of the oldest segment that holds something pending; null when nothing is.';
-COMMENT ON COLUMN queen.partition_status.lag_seconds IS 'Whole seconds since oldest_pending_at, 0 for none.';
-COMMENT ON COLUMN queen.partition_status.newest_message_at IS 'Stamp of the newest message that is kept; null when the partition is empty.';
-COMMENT ON COLUMN queen.partition_status.size_bytes IS 'Bytes of the messages as they were sent, uncompressed.';
-COMMENT ON COLUMN queen.partition_status.last_write_at IS 'Second of a recent push: at most one second behind the newest one.';
-COMMENT ON COLUMN queen.partition_status.settled IS 'Whether the head stands in the row of the partition; else it is read from the last segment.';
+COMMENT ON COLUMN queen.partition_status.log_start IS 'First retained offset.';
+COMMENT ON COLUMN queen.partition_status.head_offset IS 'Last assigned offset; -1 before the first push.';
+COMMENT ON COLUMN queen.partition_status.messages IS 'Number of retained messages.';
+COMMENT ON COLUMN queen.partition_status.pending IS
+'Messages not yet consumed by the slowest named group, including those being processed.';
+COMMENT ON COLUMN queen.partition_status.processing IS 'Pending messages under an active lease.';
+COMMENT ON COLUMN queen.partition_status.ready IS 'pending minus processing.';
+COMMENT ON COLUMN queen.partition_status.completed IS
+'messages minus pending and dead_letters, at least 0. This is not a count of acks.';
+COMMENT ON COLUMN queen.partition_status.dead_letters IS 'Number of dead letters.';
+COMMENT ON COLUMN queen.partition_status.oldest_pending_at IS
+'Time when the oldest pending message was stored; null if there is none.';
+COMMENT ON COLUMN queen.partition_status.lag_seconds IS
+'Whole seconds since oldest_pending_at; 0 if nothing is pending.';
+COMMENT ON COLUMN queen.partition_status.newest_message_at IS
+'Time when the newest retained message was stored; null if there is none.';
+COMMENT ON COLUMN queen.partition_status.size_bytes IS
+'Uncompressed size of the retained messages: payloads, transaction ids and keys.';
+COMMENT ON COLUMN queen.partition_status.last_write_at IS
+'Time of the last push in whole seconds; can lag by up to one second.';
+COMMENT ON COLUMN queen.partition_status.settled IS
+'Whether the partition row holds the current head. If not, the head is read from the last segment.';
 COMMENT ON COLUMN queen.partition_status.created_at IS 'When the partition was created.';
-COMMENT ON COLUMN queen.partition_status.queue_id IS 'Identity of the queue.';
-COMMENT ON COLUMN queen.partition_status.partition_id IS 'Identity of the partition.';
+COMMENT ON COLUMN queen.partition_status.queue_id IS 'Id of the queue.';
+COMMENT ON COLUMN queen.partition_status.partition_id IS 'Id of the partition.';
 
 CREATE OR REPLACE VIEW queen.retention_status AS
 SELECT s.* FROM queen.list_retention_status_v1() s;
-COMMENT ON VIEW queen.retention_status IS 'What deletes messages from each queue, and what it did.';
+COMMENT ON VIEW queen.retention_status IS 'The retention rules and recent deletions of each queue.';
 COMMENT ON COLUMN queen.retention_status.queue IS 'Name of the queue.';
 COMMENT ON COLUMN queen.retention_status.active IS 'Whether any rule deletes messages from this queue.';
-COMMENT ON COLUMN queen.retention_status.inactive_because IS 'Why none does; null when one does.';
+COMMENT ON COLUMN queen.retention_status.inactive_because IS 'Reason why no rule is active; null if one is.';
 COMMENT ON COLUMN queen.retention_status.cleanup_policy IS 'delete, compact, or compact,delete.';
-COMMENT ON COLUMN queen.retention_status.retention_enabled IS 'The switch of the age rules and of the size limits.';
-COMMENT ON COLUMN queen.retention_status.retention_seconds IS 'Age at which a message goes; 0 is off.';
-COMMENT ON COLUMN queen.retention_status.completed_retention_seconds IS 'Age at which a message goes that every group has consumed; 0 is off.';
-COMMENT ON COLUMN queen.retention_status.max_wait_time_seconds IS 'Age at which an unconsumed message goes, whatever retention_enabled says; 0 is off.';
-COMMENT ON COLUMN queen.retention_status.retention_bytes IS 'Size limit of a partition in uncompressed bytes; 0 is off.';
-COMMENT ON COLUMN queen.retention_status.retention_messages IS 'Limit of the messages in a partition; 0 is off.';
-COMMENT ON COLUMN queen.retention_status.dead_letter_retention_seconds IS 'Age at which a dead letter goes; 0 keeps them.';
-COMMENT ON COLUMN queen.retention_status.messages IS 'Messages kept.';
-COMMENT ON COLUMN queen.retention_status.size_bytes IS 'Their bytes as they were sent, uncompressed.';
-COMMENT ON COLUMN queen.retention_status.oldest_message_at IS 'Stamp of the oldest segment that is kept; null when the queue is empty.';
-COMMENT ON COLUMN queen.retention_status.oldest_age_seconds IS 'Whole seconds since oldest_message_at, 0 for none.';
-COMMENT ON COLUMN queen.retention_status.overdue_seconds IS 'How far the oldest segment is past retention_seconds; 0 when it is not, or when that rule is off.';
-COMMENT ON COLUMN queen.retention_status.unreclaimed_partitions IS 'Partitions with rows that are deleted but not yet removed from disk.';
+COMMENT ON COLUMN queen.retention_status.retention_enabled IS 'Whether the age rules and size limits are enabled.';
+COMMENT ON COLUMN queen.retention_status.retention_seconds IS 'Age at which messages are deleted; 0 disables the rule.';
+COMMENT ON COLUMN queen.retention_status.completed_retention_seconds IS
+'Age at which messages consumed by every group are deleted; 0 disables the rule.';
+COMMENT ON COLUMN queen.retention_status.max_wait_time_seconds IS
+'Age at which even unconsumed messages are deleted, regardless of retention_enabled; 0 disables the rule.';
+COMMENT ON COLUMN queen.retention_status.retention_bytes IS
+'Maximum uncompressed bytes per partition; 0 means no limit.';
+COMMENT ON COLUMN queen.retention_status.retention_messages IS 'Maximum messages per partition; 0 means no limit.';
+COMMENT ON COLUMN queen.retention_status.dead_letter_retention_seconds IS
+'Age at which dead letters are deleted; 0 keeps them indefinitely.';
+COMMENT ON COLUMN queen.retention_status.messages IS 'Number of retained messages.';
+COMMENT ON COLUMN queen.retention_status.size_bytes IS
+'Uncompressed size of the retained messages: payloads, transaction ids and keys.';
+COMMENT ON COLUMN queen.retention_status.oldest_message_at IS
+'Time when the oldest retained segment was stored; null if the queue is empty.';
+COMMENT ON COLUMN queen.retention_status.oldest_age_seconds IS
+'Whole seconds since oldest_message_at; 0 if the queue is empty.';
+COMMENT ON COLUMN queen.retention_status.overdue_seconds IS
+'Seconds by which the oldest segment exceeds retention_seconds; 0 if it does not or the rule is disabled.';
+COMMENT ON COLUMN queen.retention_status.unreclaimed_partitions IS
+'Partitions with deleted messages whose rows have not been removed yet.';
 COMMENT ON COLUMN queen.retention_status.deleted_last_day IS 'Messages deleted in the last 24 hours.';
-COMMENT ON COLUMN queen.retention_status.deleted_bytes_last_day IS 'Their bytes, uncompressed.';
-COMMENT ON COLUMN queen.retention_status.last_deleted_at IS 'When something was deleted last in these 24 hours; null when nothing was.';
-COMMENT ON COLUMN queen.retention_status.queue_id IS 'Identity of the queue.';
+COMMENT ON COLUMN queen.retention_status.deleted_bytes_last_day IS 'Uncompressed bytes deleted in the last 24 hours.';
+COMMENT ON COLUMN queen.retention_status.last_deleted_at IS
+'Time of the latest deletion in the last 24 hours; null if there was none.';
+COMMENT ON COLUMN queen.retention_status.queue_id IS 'Id of the queue.';
 
 CREATE OR REPLACE VIEW queen.maintenance_status AS
 SELECT s.* FROM queen.list_maintenance_status_v1() s;
-COMMENT ON VIEW queen.maintenance_status IS 'Maintenance tasks of which one instance runs for all, and the settler, which runs everywhere.';
+COMMENT ON VIEW queen.maintenance_status IS
+'The state of each maintenance task. The settle task runs on every server; the others run on one at a time.';
 COMMENT ON COLUMN queen.maintenance_status.task IS 'Name of the task.';
-COMMENT ON COLUMN queen.maintenance_status.enabled IS 'False pauses the task everywhere: UPDATE queen.maintenance_leases SET enabled = true WHERE task = ... resumes it.';
-COMMENT ON COLUMN queen.maintenance_status.period_seconds IS 'How often it runs.';
-COMMENT ON COLUMN queen.maintenance_status.next_due_at IS 'When it is due next.';
-COMMENT ON COLUMN queen.maintenance_status.overdue_seconds IS 'Whole seconds since it was due, 0 while it is not, is running or is paused.';
-COMMENT ON COLUMN queen.maintenance_status.running IS 'Whether an instance holds it now.';
-COMMENT ON COLUMN queen.maintenance_status.holder IS 'Which one, or which one held it until it died.';
-COMMENT ON COLUMN queen.maintenance_status.last_start_at IS 'When its last run began.';
-COMMENT ON COLUMN queen.maintenance_status.last_end_at IS 'When its last run ended well; for the settler: when it last noted the clock.';
-COMMENT ON COLUMN queen.maintenance_status.last_duration_ms IS 'Milliseconds that this run took.';
-COMMENT ON COLUMN queen.maintenance_status.runs IS 'How many runs ended well.';
+COMMENT ON COLUMN queen.maintenance_status.enabled IS
+'False if the task is paused on all servers. To resume it, run UPDATE queen.maintenance_leases SET enabled = true '
+'WHERE task = ...';
+COMMENT ON COLUMN queen.maintenance_status.period_seconds IS 'Seconds between runs.';
+COMMENT ON COLUMN queen.maintenance_status.next_due_at IS 'When the next run is due.';
+COMMENT ON COLUMN queen.maintenance_status.overdue_seconds IS
+'Whole seconds since the task became due; 0 if it is not due, is running or is paused.';
+COMMENT ON COLUMN queen.maintenance_status.running IS 'Whether an instance currently holds the task''s lease.';
+COMMENT ON COLUMN queen.maintenance_status.holder IS 'Instance that holds the lease, or that held it until it expired.';
+COMMENT ON COLUMN queen.maintenance_status.last_start_at IS 'When the last run started.';
+COMMENT ON COLUMN queen.maintenance_status.last_end_at IS
+'When the last successful run ended; for settle, the time of the last clock mark.';
+COMMENT ON COLUMN queen.maintenance_status.last_duration_ms IS 'Duration of the last successful run in milliseconds.';
+COMMENT ON COLUMN queen.maintenance_status.runs IS 'Number of successful runs.';

@@ -1,13 +1,7 @@
-/*
- * Purpose:     let the roles of the house call what is theirs, where those roles exist: queen_reader looks,
- *              queen_writer pushes, pops and acks, queen_admin configures and deletes, queen_server does all of it for
- *              any tenant. Nobody else may call anything, and nobody needs a right on a table of messages.
- * Locks:       none.  Isolation: any.  Volatility: none.  Bounds: none.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      design 2 (999_grants), F189.
- */
--- The doctor reads it too.
+-- Lists the routines that each role may call, for the grants below and for the doctor. queen_reader reads;
+-- queen_writer pushes, pops and acks; queen_admin also configures and deletes; queen_server does everything for any
+-- tenant. Roles that do not exist are skipped. No other role is granted anything, and no role needs privileges on the
+-- message tables.
 CREATE OR REPLACE FUNCTION queen._granted_routines() RETURNS TABLE (grantee text, routine regprocedure)
 LANGUAGE sql STABLE AS $$
         SELECT w.grantee, p.oid::regprocedure AS routine
@@ -67,7 +61,7 @@ BEGIN
             EXECUTE format('GRANT EXECUTE ON ROUTINE %s TO %I', r.routine, r.grantee);
         END IF;
     END LOOP;
-    -- A server checks at its start that the schema is the one it was built for.
+    -- A server reads these tables at startup to check the schema version.
     IF EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = 'queen_server') THEN
         GRANT SELECT ON queen.schema_functions, queen.schema_migrations TO queen_server;
     END IF;

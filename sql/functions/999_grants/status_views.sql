@@ -1,13 +1,7 @@
-/*
- * Purpose:     let queen_reader, queen_admin and queen_server, where they exist, look at the views for people.
- * Locks:       none.  Isolation: any.  Volatility: STABLE: constant.  Bounds: none.
- * Idempotency: yes.
- * Raises:      nothing.
- * Source:      design 2 (999_grants), F189.
- */
+-- Lists the status views and the roles that may read them, for the grants below and for the doctor.
 CREATE OR REPLACE FUNCTION queen._status_views() RETURNS TABLE (view text, routine text, roles text[])
 LANGUAGE sql STABLE AS $$
-    -- The rights on a function are checked of whoever reads the view.
+    -- EXECUTE is checked against the user of a view, so its function must be granted too.
     SELECT v.view, v.routine, '{queen_reader,queen_admin,queen_server}'::text[]
     FROM (VALUES
         ('queue_status', 'list_queue_status_v1'), ('group_status', 'list_group_status_v1'), ('partition_status', 'list_partition_status_v1'),
