@@ -1,5 +1,5 @@
-// Package sdk tests the generated clients of other languages, where their tool
-// chains are at hand, against a real server.
+// Package sdk tests the Go, TypeScript and Python clients against a real server. The tests of
+// a language are skipped if its toolchain is unavailable.
 package sdk
 
 import (
@@ -48,33 +48,32 @@ func serveOn(t *testing.T, change func(*api.Config)) (url string) {
 	return web.URL
 }
 
-// A toolChain is what runs the client of a language. It is fetched once, and the
-// client built; why it cannot be had is in lacks, why the client cannot be built
-// in broken.
+// A toolChain runs the client of one language. It installs dependencies and builds the client
+// once, recording a failed installation in missing and a failed build in broken.
 type toolChain struct {
-	dir           string // of the client
-	fetch         [][]string
-	build         []string
-	once          sync.Once
-	lacks, broken string
+	dir             string // of the client
+	fetch           [][]string
+	build           []string
+	once            sync.Once
+	missing, broken string
 }
 
 var (
 	node = toolChain{dir: "ts", build: []string{"npm", "run", "--silent", "build"},
 		fetch: [][]string{{"npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts"}}}
-	snake = toolChain{dir: "python", fetch: [][]string{{"python3", "-m", "venv", filepath.Dir(filepath.Dir(snakeProgram))},
-		{snakeProgram, "-m", "pip", "install", "--quiet", "httpx>=0.23.1,<0.29", "attrs>=22.2", "python-dateutil>=2.8"}}}
-	// snakeProgram is Python with its libraries, seen from the client's folder.
-	snakeProgram = filepath.Join("..", "..", "..", ".cache", "python", "bin", "python")
+	python = toolChain{dir: "python", fetch: [][]string{{"python3", "-m", "venv", filepath.Dir(filepath.Dir(pythonProgram))},
+		{pythonProgram, "-m", "pip", "install", "--quiet", "httpx>=0.23.1,<0.29", "attrs>=22.2", "python-dateutil>=2.8"}}}
+	// pythonProgram is the virtual environment's interpreter, relative to the client's directory.
+	pythonProgram = filepath.Join("..", "..", "..", ".cache", "python", "bin", "python")
 )
 
-// run runs a program of the client in its folder and returns what it prints, and
-// why it was not run where the tool chain is not at hand.
-func (c *toolChain) run(t *testing.T, url, program string, args ...string) (out, lacks string) {
+// run runs a program in the client's directory and returns its output, or the reason why the
+// toolchain is unavailable.
+func (c *toolChain) run(t *testing.T, url, program string, args ...string) (out, missing string) {
 	t.Helper()
 	c.once.Do(c.prepare)
-	if c.lacks != "" {
-		return "", c.lacks
+	if c.missing != "" {
+		return "", c.missing
 	}
 	require.Empty(t, c.broken)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
@@ -89,17 +88,17 @@ func (c *toolChain) run(t *testing.T, url, program string, args ...string) (out,
 
 func (c *toolChain) prepare() {
 	for _, command := range c.fetch {
-		if c.lacks = c.fault(command); c.lacks != "" {
+		if c.missing = c.try(command); c.missing != "" {
 			return
 		}
 	}
 	if c.build != nil {
-		c.broken = c.fault(c.build)
+		c.broken = c.try(c.build)
 	}
 }
 
-// fault runs a command and says what went wrong, "" for nothing.
-func (c *toolChain) fault(command []string) string {
+// try runs a command and returns a description of its failure, or "" on success.
+func (c *toolChain) try(command []string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), 8*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
@@ -113,14 +112,14 @@ func (c *toolChain) fault(command []string) string {
 
 func TestTypeScriptClient(t *testing.T) {
 	t.Parallel()
-	if _, lacks := node.run(t, serve(t), "node", "--test", "test/"); lacks != "" {
-		t.Skip(lacks)
+	if _, missing := node.run(t, serve(t), "node", "--test", "test/"); missing != "" {
+		t.Skip(missing)
 	}
 }
 
 func TestPythonClient(t *testing.T) {
 	t.Parallel()
-	if _, lacks := snake.run(t, serve(t), snakeProgram, "-m", "unittest", "discover", "test"); lacks != "" {
-		t.Skip(lacks)
+	if _, missing := python.run(t, serve(t), pythonProgram, "-m", "unittest", "discover", "test"); missing != "" {
+		t.Skip(missing)
 	}
 }

@@ -23,14 +23,13 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// An errorRow is an error that a user can meet, in every face that can meet it:
-// its code, its sentence, whether another try may help, its status and the exit
-// code are the same everywhere.
+// An errorRow is an error that a user can get. Its code, message, retryability, HTTP status
+// and exit code must be the same in every interface that can return it.
 type errorRow struct {
 	name      string
-	sql       string // of a session that may do all; "" where only the server says it
-	server    string // one of errorServers; "" where only SQL says it
-	as        string // who calls it
+	sql       string // empty if only the server returns the error
+	server    string // one of errorServers; empty if only SQL returns the error
+	as        string // the caller
 	method    string
 	path      string
 	body      string
@@ -38,10 +37,10 @@ type errorRow struct {
 	stdin     string
 	status    int
 	code      string
-	text      string // what the sentence ends with
+	text      string // the end of the message
 	retryable bool
 	exit      int
-	cliText   string // where a command words it for a person; "" is text
+	cliText   string // the CLI's message, if it differs from text
 }
 
 var errorRows = []errorRow{
@@ -57,7 +56,7 @@ var errorRows = []errorRow{
 		server: "open", method: "POST", path: "/api/v1/push", body: `{"items":[{"queue":"` + strings.Repeat("q", 256) + `","payload":1}]}`,
 		cli: []string{"push", strings.Repeat("q", 256)}, stdin: "1\n",
 		status: 400, code: "QN400", text: "queue is longer than 255 characters", exit: 1},
-	{name: "a body that is no JSON", server: "open", method: "POST", path: "/api/v1/push", body: `{"items":`,
+	{name: "a body that is not JSON", server: "open", method: "POST", path: "/api/v1/push", body: `{"items":`,
 		status: 400, code: "QN400", text: "bad body: unexpected end, at byte 9 in items"},
 	{name: "no such queue", sql: `SELECT queen.get_queue_v1('nope')`,
 		server: "open", method: "GET", path: "/api/v1/resources/queues/nope", cli: []string{"queue", "show", "nope"},
@@ -71,17 +70,17 @@ var errorRows = []errorRow{
 	{name: "a queue of another kind", sql: `SELECT queen.get_latest_v1('plain', 'k')`,
 		server: "open", method: "GET", path: "/api/v1/messages/latest?queue=plain&key=k",
 		status: 409, code: "QN409", text: "the queue keeps no latest value of a key: its cleanupPolicy is delete", exit: 1},
-	{name: "plaintext for an encrypted queue", sql: `SELECT queen.push_v1('sealed', '1')`,
-		cli: []string{"push", "sealed"}, stdin: "1\n",
+	{name: "plaintext for an encrypted queue", sql: `SELECT queen.push_v1('encrypted', '1')`,
+		cli: []string{"push", "encrypted"}, stdin: "1\n",
 		status: 409, code: "QN409", text: "the queue is encrypted: only envelopes of a server may be stored in it, so push over HTTP", exit: 1},
-	{name: "an encrypted queue and no key", server: "open", method: "POST", path: "/api/v1/push", body: `{"items":[{"queue":"sealed","payload":1}]}`,
-		cli: []string{"push", "sealed"}, stdin: "1\n",
+	{name: "an encrypted queue and no key", server: "open", method: "POST", path: "/api/v1/push", body: `{"items":[{"queue":"encrypted","payload":1}]}`,
+		cli: []string{"push", "encrypted"}, stdin: "1\n",
 		status: 503, code: "QN503", text: "the queue is encrypted and this server has no usable encryption key", retryable: true, exit: 2},
-	{name: "nobody", server: "guarded", method: "GET", path: "/api/v1/resources/queues", cli: []string{"queue", "list"},
+	{name: "no credentials", server: "guarded", method: "GET", path: "/api/v1/resources/queues", cli: []string{"queue", "list"},
 		status: 401, code: "QN401", text: "Authentication required", exit: 3},
 	{name: "a key that is not known", server: "guarded", as: api.KeyPrefix + "x", method: "GET", path: "/api/v1/resources/queues", cli: []string{"queue", "list"},
 		status: 401, code: "QN401", text: "Unknown API key", exit: 3},
-	{name: "a role that may not", server: "guarded", as: "reader", method: "DELETE", path: "/api/v1/resources/queues/plain", cli: []string{"queue", "delete", "plain", "--yes"},
+	{name: "a role without permission", server: "guarded", as: "reader", method: "DELETE", path: "/api/v1/resources/queues/plain", cli: []string{"queue", "delete", "plain", "--yes"},
 		status: 403, code: "QN403", text: "Insufficient permissions", exit: 3},
 	{name: "another tenant", sql: `SELECT queen.list_queues_v1('b0000000-0000-4000-8000-00000000000b')`, as: "mapped",
 		status: 403, code: "QN403", text: "this role may not name a tenant", exit: 3},
@@ -96,15 +95,15 @@ var errorRows = []errorRow{
 		server: "open", method: "POST", path: "/api/v1/configure", body: `{"queue":"held","options":{"leaseTime":7}}`,
 		cli:    []string{"queue", "configure", "held", "--set", "leaseTime=7"},
 		status: 503, code: "55P03", text: "another call was in the way, try it again", retryable: true, exit: 2},
-	{name: "the database is away", server: "away", method: "GET", path: "/api/v1/resources/queues", cli: []string{"queue", "list"},
+	{name: "the database is unavailable", server: "unavailable", method: "GET", path: "/api/v1/resources/queues", cli: []string{"queue", "list"},
 		status: 503, code: "QN503", text: "the database is not available", retryable: true, exit: 2},
-	{name: "a push of which nothing was kept", server: "spool", method: "POST", path: "/api/v1/push", body: `{"items":[]}`,
+	{name: "a push that stored nothing", server: "spool", method: "POST", path: "/api/v1/push", body: `{"items":[]}`,
 		status: 503, text: "Service Unavailable", retryable: true, exit: 2},
-	{name: "a page of a proxy", server: "proxy", method: "GET", path: "/api/v1/resources/queues",
+	{name: "a proxy's error page", server: "proxy", method: "GET", path: "/api/v1/resources/queues",
 		status: 503, text: "Service Unavailable", retryable: true, exit: 2},
 }
 
-// errorServers starts what the rows call, and returns the addresses.
+// errorServers starts the servers that the rows call and returns their URLs.
 func errorServers(t *testing.T, database *dbtest.Database) map[string]string {
 	serveWith := func(change func(*api.Config)) string {
 		return serveOn(t, func(cfg *api.Config) {
@@ -131,7 +130,7 @@ func errorServers(t *testing.T, database *dbtest.Database) map[string]string {
 		"open":    serveWith(func(cfg *api.Config) { cfg.MaxBodyBytes = 4096 }),
 		"guarded": serveWith(func(cfg *api.Config) { cfg.APIKeys = true }),
 		"limited": limited,
-		"away": serveOn(t, func(cfg *api.Config) {
+		"unavailable": serveOn(t, func(cfg *api.Config) {
 			cfg.DatabaseURL, cfg.PoolSize, cfg.Listen = "host=/nonexistent user=x dbname=x", 1, false
 		}),
 		"spool": fake("application/json", `[{"index":0,"message_id":"00000000-0000-0000-0000-000000000000","transaction_id":"a","queueName":"q","status":"failed"}]`),
@@ -139,7 +138,8 @@ func errorServers(t *testing.T, database *dbtest.Database) map[string]string {
 	}
 }
 
-// errorSessions are the connections of the rows that have an sql, by as; one more holds a lock.
+// errorSessions returns the connections for the rows' SQL, keyed by errorRow.as. A further
+// connection holds a lock.
 func errorSessions(t *testing.T, database *dbtest.Database) map[string]*pgx.Conn {
 	ctx := context.WithoutCancel(t.Context())
 	connect := func() *pgx.Conn {
@@ -158,7 +158,7 @@ func errorSessions(t *testing.T, database *dbtest.Database) map[string]*pgx.Conn
 	name := database.Name + "_mapped"
 	exec(owner,
 		`SELECT queen.configure_queue_v1('plain', '{}')`, `SELECT queen.configure_queue_v1('held', '{}')`,
-		`SELECT queen.configure_queue_v1('sealed', '{"encryptionEnabled":true}')`,
+		`SELECT queen.configure_queue_v1('encrypted', '{"encryptionEnabled":true}')`,
 		`ALTER FUNCTION queen.configure_queue_v1 SET lock_timeout = '100ms'`,
 		`CREATE ROLE `+name, `GRANT USAGE ON SCHEMA queen TO `+name, `GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA queen TO `+name)
 	t.Cleanup(func() { exec(owner, `DROP OWNED BY `+name, `DROP ROLE `+name) })
@@ -167,8 +167,8 @@ func errorSessions(t *testing.T, database *dbtest.Database) map[string]*pgx.Conn
 	return map[string]*pgx.Conn{"": owner, "mapped": mapped}
 }
 
-// said is what a face of HTTP says.
-type said struct {
+// reportedError is an error as an HTTP client reports it.
+type reportedError struct {
 	Name      string `json:"name"`
 	Status    int    `json:"status"`
 	Code      string `json:"code"`
@@ -176,9 +176,8 @@ type said struct {
 	Retryable bool   `json:"retryable"`
 }
 
-// TestErrorsAreOneLanguage walks every error through SQL, Go, HTTP, the command
-// line and the clients.
-func TestErrorsAreOneLanguage(t *testing.T) {
+// TestErrorsMatchAcrossInterfaces checks every error in SQL, Go, HTTP, the CLI and the clients.
+func TestErrorsMatchAcrossInterfaces(t *testing.T) {
 	t.Parallel()
 	database := dbtest.New(t)
 	sessions, servers := errorSessions(t, database), errorServers(t, database)
@@ -207,7 +206,7 @@ func TestErrorsAreOneLanguage(t *testing.T) {
 			if row.server == "" {
 				return
 			}
-			row.requireSaid(t, "Go client", row.overHTTP(t, servers[row.server], token))
+			row.requireReported(t, "Go client", row.overHTTP(t, servers[row.server], token))
 			row.requireCommand(t, regentBinary, "--url", servers[row.server], "--token", token)
 			var body any
 			if row.body == "" || json.Unmarshal([]byte(row.body), &body) == nil { // clients send no broken JSON
@@ -219,20 +218,20 @@ func TestErrorsAreOneLanguage(t *testing.T) {
 	require.NoError(t, err)
 	list := filepath.Join(t.TempDir(), "errors.json")
 	require.NoError(t, os.WriteFile(list, asked, 0o600))
-	for face, run := range map[string]func() (out, lacks string){
+	for via, run := range map[string]func() (out, missing string){
 		"TypeScript client": func() (string, string) { return node.run(t, "", "node", "errors.mjs", list) },
-		"Python client":     func() (string, string) { return snake.run(t, "", snakeProgram, "errors.py", list) },
+		"Python client":     func() (string, string) { return python.run(t, "", pythonProgram, "errors.py", list) },
 	} {
-		out, lacks := run()
-		if lacks != "" {
-			t.Log(face, "is not at hand:", lacks)
+		out, missing := run()
+		if missing != "" {
+			t.Log(via, "is unavailable:", missing)
 			continue
 		}
-		requireClient(t, face, len(requests), out)
+		requireClient(t, via, len(requests), out)
 	}
 }
 
-// requireGo holds what SQL said, in Go's terms, to the row.
+// requireGo checks how package dberr classifies the SQL error.
 func (row errorRow) requireGo(t *testing.T, err error) {
 	t.Helper()
 	require.Error(t, err, row.name)
@@ -244,8 +243,8 @@ func (row errorRow) requireGo(t *testing.T, err error) {
 	require.Equal(t, row.exit, dberr.ExitCode(err), row.name)
 }
 
-// overHTTP sends the row's request and reads the answer as the Go client does.
-func (row errorRow) overHTTP(t *testing.T, url, token string) said {
+// overHTTP sends the row's request and reads the response as the Go client does.
+func (row errorRow) overHTTP(t *testing.T, url, token string) reportedError {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), row.method, url+row.path, strings.NewReader(row.body))
 	require.NoError(t, err)
@@ -257,60 +256,60 @@ func (row errorRow) overHTTP(t *testing.T, url, token string) said {
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
 	require.NoError(t, err, row.name)
-	if row.code != "" { // the wire itself, where it is ours
+	if row.code != "" { // the response comes from Regent, not from a proxy
 		var wire struct {
 			Error     string
 			Code      string
 			Retryable bool
 		}
 		require.NoError(t, json.Unmarshal(body, &wire), "%s: %s", row.name, body)
-		row.requireSaid(t, "HTTP", said{Status: response.StatusCode, Code: wire.Code, Text: wire.Error, Retryable: wire.Retryable})
+		row.requireReported(t, "HTTP", reportedError{Status: response.StatusCode, Code: wire.Code, Text: wire.Error, Retryable: wire.Retryable})
 	}
 	require.Equal(t, row.retryable, response.Header.Get("Retry-After") != "", "%s: Retry-After", row.name)
 	var e *regent.Error
 	require.True(t, errors.As(regent.Check(response, body), &e), row.name)
-	return said{Status: e.Status, Code: e.Code, Text: e.Text, Retryable: e.Retryable}
+	return reportedError{Status: e.Status, Code: e.Code, Text: e.Text, Retryable: e.Retryable}
 }
 
-func (row errorRow) requireSaid(t *testing.T, face string, got said) {
+func (row errorRow) requireReported(t *testing.T, via string, got reportedError) {
 	t.Helper()
-	require.True(t, strings.HasSuffix(got.Text, row.text), "%s by %s: %s", row.name, face, got.Text)
-	require.Equal(t, said{Name: got.Name, Status: row.status, Code: row.code, Text: got.Text, Retryable: row.retryable}, got, "%s by %s", row.name, face)
+	require.True(t, strings.HasSuffix(got.Text, row.text), "%s by %s: %s", row.name, via, got.Text)
+	require.Equal(t, reportedError{Name: got.Name, Status: row.status, Code: row.code, Text: got.Text, Retryable: row.retryable}, got, "%s by %s", row.name, via)
 }
 
-// requireCommand runs the row's command, without patience.
-func (row errorRow) requireCommand(t *testing.T, program string, face ...string) {
+// requireCommand runs the row's command without retries.
+func (row errorRow) requireCommand(t *testing.T, program string, via ...string) {
 	t.Helper()
 	if row.cli == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, program, append(append(append([]string{}, row.cli...), "--retry-for", "0s"), face...)...)
+	cmd := exec.CommandContext(ctx, program, append(append(append([]string{}, row.cli...), "--retry-for", "0s"), via...)...)
 	cmd.Stdin = strings.NewReader(row.stdin)
 	cmd.Dir = t.TempDir()
 	cmd.Env = append(os.Environ(), "HOME="+cmd.Dir, "XDG_CONFIG_HOME="+cmd.Dir)
 	out, err := cmd.CombinedOutput()
 	var ended *exec.ExitError
 	require.True(t, errors.As(err, &ended), "%s: %v: %s", row.name, err, out)
-	require.Equal(t, row.exit, ended.ExitCode(), "%s %v: %s", row.name, face, out)
+	require.Equal(t, row.exit, ended.ExitCode(), "%s %v: %s", row.name, via, out)
 	want := row.cliText
 	if want == "" {
 		want = row.text
 	}
-	require.Contains(t, string(out), want, "%s %v", row.name, face)
+	require.Contains(t, string(out), want, "%s %v", row.name, via)
 }
 
-// requireClient holds what a client of another language said to the rows.
-func requireClient(t *testing.T, face string, asked int, text string) {
+// requireClient compares the errors that another language's client printed with the rows.
+func requireClient(t *testing.T, via string, asked int, text string) {
 	t.Helper()
-	var all []said
+	var all []reportedError
 	require.NoError(t, json.Unmarshal([]byte(text), &all), text)
-	require.Len(t, all, asked, face)
+	require.Len(t, all, asked, via)
 	for _, got := range all {
 		for _, row := range errorRows {
 			if row.name == got.Name {
-				row.requireSaid(t, face, got)
+				row.requireReported(t, via, got)
 			}
 		}
 	}

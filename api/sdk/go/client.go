@@ -1,7 +1,6 @@
-// Package regent is the Go client of Regent. Package rest beside it is generated
-// from the OpenAPI document and has every route; this package adds what one
-// writes around it: typed messages, a consume loop that renews its leases,
-// batching, retries, and a stop that gives back what was not worked on.
+// Package regent is the Go client for Regent. It provides typed messages, batching, retries
+// and a consume loop on top of package rest, which is generated from the OpenAPI document and
+// covers every route.
 package regent
 
 import (
@@ -17,8 +16,8 @@ import (
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// Client calls one Regent server. It is safe for concurrent use. The embedded
-// client has every route of the API; its calls are made once.
+// Client calls one Regent server. It is safe for concurrent use. The embedded client has a
+// method for every route; those methods do not retry.
 type Client struct {
 	*rest.ClientWithResponses
 	tries int
@@ -29,7 +28,7 @@ type settings struct {
 	tries   int
 }
 
-// Option changes a Client.
+// Option configures a Client.
 type Option func(*settings)
 
 // WithToken sends a bearer token, a JWT or an API key, with every call.
@@ -42,20 +41,20 @@ func WithToken(token string) Option {
 	}
 }
 
-// WithHTTPClient uses another HTTP client than http.DefaultClient. Its timeout
-// must be longer than the wait of a Consumer.
+// WithHTTPClient replaces http.DefaultClient. The client's timeout must be longer than
+// Consumer.Wait.
 func WithHTTPClient(c *http.Client) Option {
 	return func(s *settings) { s.options = append(s.options, rest.WithHTTPClient(c)) }
 }
 
-// WithTries bounds how often Push, Consume and a Batcher make a call that fails
-// for a reason that may pass. The default is 8, which takes about 25 seconds.
+// WithTries limits the attempts that Push, Consume and a Batcher make at a request that fails
+// with a transient error. The default is 8.
 func WithTries(n int) Option {
 	return func(s *settings) { s.tries = max(n, 1) }
 }
 
-// New returns a client of the server at url, such as http://localhost:6632. It
-// makes no call.
+// New returns a client for the server at url, such as http://localhost:6632. It does not
+// connect.
 func New(url string, options ...Option) (*Client, error) {
 	s := settings{tries: 8}
 	for _, option := range options {
@@ -68,56 +67,56 @@ func New(url string, options ...Option) (*Client, error) {
 	return &Client{ClientWithResponses: c, tries: s.tries}, nil
 }
 
-// Error is an answer of the server that is not a success.
+// Error is an error response from the server.
 type Error struct {
 	// Status is the HTTP status.
 	Status int
-	// Code is a stable word such as QN404.
+	// Code is a stable identifier such as QN404.
 	Code string
-	// Text says what is wrong, and names the field.
+	// Text describes the error and names the invalid field, if any.
 	Text string
-	// Retryable says that the same call may work later and nothing was done.
+	// Retryable reports whether the same request may succeed later.
 	Retryable bool
 	after     time.Duration
 }
 
 func (e *Error) Error() string { return fmt.Sprintf("%s (%d %s)", e.Text, e.Status, e.Code) }
 
-// Check is nil for an answer that is a success, and an *Error for every other. It
-// is for the calls of the embedded client: r.HTTPResponse and r.Body.
+// Check returns nil for a successful response and an *Error for any other. Use it with the
+// methods of the embedded client: Check(r.HTTPResponse, r.Body).
 func Check(r *http.Response, body []byte) error {
 	if r.StatusCode >= 200 && r.StatusCode < 300 {
 		return nil
 	}
-	var said struct {
+	var response struct {
 		Error     string
 		Code      string
 		Retryable *bool
 	}
-	if json.Unmarshal(body, &said) != nil || said.Error == "" {
-		said.Error = http.StatusText(r.StatusCode)
+	if json.Unmarshal(body, &response) != nil || response.Error == "" {
+		response.Error = http.StatusText(r.StatusCode)
 	}
 	seconds, _ := strconv.Atoi(r.Header.Get("Retry-After"))
 	retryable := r.StatusCode == http.StatusServiceUnavailable || r.StatusCode == http.StatusTooManyRequests
-	if said.Retryable != nil {
-		retryable = *said.Retryable
+	if response.Retryable != nil {
+		retryable = *response.Retryable
 	}
-	return &Error{Status: r.StatusCode, Code: said.Code, Text: said.Error, Retryable: retryable, after: time.Duration(seconds) * time.Second}
+	return &Error{Status: r.StatusCode, Code: response.Code, Text: response.Error, Retryable: retryable, after: time.Duration(seconds) * time.Second}
 }
 
-// retry makes a call until it works, fails for good, or was made often enough. A
-// connection that breaks counts as passing: the calls made here may be repeated.
+// retry repeats call until it succeeds, fails permanently or runs out of attempts. Connection
+// errors are retried, so call must be safe to repeat.
 func (c *Client) retry(ctx context.Context, call func() error) error {
 	for try := 1; ; try++ {
 		err := call()
-		var said *Error
-		if err == nil || ctx.Err() != nil || try >= c.tries || (errors.As(err, &said) && !said.Retryable) {
+		var response *Error
+		if err == nil || ctx.Err() != nil || try >= c.tries || (errors.As(err, &response) && !response.Retryable) {
 			return err
 		}
 		pause := min(100*time.Millisecond<<(try-1), 10*time.Second)
 		pause = pause/2 + rand.N(pause/2+1)
-		if said != nil {
-			pause = max(pause, said.after)
+		if response != nil {
+			pause = max(pause, response.after)
 		}
 		select {
 		case <-ctx.Done():

@@ -16,36 +16,31 @@ type Message[T any] struct {
 	rest.PoppedMessage
 }
 
-// Consumer says how Consume takes messages.
+// Consumer holds the options of Consume. The zero value is valid.
 type Consumer struct {
-	// Group shares the messages of a queue among its consumers; "" is queue mode.
+	// Group is the consumer group. Empty means queue mode.
 	Group string
-	// Batch is how many messages are taken at once; 0 is 100.
+	// Batch is the maximum number of messages per pop. The default is 100.
 	Batch int
-	// Wait is how long one call waits for messages; 0 is 20 seconds.
+	// Wait is how long one pop waits for messages. The default is 20 seconds.
 	Wait time.Duration
-	// Lease is how long a message may be worked on before it is given to others; it
-	// is renewed while Consume works, every third of it. 0 is 60 seconds.
+	// Lease is how long a batch stays reserved if the process dies. Consume renews it after every
+	// third of this time. The default is 60 seconds.
 	Lease time.Duration
-	// From is where a group that is new begins: "all", or "new" for what comes. "" is
-	// all.
+	// From is where a new group starts: "all" (the default) or "new".
 	From string
 }
 
 // ErrDead makes Consume move a message to the dead letters at once. Wrap it.
 var ErrDead = errors.New("dead letter")
 
-// errDecode is why a payload that is not a T goes to the dead letters.
+// errDecode dead-letters a payload that does not match the handler's type.
 var errDecode = fmt.Errorf("%w: the payload cannot be decoded", ErrDead)
 
-// Consume hands the messages of a queue to handle, one after the other and in
-// order inside each partition, until ctx ends. A message is acknowledged when
-// handle returns nil. An error is a failed try: the message and what was taken
-// behind it come again, until the queue's retryLimit makes a dead letter of it.
-// Delivery is at least once. When ctx ends, the running handle gets to its end,
-// what it did is acknowledged, and the rest goes back without a charge; then
-// Consume returns nil. It returns an error when the server refuses, or stays away
-// for longer than the client's tries.
+// Consume calls handle for each message of a queue, in order within each partition, until ctx
+// is done. Returning nil acknowledges the message. An error is a failed attempt: the message
+// is redelivered until the queue's retryLimit is reached. Delivery is at least once. When ctx
+// is done, the running handler finishes and the rest of the batch is released.
 func Consume[T any](ctx context.Context, c *Client, queue string, o Consumer, handle func(context.Context, Message[T]) error) error {
 	o = o.complete()
 	for ctx.Err() == nil {
@@ -84,7 +79,7 @@ func (o Consumer) complete() Consumer {
 
 func (c *Client) pop(ctx context.Context, queue string, o Consumer) (got *rest.PopResponse, err error) {
 	wait, timeout, lease := true, int(o.Wait.Milliseconds()), max(int(o.Lease.Seconds()), 1)
-	params := &rest.PopQueueParams{Batch: &o.Batch, Wait: &wait, Timeout: &timeout, LeaseSeconds: &lease, ConsumerGroup: given(o.Group), SubscriptionMode: &o.From}
+	params := &rest.PopQueueParams{Batch: &o.Batch, Wait: &wait, Timeout: &timeout, LeaseSeconds: &lease, ConsumerGroup: optional(o.Group), SubscriptionMode: &o.From}
 	err = c.retry(ctx, func() error {
 		r, err := c.PopQueueWithResponse(ctx, queue, params)
 		if err != nil {
@@ -96,7 +91,7 @@ func (c *Client) pop(ctx context.Context, queue string, o Consumer) (got *rest.P
 	return got, err
 }
 
-// work hands one batch over and settles it.
+// work processes and acknowledges one batch.
 func work[T any](ctx context.Context, c *Client, o Consumer, got *rest.PopResponse, handle func(context.Context, Message[T]) error) error {
 	settled := context.WithoutCancel(ctx)
 	renewing, stop := context.WithCancel(settled)
@@ -120,7 +115,7 @@ func work[T any](ctx context.Context, c *Client, o Consumer, got *rest.PopRespon
 		}
 		acks = append(acks, ack(m, status, err))
 		if err != nil {
-			break // the server gives back what stands behind it
+			break // the server releases the rest of the batch
 		}
 	}
 	return c.settle(settled, o.Group, acks)
@@ -144,11 +139,10 @@ func ack(m *rest.PoppedMessage, status string, cause error) rest.AckItem {
 	return item
 }
 
-// settle acknowledges a batch. A lease that was lost meanwhile is no error: the
-// messages come again.
+// settle acknowledges a batch. If the lease has expired, the messages are redelivered.
 func (c *Client) settle(ctx context.Context, group string, acks []rest.AckItem) error {
 	return c.retry(ctx, func() error {
-		r, err := c.AckBatchWithResponse(ctx, rest.AckBatchRequest{Acknowledgments: acks, ConsumerGroup: given(group)})
+		r, err := c.AckBatchWithResponse(ctx, rest.AckBatchRequest{Acknowledgments: acks, ConsumerGroup: optional(group)})
 		if err != nil {
 			return err
 		}

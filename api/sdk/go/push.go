@@ -18,19 +18,19 @@ import (
 type Item[T any] struct {
 	// Value is the payload; it is encoded as JSON.
 	Value T
-	// Partition is where order is kept; "" is the partition Default.
+	// Partition is the unit of ordering. Empty means the partition "Default".
 	Partition string
-	// ID is the deduplication key, at most 64 KiB. "" draws one, so that a push that
-	// is repeated after a broken connection stores nothing twice.
+	// ID is the deduplication key, at most 64 KiB. If it is empty, one is generated, so that a
+	// retry after a connection error stores nothing twice.
 	ID string
-	// Key names what the message is about, for queues that keep the latest of each key.
+	// Key identifies the message's subject in a compacted queue, which keeps the latest message of
+	// each key.
 	Key string
 }
 
-// Push stores messages of one queue in order and returns when they are durable,
-// or buffered durably by the server while its database is away. Some may have been
-// stored when it fails; pushing the same ids again is harmless. An error of type
-// *Error names what the server refused.
+// Push stores messages in one queue, in order. It returns when they are committed, or written
+// to the server's spool while the database is unavailable. After an error some may have been
+// stored; pushing the same IDs again is safe. Errors from the server have type *Error.
 func Push[T any](ctx context.Context, c *Client, queue string, items ...Item[T]) ([]rest.PushResult, error) {
 	body := rest.PushRequest{Items: make([]rest.PushItem, len(items))}
 	for i, item := range items {
@@ -42,12 +42,12 @@ func Push[T any](ctx context.Context, c *Client, queue string, items ...Item[T])
 		if id == "" {
 			id = uuid.Must(uuid.NewV7()).String()
 		}
-		body.Items[i] = rest.PushItem{Queue: queue, Payload: payload, TransactionID: &id, Partition: given(item.Partition), Key: given(item.Key)}
+		body.Items[i] = rest.PushItem{Queue: queue, Payload: payload, TransactionID: &id, Partition: optional(item.Partition), Key: optional(item.Key)}
 	}
 	return c.push(ctx, body)
 }
 
-func given(text string) *string {
+func optional(text string) *string {
 	if text == "" {
 		return nil
 	}
@@ -64,12 +64,12 @@ func (c *Client) push(ctx context.Context, body rest.PushRequest) (results []res
 			return err
 		}
 		if r.JSON201 == nil {
-			return errors.New("the server answered a push without JSON")
+			return errors.New("the push response is not JSON")
 		}
 		results = *r.JSON201
 		for i := range results {
 			if results[i].Status == "failed" {
-				return failed(&results[i])
+				return itemError(&results[i])
 			}
 		}
 		return nil
@@ -77,9 +77,9 @@ func (c *Client) push(ctx context.Context, body rest.PushRequest) (results []res
 	return results, err
 }
 
-// failed is the error of an item. What may pass is retried with the whole call:
-// the ids keep what is stored from being stored again.
-func failed(r *rest.PushResult) error {
+// itemError returns the error of a failed item. The whole push is retried; the IDs prevent
+// duplicates of the items that were stored.
+func itemError(r *rest.PushResult) error {
 	e := &Error{Status: http.StatusCreated, Text: "a message failed", Retryable: true}
 	if r.Error != nil {
 		e.Text = *r.Error
@@ -87,8 +87,8 @@ func failed(r *rest.PushResult) error {
 	return e
 }
 
-// Batcher gathers messages of concurrent callers into few pushes. It is safe for
-// concurrent use. Close it to send what is left.
+// Batcher combines the messages of concurrent callers into fewer requests. It is safe for
+// concurrent use. Call Close to send the remaining messages.
 type Batcher[T any] struct {
 	client *Client
 	queue  string
@@ -107,13 +107,14 @@ type batch[T any] struct {
 	err   error
 }
 
-// NewBatcher pushes when size messages came together, or linger after the first.
+// NewBatcher returns a Batcher that sends a batch when it has size messages, or linger after
+// its first message.
 func NewBatcher[T any](c *Client, queue string, size int, linger time.Duration) *Batcher[T] {
 	return &Batcher[T]{client: c, queue: queue, size: max(size, 1), linger: linger}
 }
 
-// Push adds a message and returns when it is durable. Messages of one caller that
-// waits for each keep their order; concurrent ones have none.
+// Push adds a message and returns when it is durable. Successive calls keep their order;
+// concurrent calls have no defined order.
 func (b *Batcher[T]) Push(ctx context.Context, item Item[T]) error {
 	b.mu.Lock()
 	if b.current == nil {
@@ -121,39 +122,39 @@ func (b *Batcher[T]) Push(ctx context.Context, item Item[T]) error {
 		fresh.timer = time.AfterFunc(b.linger, func() { b.flush(fresh) })
 		b.current = fresh
 	}
-	mine := b.current
-	mine.items = append(mine.items, item)
-	full := len(mine.items) >= b.size
+	pending := b.current
+	pending.items = append(pending.items, item)
+	full := len(pending.items) >= b.size
 	b.mu.Unlock()
 	if full {
-		b.flush(mine)
+		b.flush(pending)
 	}
 	select {
-	case <-mine.done:
-		return mine.err
+	case <-pending.done:
+		return pending.err
 	case <-ctx.Done():
-		return ctx.Err() // it is sent all the same
+		return ctx.Err() // the message is still sent
 	}
 }
 
-func (b *Batcher[T]) flush(mine *batch[T]) {
+func (b *Batcher[T]) flush(pending *batch[T]) {
 	b.mu.Lock()
-	if b.current != mine {
+	if b.current != pending {
 		b.mu.Unlock()
 		return
 	}
 	b.current = nil
 	b.running.Add(1)
 	b.mu.Unlock()
-	mine.timer.Stop()
+	pending.timer.Stop()
 	go func() {
 		defer b.running.Done()
-		_, mine.err = Push(context.Background(), b.client, b.queue, mine.items...)
-		close(mine.done)
+		_, pending.err = Push(context.Background(), b.client, b.queue, pending.items...)
+		close(pending.done)
 	}()
 }
 
-// Close sends what is left and waits for it. Nothing may be pushed afterwards.
+// Close sends the remaining messages and waits for them. Do not call Push afterwards.
 func (b *Batcher[T]) Close() {
 	b.mu.Lock()
 	last := b.current

@@ -26,8 +26,8 @@ type order struct {
 	City   string `json:"city,omitempty"`
 }
 
-// serve starts a real server; turn sees every request before it.
-func serve(t *testing.T, turn func(http.ResponseWriter, *http.Request) (answered bool)) *regent.Client {
+// serve starts a real server. If intercept is not nil, it sees every request first.
+func serve(t *testing.T, intercept func(http.ResponseWriter, *http.Request) (handled bool)) *regent.Client {
 	t.Helper()
 	cfg := api.DefaultConfig()
 	cfg.DatabaseURL, cfg.PoolSize = dbtest.New(t).DSN, 8
@@ -37,7 +37,7 @@ func serve(t *testing.T, turn func(http.ResponseWriter, *http.Request) (answered
 	require.NoError(t, err)
 	server.Start(context.Background())
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if turn == nil || !turn(w, r) {
+		if intercept == nil || !intercept(w, r) {
 			server.Handler().ServeHTTP(w, r)
 		}
 	}))
@@ -64,7 +64,7 @@ func orders(n int) []regent.Item[order] {
 	return items
 }
 
-func TestConsumeHandsOverInOrderAndStopsGracefully(t *testing.T) {
+func TestConsumeDeliversInOrderAndStopsGracefully(t *testing.T) {
 	t.Parallel()
 	c := serve(t, nil)
 	_, err := regent.Push(t.Context(), c, "orders", orders(30)...)
@@ -81,7 +81,7 @@ func TestConsumeHandsOverInOrderAndStopsGracefully(t *testing.T) {
 		return nil
 	}
 	require.NoError(t, regent.Consume(ctx, c, "orders", consumer, handle))
-	require.Equal(t, 17, n, "nothing is begun after the stop")
+	require.Equal(t, 17, n, "no handler starts after the stop")
 
 	ctx, stop = context.WithCancel(t.Context())
 	require.NoError(t, regent.Consume(ctx, c, "orders", consumer, func(ctx context.Context, m regent.Message[order]) error {
@@ -91,13 +91,13 @@ func TestConsumeHandsOverInOrderAndStopsGracefully(t *testing.T) {
 		}
 		return handle(ctx, m)
 	}))
-	for lane, numbers := range seen {
-		require.Len(t, numbers, 10, lane)
-		require.IsIncreasing(t, numbers, "what was given back came at once, in order, and once")
+	for partition, numbers := range seen {
+		require.Len(t, numbers, 10, partition)
+		require.IsIncreasing(t, numbers, "released messages are delivered once, in order")
 	}
 }
 
-func TestFailuresComeAgainAndDeadLettersDoNot(t *testing.T) {
+func TestFailuresAreRedeliveredAndDeadLettersAreNot(t *testing.T) {
 	t.Parallel()
 	c := serve(t, nil)
 	_, err := regent.Push(t.Context(), c, "q", regent.Item[any]{Value: order{Number: 1}}, regent.Item[any]{Value: "no order"}, regent.Item[any]{Value: order{Number: 3}}, regent.Item[any]{Value: order{Number: 4}})
@@ -120,7 +120,7 @@ func TestFailuresComeAgainAndDeadLettersDoNot(t *testing.T) {
 	letters, err := c.ListDeadLettersWithResponse(t.Context(), &rest.ListDeadLettersParams{})
 	require.NoError(t, err)
 	require.Len(t, letters.JSON200.Messages, 2)
-	require.Contains(t, *letters.JSON200.Messages[0].ErrorMessage, "never", "by value, not by count (F179)")
+	require.Contains(t, *letters.JSON200.Messages[0].ErrorMessage, "never")
 	require.JSONEq(t, `{"number":3}`, string(letters.JSON200.Messages[0].Data))
 }
 
@@ -146,7 +146,7 @@ func TestLeaseIsRenewedWhileAHandlerWorks(t *testing.T) {
 	require.EqualValues(t, 1, times.Load(), "nobody else got it")
 }
 
-func TestPushIsRepeatedAndStoresOnce(t *testing.T) {
+func TestRetriedPushStoresOnce(t *testing.T) {
 	t.Parallel()
 	var calls atomic.Int32
 	c := serve(t, func(w http.ResponseWriter, r *http.Request) bool {
@@ -180,9 +180,9 @@ func TestErrorsNameTheField(t *testing.T) {
 	t.Parallel()
 	c := serve(t, nil)
 	_, err := regent.Push(t.Context(), c, "bad\x01name", orders(1)...)
-	var said *regent.Error
-	require.ErrorAs(t, err, &said)
-	require.Equal(t, http.StatusBadRequest, said.Status)
-	require.Contains(t, said.Text, "queue")
-	require.False(t, said.Retryable)
+	var response *regent.Error
+	require.ErrorAs(t, err, &response)
+	require.Equal(t, http.StatusBadRequest, response.Status)
+	require.Contains(t, response.Text, "queue")
+	require.False(t, response.Retryable)
 }
