@@ -21,7 +21,7 @@ import (
 // The names of the two functions that return the safe time, and of copies that may not see the activity of others.
 const (
 	changedFunction   = "log_partitions_changed_v1"
-	watermarkFunction = "_watermark"
+	watermarkFunction = "_safe_time"
 	maskedSuffix      = "_masked"
 )
 

@@ -93,7 +93,7 @@ func TestChangedReadsActivityFirst(t *testing.T) {
 	}
 	table := regexp.MustCompile(`(?i)(FROM|JOIN)\s+queen\.[a-z]\w*( |\n)`)
 	main := source(changedFunction)
-	before, _, found := strings.Cut(main, "queen._watermark(")
+	before, _, found := strings.Cut(main, "queen._safe_time(")
 	require.True(t, found)
 	require.NotRegexp(t, table, before, "no table before the activity")
 	require.Regexp(t, table, main)

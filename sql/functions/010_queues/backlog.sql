@@ -4,7 +4,7 @@
  * would inflate the backlog forever.
  *
  * Isolation: any; one statement.
- * Bounds:    partitions x groups rows, one segment lookup per unsettled partition, and _frames_behind for compacted
+ * Bounds:    partitions x groups rows, one segment lookup per unsettled partition, and _frames_after for compacted
  *            partitions.
  */
 CREATE OR REPLACE FUNCTION queen._backlog(
@@ -77,7 +77,7 @@ COMMENT ON FUNCTION queen._oldest_pending_at(uuid, bigint, bigint) IS
  * Counts the messages after offset p_done. This is offset arithmetic unless compaction has removed frames. STABLE
  * allows inlining.
  *
- * Bounds:    constant without compaction or if nothing was consumed; otherwise as _frames_behind.
+ * Bounds:    constant without compaction or if nothing was consumed; otherwise as _frames_after.
  */
 CREATE OR REPLACE FUNCTION queen._owed(
     p_partition_id uuid,
@@ -90,7 +90,7 @@ LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN p_head <= p_done THEN 0
                 WHEN p_removed = 0 THEN p_head - p_done
                 WHEN p_done < p_log_start THEN p_head - p_log_start + 1 - p_removed
-                ELSE queen._frames_behind(p_partition_id, p_log_start, p_head, p_removed, p_done) END
+                ELSE queen._frames_after(p_partition_id, p_log_start, p_head, p_removed, p_done) END
 $$;
 REVOKE ALL ON FUNCTION queen._owed(uuid, bigint, bigint, bigint, bigint) FROM PUBLIC;
 
@@ -100,7 +100,7 @@ REVOKE ALL ON FUNCTION queen._owed(uuid, bigint, bigint, bigint, bigint) FROM PU
  *
  * Bounds:    10001 segment rows, one array of offsets.
  */
-CREATE OR REPLACE FUNCTION queen._frames_behind(
+CREATE OR REPLACE FUNCTION queen._frames_after(
     p_partition_id uuid,
     p_log_start bigint,
     p_head bigint,
@@ -121,7 +121,7 @@ LANGUAGE sql STABLE COST 10000 AS $$
         LIMIT 10001
     ) x
 $$;
-REVOKE ALL ON FUNCTION queen._frames_behind(uuid, bigint, bigint, bigint, bigint) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._frames_after(uuid, bigint, bigint, bigint, bigint) FROM PUBLIC;
 
 -- Returns the offset of a segment's last frame, or NULL if compaction emptied the segment.
 CREATE OR REPLACE FUNCTION queen._last_offset(

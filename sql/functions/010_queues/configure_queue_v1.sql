@@ -24,7 +24,7 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_columns jsonb;
     v_known boolean;
-    v_answer jsonb;
+    v_result jsonb;
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_queue, 'queue');
@@ -37,15 +37,15 @@ BEGIN
     END IF;
     v_known := EXISTS (SELECT FROM queen.queues q WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL);
     BEGIN
-        v_answer := queen._configure_queue(p_queue, v_tenant, v_columns);
-        v_answer := v_answer || jsonb_build_object(
+        v_result := queen._configure_queue(p_queue, v_tenant, v_columns);
+        v_result := v_result || jsonb_build_object(
             'configured', false,
             'dryRun', true,
-            'queueId', CASE WHEN v_known THEN v_answer ->> 'queueId' ELSE '00000000-0000-0000-0000-000000000000' END,
+            'queueId', CASE WHEN v_known THEN v_result ->> 'queueId' ELSE '00000000-0000-0000-0000-000000000000' END,
             'retention', queen.get_retention_preview_v1(p_queue, p_tenant_id => p_tenant_id));
         PERFORM queen._raise('QN000', 'dry run'); -- rolls back the change; variables keep their values
     EXCEPTION WHEN SQLSTATE 'QN000' THEN
-        RETURN v_answer;
+        RETURN v_result;
     END;
 END $$;
 COMMENT ON FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean) IS
@@ -96,7 +96,7 @@ BEGIN
     v_encrypted := r_queue.encryption_enabled;
     r_queue := queen._store_options(r_queue, v_columns);
     IF r_queue.encryption_enabled AND NOT v_encrypted THEN
-        PERFORM queen._tell_sealed(p_tenant_id, p_queue);
+        PERFORM queen._notify_encrypted(p_tenant_id, p_queue);
     END IF;
     IF NOT r_queue.retention_enabled
        AND (v_columns ?| ARRAY['retention_seconds', 'completed_retention_seconds', 'retention_bytes', 'retention_messages', 'retention_enabled'])
@@ -122,11 +122,11 @@ REVOKE ALL ON FUNCTION queen._configure_queue(text, uuid, jsonb) FROM PUBLIC;
  * Locks:     the NOTIFY lock, at commit.
  * Bounds:    one notification.
  */
-CREATE OR REPLACE FUNCTION queen._tell_sealed(
+CREATE OR REPLACE FUNCTION queen._notify_encrypted(
     p_tenant_id uuid,
     p_queue text
 ) RETURNS void
 LANGUAGE sql VOLATILE AS $$
     SELECT pg_notify('queen_wake', 'sealed - ' || left(encode(sha256(convert_to(p_tenant_id::text || ' ' || p_queue, 'UTF8')), 'hex'), 16))
 $$;
-REVOKE ALL ON FUNCTION queen._tell_sealed(uuid, text) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._notify_encrypted(uuid, text) FROM PUBLIC;

@@ -47,22 +47,22 @@ CREATE OR REPLACE FUNCTION queen._parse_options(
 ) RETURNS jsonb
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_bag jsonb := coalesce(nullif(p_options, 'null'), '{}');
+    v_options jsonb := coalesce(nullif(p_options, 'null'), '{}');
     v_unknown text;
     v_columns jsonb;
 BEGIN
-    IF jsonb_typeof(v_bag) <> 'object' THEN
+    IF jsonb_typeof(v_options) <> 'object' THEN
         PERFORM queen._raise('QN400', 'options must be a JSON object', 'options');
     END IF;
     SELECT jsonb_object_agg(
         o.column_name,
-        CASE WHEN v_bag ? o.key THEN queen._parse_option(o, v_bag -> o.key) ELSE o.default_value END)
+        CASE WHEN v_options ? o.key THEN queen._parse_option(o, v_options -> o.key) ELSE o.default_value END)
     INTO v_columns
     FROM queen._option_catalog() o
-    WHERE p_fill OR v_bag ? o.key;
+    WHERE p_fill OR v_options ? o.key;
 
     SELECT string_agg(k.key, ', ') INTO v_unknown
-    FROM jsonb_object_keys(v_bag) AS k (key)
+    FROM jsonb_object_keys(v_options) AS k (key)
     WHERE k.key <> 'replace'
       AND k.key NOT IN (SELECT o.key FROM queen._option_catalog() o);
     IF v_unknown IS NOT NULL THEN

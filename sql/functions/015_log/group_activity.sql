@@ -70,7 +70,7 @@ REVOKE ALL ON FUNCTION queen._touch_lanes(uuid[], text[], integer) FROM PUBLIC;
  * Reports whether a group has been inactive on a queue since p_before. A group with no activity row, or with a row
  * locked by another session, counts as active.
  *
- * Locks:     the group's rows, SKIP LOCKED; none with p_look.
+ * Locks:     the group's rows, SKIP LOCKED; none with p_no_lock.
  * Isolation: READ COMMITTED.
  * Bounds:    the group's activity rows, one per concurrent writer.
  */
@@ -78,14 +78,14 @@ CREATE OR REPLACE FUNCTION queen._is_idle(
     p_queue_id uuid,
     p_group text,
     p_before timestamptz,
-    p_look boolean
+    p_no_lock boolean
 ) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_free bigint;
     r record;
 BEGIN
-    IF NOT p_look THEN
+    IF NOT p_no_lock THEN
         SELECT count(*) INTO v_free
         FROM (
             SELECT FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group
@@ -105,7 +105,7 @@ REVOKE ALL ON FUNCTION queen._is_idle(uuid, text, timestamptz, boolean) FROM PUB
  * Isolation: READ COMMITTED.
  * Bounds:    the rows of one group.
  */
-CREATE OR REPLACE FUNCTION queen._forget_activity(
+CREATE OR REPLACE FUNCTION queen._delete_activity(
     p_queue_id uuid,
     p_group text
 ) RETURNS void
@@ -114,4 +114,4 @@ LANGUAGE sql VOLATILE AS $$
     WHERE a.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.group_activity x WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group FOR UPDATE SKIP LOCKED))
 $$;
-REVOKE ALL ON FUNCTION queen._forget_activity(uuid, text) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._delete_activity(uuid, text) FROM PUBLIC;

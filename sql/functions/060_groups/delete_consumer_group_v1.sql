@@ -23,7 +23,7 @@ SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_queue_ids uuid[];
-    v_whole boolean := coalesce(p_delete_metadata, true);
+    v_delete_metadata boolean := coalesce(p_delete_metadata, true);
     v_count bigint;
 BEGIN
     PERFORM queen._require_read_committed();
@@ -42,7 +42,7 @@ BEGIN
         ORDER BY q.id);
     PERFORM pg_advisory_xact_lock(queen._floor_lock(u.id, p_group)), pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
     FROM unnest(v_queue_ids) u (id);
-    IF v_whole THEN
+    IF v_delete_metadata THEN
         DELETE FROM queen.consumer_groups_metadata m
         WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
           AND (m.queue_id = ANY (v_queue_ids) OR (p_queue IS NULL AND m.queue_id IS NULL));
@@ -62,13 +62,13 @@ BEGIN
     WHERE p.queue_id = ANY (v_queue_ids) AND c.partition_id = p.id AND c.consumer_group = p_group;
     GET DIAGNOSTICS v_count = ROW_COUNT;
     DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = ANY (v_queue_ids) AND w.consumer_group = p_group;
-    PERFORM queen._forget_activity(u.id, p_group) FROM unnest(v_queue_ids) u (id);
+    PERFORM queen._delete_activity(u.id, p_group) FROM unnest(v_queue_ids) u (id);
     IF p_queue IS NOT NULL THEN
         RETURN json_build_object(
-            'success', true, 'consumerGroup', p_group, 'queueName', p_queue, 'deletedPartitions', v_count, 'metadataDeleted', v_whole);
+            'success', true, 'consumerGroup', p_group, 'queueName', p_queue, 'deletedPartitions', v_count, 'metadataDeleted', v_delete_metadata);
     END IF;
     RETURN json_build_object(
-        'success', true, 'consumerGroup', p_group, 'deletedPartitions', v_count, 'metadataDeleted', v_whole);
+        'success', true, 'consumerGroup', p_group, 'deletedPartitions', v_count, 'metadataDeleted', v_delete_metadata);
 END $$;
 COMMENT ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid) IS
 'Deletes a consumer group from one queue or from all queues. Its next pop starts as a new group. If p_delete_metadata '

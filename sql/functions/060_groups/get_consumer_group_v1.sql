@@ -2,7 +2,7 @@
  * Returns a consumer group's lag, consumed count and lease state for each partition where it has a cursor.
  *
  * Isolation: any; one statement.
- * Bounds:    as _group_standing, for one group.
+ * Bounds:    as _group_lag, for one group.
  * Raises:    QN400 for an invalid name.
  */
 CREATE OR REPLACE FUNCTION queen.get_consumer_group_v1(
@@ -32,7 +32,7 @@ BEGIN
                 'timeLagSeconds', queen._age_seconds(s.oldest_at),
                 'leaseActive', coalesce(s.worker_id IS NOT NULL AND s.lease_expires_at > clock_timestamp(), false))
                 ORDER BY s.partition COLLATE "C") AS partitions
-            FROM queen._group_standing(v_tenant, p_group) s
+            FROM queen._group_lag(v_tenant, p_group) s
             WHERE s.has_cursor
             GROUP BY s.queue_id, s.queue
         ) d);

@@ -2,7 +2,7 @@
  * Returns the consumer groups as JSON, one entry per group and queue.
  *
  * Isolation: any; one statement.
- * Bounds:    as _group_standing.
+ * Bounds:    as _group_lag.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_consumer_groups_v1(
@@ -11,14 +11,14 @@ CREATE OR REPLACE FUNCTION queen.list_consumer_groups_v1(
 LANGUAGE sql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
-    WITH standing AS (
+    WITH backlog AS (
         SELECT s.queue_id, s.consumer_group,
                count(*) FILTER (WHERE s.has_cursor) AS cursors,
                count(*) FILTER (WHERE s.lag > 0) AS lagging,
                sum(s.lag) AS lag,
                max(queen._age_seconds(s.oldest_at)) AS age,
                sum(s.total_consumed) AS consumed
-        FROM queen._group_standing(queen._tenant(p_tenant_id), NULL) s
+        FROM queen._group_lag(queen._tenant(p_tenant_id), NULL) s
         GROUP BY s.queue_id, s.consumer_group
     ),
     registered AS (
@@ -41,12 +41,12 @@ SET jit = off AS $$
         'subscriptionCreatedAt', queen._utc_ms(r.created_at),
         'conflation', coalesce(r.conflation, false)) ORDER BY g.consumer_group, q.name COLLATE "C"), '[]')
     FROM (
-        SELECT s.queue_id, s.consumer_group FROM standing s
+        SELECT s.queue_id, s.consumer_group FROM backlog s
         UNION
         SELECT r.queue_id, r.consumer_group FROM registered r
     ) g
     JOIN queen.queues q ON q.id = g.queue_id AND q.tenant_id = queen._tenant(p_tenant_id) AND q.deleted_at IS NULL
-    LEFT JOIN standing s ON s.queue_id = g.queue_id AND s.consumer_group = g.consumer_group
+    LEFT JOIN backlog s ON s.queue_id = g.queue_id AND s.consumer_group = g.consumer_group
     LEFT JOIN registered r ON r.queue_id = g.queue_id AND r.consumer_group = g.consumer_group
 $$;
 COMMENT ON FUNCTION queen.list_consumer_groups_v1(uuid) IS

@@ -86,7 +86,7 @@ CREATE OR REPLACE FUNCTION queen._seek(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_floor timestamptz := queen._quiet_mark();
+    v_watermark timestamptz := queen._quiet_mark();
     v_ids uuid[];
     v_count integer;
 BEGIN
@@ -133,7 +133,7 @@ BEGIN
     ELSE
         DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
         IF p_since IS NULL AND v_count > 0 THEN
-            PERFORM queen._start_at_floor(p_queue_id, p_group, v_floor);
+            PERFORM queen._start_at_floor(p_queue_id, p_group, v_watermark);
         END IF;
     END IF;
     RETURN v_count;

@@ -19,7 +19,7 @@ REVOKE ALL ON FUNCTION queen._dead_letters(uuid) FROM PUBLIC;
  *
  * Bounds:    one index lookup.
  */
-CREATE OR REPLACE FUNCTION queen._letters_of(
+CREATE OR REPLACE FUNCTION queen._dead_letter_ids(
     p_partition_id uuid,
     p_transaction_id text,
     p_tenant_id uuid
@@ -35,4 +35,4 @@ LANGUAGE sql STABLE AS $$
       AND q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
     ORDER BY d.failed_at DESC, d.id DESC
 $$;
-REVOKE ALL ON FUNCTION queen._letters_of(uuid, text, uuid) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._dead_letter_ids(uuid, text, uuid) FROM PUBLIC;

@@ -25,7 +25,7 @@ BEGIN
     ELSIF coalesce(p_max_rows, 0) < 1 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
-    RETURN queen._delete_letters(ARRAY(
+    RETURN queen._delete_dead_letters(ARRAY(
         SELECT d.id FROM queen._dead_letters(v_tenant) d
         WHERE d.queue = p_queue COLLATE "C"
           AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
@@ -43,7 +43,7 @@ REVOKE ALL ON FUNCTION queen.delete_dead_letters_v1(text, text, integer, uuid) F
  * Isolation: READ COMMITTED.
  * Bounds:    the given ids.
  */
-CREATE OR REPLACE FUNCTION queen._delete_letters(p_ids uuid[]) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._delete_dead_letters(p_ids uuid[]) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_held uuid[];
@@ -54,4 +54,4 @@ BEGIN
     GET DIAGNOSTICS v_count = ROW_COUNT;
     RETURN v_count;
 END $$;
-REVOKE ALL ON FUNCTION queen._delete_letters(uuid[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._delete_dead_letters(uuid[]) FROM PUBLIC;

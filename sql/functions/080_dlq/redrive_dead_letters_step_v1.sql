@@ -31,19 +31,19 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_ids uuid[];
-    v_lanes uuid[];
+    v_partition_ids uuid[];
     v_times timestamptz[];
-    v_lane uuid;
+    v_partition_id uuid;
     v_rows queen.replay_row[];
 BEGIN
     PERFORM queen._require_read_committed();
     IF coalesce(p_max_rows, 0) < 1 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     ELSIF NOT p_dry_run THEN
-        PERFORM queen._refuse_while_paused();
+        PERFORM queen._require_push_unpaused();
     END IF;
     SELECT array_agg(x.id ORDER BY x.failed_at, x.id), array_agg(x.partition_id ORDER BY x.failed_at, x.id), array_agg(x.failed_at ORDER BY x.failed_at, x.id)
-    INTO v_ids, v_lanes, v_times
+    INTO v_ids, v_partition_ids, v_times
     FROM (
         SELECT c.*, row_number() OVER w AS ord, sum(octet_length(c.payload)) OVER w AS total
         FROM (
@@ -65,10 +65,10 @@ BEGIN
     -- Only the selection above benefits from a custom plan. The pushes below are expensive to plan.
     PERFORM set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_seqscan', 'off', true);
     -- A loop guarantees that partitions are locked in id order under any plan.
-    FOR v_lane IN SELECT DISTINCT u.id FROM unnest(v_lanes) u (id) ORDER BY 1
+    FOR v_partition_id IN SELECT DISTINCT u.id FROM unnest(v_partition_ids) u (id) ORDER BY 1
     LOOP
-        v_rows := v_rows || ARRAY(SELECT r FROM queen._redrive_lane(v_lane,
-            ARRAY(SELECT u.id FROM unnest(v_ids, v_lanes) WITH ORDINALITY u (id, lane, ord) WHERE u.lane = v_lane ORDER BY u.ord), p_dry_run) r);
+        v_rows := v_rows || ARRAY(SELECT r FROM queen._redrive_partition(v_partition_id,
+            ARRAY(SELECT u.id FROM unnest(v_ids, v_partition_ids) WITH ORDINALITY u (id, partition_id, ord) WHERE u.partition_id = v_partition_id ORDER BY u.ord), p_dry_run) r);
     END LOOP;
     -- Return failed_at as selected above even if the row has since been deleted, because the caller continues from
     -- it.
@@ -91,7 +91,7 @@ REVOKE ALL ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, time
  * Isolation: READ COMMITTED.
  * Bounds:    the given rows.
  */
-CREATE OR REPLACE FUNCTION queen._redrive_lane(
+CREATE OR REPLACE FUNCTION queen._redrive_partition(
     p_partition_id uuid,
     p_ids uuid[],
     p_dry_run boolean
@@ -107,25 +107,25 @@ BEGIN
     IF r_part.id IS NOT NULL THEN
         SELECT q.* INTO r_queue FROM queen.queues q WHERE q.id = r_part.queue_id AND q.deleted_at IS NULL;
         IF FOUND THEN
-            RETURN QUERY SELECT * FROM queen._replay_letters(r_part, r_queue.name, r_queue.dedup_window_seconds, r_queue.encryption_enabled, p_ids, true);
+            RETURN QUERY SELECT * FROM queen._replay_dead_letters(r_part, r_queue.name, r_queue.dedup_window_seconds, r_queue.encryption_enabled, p_ids, true);
             RETURN;
         END IF;
     END IF;
     RETURN QUERY
     SELECT u.id, v.result, coalesce(d.queue, ''), coalesce(d.partition, ''), coalesce(d.consumer_group, ''), coalesce(d.transaction_id, ''),
            coalesce(d.failed_at, 'epoch'), NULL::uuid, NULL::bigint, CASE WHEN v.result = 'failed' THEN 'QN409' END,
-           CASE v.result WHEN 'failed' THEN d.refusal WHEN 'busy' THEN 'another session holds the partition; try again' END
+           CASE v.result WHEN 'failed' THEN d.replay_error WHEN 'busy' THEN 'another session holds the partition; try again' END
     FROM unnest(p_ids) WITH ORDINALITY u (id, ord)
     LEFT JOIN (
         SELECT l.id, q.name AS queue, p.name AS partition, l.consumer_group, l.transaction_id, l.failed_at,
-               queen._replay_refusal(l.payload, q.encryption_enabled) AS refusal
+               queen._replay_error(l.payload, q.encryption_enabled) AS replay_error
         FROM queen.log_dlq l
         JOIN queen.log_partitions p ON p.id = l.partition_id
         JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
     ) d ON d.id = u.id
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN d.id IS NULL THEN 'gone' WHEN NOT p_dry_run THEN 'busy' WHEN d.refusal IS NOT NULL THEN 'failed' ELSE 'movable' END AS result
+        SELECT CASE WHEN d.id IS NULL THEN 'gone' WHEN NOT p_dry_run THEN 'busy' WHEN d.replay_error IS NOT NULL THEN 'failed' ELSE 'movable' END AS result
     ) v
     ORDER BY u.ord;
 END $$;
-REVOKE ALL ON FUNCTION queen._redrive_lane(uuid, uuid[], boolean) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._redrive_partition(uuid, uuid[], boolean) FROM PUBLIC;

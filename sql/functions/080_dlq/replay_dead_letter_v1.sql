@@ -32,8 +32,8 @@ DECLARE
     r_out queen.replay_row;
 BEGIN
     PERFORM queen._require_read_committed();
-    PERFORM queen._refuse_while_paused();
-    IF p_sealed_payload IS NOT NULL AND queen._replay_refusal(p_sealed_payload, true) IS NOT NULL THEN
+    PERFORM queen._require_push_unpaused();
+    IF p_sealed_payload IS NOT NULL AND queen._replay_error(p_sealed_payload, true) IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'p_sealed_payload must be an envelope', 'p_sealed_payload');
     END IF;
     SELECT d.* INTO r_from FROM queen._dead_letters(v_tenant) d WHERE d.id = p_id;
@@ -42,7 +42,7 @@ BEGIN
         SELECT p.* INTO r_part FROM queen.log_partitions p WHERE p.id = r_to.partition_id FOR NO KEY UPDATE;
     END IF;
     IF r_part.id IS NOT NULL THEN
-        RETURN QUERY SELECT * FROM queen._replay_letters(r_part, r_to.queue, r_to.win, r_to.encrypted, ARRAY[p_id], false, p_sealed_payload);
+        RETURN QUERY SELECT * FROM queen._replay_dead_letters(r_part, r_to.queue, r_to.win, r_to.encrypted, ARRAY[p_id], false, p_sealed_payload);
         RETURN;
     ELSIF r_from.id IS NOT NULL AND (p_queue IS NOT NULL OR p_partition IS NOT NULL) THEN
         PERFORM queen._raise('40001', 'the destination was removed meanwhile; retry the call');
@@ -132,11 +132,11 @@ REVOKE ALL ON FUNCTION queen._add_partition(uuid, text) FROM PUBLIC;
  * Bounds:    one index lookup.
  * Raises:    QN503.
  */
-CREATE OR REPLACE FUNCTION queen._refuse_while_paused() RETURNS void
+CREATE OR REPLACE FUNCTION queen._require_push_unpaused() RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF queen._is_paused('maintenance_mode') THEN
         PERFORM queen._raise('QN503', 'push maintenance is on: dead letters stay where they are');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._refuse_while_paused() FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._require_push_unpaused() FROM PUBLIC;

@@ -32,7 +32,7 @@ BEGIN
                'dead_letter', 'completed', 0, 0, d.trace_id::text, d.producer_sub, d."offset", d."offset", d.failed_at, NULL, d.payload, d.error, d.retry_count, false, 'null', 'null'
         INTO r_out
         FROM queen.log_dlq d
-        WHERE d.id = (SELECT u.x FROM queen._letters_of(p_partition_id, p_transaction_id, v_tenant) WITH ORDINALITY u (x, ord) ORDER BY u.ord LIMIT 1);
+        WHERE d.id = (SELECT u.x FROM queen._dead_letter_ids(p_partition_id, p_transaction_id, v_tenant) WITH ORDINALITY u (x, ord) ORDER BY u.ord LIMIT 1);
         IF NOT FOUND THEN
             RETURN;
         END IF;

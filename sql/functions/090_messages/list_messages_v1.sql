@@ -37,8 +37,8 @@ BEGIN
     SELECT m.*
     FROM (
         SELECT l.queue, l.id, l.name, o.at, o.created_at
-        FROM queen._browsed(v_tenant, p_queue, p_partition, p_namespace, p_task, v_from) l
-        CROSS JOIN LATERAL queen._browsed_offsets(l.id, p_status, v_from, v_to, v_rows::bigint + p_offset) o
+        FROM queen._matching_partitions(v_tenant, p_queue, p_partition, p_namespace, p_task, v_from) l
+        CROSS JOIN LATERAL queen._matching_offsets(l.id, p_status, v_from, v_to, v_rows::bigint + p_offset) o
         ORDER BY o.created_at DESC, l.id, o.at DESC
         LIMIT v_rows
         OFFSET p_offset
@@ -58,7 +58,7 @@ REVOKE ALL ON FUNCTION queen.list_messages_v1(text, text, text, text, text, time
  *
  * Bounds:    reads the partitions of the matching queues and returns at most 10000.
  */
-CREATE OR REPLACE FUNCTION queen._browsed(
+CREATE OR REPLACE FUNCTION queen._matching_partitions(
     p_tenant_id uuid,
     p_queue text,
     p_partition text,
@@ -80,14 +80,14 @@ LANGUAGE sql STABLE AS $$
     ORDER BY p.last_write_at DESC, p.id
     LIMIT 10000
 $$;
-REVOKE ALL ON FUNCTION queen._browsed(uuid, text, text, text, text, timestamptz) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._matching_partitions(uuid, text, text, text, text, timestamptz) FROM PUBLIC;
 
 /*
  * Returns the newest offsets of a partition that match a time range and status.
  *
  * Bounds:    p_max_rows offsets and their segments; a binary search for each end of the range.
  */
-CREATE OR REPLACE FUNCTION queen._browsed_offsets(
+CREATE OR REPLACE FUNCTION queen._matching_offsets(
     p_partition_id uuid,
     p_status text,
     p_from timestamptz,
@@ -144,4 +144,4 @@ BEGIN
        OR NOT EXISTS (SELECT FROM queen.log_dlq d WHERE d.partition_id = p_partition_id AND d."offset" = o.at)
     LIMIT p_max_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._browsed_offsets(uuid, text, timestamptz, timestamptz, bigint) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._matching_offsets(uuid, text, timestamptz, timestamptz, bigint) FROM PUBLIC;

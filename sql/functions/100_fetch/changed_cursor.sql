@@ -46,6 +46,6 @@ REVOKE ALL ON FUNCTION queen._parse_changed_cursor(text) FROM PUBLIC;
 -- Returns microseconds since the epoch, or 0 for earlier times.
 CREATE OR REPLACE FUNCTION queen._micros(p_at timestamptz) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT (extract(epoch FROM greatest(queen._shown_time(p_at), 'epoch'::timestamptz)) * 1000000)::bigint
+    SELECT (extract(epoch FROM greatest(queen._clamp_time(p_at), 'epoch'::timestamptz)) * 1000000)::bigint
 $$;
 REVOKE ALL ON FUNCTION queen._micros(timestamptz) FROM PUBLIC;

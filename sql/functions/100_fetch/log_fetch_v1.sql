@@ -32,7 +32,7 @@ DECLARE
     v_stored bigint;
     v_entry bigint;
     v_call bigint := 0;
-    v_shown bigint := 0;
+    v_response_bytes bigint := 0;
 BEGIN
     PERFORM queen._check_fetch(p_queues, p_partitions, p_offsets, p_max_bytes);
     -- Loops, because the remaining limits depend on the segments already read.
@@ -60,8 +60,8 @@ BEGIN
             EXIT WHEN v_left = 0;
             CONTINUE WHEN r_seg.end_offset < p_offsets[v_i];
             v_stored := pg_column_size(r_seg.payloads);
-            EXIT WHEN v_shown > 0 AND (v_entry + v_stored > v_max OR v_call + v_stored > 67108864
-                OR v_shown + r_seg.bytes + 150 * r_seg.frames > 67108864);
+            EXIT WHEN v_response_bytes > 0 AND (v_entry + v_stored > v_max OR v_call + v_stored > 67108864
+                OR v_response_bytes + r_seg.bytes + 150 * r_seg.frames > 67108864);
             r_slice := queen._slice(r_slice, r_seg, p_offsets[v_i], v_left);
             CONTINUE WHEN r_slice.payloads IS NULL;
             r_out.created_at := r_slice.created_at;
@@ -75,7 +75,7 @@ BEGIN
             v_left := v_left - cardinality(r_slice.payloads);
             v_entry := v_entry + v_stored;
             v_call := v_call + v_stored;
-            v_shown := v_shown + r_seg.bytes + 150 * r_seg.frames;
+            v_response_bytes := v_response_bytes + r_seg.bytes + 150 * r_seg.frames;
             RETURN NEXT r_out;
         END LOOP;
     END LOOP;

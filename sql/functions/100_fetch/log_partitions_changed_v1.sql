@@ -2,7 +2,7 @@
  * Returns a page of partitions for each queue: all in name order, or those written since a given time. Callers need
  * no overlap between polls: last_write_at can lag the newest write by 1 s, and this function widens p_sinces by 2 s.
  *
- * The function must stay VOLATILE and must not read a table before _watermark. The pages need a snapshot taken after
+ * The function must stay VOLATILE and must not read a table before _safe_time. The pages need a snapshot taken after
  * the safe time is computed; otherwise a transaction could be missing from both the session activity and the pages.
  *
  * Isolation: READ COMMITTED only, for the same reason.
@@ -40,7 +40,7 @@ BEGIN
     r_out.entry := -1;
     SELECT w.safe_time, w.degraded, w.held_by
     INTO v_safe_time, r_out.safe_time_degraded, r_out.safe_time_held_by
-    FROM queen._watermark((
+    FROM queen._safe_time((
         SELECT min(coalesce(s.since, 'epoch'::timestamptz)) FROM unnest(p_queues, p_sinces) s (queue, since))) w;
     r_out.safe_time := least(v_safe_time, (
         SELECT min(c.safe_time) FROM unnest(p_afters) a (cursor), queen._parse_changed_cursor(a.cursor) c));

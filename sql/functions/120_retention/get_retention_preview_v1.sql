@@ -25,7 +25,7 @@ BEGIN
     r_queue := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
     SELECT * INTO r_rules FROM queen.log_retention_cutoffs_v1(ARRAY[r_queue.id]);
     RETURN (
-        WITH lane AS MATERIALIZED (
+        WITH due AS MATERIALIZED (
             SELECT p.id, p.name, p.txns_start FROM queen.log_partitions p
             WHERE p.queue_id = r_queue.id
               AND (p.oldest_live_at < greatest(r_rules.age_before, r_rules.completed_before, r_rules.evict_before)
@@ -35,13 +35,13 @@ BEGIN
             LIMIT v_parts + 1
         ),
         cut AS MATERIALIZED (
-            SELECT l.id, l.name, c.* FROM (SELECT * FROM lane LIMIT v_parts) l
+            SELECT l.id, l.name, c.* FROM (SELECT * FROM due LIMIT v_parts) l
             CROSS JOIN LATERAL queen._preview_cuts(l.id, r_rules, v_rows) c
         ),
         hash AS (
             SELECT count(*) FILTER (WHERE h.hash_rows > 0) AS partitions, coalesce(sum(h.hash_rows), 0)::bigint AS rows,
                    coalesce(bool_or(h.hash_rows >= v_rows), false) AS clipped
-            FROM (SELECT * FROM lane LIMIT v_parts) l
+            FROM (SELECT * FROM due LIMIT v_parts) l
             CROSS JOIN LATERAL queen._hash_cut(l.id, l.txns_start, r_rules.hashes_before, v_rows) h
         )
         SELECT json_build_object(
@@ -73,7 +73,7 @@ BEGIN
                     'lastOffset', c.boundary - 1, 'segments', c.segments, 'messages', c.frames, 'unread', c.unread, 'bytes', c.bytes)
                     ORDER BY c.name COLLATE "C", c.first_offset), '[]')
                 FROM (SELECT * FROM cut LIMIT 1000) c),
-            'complete', (SELECT count(*) FROM lane) <= v_parts AND NOT (SELECT coalesce(bool_or(c.clipped), false) FROM cut c)
+            'complete', (SELECT count(*) FROM due) <= v_parts AND NOT (SELECT coalesce(bool_or(c.clipped), false) FROM cut c)
                 AND NOT (SELECT h.clipped FROM hash h)));
 END $$;
 COMMENT ON FUNCTION queen.get_retention_preview_v1(text, integer, integer, uuid) IS
@@ -110,7 +110,7 @@ BEGIN
             'max_wait_time_eviction', true);
         IF r_cut.boundary > coalesce(v_from, -1) THEN
             v_clipped := r_cut.clipped;
-            r_cut := queen._weigh_cut(p_partition_id, 'max_wait_time_eviction', coalesce(v_from, r_cut.first_offset), r_cut.boundary);
+            r_cut := queen._measure_cut(p_partition_id, 'max_wait_time_eviction', coalesce(v_from, r_cut.first_offset), r_cut.boundary);
             r_cut.clipped := v_clipped;
             RETURN NEXT r_cut;
         END IF;

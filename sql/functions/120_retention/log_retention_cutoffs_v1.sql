@@ -44,7 +44,7 @@ BEGIN
     ) w
     LEFT JOIN LATERAL (
         SELECT k.pointer_before, greatest(k.pointer_before, v_now - make_interval(secs => greatest(q.retention_sink_hold_max_seconds, 60))) AS hold_before
-        FROM (SELECT queen._sink_pointer(q.tenant_id, q.retention_sink_hold, q.name, v_now) - interval '60 seconds' AS pointer_before) k
+        FROM (SELECT queen._sink_checkpoint(q.tenant_id, q.retention_sink_hold, q.name, v_now) - interval '60 seconds' AS pointer_before) k
         WHERE q.retention_sink_hold <> ''
     ) h ON true
     CROSS JOIN LATERAL (
@@ -91,7 +91,7 @@ REVOKE ALL ON FUNCTION queen._idle_groups(uuid, timestamptz, timestamptz) FROM P
  *
  * Bounds:    one index lookup.
  */
-CREATE OR REPLACE FUNCTION queen._sink_pointer(
+CREATE OR REPLACE FUNCTION queen._sink_checkpoint(
     p_tenant_id uuid,
     p_sink text,
     p_queue text,
@@ -114,7 +114,7 @@ BEGIN
 EXCEPTION WHEN data_exception THEN
     RETURN NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._sink_pointer(uuid, text, text, timestamptz) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._sink_checkpoint(uuid, text, text, timestamptz) FROM PUBLIC;
 
 -- Builds a sink's checkpoint key. The queue name is percent-encoded (except A-Z a-z 0-9 - . _ ~), because it may
 -- contain colons.

@@ -27,7 +27,7 @@ AS $$
 DECLARE
     v_max integer := least(greatest(coalesce(p_max_rows, 5000), 1), 100000);
     -- Skipped partitions are usually the oldest, so read that many more.
-    v_wide integer := v_max + least(coalesce(cardinality(p_skip), 0), 100000);
+    v_scan_rows integer := v_max + least(coalesce(cardinality(p_skip), 0), 100000);
 BEGIN
     PERFORM queen._require_whole_server();
     IF NOT queen._is_list(p_skip) THEN
@@ -55,7 +55,7 @@ BEGIN
                 SELECT l.id, l.oldest_live_at FROM queen.log_partitions l
                 WHERE l.queue_id = r.queue_id AND l.oldest_live_at < greatest(r.age_before, r.completed_before)
                 ORDER BY l.oldest_live_at
-                LIMIT v_wide
+                LIMIT v_scan_rows
             ) p
             WHERE r.age_before IS NOT NULL OR r.completed_before IS NOT NULL
             UNION ALL

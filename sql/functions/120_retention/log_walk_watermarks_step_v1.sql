@@ -42,7 +42,7 @@ BEGIN
         r_out.worked := r_out.worked + 1;
         r_out.last_id := r.id;
         IF (r.live_at, r.txn_at) IS DISTINCT FROM (r.oldest_live_at, r.oldest_txn_at) THEN
-            r_out.mended := r_out.mended + queen._mend_watermarks(r.id);
+            r_out.mended := r_out.mended + queen._repair_watermarks(r.id);
         END IF;
     END LOOP;
     r_out.done := r_out.worked < v_max;
@@ -71,7 +71,7 @@ $$;
 REVOKE ALL ON FUNCTION queen._watermarks(uuid, bigint, bigint) FROM PUBLIC;
 
 -- Rechecks and updates the timestamps under the lock. A locked partition is left for the next scan.
-CREATE OR REPLACE FUNCTION queen._mend_watermarks(p_partition_id uuid) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._repair_watermarks(p_partition_id uuid) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_rows integer;
@@ -88,4 +88,4 @@ BEGIN
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._mend_watermarks(uuid) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._repair_watermarks(uuid) FROM PUBLIC;

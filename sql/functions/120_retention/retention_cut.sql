@@ -3,7 +3,7 @@
  * and the preview. The age rules yield the first row, named completed_retention if that rule reaches further. A size
  * limit yields a row of further segments until the rest fits, never including the newest.
  *
- * Locks:     none with p_look; otherwise as _slowest_active. A step must have locked the partition row in an earlier
+ * Locks:     none with p_no_lock; otherwise as _slowest_active. A step must have locked the partition row in an earlier
  *            statement.
  * Isolation: any for a preview; READ COMMITTED for a step.
  * Bounds:    a few index scans of p_max_rows + 1 rows.
@@ -18,7 +18,7 @@ CREATE OR REPLACE FUNCTION queen._retention_cut(
     p_idle_before timestamptz,
     p_max_rows integer,
     p_age_rule text DEFAULT 'retention',
-    p_look boolean DEFAULT false
+    p_no_lock boolean DEFAULT false
 ) RETURNS SETOF queen.retention_cut_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -45,7 +45,7 @@ BEGIN
         v_time := queen._age_boundary(p_partition_id, r_head.log_start, r_head.head_offset, p_age_before, p_max_rows);
     END IF;
     IF v_first.created_at < p_completed_before THEN
-        v_slowest := queen._slowest_active(p_partition_id, r_head.queue_id, p_idle_groups, p_idle_before, p_look);
+        v_slowest := queen._slowest_active(p_partition_id, r_head.queue_id, p_idle_groups, p_idle_before, p_no_lock);
         -- Unless the first segment is fully consumed, this rule deletes nothing.
         IF v_slowest >= v_first.end_offset THEN
             v_completed := least(v_slowest + 1,
@@ -66,13 +66,13 @@ BEGIN
         RETURN;
     END IF;
     IF v_time > r_head.log_start THEN
-        r_out := queen._weigh_cut(p_partition_id, r_out.rule, r_head.log_start, v_time);
+        r_out := queen._measure_cut(p_partition_id, r_out.rule, r_head.log_start, v_time);
         v_rows := r_out.segments;
         r_out.clipped := v_rows >= p_max_rows AND v_time <= r_head.head_offset;
         RETURN NEXT r_out;
     END IF;
     IF v_size > v_time THEN
-        r_out := queen._weigh_cut(p_partition_id, r_size.rule, v_time, v_size);
+        r_out := queen._measure_cut(p_partition_id, r_size.rule, v_time, v_size);
         r_out.clipped := v_rows + r_out.segments >= p_max_rows;
         RETURN NEXT r_out;
     END IF;

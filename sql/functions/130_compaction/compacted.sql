@@ -3,8 +3,8 @@
  * the same key, and expired tombstones that are the newest frame of their key. Keeps frames that have no key or are
  * not in the key index.
  *
- * Only segments below p_upto (the base of the newest) and not newer than p_young (NULL: no limit) are considered.
- * Tombstones older than p_dead (NULL: all) have expired. Also returns judged_to, the new compacted_to; untouched, the
+ * Only segments below p_upto (the base of the newest) and not newer than p_compact_until (NULL: no limit) are considered.
+ * Tombstones older than p_expire_before (NULL: all) have expired. Also returns examined_to, the new compacted_to; untouched, the
  * number of frames in segments that need no rewrite; and more, which is true if a limit was reached.
  *
  * Locks:     none; the caller locks and rechecks.
@@ -15,12 +15,12 @@ CREATE OR REPLACE FUNCTION queen._compacted(
     r_at queen.log_compaction,
     p_from bigint,
     p_upto bigint,
-    p_young timestamptz,
-    p_dead timestamptz,
+    p_compact_until timestamptz,
+    p_expire_before timestamptz,
     p_max_frames integer,
     OUT segments queen.compacted_segment[],
-    OUT judged_to bigint,
-    OUT judged integer,
+    OUT examined_to bigint,
+    OUT examined integer,
     OUT untouched bigint,
     OUT more boolean
 )
@@ -31,34 +31,34 @@ DECLARE
     v_bytes bigint := 0;
     v_frames bigint := 0;
 BEGIN
-    judged_to := greatest(r_at.compacted_to, p_from);
-    judged := 0;
+    examined_to := greatest(r_at.compacted_to, p_from);
+    examined := 0;
     untouched := 0;
     more := false;
     -- Visit only dirty segments below compacted_to, and every segment above it. A loop, so that it can stop at the
     -- limits.
     FOR r IN
         (SELECT s.base_offset, s.end_offset, s.frames, s.bytes, true AS again,
-                d.obsolete OR d.created_at < coalesce(p_dead, 'infinity') AS due
+                d.obsolete OR d.created_at < coalesce(p_expire_before, 'infinity') AS due
          FROM queen.log_dirty d
          JOIN queen.log_segments s ON s.partition_id = d.partition_id AND s.base_offset = d.base_offset
-         WHERE d.partition_id = r_at.partition_id AND d.base_offset >= p_from AND d.base_offset < least(judged_to, p_upto)
-           AND (d.obsolete OR d.created_at < coalesce(p_dead, 'infinity')) AND d.created_at <= coalesce(p_young, 'infinity')
+         WHERE d.partition_id = r_at.partition_id AND d.base_offset >= p_from AND d.base_offset < least(examined_to, p_upto)
+           AND (d.obsolete OR d.created_at < coalesce(p_expire_before, 'infinity')) AND d.created_at <= coalesce(p_compact_until, 'infinity')
          ORDER BY d.base_offset)
         UNION ALL
         (SELECT s.base_offset, s.end_offset, s.frames, s.bytes, false,
-                coalesce(d.obsolete OR d.created_at < coalesce(p_dead, 'infinity'), false)
+                coalesce(d.obsolete OR d.created_at < coalesce(p_expire_before, 'infinity'), false)
          FROM queen.log_segments s
          LEFT JOIN queen.log_dirty d ON d.partition_id = s.partition_id AND d.base_offset = s.base_offset
-         WHERE s.partition_id = r_at.partition_id AND s.base_offset >= judged_to AND s.base_offset < least(p_upto, r_at.keyed_to)
-           AND s.created_at <= coalesce(p_young, 'infinity')
+         WHERE s.partition_id = r_at.partition_id AND s.base_offset >= examined_to AND s.base_offset < least(p_upto, r_at.keyed_to)
+           AND s.created_at <= coalesce(p_compact_until, 'infinity')
          ORDER BY s.base_offset)
     LOOP
-        IF v_frames >= p_max_frames OR v_bytes >= 16777216 OR judged >= 10000 THEN
+        IF v_frames >= p_max_frames OR v_bytes >= 16777216 OR examined >= 10000 THEN
             more := true;
             EXIT;
         END IF;
-        judged := judged + 1;
+        examined := examined + 1;
         IF r.due THEN
             v_bases := v_bases || r.base_offset;
             v_frames := v_frames + r.frames;
@@ -67,7 +67,7 @@ BEGIN
             untouched := untouched + r.frames;
         END IF;
         IF NOT r.again THEN
-            judged_to := r.end_offset + 1;
+            examined_to := r.end_offset + 1;
         END IF;
     END LOOP;
     IF v_bases = '{}' THEN
@@ -120,7 +120,7 @@ BEGIN
                 LIMIT 1
             ) k ON true
             CROSS JOIN LATERAL (
-                SELECT coalesce(k."offset" = f.at AND f.dead AND s.created_at < coalesce(p_dead, 'infinity'), false) AS buried
+                SELECT coalesce(k."offset" = f.at AND f.dead AND s.created_at < coalesce(p_expire_before, 'infinity'), false) AS buried
             ) v
             OFFSET 0 -- evaluate once, not once per aggregate
         ) x

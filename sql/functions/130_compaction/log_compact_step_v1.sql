@@ -2,7 +2,7 @@
  * Does one of three things for a partition of a compacted queue: indexes new keys, rewrites segments without their
  * obsolete frames, or prunes keys below the log start.
  *
- * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); then as _note_keys,
+ * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); then as _index_keys,
  *            _rewrite_segments or _prune_keys. Waits at most 1 s.
  * Isolation: READ COMMITTED only: results are rechecked after locking.
  * Bounds:    p_max_frames frames (three times as many when indexing) or 16 MiB, in whole segments; 5000 keys.
@@ -44,14 +44,14 @@ BEGIN
         -- Limit consecutive indexing steps, so that constant pushes cannot starve rewrites.
         IF r_rule.head_offset >= coalesce(r_at.keyed_to, 0) AND coalesce(r_at.key_steps, 0) < 32 THEN
             -- Use a larger batch: indexing blocks no push, and a frequent key is written only once per batch.
-            r_out := queen._note_keys(p_partition_id, v_max * 3);
+            r_out := queen._index_keys(p_partition_id, v_max * 3);
         ELSE
             r_out := queen._rewrite_segments(p_partition_id, r_rule.lag, r_rule.grace, v_max, v_now);
             IF r_out.done IS NULL THEN
                 r_out := queen._prune_keys(p_partition_id, 5000);
             END IF;
             IF coalesce(r_out.done, true) THEN
-                r_out.done := queen._note_due(p_partition_id, r_rule.lag, r_rule.grace);
+                r_out.done := queen._schedule_compaction(p_partition_id, r_rule.lag, r_rule.grace);
             END IF;
         END IF;
     END IF;
@@ -71,11 +71,11 @@ REVOKE ALL ON FUNCTION queen.log_compact_step_v1(uuid, integer, timestamptz) FRO
  * Schedules the next compaction of a partition for the time when its first obsolete frame or tombstone can be
  * removed. Returns true if no other work remains now.
  *
- * Locks:     as _hold_compaction; does nothing if they are unavailable.
+ * Locks:     as _try_lock_compaction; does nothing if they are unavailable.
  * Isolation: READ COMMITTED.
  * Bounds:    the dirty segments of the partition.
  */
-CREATE OR REPLACE FUNCTION queen._note_due(
+CREATE OR REPLACE FUNCTION queen._schedule_compaction(
     p_partition_id uuid,
     p_lag_seconds integer,
     p_grace_seconds integer
@@ -85,7 +85,7 @@ DECLARE
     r_at record;
     r_due record;
 BEGIN
-    IF NOT queen._hold_compaction(p_partition_id) THEN
+    IF NOT queen._try_lock_compaction(p_partition_id) THEN
         RETURN true;
     END IF;
     SELECT h.head_offset, h.log_start, c.keyed_to, queen._newest_base(h.id, h.log_start) AS newest,
@@ -104,4 +104,4 @@ BEGIN
     WHERE c.partition_id = p_partition_id;
     RETURN r_at.head_offset < r_at.keyed_to AND NOT r_at.stale;
 END $$;
-REVOKE ALL ON FUNCTION queen._note_due(uuid, integer, integer) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._schedule_compaction(uuid, integer, integer) FROM PUBLIC;

@@ -3,7 +3,7 @@
  * keys starts only when _has_stale_keys says so, and may take several calls. Returns NULL if there is nothing to do
  * or the compaction lock is unavailable.
  *
- * Locks:     as _note_keys.
+ * Locks:     as _index_keys.
  * Isolation: READ COMMITTED.
  * Bounds:    p_max_rows keys and as many dirty segments.
  */
@@ -21,7 +21,7 @@ BEGIN
     SELECT * INTO r_head FROM queen.partition_head h WHERE h.id = p_partition_id;
     SELECT * INTO r_at FROM queen.log_compaction c WHERE c.partition_id = p_partition_id;
     IF r_at.partition_id IS NULL OR NOT queen._has_stale_keys(r_at, r_head.log_start, r_head.head_offset)
-       OR NOT queen._hold_compaction(p_partition_id) THEN
+       OR NOT queen._try_lock_compaction(p_partition_id) THEN
         RETURN NULL;
     END IF;
     SELECT * INTO r_at FROM queen.log_compaction c WHERE c.partition_id = p_partition_id;

@@ -28,13 +28,13 @@ DECLARE
     v_start bigint;
     v_newest bigint;
     v_done queen.compacted_segment[];
-    v_young timestamptz := CASE WHEN p_lag_seconds > 0 THEN p_now - make_interval(secs => p_lag_seconds) END;
-    v_dead timestamptz := CASE WHEN p_grace_seconds > 0 THEN p_now - make_interval(secs => p_grace_seconds) END;
+    v_compact_until timestamptz := CASE WHEN p_lag_seconds > 0 THEN p_now - make_interval(secs => p_lag_seconds) END;
+    v_expire_before timestamptz := CASE WHEN p_grace_seconds > 0 THEN p_now - make_interval(secs => p_grace_seconds) END;
 BEGIN
     SELECT * INTO r_at FROM queen.log_compaction c WHERE c.partition_id = p_partition_id;
     SELECT p.log_start, coalesce(queen._newest_base(p.id, p.log_start), p.log_start) INTO v_start, v_newest FROM queen.log_partitions p WHERE p.id = p_partition_id;
-    r_new := queen._compacted(r_at, v_start, v_newest, v_young, v_dead, greatest(p_max_frames, 1));
-    IF r_new.judged = 0 THEN
+    r_new := queen._compacted(r_at, v_start, v_newest, v_compact_until, v_expire_before, greatest(p_max_frames, 1));
+    IF r_new.examined = 0 THEN
         RETURN NULL;
     END IF;
 
@@ -46,7 +46,7 @@ BEGIN
             RETURN NULL;
         END IF;
     END IF;
-    IF NOT queen._hold_compaction(p_partition_id) THEN
+    IF NOT queen._try_lock_compaction(p_partition_id) THEN
         RETURN NULL;
     END IF;
     IF r_new.segments IS NOT NULL THEN
@@ -68,12 +68,12 @@ BEGIN
         USING unnest(v_done) d
         WHERE x.partition_id = p_partition_id AND x.base_offset = d.base_offset AND NOT d.tombstones AND x.gone IS NOT DISTINCT FROM d.gone;
     END IF;
-    UPDATE queen.log_compaction c SET compacted_to = greatest(c.compacted_to, r_new.judged_to), key_steps = 0
+    UPDATE queen.log_compaction c SET compacted_to = greatest(c.compacted_to, r_new.examined_to), key_steps = 0
     WHERE c.partition_id = p_partition_id;
     SELECT r_new.untouched + coalesce(sum(d.old_frames), 0), r_new.untouched + coalesce(sum(d.frames), 0)
     INTO r_out.frames_read, r_out.frames_kept
     FROM unnest(v_done) d;
-    r_out.worked := r_new.judged - coalesce(cardinality(r_new.segments), 0) + coalesce(cardinality(v_done), 0);
+    r_out.worked := r_new.examined - coalesce(cardinality(r_new.segments), 0) + coalesce(cardinality(v_done), 0);
     -- Skipped segments wait for the next run, so work remains only if a limit was reached.
     r_out.done := NOT r_new.more;
     RETURN r_out;

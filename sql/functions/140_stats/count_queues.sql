@@ -3,7 +3,7 @@
  *
  * Bounds:    two index lookups; none if nothing is pending, or if all of an uncompacted partition is.
  */
-CREATE OR REPLACE FUNCTION queen._owed_since(
+CREATE OR REPLACE FUNCTION queen._pending_since(
     p_partition_id uuid,
     p_log_start bigint,
     p_head bigint,
@@ -16,7 +16,7 @@ LANGUAGE sql STABLE AS $$
                 WHEN p_done < p_log_start AND p_removed = 0 AND p_oldest_live_at IS NOT NULL THEN p_oldest_live_at
                 ELSE queen._oldest_pending_at(p_partition_id, p_log_start, p_done + 1) END
 $$;
-REVOKE ALL ON FUNCTION queen._owed_since(uuid, bigint, bigint, bigint, timestamptz, bigint) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._pending_since(uuid, bigint, bigint, bigint, timestamptz, bigint) FROM PUBLIC;
 
 /*
  * Counts the messages of all live queues with the same arithmetic as _backlog. Settled partitions, normally almost
@@ -25,7 +25,7 @@ REVOKE ALL ON FUNCTION queen._owed_since(uuid, bigint, bigint, bigint, timestamp
  *
  * Isolation: any; one statement.
  * Bounds:    partitions x groups rows and the dead letters; one segment lookup per unsettled partition, two per
- *            partly consumed one, and _frames_behind for compacted ones. Never scans all segments.
+ *            partly consumed one, and _frames_after for compacted ones. Never scans all segments.
  */
 CREATE OR REPLACE FUNCTION queen._count_queues(p_at timestamptz) RETURNS SETOF queen.queue_count_row
 LANGUAGE sql STABLE AS $$
@@ -35,7 +35,7 @@ LANGUAGE sql STABLE AS $$
             count(*) AS partitions,
             sum(p.last_offset - p.log_start + 1 - p.removed_frames)::bigint AS total,
             sum(queen._owed(p.id, p.log_start, p.last_offset, p.removed_frames, w.done))::bigint AS pending,
-            min(queen._owed_since(p.id, p.log_start, p.last_offset, p.removed_frames, p.oldest_live_at, w.done)) AS oldest
+            min(queen._pending_since(p.id, p.log_start, p.last_offset, p.removed_frames, p.oldest_live_at, w.done)) AS oldest
         FROM queen.log_partitions p
         LEFT JOIN (
             -- Do not filter by lease: a partition whose leases have ended would appear unread.
@@ -57,7 +57,7 @@ LANGUAGE sql STABLE AS $$
             count(*) AS partitions,
             sum(h.head_offset - h.log_start + 1 - h.removed_frames)::bigint AS total,
             sum(queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, w.done))::bigint AS pending,
-            min(queen._owed_since(h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, w.done)) AS oldest
+            min(queen._pending_since(h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, w.done)) AS oldest
         FROM queen.partition_head h
         CROSS JOIN LATERAL (
             SELECT greatest(coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'), min(k.committed)), h.log_start - 1) AS done

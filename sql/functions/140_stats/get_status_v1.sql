@@ -62,7 +62,7 @@ BEGIN
                 JOIN queen.log_partitions p ON p.id = c.partition_id
                 JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
                 WHERE c.lease_expires_at > v_now),
-            'deadLetterQueue', queen._status_letters(),
+            'deadLetterQueue', queen._status_dead_letters(),
             'workers', queen._status_workers(),
             'errors', (
                 SELECT json_build_object(

@@ -93,7 +93,7 @@ $$;
 REVOKE ALL ON FUNCTION queen._status_points(timestamptz, timestamptz, uuid[]) FROM PUBLIC;
 
 -- Returns the lifetime and current dead letter counts and the five most frequent errors.
-CREATE OR REPLACE FUNCTION queen._status_letters() RETURNS json
+CREATE OR REPLACE FUNCTION queen._status_dead_letters() RETURNS json
 LANGUAGE sql STABLE AS $$
     WITH letter AS MATERIALIZED (
         SELECT d.partition_id, coalesce(d.error, '') AS error
@@ -116,7 +116,7 @@ LANGUAGE sql STABLE AS $$
             ) e))
     FROM letter d
 $$;
-REVOKE ALL ON FUNCTION queen._status_letters() FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._status_dead_letters() FROM PUBLIC;
 
 -- Returns the servers that flushed metrics in the last two minutes.
 CREATE OR REPLACE FUNCTION queen._status_workers() RETURNS json

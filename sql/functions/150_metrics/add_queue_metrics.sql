@@ -26,7 +26,7 @@ BEGIN
              WHERE e.partition_id IS NULL AND q.tenant_id = e.tenant_id AND q.name = e.queue AND q.deleted_at IS NULL))
         FROM ROWS FROM (jsonb_to_recordset(p_queues) AS (tenant_id uuid, queue text, partition_id uuid)) WITH ORDINALITY e (tenant_id, queue, partition_id, ord)
         ORDER BY e.ord);
-    PERFORM queen._lock_measured(v_ids);
+    PERFORM queen._lock_metrics_queues(v_ids);
     WITH measured AS (
         SELECT i.queue_id,
             sum(e.push_requests) AS push_requests, sum(e.push_messages) AS push_messages, sum(e.pop_messages) AS pop_messages,

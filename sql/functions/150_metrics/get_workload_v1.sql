@@ -32,7 +32,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'bad groupBy', 'groupBy');
     END IF;
     RETURN (
-        WITH mine AS MATERIALIZED (
+        WITH tenant_queue AS MATERIALIZED (
             SELECT q.id, q.name, coalesce(q.namespace, '') AS namespace, coalesce(q.task, '') AS task,
                 coalesce(s.pending_messages, 0) AS pending, coalesce(s.processing_messages, 0) AS processing,
                 coalesce(s.dead_letter_messages, 0) AS dead, coalesce(s.retained_bytes, 0) AS bytes, coalesce(s.child_count, 0) AS partitions,
@@ -47,7 +47,7 @@ BEGIN
         ), measured AS MATERIALIZED (
             SELECT m.*, queen._bucket(m.bucket_time, v_minutes) AS at
             FROM queen.queue_lag_metrics m
-            JOIN mine q ON q.id = m.queue_id
+            JOIN tenant_queue q ON q.id = m.queue_id
             WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to
         ), used AS (
             SELECT m.queue_id,
@@ -60,10 +60,10 @@ BEGIN
         ), member AS MATERIALIZED (
             -- Each queue appears under its grouping key and again in the tenant total.
             SELECT false AS whole, CASE v_group_by WHEN 'namespace' THEN q.namespace WHEN 'task' THEN q.task ELSE q.name END AS key, q.*
-            FROM mine q
+            FROM tenant_queue q
             WHERE (p_namespace IS NULL OR q.namespace = p_namespace) AND (p_task IS NULL OR q.task = p_task) AND (p_queue IS NULL OR q.name = p_queue)
             UNION ALL
-            SELECT true, '', q.* FROM mine q
+            SELECT true, '', q.* FROM tenant_queue q
         ), pushed AS (
             SELECT b.key, coalesce(sum(m.push_message_count), 0) AS messages
             FROM member b
@@ -74,7 +74,7 @@ BEGIN
             LIMIT least(greatest(p_max_rows, 1), 1000)
         ), shown AS MATERIALIZED (
             SELECT b.* FROM member b WHERE b.whole OR b.key IN (SELECT p.key FROM pushed p)
-        ), owed AS (
+        ), backlog AS (
             -- The tenant total exists even if there are no queues.
             SELECT w.whole, w.key, count(b.id) AS queues, min(b.namespace) AS namespace, min(b.task) AS task, json_build_object(
                 'pending', coalesce(sum(b.pending), 0),
@@ -107,7 +107,7 @@ BEGIN
                 'parked', coalesce(json_agg(c.parked ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
                 'avgLagMs', coalesce(json_agg(c.avg_lag ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]'),
                 'maxLagMs', coalesce(json_agg(c.max_lag ORDER BY a.at) FILTER (WHERE a.at IS NOT NULL), '[]')) AS series
-            FROM owed o
+            FROM backlog o
             LEFT JOIN axis a ON true
             LEFT JOIN cell c ON c.whole = o.whole AND c.key = o.key AND c.at = a.at
             GROUP BY 1, 2
@@ -127,7 +127,7 @@ BEGIN
                 'parkedAvg', coalesce(sum(m.parked_count), 0) / v_length,
                 'avgLagMs', sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0),
                 'maxLagMs', max(m.max_lag_ms) FILTER (WHERE m.lag_count > 0)) AS "window"
-            FROM owed o
+            FROM backlog o
             LEFT JOIN shown b USING (whole, key)
             LEFT JOIN measured m ON m.queue_id = b.id
             GROUP BY 1, 2
@@ -143,7 +143,7 @@ BEGIN
                 ELSE json_build_object('key', o.key, 'queues', o.queues, 'window', d."window", 'series', l.series, 'now', o.now) END
                 ORDER BY d.pushed DESC, o.key COLLATE "C") FILTER (WHERE NOT o.whole), '[]'),
             'tenant', (json_agg(json_build_object('queues', o.queues, 'window', d."window", 'series', l.series, 'now', o.now)) FILTER (WHERE o.whole)) -> 0)
-        FROM owed o
+        FROM backlog o
         JOIN line l USING (whole, key)
         JOIN done d USING (whole, key));
 END $$;

@@ -27,7 +27,7 @@ AS $$
            FROM queen.queues q
            WHERE (q.tenant_id = (SELECT queen._current_tenant()) OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
              AND q.deleted_at IS NULL AND p_max_rows > 0) t
-     CROSS JOIN LATERAL queen._group_standing(t.tenant_id, NULL) g
+     CROSS JOIN LATERAL queen._group_lag(t.tenant_id, NULL) g
      GROUP BY g.queue, g.consumer_group
      ORDER BY 3 DESC, 1, 2
      LIMIT greatest(p_max_rows, 0))

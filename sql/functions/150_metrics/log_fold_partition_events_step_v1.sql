@@ -14,26 +14,26 @@ SET jit = off
 AS $$
 DECLARE
     r_out queen.step_row;
-    v_notes uuid[];
+    v_event_ids uuid[];
 BEGIN
     PERFORM queen._require_read_committed();
     IF coalesce(p_max_rows, 0) <= 0 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be positive', 'p_max_rows');
     END IF;
-    v_notes := ARRAY(SELECT e.id FROM queen.partition_events e ORDER BY e.id LIMIT p_max_rows FOR UPDATE SKIP LOCKED);
-    PERFORM queen._lock_measured(ARRAY(SELECT DISTINCT e.queue_id FROM queen.partition_events e WHERE e.id = ANY (v_notes)));
+    v_event_ids := ARRAY(SELECT e.id FROM queen.partition_events e ORDER BY e.id LIMIT p_max_rows FOR UPDATE SKIP LOCKED);
+    PERFORM queen._lock_metrics_queues(ARRAY(SELECT DISTINCT e.queue_id FROM queen.partition_events e WHERE e.id = ANY (v_event_ids)));
     INSERT INTO queen.queue_lag_metrics AS m (bucket_time, queue_id, partitions_created, partitions_deleted)
     SELECT queen._bucket(e.at, 1), e.queue_id, sum(e.created), sum(e.deleted)
     FROM queen.partition_events e
     JOIN queen.queues q ON q.id = e.queue_id
-    WHERE e.id = ANY (v_notes)
+    WHERE e.id = ANY (v_event_ids)
     GROUP BY 1, 2
     ORDER BY 2, 1
     ON CONFLICT (bucket_time, queue_id) DO UPDATE SET
         partitions_created = m.partitions_created + excluded.partitions_created,
         partitions_deleted = m.partitions_deleted + excluded.partitions_deleted;
-    DELETE FROM queen.partition_events e WHERE e.id = ANY (v_notes);
-    r_out.worked := cardinality(v_notes);
+    DELETE FROM queen.partition_events e WHERE e.id = ANY (v_event_ids);
+    r_out.worked := cardinality(v_event_ids);
     r_out.done := r_out.worked < p_max_rows;
     RETURN NEXT r_out;
 END $$;

@@ -4,9 +4,9 @@
  * Bounds:    the rows in the range, one per server and flush.
  */
 CREATE OR REPLACE FUNCTION queen._worker_series(
-    v_from timestamptz,
-    v_to timestamptz,
-    v_minutes integer,
+    p_from timestamptz,
+    p_to timestamptz,
+    p_minutes integer,
     p_hostname text,
     p_worker_id integer
 ) RETURNS json
@@ -20,9 +20,9 @@ LANGUAGE sql STABLE AS $$
         'popRequests', b.pop_requests,
         'ackRequests', b.ack_requests,
         'jobsDone', b.jobs,
-        'pushPerSecond', round(b.pushed / (60.0 * v_minutes), 3),
-        'popPerSecond', round(b.popped / (60.0 * v_minutes), 3),
-        'ackPerSecond', round(b.acked / (60.0 * v_minutes), 3),
+        'pushPerSecond', round(b.pushed / (60.0 * p_minutes), 3),
+        'popPerSecond', round(b.popped / (60.0 * p_minutes), 3),
+        'ackPerSecond', round(b.acked / (60.0 * p_minutes), 3),
         'avgEventLoopLagMs', b.avg_late,
         'maxEventLoopLagMs', b.max_late,
         'avgFreeSlots', b.avg_free,
@@ -39,7 +39,7 @@ LANGUAGE sql STABLE AS $$
         'ackFailed', b.ack_failed,
         'dlqCount', b.dead) ORDER BY b.at DESC), '[]')
     FROM (
-        SELECT queen._bucket(m.bucket_time, v_minutes) AS at, sum(m.push_message_count) AS pushed, sum(m.pop_message_count) AS popped,
+        SELECT queen._bucket(m.bucket_time, p_minutes) AS at, sum(m.push_message_count) AS pushed, sum(m.pop_message_count) AS popped,
             sum(m.ack_message_count) AS acked, sum(m.push_request_count) AS push_requests, sum(m.pop_request_count) AS pop_requests,
             sum(m.ack_request_count) AS ack_requests, sum(m.jobs_done) AS jobs, avg(m.avg_event_loop_lag_ms) AS avg_late,
             max(m.max_event_loop_lag_ms) AS max_late, avg(m.avg_free_slots) AS avg_free, min(m.min_free_slots) AS min_free,
@@ -47,7 +47,7 @@ LANGUAGE sql STABLE AS $$
             max(m.max_lag_ms) AS max_lag, sum(m.lag_count) AS lag_count, sum(m.db_error_count) AS errors,
             sum(m.ack_success_count) AS ack_success, sum(m.ack_failed_count) AS ack_failed, sum(m.dlq_count) AS dead
         FROM queen.worker_metrics m
-        WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to AND (p_hostname IS NULL OR m.hostname = p_hostname) AND (p_worker_id IS NULL OR m.worker_id = p_worker_id)
+        WHERE m.bucket_time >= queen._bucket(p_from, 1) AND m.bucket_time <= p_to AND (p_hostname IS NULL OR m.hostname = p_hostname) AND (p_worker_id IS NULL OR m.worker_id = p_worker_id)
         GROUP BY 1
     ) b
 $$;

@@ -3,7 +3,7 @@
  *
  * Bounds:    the objects of the schema.
  */
-CREATE OR REPLACE FUNCTION queen._functions_sum() RETURNS text
+CREATE OR REPLACE FUNCTION queen._functions_checksum() RETURNS text
 LANGUAGE sql STABLE AS $$
     -- Must match the checksum that db/migrate stores with each release; a test compares the two.
     SELECT md5(coalesce(string_agg(md5(concat_ws('/', p.proname, p.pronargs, p.pronargdefaults, p.prokind,
@@ -12,7 +12,7 @@ LANGUAGE sql STABLE AS $$
     WHERE p.pronamespace = 'queen'::regnamespace
         AND p.prorettype NOT IN ('trigger'::regtype, 'event_trigger'::regtype)
 $$;
-REVOKE ALL ON FUNCTION queen._functions_sum() FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._functions_checksum() FROM PUBLIC;
 
 -- Reports privileges that the queen_* roles are missing, and privileges that no role should have.
 CREATE OR REPLACE FUNCTION queen._doctor_grants() RETURNS SETOF queen.doctor_row
@@ -101,7 +101,7 @@ LANGUAGE sql STABLE AS $$
         'functions in the database are not those that the last migration stored: somebody has changed one by hand',
         'regent migrate up'
     FROM (SELECT s.release, s.catalogue FROM queen.schema_functions s ORDER BY s.release DESC LIMIT 1) f
-    WHERE f.catalogue <> queen._functions_sum()
+    WHERE f.catalogue <> queen._functions_checksum()
     UNION ALL
     SELECT
         'indexes', 'error', i.indexrelid::regclass::text,

@@ -18,7 +18,7 @@ LANGUAGE sql VOLATILE AS $$
     WHERE coalesce(m.at < clock_timestamp() - p_late, true)
     UNION ALL
     SELECT
-        'settler', 'warning', queen._counted(count(*), 'partition'),
+        'settler', 'warning', queen._pluralize(count(*), 'partition'),
         format('not settled, though the oldest of them was last written at %s', queen._utc(min(p.last_write_at))),
         'CALL queen.run_maintenance_v1();'
     FROM queen.log_partitions p
@@ -28,8 +28,8 @@ LANGUAGE sql VOLATILE AS $$
     SELECT
         'clock', 'error', format('database %s', current_database()),
         format('its clock went back: a mark of the settler is %s s ahead of it, and new messages carry that time until the clock is there',
-            ceil(extract(epoch FROM queen._shown_time(m.at) - clock_timestamp()))),
-        format('SELECT pg_sleep(%s);', ceil(extract(epoch FROM queen._shown_time(m.at) - clock_timestamp())))
+            ceil(extract(epoch FROM queen._clamp_time(m.at) - clock_timestamp()))),
+        format('SELECT pg_sleep(%s);', ceil(extract(epoch FROM queen._clamp_time(m.at) - clock_timestamp())))
     FROM mark m
     WHERE m.at > clock_timestamp() + interval '1 second'
     UNION ALL
@@ -51,7 +51,7 @@ LANGUAGE sql VOLATILE AS $$
     UNION ALL
     SELECT
         'maintenance', 'warning', 'deleted queues',
-        format('the rows of %s are still there, the oldest deleted at %s', queen._counted(count(*), 'deleted queue'), queen._utc(min(q.deleted_at))),
+        format('the rows of %s are still there, the oldest deleted at %s', queen._pluralize(count(*), 'deleted queue'), queen._utc(min(q.deleted_at))),
         'CALL queen.run_maintenance_v1();'
     FROM queen.queues q
     WHERE q.deleted_at < clock_timestamp() - 60 * p_late

@@ -3,7 +3,7 @@
  * that has a subscription or a cursor, even one left by a single pop.
  *
  * Isolation: any; one statement.
- * Bounds:    as _group_standing.
+ * Bounds:    as _group_lag.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_group_status_v1(
@@ -34,7 +34,7 @@ SET jit = off AS $$
             min(t.oldest_at) AS oldest_at,
             count(*) FILTER (WHERE t.worker_id IS NOT NULL AND t.lease_expires_at > statement_timestamp()) AS leases,
             sum(t.total_consumed)::bigint AS consumed
-        FROM queen._group_standing(queen._tenant(p_tenant_id), NULL) t
+        FROM queen._group_lag(queen._tenant(p_tenant_id), NULL) t
         GROUP BY t.queue_id, t.consumer_group
     ) s ON s.queue_id = q.id AND s.consumer_group = g.consumer_group
     LEFT JOIN (

@@ -2,7 +2,7 @@
  * Returns the current counts of each partition, as in partition_status, optionally for one queue.
  *
  * Isolation: any; one statement.
- * Bounds:    as _partition_standing.
+ * Bounds:    as _partition_counts.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_partition_status_v1(
@@ -12,7 +12,7 @@ CREATE OR REPLACE FUNCTION queen.list_partition_status_v1(
 LANGUAGE sql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
-    SELECT p.* FROM queen._partition_standing(queen._tenant(p_tenant_id), p_queue) p ORDER BY p.queue, p.partition
+    SELECT p.* FROM queen._partition_counts(queen._tenant(p_tenant_id), p_queue) p ORDER BY p.queue, p.partition
 $$;
 COMMENT ON FUNCTION queen.list_partition_status_v1(text, uuid) IS
 'Returns the current counts of each partition, as in partition_status, optionally for one queue.';

@@ -2,7 +2,7 @@
  * Returns the current counts of each queue, as in queue_status. Rates and retained bytes come from queen.stats.
  *
  * Isolation: any; one statement.
- * Bounds:    as _partition_standing.
+ * Bounds:    as _partition_counts.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_queue_status_v1(
@@ -27,7 +27,7 @@ SET jit = off AS $$
             sum(p.completed)::bigint AS completed, sum(p.dead_letters)::bigint AS dead_letters,
             min(p.oldest_pending_at) AS oldest_pending_at, max(p.newest_message_at) AS newest_message_at,
             sum(p.size_bytes)::bigint AS size_bytes
-        FROM queen._partition_standing(queen._tenant(p_tenant_id), p_queue) p
+        FROM queen._partition_counts(queen._tenant(p_tenant_id), p_queue) p
         GROUP BY p.queue_id
     ) s ON s.queue_id = q.id
     LEFT JOIN queen.stats c ON c.stat_type = 'queue' AND c.stat_key = q.id::text COLLATE "C"

@@ -2,7 +2,7 @@
  * Returns each queue's retention rules and the last day's deletions, as in retention_status.
  *
  * Isolation: any; one statement.
- * Bounds:    as _partition_standing, and the history of one day.
+ * Bounds:    as _partition_counts, and the history of one day.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_retention_status_v1(
@@ -38,7 +38,7 @@ SET jit = off AS $$
         SELECT
             p.queue_id, sum(p.messages)::bigint AS messages, sum(p.size_bytes)::bigint AS size_bytes, min(l.oldest_live_at) AS oldest_at,
             count(*) FILTER (WHERE l.reclaimed_to < l.log_start) AS unreclaimed
-        FROM queen._partition_standing(queen._tenant(p_tenant_id), p_queue) p
+        FROM queen._partition_counts(queen._tenant(p_tenant_id), p_queue) p
         JOIN queen.log_partitions l ON l.id = p.partition_id
         GROUP BY p.queue_id
     ) s ON s.queue_id = q.id

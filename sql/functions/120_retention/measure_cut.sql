@@ -3,7 +3,7 @@
  *
  * Bounds:    the segments in the range.
  */
-CREATE OR REPLACE FUNCTION queen._weigh_cut(
+CREATE OR REPLACE FUNCTION queen._measure_cut(
     p_partition_id uuid,
     p_rule text,
     p_from bigint,
@@ -24,4 +24,4 @@ LANGUAGE sql STABLE AS $$
     ) c
     WHERE s.partition_id = p_partition_id AND s.base_offset >= p_from AND s.base_offset < p_to
 $$;
-REVOKE ALL ON FUNCTION queen._weigh_cut(uuid, text, bigint, bigint) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._measure_cut(uuid, text, bigint, bigint) FROM PUBLIC;

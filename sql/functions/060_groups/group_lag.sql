@@ -6,7 +6,7 @@
  * Bounds:    partitions x groups of the tenant; one segment lookup per unsettled partition and two per lagging
  *            cursor.
  */
-CREATE OR REPLACE FUNCTION queen._group_standing(
+CREATE OR REPLACE FUNCTION queen._group_lag(
     p_tenant_id uuid,
     p_group text
 ) RETURNS TABLE (
@@ -42,11 +42,11 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL (SELECT greatest(g.committed, h.log_start - 1) AS done) d
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
 $$;
-REVOKE ALL ON FUNCTION queen._group_standing(uuid, text) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._group_lag(uuid, text) FROM PUBLIC;
 
 -- Returns the whole seconds since p_at, or 0 if it is NULL or in the future.
 CREATE OR REPLACE FUNCTION queen._age_seconds(p_at timestamptz) RETURNS bigint
 LANGUAGE sql VOLATILE AS $$
-    SELECT coalesce(floor(greatest(extract(epoch FROM clock_timestamp() - queen._shown_time(p_at)), 0)), 0)::bigint
+    SELECT coalesce(floor(greatest(extract(epoch FROM clock_timestamp() - queen._clamp_time(p_at)), 0)), 0)::bigint
 $$;
 REVOKE ALL ON FUNCTION queen._age_seconds(timestamptz) FROM PUBLIC;

@@ -9,7 +9,7 @@
  * Isolation: READ COMMITTED.
  * Bounds:    the given rows.
  */
-CREATE OR REPLACE FUNCTION queen._replay_letters(
+CREATE OR REPLACE FUNCTION queen._replay_dead_letters(
     r_part queen.log_partitions,
     p_queue text,
     p_window integer,
@@ -21,13 +21,13 @@ CREATE OR REPLACE FUNCTION queen._replay_letters(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_held uuid[];
-    v_good uuid[];
+    v_replayable uuid[];
     v_payloads text[];
     v_keys text[];
     v_traces text[];
     v_subs text[];
     r_out queen.replay_row;
-    r_did record;
+    r_pushed record;
 BEGIN
     IF p_skip_locked THEN
         v_held := ARRAY(SELECT d.id FROM queen.log_dlq d WHERE d.id = ANY (p_ids) ORDER BY d.id FOR UPDATE SKIP LOCKED);
@@ -38,13 +38,13 @@ BEGIN
            array_agg(CASE WHEN p_encrypted AND p_sealed_payload IS NOT NULL AND NOT queen._are_envelopes(ARRAY[d.payload])
                           THEN p_sealed_payload ELSE d.payload END ORDER BY u.ord),
            array_agg(d.key ORDER BY u.ord), array_agg(d.trace_id::text ORDER BY u.ord), array_agg(d.producer_sub ORDER BY u.ord)
-    INTO v_good, v_payloads, v_keys, v_traces, v_subs
+    INTO v_replayable, v_payloads, v_keys, v_traces, v_subs
     FROM unnest(p_ids) WITH ORDINALITY u (id, ord)
     JOIN queen.log_dlq d ON d.id = u.id
-    WHERE d.id = ANY (v_held) AND queen._replay_refusal(d.payload, p_encrypted AND p_sealed_payload IS NULL) IS NULL;
+    WHERE d.id = ANY (v_held) AND queen._replay_error(d.payload, p_encrypted AND p_sealed_payload IS NULL) IS NULL;
     SELECT array_agg(s.id) AS ids, array_agg(s.status) AS statuses, array_agg(s.message_id) AS message_ids, array_agg(s.at) AS offsets
-    INTO r_did
-    FROM queen._push_letters(r_part, p_window, v_good, v_payloads, v_keys, v_traces, v_subs) s;
+    INTO r_pushed
+    FROM queen._push_dead_letters(r_part, p_window, v_replayable, v_payloads, v_keys, v_traces, v_subs) s;
 
     -- A loop, because results keep the input order and each outcome is handled differently.
     FOR r_out IN
@@ -55,14 +55,14 @@ BEGIN
                s.at, NULL, NULL
         FROM unnest(p_ids) WITH ORDINALITY u (id, ord)
         LEFT JOIN queen.log_dlq d ON d.id = u.id
-        LEFT JOIN unnest(r_did.ids, r_did.statuses, r_did.message_ids, r_did.offsets) s (id, status, message_id, at) ON s.id = u.id
+        LEFT JOIN unnest(r_pushed.ids, r_pushed.statuses, r_pushed.message_ids, r_pushed.offsets) s (id, status, message_id, at) ON s.id = u.id
         ORDER BY u.ord
     LOOP
         IF r_out.result = 'moved' THEN
             DELETE FROM queen.log_dlq d WHERE d.id = r_out.dlq_id;
         ELSIF r_out.result = 'failed' THEN
             r_out.code := 'QN409';
-            r_out.error := (SELECT queen._replay_refusal(d.payload, p_encrypted AND p_sealed_payload IS NULL) FROM queen.log_dlq d WHERE d.id = r_out.dlq_id);
+            r_out.error := (SELECT queen._replay_error(d.payload, p_encrypted AND p_sealed_payload IS NULL) FROM queen.log_dlq d WHERE d.id = r_out.dlq_id);
         ELSIF r_out.result = 'duplicate' THEN
             r_out.error := 'the partition already has a message with this transactionId; the dead letter is kept';
         ELSIF r_out.result = 'busy' THEN
@@ -71,7 +71,7 @@ BEGIN
         RETURN NEXT r_out;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._replay_letters(queen.log_partitions, text, integer, boolean, uuid[], boolean, text) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._replay_dead_letters(queen.log_partitions, text, integer, boolean, uuid[], boolean, text) FROM PUBLIC;
 
 /*
  * Pushes dead letter payloads through _push_group and returns one result for each.
@@ -79,7 +79,7 @@ REVOKE ALL ON FUNCTION queen._replay_letters(queen.log_partitions, text, integer
  * Isolation: READ COMMITTED.
  * Bounds:    the given rows.
  */
-CREATE OR REPLACE FUNCTION queen._push_letters(
+CREATE OR REPLACE FUNCTION queen._push_dead_letters(
     r_part queen.log_partitions,
     p_window integer,
     p_ids uuid[],
@@ -104,14 +104,14 @@ BEGIN
     FROM unnest(v_rows) r
     CROSS JOIN LATERAL generate_series(0, coalesce(cardinality(r.items), r.frames) - 1) k;
 END $$;
-REVOKE ALL ON FUNCTION queen._push_letters(queen.log_partitions, integer, uuid[], text[], text[], text[], text[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._push_dead_letters(queen.log_partitions, integer, uuid[], text[], text[], text[], text[]) FROM PUBLIC;
 
 /*
  * Returns the reason why a dead letter's payload cannot be pushed to a queue, or NULL if it can.
  *
  * Bounds:    one payload.
  */
-CREATE OR REPLACE FUNCTION queen._replay_refusal(
+CREATE OR REPLACE FUNCTION queen._replay_error(
     p_payload text,
     p_encrypted boolean
 ) RETURNS text
@@ -127,4 +127,4 @@ BEGIN
 EXCEPTION WHEN data_exception THEN
     RETURN 'the stored payload is damaged, it is no JSON';
 END $$;
-REVOKE ALL ON FUNCTION queen._replay_refusal(text, boolean) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._replay_error(text, boolean) FROM PUBLIC;

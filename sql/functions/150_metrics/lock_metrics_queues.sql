@@ -6,9 +6,9 @@
  * Isolation: READ COMMITTED.
  * Bounds:    the given ids.
  */
-CREATE OR REPLACE FUNCTION queen._lock_measured(p_queue_ids uuid[]) RETURNS void
+CREATE OR REPLACE FUNCTION queen._lock_metrics_queues(p_queue_ids uuid[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM FROM queen.queues q WHERE q.id = ANY (p_queue_ids) ORDER BY q.id FOR KEY SHARE;
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_measured(uuid[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._lock_metrics_queues(uuid[]) FROM PUBLIC;

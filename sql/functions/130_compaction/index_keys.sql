@@ -3,12 +3,12 @@
  * now hold a superseded frame or a key's final tombstone. The newest segment is indexed too, although it is never
  * rewritten. Returns NULL if the partition is being compacted or deleted by another session.
  *
- * Locks:     as _hold_compaction, which does not block pushes. Only its holder writes the partition's log_keys and
+ * Locks:     as _try_lock_compaction, which does not block pushes. Only its holder writes the partition's log_keys and
  *            log_dirty rows.
  * Isolation: READ COMMITTED.
  * Bounds:    p_max_frames frames or 16 MiB, in whole segments.
  */
-CREATE OR REPLACE FUNCTION queen._note_keys(
+CREATE OR REPLACE FUNCTION queen._index_keys(
     p_partition_id uuid,
     p_max_frames integer
 ) RETURNS queen.compact_row
@@ -23,7 +23,7 @@ DECLARE
     v_frames bigint := 0;
     v_bytes bigint := 0;
 BEGIN
-    IF NOT queen._hold_compaction(p_partition_id) THEN
+    IF NOT queen._try_lock_compaction(p_partition_id) THEN
         RETURN NULL;
     END IF;
     SELECT * INTO r_at FROM queen.log_compaction c WHERE c.partition_id = p_partition_id;
@@ -98,7 +98,7 @@ BEGIN
     WHERE c.partition_id = p_partition_id;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._note_keys(uuid, integer) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._index_keys(uuid, integer) FROM PUBLIC;
 
 /*
  * Returns a bitmap with one bit per offset of a segment, set for p_offsets, which must be within the segment.
@@ -131,7 +131,7 @@ REVOKE ALL ON FUNCTION queen._offset_bits(bigint[], bigint, bigint) FROM PUBLIC;
  * Isolation: READ COMMITTED.
  * Bounds:    one row.
  */
-CREATE OR REPLACE FUNCTION queen._hold_compaction(p_partition_id uuid) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._try_lock_compaction(p_partition_id uuid) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM FROM queen.log_partitions p WHERE p.id = p_partition_id FOR KEY SHARE SKIP LOCKED;
@@ -145,7 +145,7 @@ BEGIN
     PERFORM FROM queen.log_compaction c WHERE c.partition_id = p_partition_id FOR UPDATE SKIP LOCKED;
     RETURN FOUND;
 END $$;
-REVOKE ALL ON FUNCTION queen._hold_compaction(uuid) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._try_lock_compaction(uuid) FROM PUBLIC;
 
 /*
  * Reports whether a payload deletes its key. Only JSON null does; an empty string, an empty object, the string "null"

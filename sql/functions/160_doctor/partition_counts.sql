@@ -4,7 +4,7 @@
  * Isolation: any; one statement.
  * Bounds:    partitions x groups; five segment lookups per partition; the dead letters.
  */
-CREATE OR REPLACE FUNCTION queen._partition_standing(
+CREATE OR REPLACE FUNCTION queen._partition_counts(
     p_tenant_id uuid,
     p_queue text
 ) RETURNS SETOF queen.partition_status_row
@@ -28,4 +28,4 @@ LANGUAGE sql VOLATILE AS $$
         SELECT CASE WHEN b.pending > 0 THEN queen._oldest_pending_at(h.id, h.log_start, b.next_offset) END AS oldest_at
     ) o
 $$;
-REVOKE ALL ON FUNCTION queen._partition_standing(uuid, text) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._partition_counts(uuid, text) FROM PUBLIC;

@@ -13,7 +13,7 @@
  * Isolation: READ COMMITTED: a later statement must see what committed before the activity was read.
  * Bounds:    one scan of the sessions and of at most a day of clock marks.
  */
-CREATE OR REPLACE FUNCTION queen._watermark(
+CREATE OR REPLACE FUNCTION queen._safe_time(
     p_fallback timestamptz,
     OUT safe_time timestamptz,
     OUT degraded boolean,
@@ -62,4 +62,4 @@ BEGIN
         END;
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._watermark(timestamptz) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._safe_time(timestamptz) FROM PUBLIC;
