@@ -38,7 +38,7 @@ LANGUAGE sql STABLE AS $$
     -- here.
     SELECT
         'grants', 'note', 'roles ' || string_agg(DISTINCT o.rolname, ', '),
-        'they exist in this cluster and may do nothing in this database, which matters only if somebody is to use them here',
+        'the roles exist but have no privileges in this database; ignore this if they are not used here',
         'regent migrate --roles'
     FROM own o
     WHERE NOT o.known
@@ -46,14 +46,14 @@ LANGUAGE sql STABLE AS $$
     UNION ALL
     SELECT
         'grants', 'error', 'role ' || o.rolname,
-        format('it may not call %s of the functions that are its own, such as %s', count(*), min(o.routine::text)),
+        format('the role cannot execute %s of the functions it needs, such as %s', count(*), min(o.routine::text)),
         format(E'GRANT USAGE ON SCHEMA queen TO %1$I;\nGRANT EXECUTE ON ROUTINE %2$s TO %1$I;', o.rolname, string_agg(o.routine::text, ', '))
     FROM own o
     WHERE o.known AND NOT (o.held AND o.enters)
     GROUP BY o.rolname
     UNION ALL
     SELECT
-        'grants', 'error', 'role ' || r.rolname, 'it may not read ' || string_agg(v.view, ', '),
+        'grants', 'error', 'role ' || r.rolname, 'the role cannot read ' || string_agg(v.view, ', '),
         format('GRANT SELECT ON %s TO %I;', string_agg('queen.' || v.view, ', '), r.rolname)
     FROM queen._status_views() v
     JOIN pg_catalog.pg_roles r ON r.rolname = ANY (v.roles)
@@ -62,7 +62,7 @@ LANGUAGE sql STABLE AS $$
     GROUP BY r.rolname
     UNION ALL
     SELECT
-        'grants', 'error', p.oid::regprocedure::text, 'everybody may call it',
+        'grants', 'error', p.oid::regprocedure::text, 'everybody can execute this function',
         format('REVOKE EXECUTE ON ROUTINE %s FROM PUBLIC;', p.oid::regprocedure)
     FROM pg_catalog.pg_proc p
     CROSS JOIN LATERAL pg_catalog.aclexplode(coalesce(p.proacl, pg_catalog.acldefault('f', p.proowner))) a
@@ -74,7 +74,7 @@ LANGUAGE sql STABLE AS $$
     UNION ALL
     SELECT
         'grants', 'error', c.oid::regclass::text,
-        format('%s may change its rows past the functions (%s)', w.grantee, string_agg(a.privilege_type, ', ')),
+        format('%s can modify the table directly (%s)', w.grantee, string_agg(a.privilege_type, ', ')),
         format('REVOKE %s ON TABLE %s FROM %s;', string_agg(a.privilege_type, ', '), c.oid::regclass, w.grantee)
     FROM pg_catalog.pg_class c
     CROSS JOIN LATERAL pg_catalog.aclexplode(c.relacl) a
@@ -84,7 +84,7 @@ LANGUAGE sql STABLE AS $$
     GROUP BY c.oid, w.grantee
     UNION ALL
     SELECT
-        'grants', 'error', 'schema queen', format('%s may create objects in it, which the functions would then use', w.grantee),
+        'grants', 'error', 'schema queen', format('%s may create objects in the schema, which the functions could then use', w.grantee),
         format('REVOKE CREATE ON SCHEMA queen FROM %s;', w.grantee)
     FROM pg_catalog.pg_namespace n
     CROSS JOIN LATERAL pg_catalog.aclexplode(n.nspacl) a
@@ -98,7 +98,7 @@ CREATE OR REPLACE FUNCTION queen._doctor_schema() RETURNS SETOF queen.doctor_row
 LANGUAGE sql STABLE AS $$
     SELECT
         'functions', 'error', format('release %s', f.release),
-        'functions in the database are not those that the last migration stored: somebody has changed one by hand',
+        'a function has been changed by hand since the last migration',
         'regent migrate up'
     FROM (SELECT s.release, s.catalogue FROM queen.schema_functions s ORDER BY s.release DESC LIMIT 1) f
     WHERE f.catalogue <> queen._functions_checksum()

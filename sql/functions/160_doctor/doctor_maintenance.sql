@@ -27,7 +27,7 @@ LANGUAGE sql VOLATILE AS $$
     UNION ALL
     SELECT
         'clock', 'error', format('database %s', current_database()),
-        format('its clock went back: a mark of the settler is %s s ahead of it, and new messages carry that time until the clock is there',
+        format('the clock stepped back: the last clock mark is %s s ahead; new messages use that time meanwhile',
             ceil(extract(epoch FROM queen._clamp_time(m.at) - clock_timestamp()))),
         format('SELECT pg_sleep(%s);', ceil(extract(epoch FROM queen._clamp_time(m.at) - clock_timestamp())))
     FROM mark m
@@ -42,7 +42,7 @@ LANGUAGE sql VOLATILE AS $$
     -- An expired claim has no holder. An active claim is a long run and is not reported.
     SELECT
         CASE l.task WHEN 'stats_refresh' THEN 'reconciler' ELSE 'maintenance' END, 'warning', format('task %s', l.task),
-        format('due since %s, last ended %s%s: no server runs it. The statements do it once', queen._utc(l.next_due_at),
+        format('due since %s, last ended %s%s: no server runs it. The statements run it once', queen._utc(l.next_due_at),
             coalesce('at ' || queen._utc(l.last_end_at), 'never'), ', last holder ' || l.holder),
         format(E'CALL queen.run_maintenance_v1();\nUPDATE queen.maintenance_leases SET next_due_at = clock_timestamp() WHERE task = %L;', l.task)
     FROM queen.maintenance_leases l
@@ -51,7 +51,7 @@ LANGUAGE sql VOLATILE AS $$
     UNION ALL
     SELECT
         'maintenance', 'warning', 'deleted queues',
-        format('the rows of %s are still there, the oldest deleted at %s', queen._pluralize(count(*), 'deleted queue'), queen._utc(min(q.deleted_at))),
+        format('the rows of %s are not reclaimed yet; the oldest was deleted at %s', queen._pluralize(count(*), 'deleted queue'), queen._utc(min(q.deleted_at))),
         'CALL queen.run_maintenance_v1();'
     FROM queen.queues q
     WHERE q.deleted_at < clock_timestamp() - 60 * p_late

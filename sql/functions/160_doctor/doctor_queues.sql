@@ -11,7 +11,7 @@ CREATE OR REPLACE FUNCTION queen._doctor_groups(
 LANGUAGE sql VOLATILE AS $$
     SELECT
         'stuck group', 'warning', format('group %s on queue %s', g.consumer_group, g.queue),
-        format('idle since %s; it keeps %s of %s from being deleted as consumed. If it is gone, delete it; if it only stands still, start it',
+        format('idle since %s; it keeps %s of %s from being deleted as consumed. Restart or delete the group',
             queen._utc(g.active_at), queen._pluralize(g.behind, 'message'), queen._pluralize(g.partitions, 'partition')),
         format('SELECT queen.delete_consumer_group_v1(%L, %L);', g.consumer_group, g.queue)
     FROM (
@@ -50,7 +50,7 @@ CREATE OR REPLACE FUNCTION queen._doctor_retention(
 LANGUAGE sql VOLATILE AS $$
     SELECT
         'retention', 'note', format('queue %s', q.name),
-        'a window or a limit is set, but retentionEnabled is false: nothing is deleted. The statement deletes what is older',
+        'a retention rule is set, but retentionEnabled is false. The statement starts deleting messages',
         format('SELECT queen.configure_queue_v1(%L, ''{"retentionEnabled": true}'', ''merge'');', q.name)
     FROM queen.queues q
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id) AND NOT q.retention_enabled
@@ -58,7 +58,7 @@ LANGUAGE sql VOLATILE AS $$
     UNION ALL
     SELECT
         'retention', 'warning', format('queue %s', q.name),
-        format('messages that should be gone for a while are still in %s, the oldest of %s', queen._pluralize(count(*), 'partition'), queen._utc(min(p.oldest_live_at))),
+        format('expired messages remain in %s, the oldest from %s', queen._pluralize(count(*), 'partition'), queen._utc(min(p.oldest_live_at))),
         'CALL queen.run_maintenance_v1();'
     FROM queen.queues q
     JOIN queen.log_partitions p ON p.queue_id = q.id
@@ -71,7 +71,7 @@ LANGUAGE sql VOLATILE AS $$
     -- Age rules delete only from the start of the log, so a future timestamp blocks all later messages.
     SELECT
         'retention', 'warning', format('queue %s', q.name),
-        format('the first message of %s is from the future, the latest of %s, as a clock that was ahead leaves it: until then nothing behind it goes by age. '
+        format('the first message of %s is from the future (latest: %s), which blocks deletion by age until then. '
             'The statements delete the first segment of each', queen._pluralize(count(*), 'partition'), queen._utc(max(p.oldest_live_at))),
         string_agg(format('SELECT queen.log_retention_step_v1(%L, p_age_before => ''infinity'', p_max_rows => 1);', p.id), E'\n' ORDER BY p.id)
     FROM queen.queues q
@@ -97,7 +97,7 @@ CREATE OR REPLACE FUNCTION queen._doctor_growth(
 LANGUAGE sql VOLATILE AS $$
     SELECT
         'growth', 'warning', format('queue %s', g.name),
-        format('it holds %s, grows by %s a day and nothing bounds it: %s in %s. The statement keeps what fits',
+        format('it holds %s, grows by %s a day and has no limit: %s in %s. The statement sets a retention period',
             pg_size_pretty(g.bytes), pg_size_pretty((g.slope * 86400)::bigint), pg_size_pretty(p_size_bytes), queen._pluralize(g.days::numeric, 'day')),
         format('SELECT queen.configure_queue_v1(%L, ''{"retentionEnabled": true, "retentionSeconds": %s}'', ''merge'');',
             g.name, least(greatest(p_size_bytes / g.slope, 3600), 2147483647)::bigint)
@@ -137,7 +137,7 @@ CREATE OR REPLACE FUNCTION queen._doctor_emptied(
 LANGUAGE sql VOLATILE AS $$
     SELECT
         'compaction', 'note', format('queue %s', q.name),
-        format('%s of %s segments are empty, for compaction leaves their rows: they cost space and slow down reading from the start. Only a rule that deletes old messages takes them away',
+        format('%s of %s segments are empty after compaction; they use space and slow reads until retention deletes them',
             sum(e.emptied), sum(e.segments)),
         format('SELECT queen.configure_queue_v1(%L, ''{"cleanupPolicy": "compact,delete"}'', ''merge'');', q.name)
     FROM queen.queues q

@@ -8,7 +8,7 @@ CREATE OR REPLACE FUNCTION queen._doctor_sessions(p_old interval) RETURNS SETOF 
 LANGUAGE sql VOLATILE AS $$
     SELECT
         'xmin', 'warning', format('session %s', a.pid),
-        format('%s of %s (%s), in a transaction since %s: no dead row that is younger goes, and safeTime stands still',
+        format('%s of %s (%s), in a transaction since %s: it holds back vacuum and safeTime',
             coalesce(a.state, a.backend_type), a.usename, coalesce(nullif(a.application_name, ''), 'no name'), queen._utc(a.xact_start)),
         format('SELECT pg_terminate_backend(%s);', a.pid)
     FROM pg_catalog.pg_stat_activity a
@@ -18,14 +18,14 @@ LANGUAGE sql VOLATILE AS $$
     UNION ALL
     SELECT
         'prepared', 'error', format('transaction %L', x.gid),
-        format('prepared by %s at %s and neither committed nor rolled back: it keeps its locks, no dead row that is younger goes, and safeTime is degraded',
+        format('prepared by %s at %s and neither committed nor rolled back: it holds locks, delays vacuum and degrades safeTime',
             x.owner, queen._utc(x.prepared)),
         format('ROLLBACK PREPARED %L;', x.gid)
     FROM pg_catalog.pg_prepared_xacts x
     WHERE x.database = current_database() AND x.prepared < clock_timestamp() - p_old
     UNION ALL
     SELECT
-        'activity', 'error', format('database %s', current_database()), 'track_activities is off: safeTime cannot see who has written what',
+        'activity', 'error', format('database %s', current_database()), 'track_activities is off: safeTime cannot account for open transactions',
         format('ALTER DATABASE %I SET track_activities = on;', current_database())
     WHERE current_setting('track_activities') = 'off'
     UNION ALL
@@ -54,7 +54,7 @@ CREATE OR REPLACE FUNCTION queen._doctor_slots(p_wal_bytes bigint) RETURNS SETOF
 LANGUAGE sql VOLATILE AS $$
     SELECT
         'xmin', 'warning', format('replication slot %s', s.slot_name),
-        format('nobody reads it, and it holds %s',
+        format('the slot is inactive and retains %s',
             concat_ws(' and ', pg_size_pretty(s.wal) || ' of WAL', CASE WHEN s.xmin IS NOT NULL THEN 'dead rows' END)),
         format('SELECT pg_drop_replication_slot(%L);', s.slot_name)
     FROM (

@@ -5,11 +5,11 @@
  */
 CREATE OR REPLACE FUNCTION queen._doctor_autovacuum() RETURNS SETOF queen.doctor_row
 LANGUAGE sql STABLE AS $$
-    SELECT 'autovacuum', 'error', 'the server', 'autovacuum is off: dead rows of every push and pop stay', E'ALTER SYSTEM SET autovacuum = on;\nSELECT pg_reload_conf();'
+    SELECT 'autovacuum', 'error', 'the server', 'autovacuum is off: dead rows from pushes and pops accumulate', E'ALTER SYSTEM SET autovacuum = on;\nSELECT pg_reload_conf();'
     WHERE current_setting('autovacuum') = 'off'
     UNION ALL
     SELECT
-        'autovacuum', 'error', format('database %s', current_database()), 'track_counts is off: autovacuum does not learn of dead rows',
+        'autovacuum', 'error', format('database %s', current_database()), 'track_counts is off: autovacuum cannot detect dead rows',
         format('ALTER DATABASE %I SET track_counts = on;', current_database())
     WHERE current_setting('track_counts') = 'off'
     UNION ALL
@@ -23,7 +23,7 @@ LANGUAGE sql STABLE AS $$
     UNION ALL
     -- Truncation takes an exclusive lock, which blocks all pushes and pops.
     SELECT
-        'autovacuum', 'warning', c.oid::regclass::text, 'vacuum may truncate this table, and stops all pushes and pops while it does',
+        'autovacuum', 'warning', c.oid::regclass::text, 'vacuum may truncate this table, which blocks all pushes and pops',
         format('ALTER TABLE %s SET (vacuum_truncate = off);', c.oid::regclass)
     FROM pg_catalog.pg_class c
     WHERE c.relnamespace = 'queen'::regnamespace
@@ -53,7 +53,7 @@ LANGUAGE sql STABLE AS $$
     )
     SELECT
         'bloat', 'warning', h.oid::regclass::text,
-        format('%s dead rows beside %s live ones; autovacuum ended last %s', h.dead, h.live, coalesce(queen._utc(h.last_autovacuum), 'never')),
+        format('%s dead rows and %s live rows; last autovacuum: %s', h.dead, h.live, coalesce(queen._utc(h.last_autovacuum), 'never')),
         format('VACUUM %s;', h.oid::regclass)
     FROM heap h
     WHERE h.dead > p_dead_rows + h.live / 2
