@@ -33,9 +33,11 @@ BEGIN
     IF current_setting('transaction_isolation') <> 'read committed' THEN
         PERFORM queen._raise(
             'QN400',
-            format('this function needs READ COMMITTED, the transaction is %s', upper(current_setting('transaction_isolation'))),
+            format('this function needs READ COMMITTED, the transaction is %s',
+                upper(current_setting('transaction_isolation'))),
             'transaction_isolation',
-            'Call it outside of BEGIN ISOLATION LEVEL ..., or with default_transaction_isolation = ''read committed''.');
+            'Call it outside of BEGIN ISOLATION LEVEL ..., or with default_transaction_isolation = '
+            '''read committed''.');
     END IF;
 END $$;
 REVOKE ALL ON FUNCTION queen._require_read_committed() FROM PUBLIC;

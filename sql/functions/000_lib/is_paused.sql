@@ -6,6 +6,7 @@
  */
 CREATE OR REPLACE FUNCTION queen._is_paused(p_key text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
-    SELECT coalesce((SELECT s.value -> 'enabled' = 'true'::jsonb FROM queen.system_state s WHERE s.key = p_key COLLATE "C"), false)
+    SELECT coalesce((SELECT s.value -> 'enabled' = 'true'::jsonb FROM queen.system_state s
+        WHERE s.key = p_key COLLATE "C"), false)
 $$;
 REVOKE ALL ON FUNCTION queen._is_paused(text) FROM PUBLIC;

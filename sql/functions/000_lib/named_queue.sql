@@ -7,7 +7,8 @@
 CREATE OR REPLACE FUNCTION queen._named_queue(
     p_tenant_id uuid,
     p_queue text
-) RETURNS TABLE (id uuid, dedup_window_seconds integer, encryption_enabled boolean, window_buffer integer, delayed_processing integer)
+) RETURNS TABLE (id uuid, dedup_window_seconds integer, encryption_enabled boolean, window_buffer integer,
+delayed_processing integer)
 LANGUAGE sql STABLE AS $$
     SELECT q.id, q.dedup_window_seconds, q.encryption_enabled, q.window_buffer, q.delayed_processing
     FROM queen.queues q

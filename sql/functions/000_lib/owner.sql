@@ -7,7 +7,8 @@
  */
 CREATE OR REPLACE FUNCTION queen._owner(p_partition_id uuid) RETURNS TABLE (queue_id uuid, tenant_id uuid)
 LANGUAGE sql STABLE AS $$
-    SELECT p.queue_id, (SELECT CASE WHEN q.deleted_at IS NULL THEN q.tenant_id END FROM queen.queues q WHERE q.id = p.queue_id)
+    SELECT p.queue_id,
+        (SELECT CASE WHEN q.deleted_at IS NULL THEN q.tenant_id END FROM queen.queues q WHERE q.id = p.queue_id)
     FROM queen.log_partitions p
     WHERE p.id = p_partition_id
     OFFSET 0

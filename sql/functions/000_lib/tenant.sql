@@ -8,7 +8,8 @@ CREATE OR REPLACE FUNCTION queen._current_tenant() RETURNS uuid
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN coalesce(
-        (SELECT t.tenant_id FROM queen.tenant_roles t WHERE t.role = pg_catalog.to_regrole(pg_catalog.quote_ident(session_user))),
+        (SELECT t.tenant_id FROM queen.tenant_roles t
+            WHERE t.role = pg_catalog.to_regrole(pg_catalog.quote_ident(session_user))),
         '00000000-0000-0000-0000-000000000001'::uuid);
 END $$;
 REVOKE ALL ON FUNCTION queen._current_tenant() FROM PUBLIC;
@@ -28,7 +29,8 @@ BEGIN
     END IF;
     IF NOT EXISTS (
         SELECT FROM pg_catalog.pg_roles r
-        WHERE (r.rolname = 'queen_server' OR r.oid = (SELECT n.nspowner FROM pg_catalog.pg_namespace n WHERE n.nspname = 'queen'))
+        WHERE (r.rolname = 'queen_server'
+            OR r.oid = (SELECT n.nspowner FROM pg_catalog.pg_namespace n WHERE n.nspname = 'queen'))
           AND pg_catalog.pg_has_role(session_user, r.oid, 'MEMBER')
     ) THEN
         PERFORM queen._raise('QN403', 'this role may not name a tenant', 'p_tenant_id');
@@ -50,7 +52,8 @@ CREATE OR REPLACE FUNCTION queen._sees_all_tenants() RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT EXISTS (
         SELECT FROM pg_catalog.pg_roles r
-        WHERE (r.rolname = 'queen_server' OR r.oid = (SELECT n.nspowner FROM pg_catalog.pg_namespace n WHERE n.nspname = 'queen'))
+        WHERE (r.rolname = 'queen_server'
+            OR r.oid = (SELECT n.nspowner FROM pg_catalog.pg_namespace n WHERE n.nspname = 'queen'))
           AND pg_catalog.pg_has_role(session_user, r.oid, 'MEMBER'))
 $$;
 REVOKE ALL ON FUNCTION queen._sees_all_tenants() FROM PUBLIC;

@@ -29,8 +29,10 @@ LANGUAGE sql STABLE AS $$
                     min(k.committed) FILTER (WHERE p_group IS NOT NULL OR k.consumer_group <> '__QUEUE_MODE__'),
                     min(k.committed),
                     -1) AS committed,
-                coalesce(sum(CASE WHEN h.removed_frames = 0 THEN greatest(k.batch_end - greatest(k.committed, h.log_start - 1), 0)
-                        ELSE queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, greatest(k.committed, h.log_start - 1))
+                coalesce(sum(CASE
+                    WHEN h.removed_frames = 0 THEN greatest(k.batch_end - greatest(k.committed, h.log_start - 1), 0)
+                        ELSE queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames,
+                            greatest(k.committed, h.log_start - 1))
                              - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, k.batch_end) END)
                     FILTER (WHERE k.lease_expires_at > statement_timestamp()), 0)::bigint AS leased
             FROM queen.log_consumers k
@@ -65,7 +67,8 @@ LANGUAGE sql STABLE AS $$
          WHERE c.last >= p_offset),
         (SELECT s.created_at
          FROM queen.log_segments s
-         WHERE s.partition_id = p_partition_id AND s.base_offset > p_offset AND s.base_offset >= p_log_start AND s.frames > 0
+         WHERE s.partition_id = p_partition_id AND s.base_offset > p_offset AND s.base_offset >= p_log_start
+           AND s.frames > 0
          ORDER BY s.base_offset
          LIMIT 1))
 $$;
@@ -113,10 +116,12 @@ LANGUAGE sql STABLE COST 10000 AS $$
     FROM (
         SELECT CASE WHEN s.offsets IS NULL THEN 0
                     WHEN s.base_offset > p_done THEN s.end_offset - s.base_offset + 1 - s.frames
-                    ELSE s.end_offset - p_done - (SELECT count(*) FROM unnest(s.offsets) o WHERE o > p_done) END AS removed
+                    ELSE s.end_offset - p_done
+                        - (SELECT count(*) FROM unnest(s.offsets) o WHERE o > p_done) END AS removed
         FROM queen.log_segments s
         -- No segment spans more than 1000 offsets.
-        WHERE s.partition_id = p_partition_id AND s.base_offset >= greatest(p_log_start, p_done - 999) AND s.end_offset > p_done
+        WHERE s.partition_id = p_partition_id AND s.base_offset >= greatest(p_log_start, p_done - 999)
+          AND s.end_offset > p_done
         ORDER BY s.base_offset DESC
         LIMIT 10001
     ) x

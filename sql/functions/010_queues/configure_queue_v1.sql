@@ -29,13 +29,15 @@ BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_queue, 'queue');
     IF p_mode NOT IN ('merge', 'replace') THEN
-        PERFORM queen._raise('QN400', format('mode must be "merge" or "replace", got %s', to_json(left(p_mode, 64))), 'mode');
+        PERFORM queen._raise('QN400', format('mode must be "merge" or "replace", got %s', to_json(left(p_mode, 64))),
+            'mode');
     END IF;
     v_columns := queen._parse_options(p_options, coalesce(p_mode = 'replace', false));
     IF NOT coalesce(p_dry_run, false) THEN
         RETURN queen._configure_queue(p_queue, v_tenant, v_columns);
     END IF;
-    v_known := EXISTS (SELECT FROM queen.queues q WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL);
+    v_known := EXISTS (SELECT FROM queen.queues q
+        WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL);
     BEGIN
         v_result := queen._configure_queue(p_queue, v_tenant, v_columns);
         v_result := v_result || jsonb_build_object(
@@ -90,7 +92,8 @@ BEGIN
         END IF;
     END LOOP;
     IF r_queue.id IS NULL THEN
-        PERFORM queen._raise('40001', format('queue %s is being deleted and created at the same time', to_json(p_queue)));
+        PERFORM queen._raise('40001', format('queue %s is being deleted and created at the same time',
+            to_json(p_queue)));
     END IF;
 
     v_encrypted := r_queue.encryption_enabled;
@@ -99,8 +102,10 @@ BEGIN
         PERFORM queen._notify_encrypted(p_tenant_id, p_queue);
     END IF;
     IF NOT r_queue.retention_enabled
-       AND (v_columns ?| ARRAY['retention_seconds', 'completed_retention_seconds', 'retention_bytes', 'retention_messages', 'retention_enabled'])
-       AND greatest(r_queue.retention_seconds, r_queue.completed_retention_seconds, r_queue.retention_bytes, r_queue.retention_messages) > 0 THEN
+       AND (v_columns ?| ARRAY['retention_seconds', 'completed_retention_seconds', 'retention_bytes',
+           'retention_messages', 'retention_enabled'])
+       AND greatest(r_queue.retention_seconds, r_queue.completed_retention_seconds, r_queue.retention_bytes,
+           r_queue.retention_messages) > 0 THEN
         RAISE NOTICE 'retention is not active: retentionSeconds, completedRetentionSeconds, retentionBytes and retentionMessages need retentionEnabled';
     END IF;
     RETURN jsonb_build_object(
@@ -127,6 +132,7 @@ CREATE OR REPLACE FUNCTION queen._notify_encrypted(
     p_queue text
 ) RETURNS void
 LANGUAGE sql VOLATILE AS $$
-    SELECT pg_notify('queen_wake', 'sealed - ' || left(encode(sha256(convert_to(p_tenant_id::text || ' ' || p_queue, 'UTF8')), 'hex'), 16))
+    SELECT pg_notify('queen_wake', 'sealed - '
+        || left(encode(sha256(convert_to(p_tenant_id::text || ' ' || p_queue, 'UTF8')), 'hex'), 16))
 $$;
 REVOKE ALL ON FUNCTION queen._notify_encrypted(uuid, text) FROM PUBLIC;

@@ -55,7 +55,8 @@ BEGIN
                 coalesce(sum(p.dead), 0) AS dead,
                 coalesce(sum(p.segments), 0) AS segments,
                 coalesce(sum(p.bytes), 0) AS bytes,
-                coalesce(json_agg(queen._partition_document(p.row, p.dead) ORDER BY p.name COLLATE "C"), '[]') AS partitions
+                coalesce(json_agg(queen._partition_document(p.row, p.dead) ORDER BY p.name COLLATE "C"),
+                    '[]') AS partitions
             FROM part p
         )
         SELECT json_build_object(

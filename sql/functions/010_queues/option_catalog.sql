@@ -9,12 +9,16 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
             ('size', 'number', 0, 9223372036854775807, NULL, 'a whole number from 0 to 9223372036854775807'),
             -- A long-polling group reports activity well within five minutes. A shorter limit could mistake it for an
             -- idle group.
-            ('idle', 'number', 0, 2147483647, '^(0|[3-9][0-9]{2}|[1-9][0-9]{3,})$', '0 or a whole number of seconds from 300 to 2147483647'),
+            ('idle', 'number', 0, 2147483647, '^(0|[3-9][0-9]{2}|[1-9][0-9]{3,})$',
+                '0 or a whole number of seconds from 300 to 2147483647'),
             ('cap', 'number', 60, 31536000, NULL, 'a whole number from 60 to 31536000'),
             ('bool', 'boolean', NULL, NULL, NULL, 'true or false'),
-            ('label', 'string', NULL, NULL, '^[^\x01-\x1f\x7f]{0,255}$', 'text of at most 255 characters, none of them a control character'),
-            ('policy', 'string', NULL, NULL, '^(delete|compact|compact,delete)$', '"delete", "compact" or "compact,delete"'),
-            ('sink', 'string', NULL, NULL, '^[A-Za-z0-9._-]{0,64}$', 'text of at most 64 letters, digits, dots, underscores or hyphens')
+            ('label', 'string', NULL, NULL, '^[^\x01-\x1f\x7f]{0,255}$',
+                'text of at most 255 characters, none of them a control character'),
+            ('policy', 'string', NULL, NULL, '^(delete|compact|compact,delete)$',
+                '"delete", "compact" or "compact,delete"'),
+            ('sink', 'string', NULL, NULL, '^[A-Za-z0-9._-]{0,64}$',
+                'text of at most 64 letters, digits, dots, underscores or hyphens')
     )
     SELECT
         o.pos, o.key, o.column_name, k.json_type, o.default_value::jsonb,

@@ -112,6 +112,7 @@ CREATE OR REPLACE FUNCTION queen._delete_activity(
 LANGUAGE sql VOLATILE AS $$
     DELETE FROM queen.group_activity a
     WHERE a.ctid = ANY (ARRAY(
-        SELECT x.ctid FROM queen.group_activity x WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group FOR UPDATE SKIP LOCKED))
+        SELECT x.ctid FROM queen.group_activity x WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group
+        FOR UPDATE SKIP LOCKED))
 $$;
 REVOKE ALL ON FUNCTION queen._delete_activity(uuid, text) FROM PUBLIC;

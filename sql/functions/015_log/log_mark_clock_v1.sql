@@ -57,7 +57,8 @@ BEGIN
         WHERE m.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.clock_marks x
             WHERE x.xid = v_none
-              AND x.marked_at >= (SELECT min(n.marked_at) FROM (SELECT t.marked_at FROM queen.clock_marks t ORDER BY t.marked_at DESC LIMIT 10) n)
+              AND x.marked_at >= (SELECT min(n.marked_at)
+                  FROM (SELECT t.marked_at FROM queen.clock_marks t ORDER BY t.marked_at DESC LIMIT 10) n)
             FOR UPDATE SKIP LOCKED));
     END IF;
     INSERT INTO queen.clock_marks (marked_at, xid, by_search) VALUES (v_at, v_none, p_by_search) ON CONFLICT DO NOTHING;

@@ -34,7 +34,8 @@ BEGIN
         SELECT coalesce(sum(s.end_offset - s.base_offset + 1 - s.frames), 0), coalesce(sum(s.orig_bytes - s.bytes), 0)
         INTO v_frames, v_bytes
         FROM queen.log_segments s
-        WHERE s.partition_id = p_partition_id AND s.base_offset >= r_head.log_start AND s.base_offset < r_first.base_offset;
+        WHERE s.partition_id = p_partition_id AND s.base_offset >= r_head.log_start
+          AND s.base_offset < r_first.base_offset;
     END IF;
     UPDATE queen.log_partitions p
     SET log_start = greatest(p.log_start, coalesce(r_first.base_offset, r_head.head_offset + 1)),

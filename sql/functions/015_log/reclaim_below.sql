@@ -34,11 +34,13 @@ BEGIN
          ) x', p_table, p_reclaimed, p_start)
     INTO v_from, v_upto, v_start, v_rows USING p_partition_id, p_max_rows;
     IF v_rows > 0 THEN
-        EXECUTE format('DELETE FROM %s s WHERE s.partition_id = $1 AND s.base_offset >= $2 AND s.base_offset <= $3', p_table)
+        EXECUTE format('DELETE FROM %s s WHERE s.partition_id = $1 AND s.base_offset >= $2 AND s.base_offset <= $3',
+            p_table)
         USING p_partition_id, v_from, v_upto;
         EXECUTE format(
             'UPDATE queen.log_partitions p SET %1$I = greatest(p.%1$I, $2)
-             WHERE p.id = (SELECT l.id FROM queen.log_partitions l WHERE l.id = $1 FOR NO KEY UPDATE SKIP LOCKED)', p_reclaimed)
+             WHERE p.id = (SELECT l.id FROM queen.log_partitions l WHERE l.id = $1 FOR NO KEY UPDATE SKIP LOCKED)',
+                 p_reclaimed)
         USING p_partition_id, CASE WHEN v_rows < p_max_rows THEN v_start ELSE v_upto + 1 END;
     END IF;
     RETURN v_rows;

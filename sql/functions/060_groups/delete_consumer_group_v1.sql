@@ -34,13 +34,15 @@ BEGIN
     v_queue_ids := ARRAY(
         SELECT q.id FROM queen.queues q
         WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue)
-          AND (EXISTS (SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = q.id AND m.consumer_group = p_group)
+          AND (EXISTS (SELECT FROM queen.consumer_groups_metadata m
+              WHERE m.queue_id = q.id AND m.consumer_group = p_group)
             OR EXISTS (
                 SELECT FROM queen.log_partitions p
                 JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = p_group
                 WHERE p.queue_id = q.id))
         ORDER BY q.id);
-    PERFORM pg_advisory_xact_lock(queen._floor_lock(u.id, p_group)), pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
+    PERFORM pg_advisory_xact_lock(queen._floor_lock(u.id, p_group)),
+        pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
     FROM unnest(v_queue_ids) u (id);
     IF v_delete_metadata THEN
         DELETE FROM queen.consumer_groups_metadata m
@@ -65,7 +67,8 @@ BEGIN
     PERFORM queen._delete_activity(u.id, p_group) FROM unnest(v_queue_ids) u (id);
     IF p_queue IS NOT NULL THEN
         RETURN json_build_object(
-            'success', true, 'consumerGroup', p_group, 'queueName', p_queue, 'deletedPartitions', v_count, 'metadataDeleted', v_delete_metadata);
+            'success', true, 'consumerGroup', p_group, 'queueName', p_queue, 'deletedPartitions', v_count,
+            'metadataDeleted', v_delete_metadata);
     END IF;
     RETURN json_build_object(
         'success', true, 'consumerGroup', p_group, 'deletedPartitions', v_count, 'metadataDeleted', v_delete_metadata);

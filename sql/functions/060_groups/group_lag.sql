@@ -23,8 +23,8 @@ CREATE OR REPLACE FUNCTION queen._group_lag(
     oldest_at timestamptz
 )
 LANGUAGE sql STABLE AS $$
-    SELECT q.id, q.name, g.consumer_group, h.id, h.name, g.has_cursor, g.worker_id, g.lease_expires_at, g.total_consumed,
-           queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done),
+    SELECT q.id, q.name, g.consumer_group, h.id, h.name, g.has_cursor, g.worker_id, g.lease_expires_at,
+           g.total_consumed, queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done),
            CASE WHEN h.head_offset > d.done THEN queen._oldest_pending_at(h.id, h.log_start, d.done + 1) END
     FROM queen.queues q
     JOIN queen.partition_head h ON h.queue_id = q.id
@@ -37,7 +37,8 @@ LANGUAGE sql STABLE AS $$
         FROM queen.consumer_groups_metadata m
         WHERE m.queue_id = q.id AND m.partition_name = '' AND m.namespace = '' AND m.task = ''
           AND (p_group IS NULL OR m.consumer_group = p_group)
-          AND NOT EXISTS (SELECT FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = m.consumer_group)
+          AND NOT EXISTS (SELECT FROM queen.log_consumers c
+              WHERE c.partition_id = h.id AND c.consumer_group = m.consumer_group)
     ) g
     CROSS JOIN LATERAL (SELECT greatest(g.committed, h.log_start - 1) AS done) d
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL

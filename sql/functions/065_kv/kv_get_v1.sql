@@ -35,7 +35,8 @@ CREATE OR REPLACE FUNCTION queen._check_kv_name(
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF p_namespace IS NULL OR p_namespace COLLATE "C" !~ '^[a-z0-9][a-z0-9._-]{0,63}$' THEN
-        PERFORM queen._raise('QN400', 'namespace must be 1 to 64 lower-case letters, digits, dots, underscores or hyphens, beginning with a letter or digit', 'namespace');
+        PERFORM queen._raise('QN400', 'namespace must be 1 to 64 lower-case letters, digits, dots, '
+            'underscores or hyphens, beginning with a letter or digit', 'namespace');
     ELSIF p_key IS NULL OR octet_length(p_key) NOT BETWEEN 1 AND 2048 THEN
         PERFORM queen._raise('QN400', 'key must be 1 to 2048 bytes', 'key');
     ELSIF p_key COLLATE "C" ~ '[\x01-\x1f\x7f]' THEN

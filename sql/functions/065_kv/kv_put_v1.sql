@@ -30,9 +30,11 @@ BEGIN
     END IF;
     RETURN QUERY
     INSERT INTO queen.kv AS k (tenant_id, namespace, key, value, expires_at)
-    VALUES (queen._tenant(p_tenant_id), p_namespace, p_key, p_value, clock_timestamp() + make_interval(secs => p_ttl_seconds))
+    VALUES (queen._tenant(p_tenant_id), p_namespace, p_key, p_value,
+        clock_timestamp() + make_interval(secs => p_ttl_seconds))
     ON CONFLICT (tenant_id, namespace, key) DO UPDATE
-    SET value = EXCLUDED.value, version = EXCLUDED.version, expires_at = EXCLUDED.expires_at, updated_at = EXCLUDED.updated_at
+    SET value = EXCLUDED.value, version = EXCLUDED.version, expires_at = EXCLUDED.expires_at,
+        updated_at = EXCLUDED.updated_at
     RETURNING k.namespace, k.key, k.value, k.version, k.expires_at, k.updated_at;
 END $$;
 COMMENT ON FUNCTION queen.kv_put_v1(text, text, jsonb, integer, uuid) IS

@@ -34,7 +34,8 @@ BEGIN
     -- A loop guarantees id order under any plan; a set-based statement can deadlock.
     FOR r IN
         SELECT u.id, bool_or(u.pushed) AS pushed
-        FROM (SELECT i AS id, true AS pushed FROM unnest(v_ids) i UNION ALL SELECT i, false FROM unnest(p_ack_partition_ids) i) u
+        FROM (SELECT i AS id, true AS pushed FROM unnest(v_ids) i UNION ALL SELECT i, false
+            FROM unnest(p_ack_partition_ids) i) u
         GROUP BY u.id
         ORDER BY u.id
     LOOP

@@ -48,8 +48,10 @@ DECLARE
     v_hidden boolean;
 BEGIN
     PERFORM queen._require_read_committed();
-    IF coalesce(cardinality(p_queues), 0) + coalesce(cardinality(p_payloads), 0) + coalesce(cardinality(p_counts), 0) > 0 THEN
-        PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids, NULL, p_nonces, p_sealed);
+    IF coalesce(cardinality(p_queues), 0) + coalesce(cardinality(p_payloads), 0)
+        + coalesce(cardinality(p_counts), 0) > 0 THEN
+        PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
+            NULL, p_nonces, p_sealed);
     END IF;
     IF NOT queen._is_list(p_required_leases) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_required_leases');
@@ -63,18 +65,23 @@ BEGIN
         ARRAY(SELECT u FROM unnest(p_ack_partition_ids) u WHERE queen._owns_partition(v_tenant, u)), v_tenant);
     IF cardinality(p_queues) > 0 THEN
         RETURN QUERY SELECT * FROM queen._transaction_pushes(
-            queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces, false, v_tenant, p_trace_ids,
-                CASE WHEN p_producer_sub IS NOT NULL THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed),
+            queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces, false,
+                v_tenant, p_trace_ids,
+                CASE WHEN p_producer_sub IS NOT NULL
+                    THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed),
             p_counts);
     END IF;
     -- Check ownership after the pushes, so that another tenant's partition and a missing one fail at the same point.
-    SELECT (SELECT coalesce(sum(c), 0) FROM unnest(p_ack_counts[1 : u.ord - 1]) c), u.owned IS NULL INTO v_foreign, v_hidden
-    FROM (SELECT w.id, w.ord, queen._owns_partition(v_tenant, w.id) AS owned FROM unnest(p_ack_partition_ids) WITH ORDINALITY w (id, ord)) u
+    SELECT (SELECT coalesce(sum(c), 0) FROM unnest(p_ack_counts[1 : u.ord - 1]) c), u.owned IS NULL
+    INTO v_foreign, v_hidden
+    FROM (SELECT w.id, w.ord, queen._owns_partition(v_tenant, w.id) AS owned
+        FROM unnest(p_ack_partition_ids) WITH ORDINALITY w (id, ord)) u
     WHERE u.owned IS NOT TRUE
     ORDER BY u.ord
     LIMIT 1;
     IF FOUND THEN
-        PERFORM queen._raise('QN409', CASE WHEN v_hidden THEN 'QTXN: consumer not found' ELSE 'QTXN: partition not owned by tenant' END, format('p_ack_transaction_ids[%s]', v_foreign));
+        PERFORM queen._raise('QN409', CASE WHEN v_hidden THEN 'QTXN: consumer not found'
+            ELSE 'QTXN: partition not owned by tenant' END, format('p_ack_transaction_ids[%s]', v_foreign));
     END IF;
     RETURN QUERY SELECT * FROM queen._transaction_acks(p_ack_partition_ids, p_ack_groups, p_ack_lease_ids, p_ack_counts,
         p_ack_transaction_ids, p_ack_statuses, p_ack_errors, p_required_leases, p_require_lease);
@@ -83,5 +90,6 @@ COMMENT ON FUNCTION queen.log_transaction_v1(text[], text[], integer[], text[], 
     integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text) IS
 'Atomically pushes and acknowledges messages across any queues, partitions and groups. Arguments are grouped as in '
 'log_push_v1 and log_ack_v1. Returns one row per push or ack item. If it raises an error, nothing has changed.';
-REVOKE ALL ON FUNCTION queen.log_transaction_v1(text[], text[], integer[], text[], text[], uuid[], text[], text[], integer[], text[], text[], text[],
+REVOKE ALL ON FUNCTION queen.log_transaction_v1(text[], text[], integer[], text[], text[], uuid[], text[], text[],
+    integer[], text[], text[], text[],
     text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text) FROM PUBLIC;

@@ -45,12 +45,14 @@ BEGIN
         v_lease := nullif(r_grp.lease, '');
         IF v_lease IS NULL AND v_named THEN
             v_lease := coalesce(
-                (SELECT c.worker_id FROM queen.log_consumers c WHERE c.partition_id = r_grp.id AND c.consumer_group = r_grp.grp),
+                (SELECT c.worker_id FROM queen.log_consumers c
+                    WHERE c.partition_id = r_grp.id AND c.consumer_group = r_grp.grp),
                 CASE WHEN cardinality(v_required) = 1 THEN v_required[1] END);
         END IF;
         FOR r_ack IN
             SELECT * FROM queen._ack_group(r_grp.id, r_grp.grp, v_lease, p_ids[r_grp.start + 1 : r_grp.upto],
-                p_statuses[r_grp.start + 1 : r_grp.upto], p_errors[r_grp.start + 1 : r_grp.upto], p_require_lease, false) a
+                p_statuses[r_grp.start + 1 : r_grp.upto], p_errors[r_grp.start + 1 : r_grp.upto],
+                p_require_lease, false) a
             ORDER BY a.item
         LOOP
             r_out.item := r_grp.start + r_ack.item;
@@ -67,4 +69,5 @@ BEGIN
     END LOOP;
     PERFORM queen._touch_lanes(p_partition_ids, p_groups);
 END $$;
-REVOKE ALL ON FUNCTION queen._transaction_acks(uuid[], text[], text[], integer[], text[], text[], text[], text[], boolean) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._transaction_acks(uuid[], text[], text[], integer[], text[], text[], text[], text[],
+    boolean) FROM PUBLIC;

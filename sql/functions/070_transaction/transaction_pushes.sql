@@ -23,7 +23,8 @@ BEGIN
     FROM unnest(p_rows) r
     CROSS JOIN LATERAL unnest(r.items, r.item_offsets) u (item, off)
     WHERE r.status = 'duplicate'
-      AND (u.off >= (SELECT min(q.base_offset) FROM unnest(p_rows) q WHERE q.grp = r.grp AND q.status = 'queued')) IS NOT TRUE
+      AND (u.off >= (SELECT min(q.base_offset) FROM unnest(p_rows) q
+          WHERE q.grp = r.grp AND q.status = 'queued')) IS NOT TRUE
     ORDER BY 1
     LIMIT 1;
     IF FOUND THEN

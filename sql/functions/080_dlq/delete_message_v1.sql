@@ -18,7 +18,8 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
     PERFORM queen._require_read_committed();
-    RETURN queen._delete_dead_letters(ARRAY(SELECT x FROM queen._dead_letter_ids(p_partition_id, p_transaction_id, v_tenant) x));
+    RETURN queen._delete_dead_letters(ARRAY(SELECT x
+        FROM queen._dead_letter_ids(p_partition_id, p_transaction_id, v_tenant) x));
 END $$;
 COMMENT ON FUNCTION queen.delete_message_v1(uuid, text, uuid) IS
 'Deletes a message''s dead letters for all groups and returns the count. The message itself stays in the log.';

@@ -42,7 +42,8 @@ BEGIN
     ELSIF NOT p_dry_run THEN
         PERFORM queen._require_push_unpaused();
     END IF;
-    SELECT array_agg(x.id ORDER BY x.failed_at, x.id), array_agg(x.partition_id ORDER BY x.failed_at, x.id), array_agg(x.failed_at ORDER BY x.failed_at, x.id)
+    SELECT array_agg(x.id ORDER BY x.failed_at, x.id), array_agg(x.partition_id ORDER BY x.failed_at, x.id),
+        array_agg(x.failed_at ORDER BY x.failed_at, x.id)
     INTO v_ids, v_partition_ids, v_times
     FROM (
         SELECT c.*, row_number() OVER w AS ord, sum(octet_length(c.payload)) OVER w AS total
@@ -52,8 +53,10 @@ BEGIN
             WHERE (p_queue IS NULL OR d.queue = p_queue COLLATE "C")
               AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
               AND (p_partition IS NULL OR d.partition = p_partition COLLATE "C")
-              AND d.failed_at >= coalesce(greatest(p_from, p_after_failed_at), '-infinity') AND d.failed_at < coalesce(p_to, 'infinity')
-              AND (p_after_failed_at IS NULL OR (d.failed_at, d.id) > (p_after_failed_at, coalesce(p_after_id, '00000000-0000-0000-0000-000000000000')))
+              AND d.failed_at >= coalesce(greatest(p_from, p_after_failed_at), '-infinity')
+              AND d.failed_at < coalesce(p_to, 'infinity')
+              AND (p_after_failed_at IS NULL OR (d.failed_at, d.id)
+                  > (p_after_failed_at, coalesce(p_after_id, '00000000-0000-0000-0000-000000000000')))
               AND (p_error IS NULL OR strpos(d.error, p_error COLLATE "C") > 0)
             ORDER BY d.failed_at, d.id
             LIMIT least(p_max_rows, 1000)
@@ -68,12 +71,14 @@ BEGIN
     FOR v_partition_id IN SELECT DISTINCT u.id FROM unnest(v_partition_ids) u (id) ORDER BY 1
     LOOP
         v_rows := v_rows || ARRAY(SELECT r FROM queen._redrive_partition(v_partition_id,
-            ARRAY(SELECT u.id FROM unnest(v_ids, v_partition_ids) WITH ORDINALITY u (id, partition_id, ord) WHERE u.partition_id = v_partition_id ORDER BY u.ord), p_dry_run) r);
+            ARRAY(SELECT u.id FROM unnest(v_ids, v_partition_ids) WITH ORDINALITY u (id, partition_id, ord)
+                WHERE u.partition_id = v_partition_id ORDER BY u.ord), p_dry_run) r);
     END LOOP;
     -- Return failed_at as selected above even if the row has since been deleted, because the caller continues from
     -- it.
     RETURN QUERY
-    SELECT u.id, r.result, r.queue, r.partition, r.consumer_group, r.transaction_id, u.at, r.message_id, r."offset", r.code, r.error
+    SELECT u.id, r.result, r.queue, r.partition, r.consumer_group, r.transaction_id, u.at, r.message_id, r."offset",
+        r.code, r.error
     FROM unnest(v_ids, v_times) WITH ORDINALITY u (id, at, ord) JOIN unnest(v_rows) r ON r.dlq_id = u.id ORDER BY u.ord;
 END $$;
 COMMENT ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer,
@@ -82,7 +87,8 @@ COMMENT ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timesta
 'continue, pass the last row''s failed_at and dlq_id as p_after_failed_at and p_after_id until no rows are returned. '
 'Set p_to to the start time of the run, so that messages that fail again are not moved again. p_dry_run only reports '
 'what would move.';
-REVOKE ALL ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer, timestamptz, uuid, boolean, uuid) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer,
+    timestamptz, uuid, boolean, uuid) FROM PUBLIC;
 
 /*
  * Replays the dead letters of one partition, or predicts the results in a dry run.
@@ -107,14 +113,17 @@ BEGIN
     IF r_part.id IS NOT NULL THEN
         SELECT q.* INTO r_queue FROM queen.queues q WHERE q.id = r_part.queue_id AND q.deleted_at IS NULL;
         IF FOUND THEN
-            RETURN QUERY SELECT * FROM queen._replay_dead_letters(r_part, r_queue.name, r_queue.dedup_window_seconds, r_queue.encryption_enabled, p_ids, true);
+            RETURN QUERY SELECT * FROM queen._replay_dead_letters(r_part, r_queue.name, r_queue.dedup_window_seconds,
+                r_queue.encryption_enabled, p_ids, true);
             RETURN;
         END IF;
     END IF;
     RETURN QUERY
-    SELECT u.id, v.result, coalesce(d.queue, ''), coalesce(d.partition, ''), coalesce(d.consumer_group, ''), coalesce(d.transaction_id, ''),
-           coalesce(d.failed_at, 'epoch'), NULL::uuid, NULL::bigint, CASE WHEN v.result = 'failed' THEN 'QN409' END,
-           CASE v.result WHEN 'failed' THEN d.replay_error WHEN 'busy' THEN 'another session holds the partition; try again' END
+    SELECT u.id, v.result, coalesce(d.queue, ''), coalesce(d.partition, ''), coalesce(d.consumer_group, ''),
+           coalesce(d.transaction_id, ''), coalesce(d.failed_at, 'epoch'), NULL::uuid, NULL::bigint,
+           CASE WHEN v.result = 'failed' THEN 'QN409' END,
+           CASE v.result WHEN 'failed' THEN d.replay_error
+               WHEN 'busy' THEN 'another session holds the partition; try again' END
     FROM unnest(p_ids) WITH ORDINALITY u (id, ord)
     LEFT JOIN (
         SELECT l.id, q.name AS queue, p.name AS partition, l.consumer_group, l.transaction_id, l.failed_at,
@@ -124,7 +133,8 @@ BEGIN
         JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
     ) d ON d.id = u.id
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN d.id IS NULL THEN 'gone' WHEN NOT p_dry_run THEN 'busy' WHEN d.replay_error IS NOT NULL THEN 'failed' ELSE 'movable' END AS result
+        SELECT CASE WHEN d.id IS NULL THEN 'gone' WHEN NOT p_dry_run THEN 'busy'
+            WHEN d.replay_error IS NOT NULL THEN 'failed' ELSE 'movable' END AS result
     ) v
     ORDER BY u.ord;
 END $$;

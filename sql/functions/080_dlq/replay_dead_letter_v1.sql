@@ -42,7 +42,8 @@ BEGIN
         SELECT p.* INTO r_part FROM queen.log_partitions p WHERE p.id = r_to.partition_id FOR NO KEY UPDATE;
     END IF;
     IF r_part.id IS NOT NULL THEN
-        RETURN QUERY SELECT * FROM queen._replay_dead_letters(r_part, r_to.queue, r_to.win, r_to.encrypted, ARRAY[p_id], false, p_sealed_payload);
+        RETURN QUERY SELECT * FROM queen._replay_dead_letters(r_part, r_to.queue, r_to.win, r_to.encrypted, ARRAY[p_id],
+            false, p_sealed_payload);
         RETURN;
     ELSIF r_from.id IS NOT NULL AND (p_queue IS NOT NULL OR p_partition IS NOT NULL) THEN
         PERFORM queen._raise('40001', 'the destination was removed meanwhile; retry the call');
@@ -120,7 +121,8 @@ CREATE OR REPLACE FUNCTION queen._add_partition(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    INSERT INTO queen.log_partitions (queue_id, name) VALUES (p_queue_id, p_name) ON CONFLICT (queue_id, name) DO NOTHING;
+    INSERT INTO queen.log_partitions (queue_id, name) VALUES (p_queue_id, p_name)
+    ON CONFLICT (queue_id, name) DO NOTHING;
 EXCEPTION WHEN foreign_key_violation THEN
     PERFORM queen._raise('40001', 'the queue was deleted meanwhile; retry the call');
 END $$;

@@ -22,9 +22,11 @@ DECLARE
     v_id uuid;
 BEGIN
     PERFORM queen._require_read_committed();
-    SELECT x INTO v_id FROM queen._dead_letter_ids(p_partition_id, p_transaction_id, v_tenant) WITH ORDINALITY u (x, ord) ORDER BY u.ord LIMIT 1;
+    SELECT x INTO v_id FROM queen._dead_letter_ids(p_partition_id, p_transaction_id, v_tenant)
+        WITH ORDINALITY u (x, ord) ORDER BY u.ord LIMIT 1;
     IF v_id IS NOT NULL THEN
-        RETURN QUERY SELECT r.* FROM queen.replay_dead_letter_v1(v_id, p_tenant_id => v_tenant) r WHERE r.result <> 'gone';
+        RETURN QUERY SELECT r.* FROM queen.replay_dead_letter_v1(v_id, p_tenant_id => v_tenant) r
+            WHERE r.result <> 'gone';
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.retry_message_v1(uuid, text, uuid) IS

@@ -28,7 +28,8 @@ BEGIN
     WHERE h.base_offset >= p_log_start
       AND array_position(h.hashes, v_hash) IS NOT NULL
       AND queen._frame_position(s, h.base_offset + array_position(h.hashes, v_hash) - 1) IS NOT NULL
-      AND queen._stored_id_matches(p_partition_id, h.base_offset, array_position(h.hashes, v_hash) - 1, p_transaction_id);
+      AND queen._stored_id_matches(p_partition_id, h.base_offset, array_position(h.hashes, v_hash) - 1,
+          p_transaction_id);
     IF v_at IS NOT NULL THEN
         RETURN v_at;
     END IF;
@@ -38,7 +39,8 @@ BEGIN
             SELECT s.base_offset, s.end_offset, s.id_base, s.transaction_ids, s.offsets
             FROM queen.log_segments s
             WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start
-              AND NOT EXISTS (SELECT FROM queen.log_txns t WHERE t.partition_id = s.partition_id AND t.base_offset = s.base_offset)
+              AND NOT EXISTS (SELECT FROM queen.log_txns t
+                  WHERE t.partition_id = s.partition_id AND t.base_offset = s.base_offset)
             ORDER BY s.base_offset DESC
             LIMIT 5000
         ) s
@@ -53,7 +55,8 @@ BEGIN
                                    AND left(p_transaction_id, 31) = left(s.id_base::text, 31) COLLATE "C"
                               THEN ('x' || lpad(right(p_transaction_id, 5), 8, '0'))::bit(32)::integer END AS n) k
             WHERE k.n <= s.end_offset - s.base_offset
-              AND s.transaction_ids[CASE WHEN s.offsets IS NULL THEN k.n + 1 ELSE array_position(s.offsets, s.base_offset + k.n) END] IS NULL
+              AND s.transaction_ids[CASE WHEN s.offsets IS NULL THEN k.n + 1
+                  ELSE array_position(s.offsets, s.base_offset + k.n) END] IS NULL
         ) f);
 END $$;
 REVOKE ALL ON FUNCTION queen._find_message(uuid, bigint, text) FROM PUBLIC;

@@ -21,18 +21,21 @@ DECLARE
     v_at bigint;
 BEGIN
     SELECT p.* INTO r_part FROM queen.log_partitions p WHERE p.id = p_partition_id;
-    SELECT q.* INTO r_queue FROM queen.queues q WHERE q.id = r_part.queue_id AND q.tenant_id = v_tenant AND q.deleted_at IS NULL;
+    SELECT q.* INTO r_queue FROM queen.queues q
+    WHERE q.id = r_part.queue_id AND q.tenant_id = v_tenant AND q.deleted_at IS NULL;
     IF r_queue.id IS NULL THEN
         RETURN;
     END IF;
     v_at := queen._find_message(r_part.id, r_part.log_start, p_transaction_id);
     SELECT m.* INTO r_out FROM queen._message_at(r_queue, r_part.id, r_part.name, v_at) m;
     IF r_out.id IS NULL THEN
-        SELECT d.message_id, d.transaction_id, 0, r_part.id, r_queue.name, r_part.name, coalesce(r_queue.namespace, ''), coalesce(r_queue.task, ''),
-               'dead_letter', 'completed', 0, 0, d.trace_id::text, d.producer_sub, d."offset", d."offset", d.failed_at, NULL, d.payload, d.error, d.retry_count, false, 'null', 'null'
+        SELECT d.message_id, d.transaction_id, 0, r_part.id, r_queue.name, r_part.name, coalesce(r_queue.namespace, ''),
+               coalesce(r_queue.task, ''), 'dead_letter', 'completed', 0, 0, d.trace_id::text, d.producer_sub,
+               d."offset", d."offset", d.failed_at, NULL, d.payload, d.error, d.retry_count, false, 'null', 'null'
         INTO r_out
         FROM queen.log_dlq d
-        WHERE d.id = (SELECT u.x FROM queen._dead_letter_ids(p_partition_id, p_transaction_id, v_tenant) WITH ORDINALITY u (x, ord) ORDER BY u.ord LIMIT 1);
+        WHERE d.id = (SELECT u.x FROM queen._dead_letter_ids(p_partition_id, p_transaction_id, v_tenant)
+            WITH ORDINALITY u (x, ord) ORDER BY u.ord LIMIT 1);
         IF NOT FOUND THEN
             RETURN;
         END IF;

@@ -51,7 +51,8 @@ COMMENT ON FUNCTION queen.list_messages_v1(text, text, text, text, text, timesta
 'Returns messages, newest first, filtered by queue, partition, namespace, task, status and time. The default range is '
 'the last hour. The status is dead_letter if the message has a dead letter, otherwise its state for consumers without '
 'a group.';
-REVOKE ALL ON FUNCTION queen.list_messages_v1(text, text, text, text, text, timestamptz, timestamptz, integer, integer, uuid) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen.list_messages_v1(text, text, text, text, text, timestamptz, timestamptz, integer, integer,
+    uuid) FROM PUBLIC;
 
 /*
  * Returns the most recently written partitions that match the filters.
@@ -103,12 +104,14 @@ DECLARE
     v_leased bigint;
 BEGIN
     SELECT * INTO r_head FROM queen.partition_head h WHERE h.id = p_partition_id;
-    SELECT * INTO r_cur FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND c.consumer_group = '__QUEUE_MODE__';
+    SELECT * INTO r_cur FROM queen.log_consumers c
+    WHERE c.partition_id = p_partition_id AND c.consumer_group = '__QUEUE_MODE__';
     v_leased := CASE WHEN r_cur.lease_expires_at > statement_timestamp() THEN r_cur.batch_end END;
     v_low := CASE WHEN r_head.oldest_live_at >= p_from THEN r_head.log_start
                   ELSE queen._first_base_since(p_partition_id, r_head.log_start, r_head.head_offset, p_from) END;
     v_high := CASE WHEN r_head.head_stamp < p_to THEN r_head.head_offset
-                   ELSE coalesce(queen._first_base_since(p_partition_id, r_head.log_start, r_head.head_offset, p_to) - 1, r_head.head_offset) END;
+                   ELSE coalesce(queen._first_base_since(p_partition_id, r_head.log_start, r_head.head_offset, p_to)
+                       - 1, r_head.head_offset) END;
     IF v_low IS NULL THEN
         RETURN; -- no message is recent enough, and greatest would ignore the NULL
     END IF;
@@ -132,11 +135,13 @@ BEGIN
     SELECT o.at, s.created_at
     FROM (
         SELECT l.base_offset, l.end_offset, l.created_at, l.offsets FROM queen.log_segments l
-        WHERE l.partition_id = p_partition_id AND l.base_offset BETWEEN greatest(r_head.log_start, v_low - 1000) AND v_high
+        WHERE l.partition_id = p_partition_id
+          AND l.base_offset BETWEEN greatest(r_head.log_start, v_low - 1000) AND v_high
         ORDER BY l.base_offset DESC
     ) s
     CROSS JOIN LATERAL (
-        SELECT g AS at FROM generate_series(least(s.end_offset, v_high), greatest(s.base_offset, v_low), -1) g WHERE s.offsets IS NULL
+        SELECT g AS at FROM generate_series(least(s.end_offset, v_high), greatest(s.base_offset, v_low), -1) g
+        WHERE s.offsets IS NULL
         UNION ALL
         SELECT u FROM unnest(s.offsets) u WHERE u BETWEEN v_low AND v_high
     ) o

@@ -25,7 +25,8 @@ BEGIN
                 'queue_name', (x.t).queue_name,
                 'partition_name', (x.t).partition_name,
                 'message_payload', NULL)) ORDER BY x.created_at, (x.t).id), '[]'),
-            'total', (SELECT count(*) FROM queen.message_trace_names n WHERE n.tenant_id = v_tenant AND n.trace_name = p_trace_name COLLATE "C"),
+            'total', (SELECT count(*) FROM queen.message_trace_names n
+                WHERE n.tenant_id = v_tenant AND n.trace_name = p_trace_name COLLATE "C"),
             'pagination', json_build_object('limit', v_limit, 'offset', p_offset))
         FROM (
             SELECT t, n.created_at

@@ -14,7 +14,8 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
     RETURN (
-        SELECT json_build_object('traces', coalesce(json_agg(queen._trace_document(x.t, '{}') ORDER BY (x.t).created_at, (x.t).id), '[]'))
+        SELECT json_build_object('traces', coalesce(json_agg(queen._trace_document(x.t, '{}')
+            ORDER BY (x.t).created_at, (x.t).id), '[]'))
         FROM (
             SELECT t FROM queen.message_traces t
             WHERE t.partition_id = p_partition_id

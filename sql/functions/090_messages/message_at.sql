@@ -12,7 +12,8 @@ CREATE OR REPLACE FUNCTION queen._message_at(
 ) RETURNS SETOF queen.message_row
 LANGUAGE sql STABLE AS $$
     SELECT
-        f.id, coalesce(f.txn, f.id::text), hashtextextended(coalesce(f.txn, f.id::text) COLLATE "C", queen._id_seed(p_partition_id)),
+        f.id, coalesce(f.txn, f.id::text),
+        hashtextextended(coalesce(f.txn, f.id::text) COLLATE "C", queen._id_seed(p_partition_id)),
         p_partition_id, r_queue.name, p_partition, coalesce(r_queue.namespace, ''), coalesce(r_queue.task, ''),
         CASE WHEN d.id IS NOT NULL THEN 'dead_letter' ELSE c.queue_status END,
         c.queue_status, c.consumed_by, c.total_groups,
@@ -29,23 +30,27 @@ LANGUAGE sql STABLE AS $$
             LIMIT 1
         ) s
         CROSS JOIN LATERAL (
-            SELECT CASE WHEN s.offsets IS NULL THEN (p_offset - s.base_offset + 1)::integer ELSE array_position(s.offsets, p_offset) END AS pos
+            SELECT CASE WHEN s.offsets IS NULL THEN (p_offset - s.base_offset + 1)::integer
+                ELSE array_position(s.offsets, p_offset) END AS pos
         ) p
         WHERE s.end_offset >= p_offset AND p.pos IS NOT NULL
     ) f
     CROSS JOIN LATERAL (
         SELECT
-            CASE WHEN bool_or(k.committed >= p_offset) FILTER (WHERE k.consumer_group = '__QUEUE_MODE__') THEN 'completed'
+            CASE WHEN bool_or(k.committed >= p_offset) FILTER (WHERE k.consumer_group = '__QUEUE_MODE__')
+                THEN 'completed'
                  WHEN bool_or(k.leased) FILTER (WHERE k.consumer_group = '__QUEUE_MODE__') THEN 'processing'
                  ELSE 'pending' END AS queue_status,
-            (count(*) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__' AND k.committed >= p_offset))::integer AS consumed_by,
+            (count(*) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'
+                AND k.committed >= p_offset))::integer AS consumed_by,
             (count(*) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'))::integer AS total_groups,
             coalesce(bool_or(k.consumer_group = '__QUEUE_MODE__'), false) AS has_queue_mode,
             coalesce(max(k.lease_expires_at) FILTER (WHERE k.leased AND k.consumer_group = '__QUEUE_MODE__'),
                      max(k.lease_expires_at) FILTER (WHERE k.leased)) AS lease_expires_at
         FROM (
             SELECT l.consumer_group, l.committed, l.lease_expires_at,
-                   coalesce(p_offset > l.committed AND p_offset <= l.batch_end AND l.lease_expires_at > statement_timestamp(), false) AS leased
+                   coalesce(p_offset > l.committed AND p_offset <= l.batch_end
+                       AND l.lease_expires_at > statement_timestamp(), false) AS leased
             FROM queen.log_consumers l
             WHERE l.partition_id = p_partition_id
         ) k

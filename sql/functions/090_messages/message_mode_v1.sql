@@ -14,7 +14,8 @@ LANGUAGE sql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
     SELECT coalesce(bool_or(c.consumer_group = '__QUEUE_MODE__'), false),
            count(DISTINCT c.consumer_group) FILTER (WHERE c.consumer_group <> '__QUEUE_MODE__')
-    FROM queen._matching_partitions(queen._tenant(p_tenant_id), p_queue, p_partition, p_namespace, p_task, '-infinity') l
+    FROM queen._matching_partitions(queen._tenant(p_tenant_id), p_queue, p_partition, p_namespace,
+        p_task, '-infinity') l
     JOIN queen.log_consumers c ON c.partition_id = l.id
 $$;
 COMMENT ON FUNCTION queen.message_mode_v1(text, text, text, text, uuid) IS

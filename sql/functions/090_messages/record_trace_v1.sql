@@ -31,7 +31,8 @@ BEGIN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'traceNames');
     ELSIF cardinality(v_names) > 100 THEN
         PERFORM queen._raise('QN400', 'a trace has at most 100 names', 'traceNames');
-    ELSIF v_tenant <> '00000000-0000-0000-0000-000000000001' AND NOT queen._owns_partition(v_tenant, p_partition_id) THEN
+    ELSIF v_tenant <> '00000000-0000-0000-0000-000000000001'
+        AND NOT queen._owns_partition(v_tenant, p_partition_id) THEN
         PERFORM queen._raise('QN404', 'Message not found');
     END IF;
     PERFORM queen._check_items(ARRAY[p_transaction_id], NULL);
@@ -40,8 +41,10 @@ BEGIN
     FOREACH v_name IN ARRAY v_names LOOP
         PERFORM queen._check_name(v_name, 'traceNames');
     END LOOP;
-    INSERT INTO queen.message_traces (tenant_id, partition_id, transaction_id, queue_name, partition_name, consumer_group, event_type, data, worker_id)
-    SELECT v_tenant, p_partition_id, p_transaction_id, l.queue, l.partition, coalesce(p_consumer_group, '__QUEUE_MODE__'), coalesce(p_event_type, 'info'),
+    INSERT INTO queen.message_traces (tenant_id, partition_id, transaction_id, queue_name, partition_name,
+        consumer_group, event_type, data, worker_id)
+    SELECT v_tenant, p_partition_id, p_transaction_id, l.queue, l.partition,
+           coalesce(p_consumer_group, '__QUEUE_MODE__'), coalesce(p_event_type, 'info'),
            p_data::text, 'seg-rust'
     FROM (VALUES (1)) one
     LEFT JOIN LATERAL (
@@ -50,7 +53,8 @@ BEGIN
         WHERE p.id = p_partition_id AND q.tenant_id = v_tenant
     ) l ON true
     RETURNING id, created_at INTO v_id, v_at;
-    INSERT INTO queen.message_trace_names (trace_id, tenant_id, trace_name, created_at) SELECT v_id, v_tenant, n, v_at FROM unnest(v_names) n;
+    INSERT INTO queen.message_trace_names (trace_id, tenant_id, trace_name, created_at) SELECT v_id, v_tenant, n, v_at
+    FROM unnest(v_names) n;
     RETURN v_id;
 END $$;
 COMMENT ON FUNCTION queen.record_trace_v1(uuid, text, json, text, text, text[], uuid) IS

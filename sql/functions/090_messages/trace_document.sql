@@ -10,7 +10,8 @@ LANGUAGE sql STABLE AS $$
         'consumer_group', r_trace.consumer_group,
         'worker_id', r_trace.worker_id,
         'created_at', queen._utc_ms(r_trace.created_at),
-        'trace_names', coalesce((SELECT jsonb_agg(n.trace_name ORDER BY n.trace_name) FROM queen.message_trace_names n WHERE n.trace_id = r_trace.id), '[]')),
+        'trace_names', coalesce((SELECT jsonb_agg(n.trace_name ORDER BY n.trace_name) FROM queen.message_trace_names n
+            WHERE n.trace_id = r_trace.id), '[]')),
         r_trace.data)
 $$;
 REVOKE ALL ON FUNCTION queen._trace_document(queen.message_traces, jsonb) FROM PUBLIC;

@@ -42,7 +42,8 @@ BEGIN
         FROM queen.queues q
         LEFT JOIN queen.partition_head h ON h.queue_id = q.id AND h.name = p_partitions[v_i]
         WHERE q.tenant_id = queen._tenant(p_tenant_id) AND q.name = p_queues[v_i] AND q.deleted_at IS NULL;
-        r_out := queen._fetch_bounds(v_i - 1, r_head.queue_id IS NOT NULL, r_head.log_start, r_head.head_offset, p_offsets[v_i]);
+        r_out := queen._fetch_bounds(v_i - 1, r_head.queue_id IS NOT NULL, r_head.log_start, r_head.head_offset,
+            p_offsets[v_i]);
         RETURN NEXT r_out;
         CONTINUE WHEN r_out.error IS NOT NULL OR r_out.high_watermark = p_offsets[v_i];
         v_max := least(greatest(coalesce(p_max_bytes[v_i], 1048576), 1), 8388608);
@@ -52,7 +53,8 @@ BEGIN
             SELECT s.* FROM queen.log_segments s
             WHERE s.partition_id = r_head.id AND s.base_offset >= coalesce((
                 SELECT c.base_offset FROM queen.log_segments c
-                WHERE c.partition_id = r_head.id AND c.base_offset >= r_head.log_start AND c.base_offset <= p_offsets[v_i]
+                WHERE c.partition_id = r_head.id AND c.base_offset >= r_head.log_start
+                  AND c.base_offset <= p_offsets[v_i]
                 ORDER BY c.base_offset DESC LIMIT 1), p_offsets[v_i])
               AND s.frames > 0
             ORDER BY s.base_offset
@@ -131,9 +133,11 @@ DECLARE
 BEGIN
     IF v_entries > 1024 THEN
         PERFORM queen._raise('QN400', 'at most 1024 entries are allowed', 'entries');
-    ELSIF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_offsets) AND queen._is_list(p_max_bytes)) THEN
+    ELSIF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_offsets)
+        AND queen._is_list(p_max_bytes)) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'entries');
-    ELSIF coalesce(cardinality(p_partitions), 0) <> v_entries OR coalesce(cardinality(p_offsets), 0) <> v_entries OR cardinality(p_max_bytes) <> v_entries THEN
+    ELSIF coalesce(cardinality(p_partitions), 0) <> v_entries OR coalesce(cardinality(p_offsets), 0) <> v_entries
+        OR cardinality(p_max_bytes) <> v_entries THEN
         PERFORM queen._raise('QN400', 'every array must have one element an entry', 'entries');
     END IF;
     FOR r_entry IN

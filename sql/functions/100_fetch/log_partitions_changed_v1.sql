@@ -68,9 +68,10 @@ BEGIN
         v_after := r_cursor.name;
         IF p_sinces[v_i] IS NULL THEN
             RETURN QUERY
-            SELECT v_i - 1, r_out.safe_time, r_out.safe_time_degraded, r_out.safe_time_held_by, h.name, h.head_offset, h.log_start,
-                   h.last_write_at,
-                   CASE WHEN row_number() OVER () = v_limit THEN queen._changed_cursor('n', v_queue_id, v_next_safe, NULL, h.name) END,
+            SELECT v_i - 1, r_out.safe_time, r_out.safe_time_degraded, r_out.safe_time_held_by, h.name,
+                   h.head_offset, h.log_start, h.last_write_at,
+                   CASE WHEN row_number() OVER () = v_limit
+                       THEN queen._changed_cursor('n', v_queue_id, v_next_safe, NULL, h.name) END,
                    NULL::text
             FROM (
                 SELECT p.name, p.head_offset, p.log_start, p.last_write_at FROM queen.partition_head p
@@ -85,9 +86,10 @@ BEGIN
             v_after := NULL;
         END IF;
         RETURN QUERY
-        SELECT v_i - 1, r_out.safe_time, r_out.safe_time_degraded, r_out.safe_time_held_by, h.name, h.head_offset, h.log_start,
-               h.last_write_at,
-               CASE WHEN row_number() OVER () = v_limit THEN queen._changed_cursor('t', v_queue_id, v_next_safe, h.last_write_at, h.name) END,
+        SELECT v_i - 1, r_out.safe_time, r_out.safe_time_degraded, r_out.safe_time_held_by, h.name,
+               h.head_offset, h.log_start, h.last_write_at,
+               CASE WHEN row_number() OVER () = v_limit
+                   THEN queen._changed_cursor('t', v_queue_id, v_next_safe, h.last_write_at, h.name) END,
                NULL::text
         FROM (
             SELECT p.name, p.head_offset, p.log_start, p.last_write_at
@@ -128,9 +130,11 @@ DECLARE
 BEGIN
     IF v_entries > 64 THEN
         PERFORM queen._raise('QN400', 'at most 64 entries are allowed', 'entries');
-    ELSIF NOT (queen._is_list(p_queues) AND queen._is_list(p_sinces) AND queen._is_list(p_afters) AND queen._is_list(p_limits)) THEN
+    ELSIF NOT (queen._is_list(p_queues) AND queen._is_list(p_sinces) AND queen._is_list(p_afters)
+        AND queen._is_list(p_limits)) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'entries');
-    ELSIF cardinality(p_sinces) <> v_entries OR cardinality(p_afters) <> v_entries OR cardinality(p_limits) <> v_entries THEN
+    ELSIF cardinality(p_sinces) <> v_entries OR cardinality(p_afters) <> v_entries
+        OR cardinality(p_limits) <> v_entries THEN
         PERFORM queen._raise('QN400', 'every array must have one element an entry', 'entries');
     END IF;
     FOREACH v_queue IN ARRAY coalesce(p_queues, '{}')

@@ -20,7 +20,8 @@ DECLARE
     r_out queen.changed_partition;
     v_rows integer := 0;
 BEGIN
-    FOR r_row IN SELECT * FROM queen.log_partitions_changed_v1(ARRAY[p_queue], ARRAY[p_since], ARRAY[p_after], ARRAY[p_limit])
+    FOR r_row IN SELECT *
+        FROM queen.log_partitions_changed_v1(ARRAY[p_queue], ARRAY[p_since], ARRAY[p_after], ARRAY[p_limit])
     LOOP
         IF r_row.error = 'BAD_CURSOR' THEN
             PERFORM queen._raise('QN400', 'p_after is no cursor of this queue and mode', 'p_after');

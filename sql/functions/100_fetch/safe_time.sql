@@ -55,10 +55,13 @@ BEGIN
     safe_time := greatest(safe_time, 'epoch'::timestamptz);
     IF safe_time < v_bound THEN
         held_by := CASE
-            WHEN r_prepared.n > 0 THEN format('%s prepared transactions, the oldest since %s', r_prepared.n, queen._utc(r_prepared.since))
-            WHEN r_oldest.hidden THEN 'sessions whose activity the owner of the functions may not see (pg_read_all_stats)'
+            WHEN r_prepared.n > 0
+                THEN format('%s prepared transactions, the oldest since %s', r_prepared.n, queen._utc(r_prepared.since))
+            WHEN r_oldest.hidden
+                THEN 'sessions whose activity the owner of the functions may not see (pg_read_all_stats)'
             WHEN degraded THEN 'transactions of the primary'
-            ELSE format('session %s, %s, in a transaction since %s', r_oldest.pid, r_oldest.state, queen._utc(r_oldest.xact_start))
+            ELSE format('session %s, %s, in a transaction since %s', r_oldest.pid, r_oldest.state,
+                queen._utc(r_oldest.xact_start))
         END;
     END IF;
 END $$;

@@ -41,13 +41,16 @@ BEGIN
     ELSIF p_from IS NULL OR p_to IS NULL OR p_from < 0 OR p_to <= p_from THEN
         PERFORM queen._raise('QN400', 'p_to must be above p_from', 'p_to');
     END IF;
-    INSERT INTO queen.spool_files (spool_id, file, position) VALUES (p_spool_id, p_file, 0) ON CONFLICT (spool_id, file) DO NOTHING;
-    SELECT f.position INTO r_out.position FROM queen.spool_files f WHERE f.spool_id = p_spool_id AND f.file = p_file FOR UPDATE;
+    INSERT INTO queen.spool_files (spool_id, file, position) VALUES (p_spool_id, p_file, 0)
+    ON CONFLICT (spool_id, file) DO NOTHING;
+    SELECT f.position INTO r_out.position FROM queen.spool_files f
+    WHERE f.spool_id = p_spool_id AND f.file = p_file FOR UPDATE;
     r_out.replayed := r_out.position IS NOT DISTINCT FROM p_from;
     r_out.groups := '{}';
     r_out.frames := '{}';
     IF r_out.replayed THEN
-        FOREACH r_row IN ARRAY coalesce(queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys,
+        FOREACH r_row IN ARRAY coalesce(queen._push(p_queues, p_partitions, p_counts, p_payloads,
+            p_transaction_ids, p_keys,
             NULL, false, queen._tenant(p_tenant_id), NULL, p_producer_subs, p_sealed), '{}')
         LOOP
             IF r_row.status = 'failed' THEN
@@ -60,7 +63,8 @@ BEGIN
                 r_out.frames[v_at] := r_out.frames[v_at] + r_row.frames;
             END IF;
         END LOOP;
-        UPDATE queen.spool_files SET position = p_to, updated_at = clock_timestamp() WHERE spool_id = p_spool_id AND file = p_file;
+        UPDATE queen.spool_files SET position = p_to, updated_at = clock_timestamp()
+            WHERE spool_id = p_spool_id AND file = p_file;
         r_out.position := p_to;
     END IF;
     RETURN NEXT r_out;
@@ -68,4 +72,5 @@ END $$;
 COMMENT ON FUNCTION queen.log_replay_spool_v1(uuid, bigint, bigint, bigint, text[], text[], integer[], text[], text[],
     text[], uuid, boolean[], text[]) IS
 'Stores part of a server''s spool file exactly once, by recording the file position in the same transaction.';
-REVOKE ALL ON FUNCTION queen.log_replay_spool_v1(uuid, bigint, bigint, bigint, text[], text[], integer[], text[], text[], text[], uuid, boolean[], text[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen.log_replay_spool_v1(uuid, bigint, bigint, bigint, text[], text[], integer[], text[],
+    text[], text[], uuid, boolean[], text[]) FROM PUBLIC;

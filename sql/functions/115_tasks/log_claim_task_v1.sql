@@ -31,7 +31,8 @@ BEGIN
     END IF;
     RETURN QUERY
     UPDATE queen.maintenance_leases l
-    SET lease_until = clock_timestamp() + queen._task_lease_ms(l.period_ms, coalesce(p_renews, false)) * interval '1 ms',
+    SET lease_until = clock_timestamp()
+        + queen._task_lease_ms(l.period_ms, coalesce(p_renews, false)) * interval '1 ms',
         holder = p_holder,
         fence = l.fence + 1,
         last_start_at = clock_timestamp()

@@ -17,7 +17,8 @@ BEGIN
     RETURN coalesce((
         SELECT x.base_offset
         FROM (
-            SELECT s.base_offset, s.created_at, row_number() OVER (ORDER BY s.base_offset) AS n FROM queen.log_segments s
+            SELECT s.base_offset, s.created_at, row_number() OVER (ORDER BY s.base_offset) AS n
+            FROM queen.log_segments s
             WHERE s.partition_id = p_partition_id AND s.base_offset >= p_from
             ORDER BY s.base_offset LIMIT p_max_rows + 1
         ) x

@@ -57,23 +57,28 @@ BEGIN
                 'holdBefore', queen._utc_ms(r_rules.hold_before),
                 'hold', nullif(r_rules.hold, '')),
             'wouldDelete', (
-                SELECT coalesce(json_agg(json_build_object('rule', g.rule, 'partitions', g.partitions, 'segments', g.segments,
-                    'messages', g.messages, 'unread', g.unread, 'bytes', g.bytes) ORDER BY g.rule), '[]')
+                SELECT coalesce(json_agg(json_build_object('rule', g.rule, 'partitions', g.partitions,
+                    'segments', g.segments, 'messages', g.messages, 'unread', g.unread, 'bytes', g.bytes)
+                        ORDER BY g.rule), '[]')
                 FROM (
-                    SELECT c.rule, count(*) AS partitions, sum(c.segments) AS segments, sum(c.frames) AS messages, sum(c.unread) AS unread, sum(c.bytes) AS bytes
+                    SELECT c.rule, count(*) AS partitions, sum(c.segments) AS segments, sum(c.frames) AS messages,
+                        sum(c.unread) AS unread, sum(c.bytes) AS bytes
                     FROM cut c GROUP BY c.rule
                 ) g),
             'totals', (
-                SELECT json_build_object('partitions', count(DISTINCT c.id), 'segments', coalesce(sum(c.segments), 0), 'messages', coalesce(sum(c.frames), 0),
-                    'unread', coalesce(sum(c.unread), 0), 'bytes', coalesce(sum(c.bytes), 0))
+                SELECT json_build_object('partitions', count(DISTINCT c.id), 'segments', coalesce(sum(c.segments), 0),
+                    'messages', coalesce(sum(c.frames), 0), 'unread', coalesce(sum(c.unread), 0),
+                    'bytes', coalesce(sum(c.bytes), 0))
                 FROM cut c),
             'hashes', (SELECT json_build_object('partitions', h.partitions, 'rows', h.rows) FROM hash h),
             'partitions', (
-                SELECT coalesce(json_agg(json_build_object('partition', c.name, 'partitionId', c.id, 'rule', c.rule, 'firstOffset', c.first_offset,
-                    'lastOffset', c.boundary - 1, 'segments', c.segments, 'messages', c.frames, 'unread', c.unread, 'bytes', c.bytes)
+                SELECT coalesce(json_agg(json_build_object('partition', c.name, 'partitionId', c.id, 'rule', c.rule,
+                    'firstOffset', c.first_offset, 'lastOffset', c.boundary - 1, 'segments', c.segments,
+                    'messages', c.frames, 'unread', c.unread, 'bytes', c.bytes)
                     ORDER BY c.name COLLATE "C", c.first_offset), '[]')
                 FROM (SELECT * FROM cut LIMIT 1000) c),
-            'complete', (SELECT count(*) FROM due) <= v_parts AND NOT (SELECT coalesce(bool_or(c.clipped), false) FROM cut c)
+            'complete', (SELECT count(*) FROM due) <= v_parts
+                AND NOT (SELECT coalesce(bool_or(c.clipped), false) FROM cut c)
                 AND NOT (SELECT h.clipped FROM hash h)));
 END $$;
 COMMENT ON FUNCTION queen.get_retention_preview_v1(text, integer, integer, uuid) IS
@@ -99,18 +104,21 @@ DECLARE
     v_clipped boolean;
 BEGIN
     FOR r_cut IN
-        SELECT * FROM queen._retention_cut(p_partition_id, r_rules.age_before, r_rules.completed_before, r_rules.max_bytes, r_rules.max_messages,
-            r_rules.idle_groups, r_rules.idle_before, p_max_rows, 'retention', true)
+        SELECT * FROM queen._retention_cut(p_partition_id, r_rules.age_before, r_rules.completed_before,
+            r_rules.max_bytes, r_rules.max_messages, r_rules.idle_groups, r_rules.idle_before, p_max_rows,
+            'retention', true)
     LOOP
         RETURN NEXT r_cut;
         v_from := r_cut.boundary;
     END LOOP;
     IF r_rules.evict_before IS NOT NULL THEN
-        SELECT * INTO r_cut FROM queen._retention_cut(p_partition_id, r_rules.evict_before, NULL, NULL, NULL, NULL, NULL, p_max_rows,
+        SELECT * INTO r_cut
+        FROM queen._retention_cut(p_partition_id, r_rules.evict_before, NULL, NULL, NULL, NULL, NULL, p_max_rows,
             'max_wait_time_eviction', true);
         IF r_cut.boundary > coalesce(v_from, -1) THEN
             v_clipped := r_cut.clipped;
-            r_cut := queen._measure_cut(p_partition_id, 'max_wait_time_eviction', coalesce(v_from, r_cut.first_offset), r_cut.boundary);
+            r_cut := queen._measure_cut(p_partition_id, 'max_wait_time_eviction', coalesce(v_from, r_cut.first_offset),
+                r_cut.boundary);
             r_cut.clipped := v_clipped;
             RETURN NEXT r_cut;
         END IF;

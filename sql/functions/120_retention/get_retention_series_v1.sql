@@ -29,12 +29,15 @@ BEGIN
     END IF;
     RETURN (
         WITH event AS MATERIALIZED (
-            SELECT h.retention_type AS rule, h.messages_deleted AS messages, h.unread_deleted AS unread, h.bytes_deleted AS bytes, h.rows_deleted AS rows,
+            SELECT h.retention_type AS rule, h.messages_deleted AS messages, h.unread_deleted AS unread,
+                   h.bytes_deleted AS bytes, h.rows_deleted AS rows,
                    queen._bucket(h.executed_at, v_minutes) AS bucket, h.queue_id,
-                   CASE p_group_by WHEN 'namespace' THEN q.namespace WHEN 'task' THEN q.task WHEN 'queue' THEN q.name END AS key
+                   CASE p_group_by WHEN 'namespace' THEN q.namespace WHEN 'task' THEN q.task
+                       WHEN 'queue' THEN q.name END AS key
             FROM queen.retention_history h
             LEFT JOIN queen.queues q ON q.id = h.queue_id
-            WHERE h.executed_at >= v_from AND h.executed_at <= v_to AND h.tenant_id = v_tenant AND h.retention_type NOT LIKE '\_\_%'
+            WHERE h.executed_at >= v_from AND h.executed_at <= v_to AND h.tenant_id = v_tenant
+              AND h.retention_type NOT LIKE '\_\_%'
               AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
         )
         SELECT json_build_object(
@@ -43,11 +46,13 @@ BEGIN
             'series', (
                 SELECT coalesce(json_agg(queen._retention_sums(to_jsonb(g)) ORDER BY g.at), '[]')
                 FROM (
-                    SELECT e.bucket AS at, to_char(e.bucket AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') AS bucket, s.*
+                    SELECT e.bucket AS at,
+                        to_char(e.bucket AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') AS bucket, s.*
                     FROM (SELECT DISTINCT x.bucket FROM event x) e
                     CROSS JOIN LATERAL (
                         SELECT jsonb_object_agg(r.rule, r.sums) AS by_rule, sum(r.n) AS n
-                        FROM (SELECT x.rule, count(*) AS n, queen._rule_sums(sum(x.messages), sum(x.unread), sum(x.bytes), sum(x.rows)) AS sums
+                        FROM (SELECT x.rule, count(*) AS n,
+                            queen._rule_sums(sum(x.messages), sum(x.unread), sum(x.bytes), sum(x.rows)) AS sums
                               FROM event x WHERE x.bucket = e.bucket GROUP BY x.rule) r
                     ) s
                 ) g),
@@ -55,17 +60,21 @@ BEGIN
                 SELECT queen._retention_sums(to_jsonb(s))
                 FROM (
                     SELECT jsonb_object_agg(r.rule, r.sums) AS by_rule, sum(r.n) AS n
-                    FROM (SELECT x.rule, count(*) AS n, queen._rule_sums(sum(x.messages), sum(x.unread), sum(x.bytes), sum(x.rows)) AS sums
+                    FROM (SELECT x.rule, count(*) AS n,
+                        queen._rule_sums(sum(x.messages), sum(x.unread), sum(x.bytes), sum(x.rows)) AS sums
                           FROM event x GROUP BY x.rule) r
                 ) s),
             'rows', (
-                SELECT coalesce(json_agg(queen._retention_sums(to_jsonb(g)) ORDER BY g.total DESC, g.key COLLATE "C"), '[]')
+                SELECT coalesce(json_agg(queen._retention_sums(to_jsonb(g)) ORDER BY g.total DESC, g.key COLLATE "C"),
+                    '[]')
                 FROM (
                     SELECT k.key, k.queues, k.total, s.*
-                    FROM (SELECT coalesce(x.key, '') AS key, count(DISTINCT x.queue_id) AS queues, sum(x.messages) AS total FROM event x GROUP BY 1) k
+                    FROM (SELECT coalesce(x.key, '') AS key, count(DISTINCT x.queue_id) AS queues,
+                        sum(x.messages) AS total FROM event x GROUP BY 1) k
                     CROSS JOIN LATERAL (
                         SELECT jsonb_object_agg(r.rule, r.sums) AS by_rule, sum(r.n) AS n
-                        FROM (SELECT x.rule, count(*) AS n, queen._rule_sums(sum(x.messages), sum(x.unread), sum(x.bytes), sum(x.rows)) AS sums
+                        FROM (SELECT x.rule, count(*) AS n,
+                            queen._rule_sums(sum(x.messages), sum(x.unread), sum(x.bytes), sum(x.rows)) AS sums
                               FROM event x WHERE coalesce(x.key, '') = k.key GROUP BY x.rule) r
                     ) s
                     WHERE p_group_by IS NOT NULL
@@ -92,12 +101,14 @@ REVOKE ALL ON FUNCTION queen._rule_sums(numeric, numeric, numeric, numeric) FROM
 -- present.
 CREATE OR REPLACE FUNCTION queen._retention_sums(p_sums jsonb) RETURNS jsonb
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT jsonb_strip_nulls(jsonb_build_object('bucket', p_sums -> 'bucket', 'key', p_sums -> 'key', 'queues', p_sums -> 'queues'))
+    SELECT jsonb_strip_nulls(jsonb_build_object('bucket', p_sums -> 'bucket', 'key', p_sums -> 'key',
+        'queues', p_sums -> 'queues'))
         || jsonb_build_object(
             'retentionMsgs', coalesce((p_sums #> '{by_rule,retention,messages}')::bigint, 0),
             'completedRetentionMsgs', coalesce((p_sums #> '{by_rule,completed_retention,messages}')::bigint, 0),
             'evictionMsgs', coalesce((p_sums #> '{by_rule,max_wait_time_eviction,messages}')::bigint, 0),
-            'totalMsgs', coalesce((SELECT sum((r.value -> 'messages')::bigint) FROM jsonb_each(nullif(p_sums -> 'by_rule', 'null')) r), 0),
+            'totalMsgs', coalesce((SELECT sum((r.value -> 'messages')::bigint)
+                FROM jsonb_each(nullif(p_sums -> 'by_rule', 'null')) r), 0),
             'eventCount', coalesce((nullif(p_sums -> 'n', 'null'))::bigint, 0),
             'rules', coalesce(nullif(p_sums -> 'by_rule', 'null'), '{}'))
 $$;

@@ -31,7 +31,8 @@ BEGIN
     INTO hash_rows, frames, boundary
     FROM (
         SELECT t.base_offset, t.end_offset FROM queen.log_txns t
-        WHERE t.partition_id = p_partition_id AND t.base_offset >= p_from AND (v_young IS NULL OR t.base_offset < v_young)
+        WHERE t.partition_id = p_partition_id AND t.base_offset >= p_from
+          AND (v_young IS NULL OR t.base_offset < v_young)
         ORDER BY t.base_offset LIMIT p_max_rows
     ) x;
     SELECT t.created_at INTO first_at FROM queen.log_txns t

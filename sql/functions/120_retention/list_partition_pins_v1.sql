@@ -17,13 +17,15 @@ SET jit = off AS $$
         SELECT q.id, q.name,
             q.retention_enabled AND q.completed_retention_seconds > 0 AND q.cleanup_policy LIKE '%delete%' AS completes,
             CASE WHEN q.group_idle_seconds > 0
-                 THEN queen._idle_groups(q.id, clock_timestamp() - make_interval(secs => q.group_idle_seconds), clock_timestamp())
+                 THEN queen._idle_groups(q.id, clock_timestamp() - make_interval(secs => q.group_idle_seconds),
+                     clock_timestamp())
                  ELSE '{}' END AS idle
         FROM queen.queues q
         WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL
           AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
     )
-    SELECT q.name, h.name, c.consumer_group, greatest(c.committed + 1, h.log_start), queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done),
+    SELECT q.name, h.name, c.consumer_group, greatest(c.committed + 1, h.log_start),
+        queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done),
         queen._oldest_pending_at(h.id, h.log_start, d.done + 1), a.last_active_at,
         CASE WHEN c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp() THEN c.lease_expires_at END,
         q.completes, h.id, q.id
@@ -31,7 +33,8 @@ SET jit = off AS $$
     JOIN queen.partition_head h ON h.queue_id = q.id
     CROSS JOIN LATERAL (
         SELECT l.*, coalesce(
-            min(l.committed) FILTER (WHERE l.consumer_group <> ALL (q.idle)) OVER (), min(l.committed) OVER ()) AS slowest,
+            min(l.committed) FILTER (WHERE l.consumer_group <> ALL (q.idle)) OVER (),
+            min(l.committed) OVER ()) AS slowest,
             bool_and(l.consumer_group = ANY (q.idle)) OVER () AS all_idle
         FROM queen.log_consumers l WHERE l.partition_id = h.id
     ) c

@@ -45,9 +45,11 @@ BEGIN
     END IF;
     FOREACH v_id IN ARRAY coalesce(v_ids, '{}')
     LOOP
-        v_held := ARRAY(SELECT c.consumer_group FROM queen.log_consumers c WHERE c.partition_id = v_id FOR UPDATE SKIP LOCKED);
+        v_held := ARRAY(SELECT c.consumer_group FROM queen.log_consumers c WHERE c.partition_id = v_id
+            FOR UPDATE SKIP LOCKED);
         IF queen._is_abandoned(v_id, v_before, v_now)
-           AND NOT EXISTS (SELECT FROM queen.log_consumers c WHERE c.partition_id = v_id AND c.consumer_group <> ALL (v_held)) THEN
+           AND NOT EXISTS (SELECT FROM queen.log_consumers c
+               WHERE c.partition_id = v_id AND c.consumer_group <> ALL (v_held)) THEN
             INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type)
             SELECT q.tenant_id, q.id, v_id, '__partition_deleted__'
             FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE p.id = v_id;

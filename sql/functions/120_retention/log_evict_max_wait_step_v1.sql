@@ -22,7 +22,8 @@ SET lock_timeout = '5s'
 AS $$
 BEGIN
     PERFORM queen._require_whole_server();
-    RETURN NEXT queen._retention_step(p_partition_id, p_before, NULL, NULL, NULL, NULL, NULL, p_max_rows, 'max_wait_time_eviction');
+    RETURN NEXT queen._retention_step(p_partition_id, p_before, NULL, NULL, NULL, NULL, NULL, p_max_rows,
+        'max_wait_time_eviction');
 END $$;
 COMMENT ON FUNCTION queen.log_evict_max_wait_step_v1(uuid, timestamptz, integer) IS
 'Enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the cutoff. Unread and '

@@ -18,7 +18,8 @@ SET jit = off
 AS $$
 DECLARE
     r_out queen.step_row;
-    v_before timestamptz := coalesce(p_now, clock_timestamp()) - make_interval(days => least(greatest(coalesce(p_days, 90), 1), 100000));
+    v_before timestamptz := coalesce(p_now, clock_timestamp())
+        - make_interval(days => least(greatest(coalesce(p_days, 90), 1), 100000));
     v_max integer := least(p_max_rows, 10000);
     v_rows integer;
     r record;
@@ -42,7 +43,8 @@ BEGIN
         EXIT WHEN r_out.worked >= v_max;
         -- Dynamic SQL, because the statements differ only in the table and its time column.
         EXECUTE format(
-            'DELETE FROM queen.%1$I WHERE ctid = ANY (ARRAY(SELECT ctid FROM queen.%1$I WHERE %2$I < $1 ORDER BY %2$I LIMIT $2 FOR UPDATE SKIP LOCKED))',
+            'DELETE FROM queen.%1$I WHERE ctid = ANY (ARRAY(SELECT ctid FROM queen.%1$I WHERE %2$I '
+            '< $1 ORDER BY %2$I LIMIT $2 FOR UPDATE SKIP LOCKED))',
             r.tab, r.col) USING v_before, v_max - r_out.worked;
         GET DIAGNOSTICS v_rows = ROW_COUNT;
         r_out.worked := r_out.worked + v_rows;

@@ -28,7 +28,8 @@ BEGIN
     END IF;
     r_out.worked := 0;
     IF pg_try_advisory_xact_lock_shared(queen._lock_id('retention')) THEN
-        FOREACH v_id IN ARRAY ARRAY(SELECT q.id FROM queen.queues q WHERE q.deleted_at IS NOT NULL ORDER BY q.deleted_at, q.id LIMIT v_max)
+        FOREACH v_id IN ARRAY ARRAY(SELECT q.id FROM queen.queues q WHERE q.deleted_at IS NOT NULL
+            ORDER BY q.deleted_at, q.id LIMIT v_max)
         LOOP
             PERFORM FROM queen.queues q WHERE q.id = v_id FOR UPDATE SKIP LOCKED;
             IF FOUND THEN

@@ -43,12 +43,15 @@ BEGIN
         SELECT q.retention_enabled AND q.cleanup_policy LIKE '%delete%' AS deletes
     ) w
     LEFT JOIN LATERAL (
-        SELECT k.pointer_before, greatest(k.pointer_before, v_now - make_interval(secs => greatest(q.retention_sink_hold_max_seconds, 60))) AS hold_before
-        FROM (SELECT queen._sink_checkpoint(q.tenant_id, q.retention_sink_hold, q.name, v_now) - interval '60 seconds' AS pointer_before) k
+        SELECT k.pointer_before, greatest(k.pointer_before,
+            v_now - make_interval(secs => greatest(q.retention_sink_hold_max_seconds, 60))) AS hold_before
+        FROM (SELECT queen._sink_checkpoint(q.tenant_id, q.retention_sink_hold, q.name, v_now)
+            - interval '60 seconds' AS pointer_before) k
         WHERE q.retention_sink_hold <> ''
     ) h ON true
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN q.group_idle_seconds > 0 THEN v_now - make_interval(secs => q.group_idle_seconds) END AS idle_before
+        SELECT CASE WHEN q.group_idle_seconds > 0 THEN v_now
+            - make_interval(secs => q.group_idle_seconds) END AS idle_before
     ) i
     WHERE (q.tenant_id = queen._current_tenant()
            OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
@@ -103,7 +106,8 @@ DECLARE
         SELECT k.value FROM queen.kv k
         WHERE k.tenant_id = p_tenant_id AND k.namespace = 'queen-s3' AND k.key = queen._sink_key(p_sink, p_queue)
           AND (k.expires_at IS NULL OR k.expires_at > p_now));
-    v_text text := CASE WHEN jsonb_typeof(v_value) = 'object' AND jsonb_typeof(v_value -> 'tEnd') = 'string' THEN v_value ->> 'tEnd' END;
+    v_text text := CASE WHEN jsonb_typeof(v_value) = 'object'
+        AND jsonb_typeof(v_value -> 'tEnd') = 'string' THEN v_value ->> 'tEnd' END;
 BEGIN
     IF v_text COLLATE "C" ~ '^\d{4}-\d\d-\d\d[Tt]\d\d:\d\d:\d\d(\.\d{1,9})?([Zz]|[+-]\d\d:\d\d)$' THEN
         RETURN v_text::timestamptz;
@@ -125,7 +129,8 @@ CREATE OR REPLACE FUNCTION queen._sink_key(
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT 's3:' || p_sink || ':' || coalesce(string_agg(
         CASE WHEN c.ch COLLATE "C" ~ '^[A-Za-z0-9._~-]$' THEN c.ch
-             ELSE regexp_replace(upper(encode(convert_to(c.ch, 'UTF8'), 'hex')), '(..)', '%\1', 'g') END, '' ORDER BY c.n), '') || ':committed'
+             ELSE regexp_replace(upper(encode(convert_to(c.ch, 'UTF8'), 'hex')), '(..)', '%\1', 'g') END, ''
+                 ORDER BY c.n), '') || ':committed'
     FROM regexp_split_to_table(p_queue, '') WITH ORDINALITY c (ch, n)
     WHERE c.ch <> ''
 $$;

@@ -22,7 +22,8 @@ SET enable_seqscan = off
 SET jit = off
 AS $$
 BEGIN
-    IF NOT (queen._is_list(p_queues) AND queen._is_list(p_namespaces) AND queen._is_list(p_tasks) AND queen._is_list(p_consumer_groups)
+    IF NOT (queen._is_list(p_queues) AND queen._is_list(p_namespaces) AND queen._is_list(p_tasks)
+        AND queen._is_list(p_consumer_groups)
         AND queen._is_list(p_tenant_ids)) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_queues');
     ELSIF cardinality(p_consumer_groups) <> cardinality(p_queues) OR cardinality(p_namespaces) <> cardinality(p_queues)
@@ -36,7 +37,8 @@ BEGIN
         JOIN queen.queues q ON q.tenant_id = queen._tenant(w.tenant) AND q.name = w.queue AND q.deleted_at IS NULL
         UNION
         SELECT l.id, w.grp
-        FROM unnest(p_queues, p_namespaces, p_tasks, p_consumer_groups, p_tenant_ids) w (queue, namespace, task, grp, tenant)
+        FROM unnest(p_queues, p_namespaces, p_tasks, p_consumer_groups, p_tenant_ids) w (queue, namespace,
+            task, grp, tenant)
         CROSS JOIN LATERAL queen._labelled(queen._tenant(w.tenant), w.namespace, w.task) l
         WHERE w.queue IS NULL
     ) x;

@@ -84,7 +84,8 @@ BEGIN
     SET oldest_live_at = w.live_at, oldest_txn_at = w.txn_at
     FROM queen.log_partitions o
     CROSS JOIN LATERAL queen._watermarks(o.id, o.log_start, o.txns_start) w
-    WHERE p.id = p_partition_id AND o.id = p.id AND (w.live_at, w.txn_at) IS DISTINCT FROM (p.oldest_live_at, p.oldest_txn_at);
+    WHERE p.id = p_partition_id AND o.id = p.id
+      AND (w.live_at, w.txn_at) IS DISTINCT FROM (p.oldest_live_at, p.oldest_txn_at);
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     RETURN v_rows;
 END $$;

@@ -20,7 +20,8 @@ LANGUAGE sql STABLE AS $$
         false)::queen.retention_cut_row
     FROM queen.log_segments s
     CROSS JOIN (
-        SELECT coalesce(min(coalesce(l.committed, -1)), -1) AS slowest FROM queen.log_consumers l WHERE l.partition_id = p_partition_id
+        SELECT coalesce(min(coalesce(l.committed, -1)), -1) AS slowest FROM queen.log_consumers l
+        WHERE l.partition_id = p_partition_id
     ) c
     WHERE s.partition_id = p_partition_id AND s.base_offset >= p_from AND s.base_offset < p_to
 $$;

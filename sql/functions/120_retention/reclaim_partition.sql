@@ -29,12 +29,14 @@ BEGIN
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     v_left := v_left - v_rows;
     DELETE FROM queen.log_dirty k WHERE k.ctid = ANY (ARRAY(
-        SELECT x.ctid FROM queen.log_dirty x WHERE x.partition_id = p_partition_id LIMIT v_left FOR UPDATE SKIP LOCKED));
+        SELECT x.ctid FROM queen.log_dirty x WHERE x.partition_id = p_partition_id LIMIT v_left
+        FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     v_left := v_left - v_rows;
     -- Delete cursors first: an ack holds its cursor while it writes a dead letter.
     DELETE FROM queen.log_consumers c WHERE c.ctid = ANY (ARRAY(
-        SELECT x.ctid FROM queen.log_consumers x WHERE x.partition_id = p_partition_id LIMIT v_left FOR UPDATE SKIP LOCKED));
+        SELECT x.ctid FROM queen.log_consumers x WHERE x.partition_id = p_partition_id LIMIT v_left
+        FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     v_left := v_left - v_rows;
     IF EXISTS (SELECT FROM queen.log_consumers c WHERE c.partition_id = p_partition_id) THEN

@@ -17,7 +17,8 @@ DECLARE
     v_rows integer;
     r_child record;
 BEGIN
-    FOREACH v_id IN ARRAY ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = p_queue_id ORDER BY p.name LIMIT p_max)
+    FOREACH v_id IN ARRAY ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = p_queue_id
+        ORDER BY p.name LIMIT p_max)
     LOOP
         PERFORM FROM queen.log_partitions p WHERE p.id = v_id FOR UPDATE SKIP LOCKED;
         IF FOUND THEN
@@ -32,15 +33,18 @@ BEGIN
         SELECT c.conrelid::regclass AS tab, a.attname AS col
         FROM pg_catalog.pg_constraint c
         JOIN pg_catalog.pg_attribute a ON a.attrelid = c.conrelid AND a.attnum = c.conkey[1]
-        WHERE c.confrelid = 'queen.queues'::regclass AND c.contype = 'f' AND c.conrelid <> 'queen.log_partitions'::regclass
+        WHERE c.confrelid = 'queen.queues'::regclass AND c.contype = 'f'
+          AND c.conrelid <> 'queen.log_partitions'::regclass
         ORDER BY c.oid
     LOOP
         -- Dynamic SQL, because the table names come from the catalog.
-        EXECUTE format('DELETE FROM %1$s WHERE ctid = ANY (ARRAY(SELECT ctid FROM %1$s WHERE %2$I = $1 LIMIT $2 FOR UPDATE SKIP LOCKED))',
+        EXECUTE format('DELETE FROM %1$s WHERE ctid = ANY (ARRAY(SELECT ctid FROM %1$s WHERE %2$I = '
+            '$1 LIMIT $2 FOR UPDATE SKIP LOCKED))',
             r_child.tab, r_child.col) USING p_queue_id, p_max - v_done;
         GET DIAGNOSTICS v_rows = ROW_COUNT;
         v_done := v_done + v_rows;
-        EXECUTE format('SELECT count(*) FROM (SELECT FROM %s WHERE %I = $1 LIMIT 1) x', r_child.tab, r_child.col) INTO v_rows USING p_queue_id;
+        EXECUTE format('SELECT count(*) FROM (SELECT FROM %s WHERE %I = $1 LIMIT 1) x', r_child.tab, r_child.col)
+            INTO v_rows USING p_queue_id;
         IF v_done >= p_max OR v_rows > 0 THEN
             RETURN v_done;
         END IF;

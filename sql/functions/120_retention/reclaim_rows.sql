@@ -33,12 +33,14 @@ BEGIN
         RETURNING s.base_offset, s.end_offset, s.frames, s.bytes
     )
     INSERT INTO queen.retention_history
-        (tenant_id, queue_id, partition_id, retention_type, messages_deleted, bytes_deleted, rows_deleted, first_offset, last_offset)
+        (tenant_id, queue_id, partition_id, retention_type, messages_deleted, bytes_deleted, rows_deleted,
+            first_offset, last_offset)
     SELECT q.tenant_id, q.id, p.id, '__queue_deleted__', g.frames, g.bytes, g.segments, g.first_offset, g.last_offset
     FROM queen.log_partitions p
     JOIN queen.queues q ON q.id = p.queue_id
     CROSS JOIN (
-        SELECT sum(x.frames) AS frames, sum(x.bytes) AS bytes, count(*) AS segments, min(x.base_offset) AS first_offset, max(x.end_offset) AS last_offset
+        SELECT sum(x.frames) AS frames, sum(x.bytes) AS bytes, count(*) AS segments, min(x.base_offset) AS first_offset,
+            max(x.end_offset) AS last_offset
         FROM gone x WHERE x.base_offset >= v_start
     ) g
     WHERE p.id = p_partition_id AND g.segments > 0;
@@ -62,12 +64,14 @@ DECLARE
     v_rows integer;
 BEGIN
     DELETE FROM queen.log_txns x WHERE x.partition_id = p_partition_id AND x.base_offset = ANY (ARRAY(
-        SELECT t.base_offset FROM queen.log_txns t WHERE t.partition_id = p_partition_id ORDER BY t.base_offset LIMIT p_max FOR UPDATE SKIP LOCKED));
+        SELECT t.base_offset FROM queen.log_txns t WHERE t.partition_id = p_partition_id ORDER BY t.base_offset
+        LIMIT p_max FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     IF v_rows > 0 THEN
         UPDATE queen.log_partitions p SET (txns_start, oldest_txn_at) = (
             SELECT coalesce(min(f.base_offset), greatest(p.txns_start, p.log_start)), min(f.created_at)
-            FROM (SELECT t.base_offset, t.created_at FROM queen.log_txns t WHERE t.partition_id = p.id ORDER BY t.base_offset LIMIT 1) f)
+            FROM (SELECT t.base_offset, t.created_at FROM queen.log_txns t WHERE t.partition_id = p.id
+                ORDER BY t.base_offset LIMIT 1) f)
         WHERE p.id = p_partition_id;
     END IF;
     RETURN v_rows;

@@ -49,7 +49,8 @@ BEGIN
         -- Unless the first segment is fully consumed, this rule deletes nothing.
         IF v_slowest >= v_first.end_offset THEN
             v_completed := least(v_slowest + 1,
-                queen._age_boundary(p_partition_id, r_head.log_start, r_head.head_offset, p_completed_before, p_max_rows));
+                queen._age_boundary(p_partition_id, r_head.log_start, r_head.head_offset,
+                    p_completed_before, p_max_rows));
             v_completed := queen._segment_start(p_partition_id, r_head.log_start, v_completed);
         END IF;
     END IF;
@@ -77,4 +78,5 @@ BEGIN
         RETURN NEXT r_out;
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._retention_cut(uuid, timestamptz, timestamptz, bigint, bigint, text[], timestamptz, integer, text, boolean) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._retention_cut(uuid, timestamptz, timestamptz, bigint, bigint, text[], timestamptz,
+    integer, text, boolean) FROM PUBLIC;

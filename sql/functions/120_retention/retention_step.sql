@@ -47,11 +47,11 @@ BEGIN
         END IF;
     END IF;
     FOR r_cut IN
-        SELECT * FROM queen._retention_cut(p_partition_id, p_age_before, p_completed_before, p_max_bytes, p_max_messages,
-            p_idle_groups, p_idle_before, v_rows, p_age_rule)
+        SELECT * FROM queen._retention_cut(p_partition_id, p_age_before, p_completed_before, p_max_bytes,
+            p_max_messages, p_idle_groups, p_idle_before, v_rows, p_age_rule)
     LOOP
-        INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, messages_deleted, unread_deleted,
-            bytes_deleted, rows_deleted, first_offset, last_offset)
+        INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, messages_deleted,
+            unread_deleted, bytes_deleted, rows_deleted, first_offset, last_offset)
         SELECT q.tenant_id, q.id, p_partition_id, r_cut.rule, r_cut.frames, r_cut.unread,
             r_cut.bytes, r_cut.segments, r_cut.first_offset, r_cut.boundary - 1
         FROM queen.queues q WHERE q.id = r_part.queue_id;
@@ -67,4 +67,5 @@ BEGIN
     r_out.done := r_out.segments = 0 AND r_out.reclaimed < v_rows;
     RETURN r_out;
 END $$;
-REVOKE ALL ON FUNCTION queen._retention_step(uuid, timestamptz, timestamptz, bigint, bigint, text[], timestamptz, integer, text) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._retention_step(uuid, timestamptz, timestamptz, bigint, bigint, text[], timestamptz,
+    integer, text) FROM PUBLIC;

@@ -29,10 +29,12 @@ BEGIN
             WHERE l.partition_id = p_partition_id AND l.consumer_group = ANY (v_idle)
             FOR NO KEY UPDATE SKIP LOCKED);
     END IF;
-    v_idle := ARRAY(SELECT i.grp FROM unnest(v_idle) i (grp) WHERE queen._is_idle(p_queue_id, i.grp, p_idle_before, p_no_lock));
+    v_idle := ARRAY(SELECT i.grp FROM unnest(v_idle) i (grp)
+        WHERE queen._is_idle(p_queue_id, i.grp, p_idle_before, p_no_lock));
     SELECT min(coalesce(c.committed, -1)) INTO v_slowest
     FROM queen.log_consumers c
     WHERE c.partition_id = p_partition_id AND c.consumer_group <> ALL (v_idle);
-    RETURN coalesce(v_slowest, (SELECT min(coalesce(c.committed, -1)) FROM queen.log_consumers c WHERE c.partition_id = p_partition_id));
+    RETURN coalesce(v_slowest,
+        (SELECT min(coalesce(c.committed, -1)) FROM queen.log_consumers c WHERE c.partition_id = p_partition_id));
 END $$;
 REVOKE ALL ON FUNCTION queen._slowest_active(uuid, uuid, text[], timestamptz, boolean) FROM PUBLIC;

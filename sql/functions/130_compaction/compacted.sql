@@ -3,9 +3,10 @@
  * the same key, and expired tombstones that are the newest frame of their key. Keeps frames that have no key or are
  * not in the key index.
  *
- * Only segments below p_upto (the base of the newest) and not newer than p_compact_until (NULL: no limit) are considered.
- * Tombstones older than p_expire_before (NULL: all) have expired. Also returns examined_to, the new compacted_to; untouched, the
- * number of frames in segments that need no rewrite; and more, which is true if a limit was reached.
+ * Only segments below p_upto (the base of the newest) and not newer than p_compact_until (NULL: no limit) are
+ * considered. Tombstones older than p_expire_before (NULL: all) have expired. Also returns examined_to, the new
+ * compacted_to; untouched, the number of frames in segments that need no rewrite; and more, which is true if a limit
+ * was reached.
  *
  * Locks:     none; the caller locks and rechecks.
  * Isolation: READ COMMITTED.
@@ -42,15 +43,18 @@ BEGIN
                 d.obsolete OR d.created_at < coalesce(p_expire_before, 'infinity') AS due
          FROM queen.log_dirty d
          JOIN queen.log_segments s ON s.partition_id = d.partition_id AND s.base_offset = d.base_offset
-         WHERE d.partition_id = r_at.partition_id AND d.base_offset >= p_from AND d.base_offset < least(examined_to, p_upto)
-           AND (d.obsolete OR d.created_at < coalesce(p_expire_before, 'infinity')) AND d.created_at <= coalesce(p_compact_until, 'infinity')
+         WHERE d.partition_id = r_at.partition_id AND d.base_offset >= p_from
+           AND d.base_offset < least(examined_to, p_upto)
+           AND (d.obsolete OR d.created_at < coalesce(p_expire_before, 'infinity'))
+           AND d.created_at <= coalesce(p_compact_until, 'infinity')
          ORDER BY d.base_offset)
         UNION ALL
         (SELECT s.base_offset, s.end_offset, s.frames, s.bytes, false,
                 coalesce(d.obsolete OR d.created_at < coalesce(p_expire_before, 'infinity'), false)
          FROM queen.log_segments s
          LEFT JOIN queen.log_dirty d ON d.partition_id = s.partition_id AND d.base_offset = s.base_offset
-         WHERE s.partition_id = r_at.partition_id AND s.base_offset >= examined_to AND s.base_offset < least(p_upto, r_at.keyed_to)
+         WHERE s.partition_id = r_at.partition_id AND s.base_offset >= examined_to
+           AND s.base_offset < least(p_upto, r_at.keyed_to)
            AND s.created_at <= coalesce(p_compact_until, 'infinity')
          ORDER BY s.base_offset)
     LOOP
@@ -78,7 +82,8 @@ BEGIN
         CASE WHEN s.transaction_ids IS NOT NULL THEN queen._unless_all_null(f.txns) END, queen._unless_all_null(f.keys),
         CASE WHEN s.trace_ids IS NOT NULL THEN f.traces END,
         CASE WHEN s.producer_subs IS NOT NULL THEN queen._unless_all_null(f.subs) END,
-        coalesce(f.offsets, '{}'), f.buried, f.buried_at, f.tombstones, d.gone)::queen.compacted_segment ORDER BY s.base_offset)
+        coalesce(f.offsets, '{}'), f.buried, f.buried_at, f.tombstones, d.gone)::queen.compacted_segment
+            ORDER BY s.base_offset)
     INTO segments
     FROM unnest(v_bases) b (base)
     JOIN queen.log_segments s ON s.partition_id = r_at.partition_id AND s.base_offset = b.base
@@ -88,7 +93,8 @@ BEGIN
     CROSS JOIN LATERAL (
         SELECT count(*) AS slots, count(x.payload) AS whole,
                count(*) FILTER (WHERE x.kept)::integer AS frames,
-               coalesce(sum(octet_length(x.payload) + coalesce(octet_length(x.txn), 0) + coalesce(octet_length(x.key), 0))
+               coalesce(sum(octet_length(x.payload) + coalesce(octet_length(x.txn), 0)
+                   + coalesce(octet_length(x.key), 0))
                    FILTER (WHERE x.kept), 0)::bigint AS bytes,
                array_agg(x.payload) FILTER (WHERE x.kept) AS payloads,
                array_agg(x.txn) FILTER (WHERE x.kept) AS txns,
@@ -120,7 +126,8 @@ BEGIN
                 LIMIT 1
             ) k ON true
             CROSS JOIN LATERAL (
-                SELECT coalesce(k."offset" = f.at AND f.dead AND s.created_at < coalesce(p_expire_before, 'infinity'), false) AS buried
+                SELECT coalesce(k."offset" = f.at AND f.dead AND s.created_at < coalesce(p_expire_before, 'infinity'),
+                    false) AS buried
             ) v
             OFFSET 0 -- evaluate once, not once per aggregate
         ) x
@@ -128,4 +135,5 @@ BEGIN
     -- Skip corrupt segments.
     WHERE f.slots = s.frames AND f.whole = s.frames AND (s.offsets IS NULL OR cardinality(s.offsets) = s.frames);
 END $$;
-REVOKE ALL ON FUNCTION queen._compacted(queen.log_compaction, bigint, bigint, timestamptz, timestamptz, integer) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._compacted(queen.log_compaction, bigint, bigint, timestamptz, timestamptz, integer)
+    FROM PUBLIC;

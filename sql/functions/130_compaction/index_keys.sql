@@ -49,12 +49,15 @@ BEGIN
 
     -- A single statement, so that every part sees the key index as it was before this batch.
     WITH frame AS MATERIALIZED (
-        SELECT f.key, f.at, f.base_offset, f.dead, lead(f.at) OVER (PARTITION BY f.key ORDER BY f.at) IS NOT NULL AS obsolete
+        SELECT f.key, f.at, f.base_offset, f.dead,
+            lead(f.at) OVER (PARTITION BY f.key ORDER BY f.at) IS NOT NULL AS obsolete
         FROM (
-            SELECT u.key, coalesce(u.off, s.base_offset + u.ord - 1) AS at, s.base_offset, queen._is_tombstone(u.payload) AS dead
+            SELECT u.key, coalesce(u.off, s.base_offset + u.ord - 1) AS at, s.base_offset,
+                queen._is_tombstone(u.payload) AS dead
             FROM queen.log_segments s
             CROSS JOIN LATERAL unnest(s.keys, s.payloads, s.offsets) WITH ORDINALITY u (key, payload, off, ord)
-            WHERE s.partition_id = p_partition_id AND s.base_offset >= v_from AND s.base_offset <= v_upto AND s.keys IS NOT NULL
+            WHERE s.partition_id = p_partition_id AND s.base_offset >= v_from AND s.base_offset <= v_upto
+              AND s.keys IS NOT NULL
               AND u.key IS NOT NULL
             OFFSET 0 -- evaluate here, to keep payloads out of the sort
         ) f
@@ -63,7 +66,8 @@ BEGIN
         FROM frame f
         LEFT JOIN LATERAL (
             -- LIMIT forces one index lookup per row regardless of statistics, here and below.
-            SELECT l.ctid AS row, l."offset" AS at, l.base_offset FROM queen.log_keys l WHERE l.partition_id = p_partition_id AND l.key = f.key LIMIT 1
+            SELECT l.ctid AS row, l."offset" AS at, l.base_offset FROM queen.log_keys l
+            WHERE l.partition_id = p_partition_id AND l.key = f.key LIMIT 1
         ) k ON true
         WHERE NOT f.obsolete
     ), added AS (
@@ -76,9 +80,11 @@ BEGIN
         WHERE k.ctid = l.row AND l.old_at < l.at
     )
     INSERT INTO queen.log_dirty AS d (partition_id, base_offset, created_at, obsolete, tombstones, gone)
-    SELECT p_partition_id, x.base_offset, s.created_at, x.obsolete, x.tombstones, queen._offset_bits(x.gone, x.base_offset, s.end_offset)
+    SELECT p_partition_id, x.base_offset, s.created_at, x.obsolete, x.tombstones,
+        queen._offset_bits(x.gone, x.base_offset, s.end_offset)
     FROM (
-        SELECT y.base_offset, bool_or(y.obsolete) AS obsolete, bool_or(NOT y.obsolete) AS tombstones, array_agg(y.at) FILTER (WHERE y.obsolete) AS gone
+        SELECT y.base_offset, bool_or(y.obsolete) AS obsolete, bool_or(NOT y.obsolete) AS tombstones,
+            array_agg(y.at) FILTER (WHERE y.obsolete) AS gone
         FROM (
             SELECT f.base_offset, f.at, f.obsolete FROM frame f WHERE f.obsolete OR f.dead
             UNION ALL
@@ -91,10 +97,12 @@ BEGIN
         WHERE l.partition_id = p_partition_id AND l.base_offset = x.base_offset LIMIT 1
     ) s
     ON CONFLICT (partition_id, base_offset) DO UPDATE
-    SET obsolete = d.obsolete OR excluded.obsolete, tombstones = d.tombstones OR excluded.tombstones, gone = d.gone | excluded.gone;
+    SET obsolete = d.obsolete OR excluded.obsolete, tombstones = d.tombstones OR excluded.tombstones,
+        gone = d.gone | excluded.gone;
 
     -- The partition stays due until a step has examined the newly dirty segments.
-    UPDATE queen.log_compaction c SET keyed_to = greatest(c.keyed_to, v_upto + 1), key_steps = c.key_steps + 1, due_at = '-infinity'
+    UPDATE queen.log_compaction c SET keyed_to = greatest(c.keyed_to, v_upto + 1), key_steps = c.key_steps + 1,
+        due_at = '-infinity'
     WHERE c.partition_id = p_partition_id;
     RETURN r_out;
 END $$;

@@ -24,7 +24,8 @@ AS $$
       AND h.id > coalesce(p_after, '00000000-0000-0000-0000-000000000000')
       AND (h.head_offset >= coalesce(c.keyed_to, 0)
            OR c.due_at <= coalesce(p_now, statement_timestamp())
-           OR c.due_at IS NOT NULL AND (c.lag_seconds, c.grace_seconds) IS DISTINCT FROM (q.min_compaction_lag_seconds, q.delete_retention_seconds)
+           OR c.due_at IS NOT NULL AND (c.lag_seconds, c.grace_seconds) IS DISTINCT FROM (q.min_compaction_lag_seconds,
+               q.delete_retention_seconds)
            OR queen._has_stale_keys(c, h.log_start, h.head_offset))
     ORDER BY h.id
     LIMIT least(greatest(p_max_rows, 1), 10000)

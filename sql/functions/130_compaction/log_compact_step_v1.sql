@@ -35,7 +35,8 @@ DECLARE
 BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
-    SELECT h.log_start, h.head_offset, q.min_compaction_lag_seconds AS lag, q.delete_retention_seconds AS grace INTO r_rule
+    SELECT h.log_start, h.head_offset, q.min_compaction_lag_seconds AS lag,
+        q.delete_retention_seconds AS grace INTO r_rule
     FROM queen.partition_head h
     JOIN queen.queues q ON q.id = h.queue_id
     WHERE h.id = p_partition_id AND q.deleted_at IS NULL AND q.cleanup_policy <> 'delete';
@@ -94,7 +95,8 @@ BEGIN
     FROM queen.partition_head h
     JOIN queen.log_compaction c ON c.partition_id = h.id
     WHERE h.id = p_partition_id;
-    SELECT min(d.created_at) FILTER (WHERE d.obsolete) AS obsolete, min(d.created_at) FILTER (WHERE d.tombstones) AS tombstones INTO r_due
+    SELECT min(d.created_at) FILTER (WHERE d.obsolete) AS obsolete,
+        min(d.created_at) FILTER (WHERE d.tombstones) AS tombstones INTO r_due
     FROM queen.log_dirty d
     WHERE d.partition_id = p_partition_id AND d.base_offset >= r_at.log_start AND d.base_offset < r_at.newest;
     UPDATE queen.log_compaction c

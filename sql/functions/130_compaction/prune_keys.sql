@@ -25,7 +25,8 @@ BEGIN
         RETURN NULL;
     END IF;
     SELECT * INTO r_at FROM queen.log_compaction c WHERE c.partition_id = p_partition_id;
-    SELECT array_agg(x.key) FILTER (WHERE x."offset" < r_head.log_start) AS stale, max(x.key) AS last, count(*)::integer AS seen INTO r_seen
+    SELECT array_agg(x.key) FILTER (WHERE x."offset" < r_head.log_start) AS stale, max(x.key) AS last,
+        count(*)::integer AS seen INTO r_seen
     FROM (
         SELECT k.key, k."offset" FROM queen.log_keys k
         WHERE k.partition_id = p_partition_id AND k.key >= coalesce(r_at.prune_after, '')

@@ -35,13 +35,15 @@ LANGUAGE sql STABLE AS $$
             count(*) AS partitions,
             sum(p.last_offset - p.log_start + 1 - p.removed_frames)::bigint AS total,
             sum(queen._owed(p.id, p.log_start, p.last_offset, p.removed_frames, w.done))::bigint AS pending,
-            min(queen._pending_since(p.id, p.log_start, p.last_offset, p.removed_frames, p.oldest_live_at, w.done)) AS oldest
+            min(queen._pending_since(p.id, p.log_start, p.last_offset, p.removed_frames, p.oldest_live_at,
+                w.done)) AS oldest
         FROM queen.log_partitions p
         LEFT JOIN (
             -- Do not filter by lease: a partition whose leases have ended would appear unread.
             SELECT
                 k.partition_id,
-                coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'), min(k.committed)) AS committed
+                coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
+                    min(k.committed)) AS committed
             FROM queen.log_consumers k
             GROUP BY k.partition_id
         ) s ON s.partition_id = p.id
@@ -57,10 +59,12 @@ LANGUAGE sql STABLE AS $$
             count(*) AS partitions,
             sum(h.head_offset - h.log_start + 1 - h.removed_frames)::bigint AS total,
             sum(queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, w.done))::bigint AS pending,
-            min(queen._pending_since(h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, w.done)) AS oldest
+            min(queen._pending_since(h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at,
+                w.done)) AS oldest
         FROM queen.partition_head h
         CROSS JOIN LATERAL (
-            SELECT greatest(coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'), min(k.committed)), h.log_start - 1) AS done
+            SELECT greatest(coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
+                min(k.committed)), h.log_start - 1) AS done
             FROM queen.log_consumers k
             WHERE k.partition_id = h.id
         ) w
@@ -85,9 +89,12 @@ LANGUAGE sql STABLE AS $$
         JOIN queen.partition_head h ON h.id = x.partition_id
         CROSS JOIN LATERAL (
             SELECT
-                greatest(coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'), min(k.committed)), h.log_start - 1) AS done,
-                coalesce(sum(CASE WHEN h.removed_frames = 0 THEN greatest(k.batch_end - greatest(k.committed, h.log_start - 1), 0)
-                        ELSE queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, greatest(k.committed, h.log_start - 1))
+                greatest(coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
+                    min(k.committed)), h.log_start - 1) AS done,
+                coalesce(sum(CASE
+                    WHEN h.removed_frames = 0 THEN greatest(k.batch_end - greatest(k.committed, h.log_start - 1), 0)
+                        ELSE queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames,
+                            greatest(k.committed, h.log_start - 1))
                              - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, k.batch_end) END)
                     FILTER (WHERE k.lease_expires_at > p_at), 0) AS leased
             FROM queen.log_consumers k
@@ -105,7 +112,8 @@ LANGUAGE sql STABLE AS $$
         coalesce(a.total, 0) + coalesce(b.total, 0),
         coalesce(a.pending, 0) + coalesce(b.pending, 0),
         coalesce(c.processing, 0),
-        coalesce(a.total, 0) + coalesce(b.total, 0) - coalesce(a.pending, 0) - coalesce(b.pending, 0) - coalesce(c.not_completed, 0),
+        coalesce(a.total, 0) + coalesce(b.total, 0) - coalesce(a.pending, 0) - coalesce(b.pending, 0)
+            - coalesce(c.not_completed, 0),
         coalesce(c.dead, 0),
         least(a.oldest, b.oldest)
     FROM queen.queues q

@@ -21,7 +21,8 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         WHERE q.deleted_at IS NULL AND (w.whole OR q.tenant_id = w.id)
     ),
     counted AS (
-        SELECT count(*) AS queues, count(DISTINCT nullif(l.namespace, '')) AS namespaces, count(DISTINCT nullif(l.task, '')) AS tasks
+        SELECT count(*) AS queues, count(DISTINCT nullif(l.namespace, '')) AS namespaces,
+            count(DISTINCT nullif(l.task, '')) AS tasks
         FROM live l
     ),
     stored AS (
@@ -94,6 +95,7 @@ REVOKE ALL ON FUNCTION queen.get_overview_v1(uuid) FROM PUBLIC;
 -- Returns the whole seconds since the last statistics refresh, or -1 if there has been none.
 CREATE OR REPLACE FUNCTION queen._stats_age(p_at timestamptz) RETURNS bigint
 LANGUAGE sql VOLATILE AS $$
-    SELECT CASE WHEN p_at IS NULL THEN -1 ELSE floor(greatest(extract(epoch FROM clock_timestamp() - queen._clamp_time(p_at)), 0)) END::bigint
+    SELECT CASE WHEN p_at IS NULL THEN -1
+        ELSE floor(greatest(extract(epoch FROM clock_timestamp() - queen._clamp_time(p_at)), 0)) END::bigint
 $$;
 REVOKE ALL ON FUNCTION queen._stats_age(timestamptz) FROM PUBLIC;

@@ -47,7 +47,8 @@ BEGIN
                 'completed', greatest(m.total_ack_success, s.completed_messages),
                 'failed', m.total_ack_failed,
                 'deadLetter', greatest(m.total_dlq, s.dead_letter_messages),
-                'requests', json_build_object('push', m.total_push_requests, 'pop', m.total_pop_requests, 'ack', m.total_ack_requests),
+                'requests', json_build_object('push', m.total_push_requests, 'pop', m.total_pop_requests,
+                    'ack', m.total_ack_requests),
                 'batchEfficiency', json_build_object(
                     'push', round(m.total_push_messages::numeric / greatest(m.total_push_requests, 1), 2),
                     'pop', round(m.total_pop_messages::numeric / greatest(m.total_pop_requests, 1), 2),
@@ -56,7 +57,8 @@ BEGIN
                 SELECT json_build_object(
                     'active', count(*),
                     'partitionsWithLeases', count(DISTINCT c.partition_id),
-                    'totalBatchSize', coalesce(sum(greatest(c.batch_end - greatest(c.committed, p.log_start - 1), 0)), 0),
+                    'totalBatchSize', coalesce(sum(greatest(c.batch_end - greatest(c.committed, p.log_start - 1), 0)),
+                        0),
                     'totalAcked', 0)
                 FROM queen.log_consumers c
                 JOIN queen.log_partitions p ON p.id = c.partition_id

@@ -38,8 +38,9 @@ BEGIN
         FROM (
             SELECT q.id, q.name, q.created_at, coalesce(q.namespace, '') AS namespace, coalesce(q.task, '') AS task,
                 coalesce(s.child_count, 0) AS child_count, coalesce(s.total_messages, 0) AS total_messages,
-                coalesce(s.pending_messages, 0) AS pending_messages, coalesce(s.processing_messages, 0) AS processing_messages,
-                coalesce(s.completed_messages, 0) AS completed_messages, coalesce(s.dead_letter_messages, 0) AS dead_letter_messages
+                coalesce(s.pending_messages, 0) AS pending_messages,
+                coalesce(s.processing_messages, 0) AS processing_messages, coalesce(s.completed_messages,
+                    0) AS completed_messages, coalesce(s.dead_letter_messages, 0) AS dead_letter_messages
             FROM queen.queues q
             LEFT JOIN queen.stats s ON s.stat_type = 'queue' AND s.queue_id = q.id
             WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL

@@ -96,10 +96,12 @@ BEGIN
         UNION ALL
         SELECT n.queue_id
         FROM noted o
-        CROSS JOIN LATERAL (SELECT h.queue_id FROM queen.queue_size_history h WHERE h.queue_id > o.queue_id ORDER BY h.queue_id LIMIT 1) n
+        CROSS JOIN LATERAL (SELECT h.queue_id FROM queen.queue_size_history h WHERE h.queue_id > o.queue_id
+            ORDER BY h.queue_id LIMIT 1) n
     )
     DELETE FROM queen.queue_size_history h
     WHERE h.queue_id = ANY (ARRAY(
-        SELECT n.queue_id FROM noted n WHERE NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = n.queue_id AND q.deleted_at IS NULL)));
+        SELECT n.queue_id FROM noted n
+        WHERE NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = n.queue_id AND q.deleted_at IS NULL)));
 END $$;
 REVOKE ALL ON FUNCTION queen._store_retained_bytes(uuid[], bigint[], bigint[], timestamptz) FROM PUBLIC;

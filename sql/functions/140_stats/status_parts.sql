@@ -20,8 +20,9 @@ LANGUAGE sql STABLE AS $$
             sum(w.push_message_count) AS pushed, sum(w.ack_success_count) AS acked, sum(w.pop_message_count) AS popped,
             sum(w.avg_lag_ms * w.lag_count) / nullif(sum(w.lag_count), 0) AS lag,
             max(w.max_lag_ms) FILTER (WHERE w.lag_count > 0) AS max_lag,
-            avg(w.avg_event_loop_lag_ms) AS loop_lag, max(w.max_event_loop_lag_ms) AS max_loop_lag, min(w.min_free_slots) AS free_slots,
-            sum(w.db_error_count) AS db_errors, sum(w.ack_failed_count) AS ack_failed, sum(w.dlq_count) AS dead
+            avg(w.avg_event_loop_lag_ms) AS loop_lag, max(w.max_event_loop_lag_ms) AS max_loop_lag,
+            min(w.min_free_slots) AS free_slots, sum(w.db_error_count) AS db_errors,
+            sum(w.ack_failed_count) AS ack_failed, sum(w.dlq_count) AS dead
         FROM wide b
         JOIN queen.worker_metrics w ON w.bucket_time >= queen._bucket(p_from, b.minutes) AND w.bucket_time <= p_to
         GROUP BY 1
@@ -64,7 +65,8 @@ LANGUAGE sql STABLE AS $$
         CROSS JOIN (SELECT at FROM work UNION SELECT at FROM picked) t (at)
         LEFT JOIN work w USING (at)
         LEFT JOIN picked p USING (at)
-        LEFT JOIN (SELECT m.at AS machine_at, m.cpu_user, m.cpu_sys, m.rss, m.active, m.idle, m.size FROM machine m) m ON m.machine_at = at
+        LEFT JOIN (SELECT m.at AS machine_at, m.cpu_user, m.cpu_sys, m.rss, m.active, m.idle, m.size FROM machine m) m
+            ON m.machine_at = at
     )
     SELECT coalesce(json_agg(json_build_object(
         'timestamp', queen._utc_ms(p.at),
@@ -106,7 +108,8 @@ LANGUAGE sql STABLE AS $$
         'currentMessages', count(*),
         'affectedPartitions', count(DISTINCT d.partition_id),
         'topErrors', (
-            SELECT coalesce(json_agg(json_build_object('error', e.error, 'count', e.letters) ORDER BY e.letters DESC, e.error), '[]')
+            SELECT coalesce(json_agg(json_build_object('error', e.error, 'count', e.letters)
+                ORDER BY e.letters DESC, e.error), '[]')
             FROM (
                 SELECT x.error, count(*) AS letters
                 FROM letter x
@@ -132,11 +135,13 @@ LANGUAGE sql VOLATILE AS $$
         'messagesProcessed', s.messages) ORDER BY s.hostname, s.worker_id), '[]')
     FROM (
         SELECT
-            w.hostname, w.worker_id, avg(w.avg_event_loop_lag_ms) AS loop_lag, max(w.max_event_loop_lag_ms) AS max_loop_lag,
-            min(w.min_free_slots) AS free_slots, max(w.db_connections) AS connections,
+            w.hostname, w.worker_id, avg(w.avg_event_loop_lag_ms) AS loop_lag,
+            max(w.max_event_loop_lag_ms) AS max_loop_lag, min(w.min_free_slots) AS free_slots,
+            max(w.db_connections) AS connections,
             sum(w.push_message_count + w.pop_message_count + w.ack_message_count) AS messages
         FROM queen.worker_metrics w
-        WHERE w.flushed_at > clock_timestamp() - interval '2 minutes' AND w.bucket_time > clock_timestamp() - interval '4 minutes'
+        WHERE w.flushed_at > clock_timestamp() - interval '2 minutes'
+          AND w.bucket_time > clock_timestamp() - interval '4 minutes'
         GROUP BY w.hostname, w.worker_id
     ) s
 $$;

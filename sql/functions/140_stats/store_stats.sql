@@ -40,12 +40,14 @@ BEGIN
     -- Lock after counting, so that the locks are held briefly.
     PERFORM FROM queen.stats s WHERE s.stat_type = 'queue' ORDER BY s.queue_id FOR UPDATE;
     DELETE FROM queen.stats s
-    WHERE s.stat_type = 'queue' AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = s.queue_id AND q.deleted_at IS NULL);
+    WHERE s.stat_type = 'queue'
+      AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = s.queue_id AND q.deleted_at IS NULL);
     SELECT count(*) INTO changed
     FROM queen.stats s
     JOIN unnest(r_counts) c ON c.queue_id = s.queue_id
     WHERE s.stat_type = 'queue'
-      AND (s.child_count, s.total_messages, s.pending_messages, s.processing_messages, s.completed_messages, s.dead_letter_messages)
+      AND (s.child_count, s.total_messages, s.pending_messages, s.processing_messages, s.completed_messages,
+          s.dead_letter_messages)
           <> (c.partitions, c.total, c.pending, c.processing, c.completed, c.dead);
     UPDATE queen.stats s
     SET child_count = c.partitions,
@@ -71,7 +73,8 @@ BEGIN
         last_computed_at = p_at
     FROM unnest(r_counts) c
     CROSS JOIN LATERAL (
-        SELECT coalesce(floor(greatest(extract(epoch FROM p_at - queen._clamp_time(c.oldest_pending_at)), 0)), 0)::bigint AS seconds
+        SELECT coalesce(floor(greatest(extract(epoch FROM p_at - queen._clamp_time(c.oldest_pending_at)), 0)),
+            0)::bigint AS seconds
     ) a
     WHERE s.stat_type = 'queue' AND s.queue_id = c.queue_id;
     GET DIAGNOSTICS updated = ROW_COUNT;
@@ -106,7 +109,8 @@ BEGIN
     INSERT INTO queen.stats AS s (stat_type, stat_key, tenant_id, child_count, total_messages, pending_messages,
         processing_messages, completed_messages, dead_letter_messages, retained_bytes, segment_count, oldest_pending_at,
         avg_lag_seconds, max_lag_seconds, median_lag_seconds, avg_offset_lag, max_offset_lag,
-        ingested_per_second, processed_per_second, prev_total_messages, prev_completed_messages, prev_snapshot_at, last_computed_at)
+        ingested_per_second, processed_per_second, prev_total_messages, prev_completed_messages, prev_snapshot_at,
+        last_computed_at)
     SELECT
         m.kind, m.label COLLATE "C", m.tenant,
         CASE WHEN m.kind IN ('namespace', 'task') THEN count(m.queue_id) ELSE coalesce(sum(m.child_count), 0) END,

@@ -6,7 +6,8 @@
 CREATE OR REPLACE FUNCTION queen._error_signature(p_error text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT left(btrim(regexp_replace(regexp_replace(regexp_replace(regexp_replace(left(coalesce(p_error, ''), 2000),
-        '[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}|\m[0-9a-fA-F]{16,}\M', '<id>', 'g'),
+        '[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}|\m[0-9a-fA-F]{16,}\M', '<id>',
+        'g'),
         '\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:?\d\d)?)?', '<date>', 'g'),
         '\d+', '<n>', 'g'),
         '\s+', ' ', 'g')), 120)

@@ -7,12 +7,13 @@ CREATE OR REPLACE FUNCTION queen.get_cluster_metrics_v1() RETURNS SETOF queen.cl
 LANGUAGE sql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
-    SELECT w.total_push_requests, w.total_pop_requests, w.total_ack_requests, w.total_push_messages, w.total_pop_messages,
-        w.total_ack_messages, w.total_ack_success, w.total_ack_failed, w.total_transactions, w.total_db_errors, w.total_dlq,
-        k.dead_letters, w.updated_at, k.retained_bytes
+    SELECT w.total_push_requests, w.total_pop_requests, w.total_ack_requests, w.total_push_messages,
+        w.total_pop_messages, w.total_ack_messages, w.total_ack_success, w.total_ack_failed, w.total_transactions,
+        w.total_db_errors, w.total_dlq, k.dead_letters, w.updated_at, k.retained_bytes
     FROM queen._totals() w
     CROSS JOIN (
-        SELECT coalesce(sum(s.dead_letter_messages), 0)::bigint AS dead_letters, coalesce(sum(s.retained_bytes), 0)::bigint AS retained_bytes
+        SELECT coalesce(sum(s.dead_letter_messages), 0)::bigint AS dead_letters,
+            coalesce(sum(s.retained_bytes), 0)::bigint AS retained_bytes
         FROM queen.stats s
         WHERE s.stat_type = 'queue'
     ) k

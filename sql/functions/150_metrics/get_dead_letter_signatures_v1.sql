@@ -28,23 +28,29 @@ BEGIN
             FROM (SELECT l.id FROM letter l ORDER BY l.failed_at DESC, l.id LIMIT least(greatest(p_limit, 1), 1000)) n
             JOIN queen.log_dlq d ON d.id = n.id
         ), folded AS (
-            SELECT queen._error_signature(s.error) AS text, count(*) AS n FROM sample s GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT 8
+            SELECT queen._error_signature(s.error) AS text, count(*) AS n FROM sample s GROUP BY 1
+            ORDER BY 2 DESC, 1 LIMIT 8
         )
         SELECT json_build_object(
             'queue', r_queue.name,
             'rowsNow', (SELECT count(*) FROM letter),
             'sample', (SELECT count(*) FROM sample),
-            'retryCounts', coalesce((SELECT json_agg(json_build_object('retryCount', c.retry_count, 'n', c.n) ORDER BY c.retry_count)
+            'retryCounts', coalesce((SELECT json_agg(json_build_object('retryCount', c.retry_count, 'n', c.n)
+                ORDER BY c.retry_count)
                 FROM (SELECT l.retry_count, count(*) AS n FROM letter l GROUP BY 1) c), '[]'),
-            'groups', coalesce((SELECT json_agg(json_build_object('group', g.consumer_group, 'n', g.n) ORDER BY g.n DESC, g.consumer_group)
+            'groups', coalesce((SELECT json_agg(json_build_object('group', g.consumer_group, 'n', g.n)
+                ORDER BY g.n DESC, g.consumer_group)
                 FROM (SELECT l.consumer_group, count(*) AS n FROM letter l GROUP BY 1) g), '[]'),
             'oldest', (SELECT queen._utc_ms(min(l.failed_at)) FROM letter l),
             'newest', (SELECT queen._utc_ms(max(l.failed_at)) FROM letter l),
             'avgBytes', (SELECT coalesce(round(avg(s.bytes)), 0) FROM sample s),
             'signatures', coalesce((SELECT json_agg(json_build_object('text', f.text, 'n', f.n,
-                'share', round(f.n::numeric / (SELECT count(*) FROM sample), 4)) ORDER BY f.n DESC, f.text) FROM folded f), '[]'),
-            'byDay', coalesce((SELECT json_agg(json_build_object('day', to_char(y.day, 'YYYY-MM-DD'), 'n', y.n) ORDER BY y.day)
-                FROM (SELECT (l.failed_at AT TIME ZONE 'UTC')::date AS day, count(*) AS n FROM letter l GROUP BY 1) y), '[]')));
+                'share', round(f.n::numeric / (SELECT count(*) FROM sample), 4)) ORDER BY f.n DESC, f.text)
+                    FROM folded f), '[]'),
+            'byDay', coalesce((SELECT json_agg(json_build_object('day', to_char(y.day, 'YYYY-MM-DD'), 'n', y.n)
+                ORDER BY y.day)
+                FROM (SELECT (l.failed_at AT TIME ZONE 'UTC')::date AS day, count(*) AS n FROM letter l GROUP BY 1) y),
+                    '[]')));
 END $$;
 COMMENT ON FUNCTION queen.get_dead_letter_signatures_v1(text, integer, uuid) IS
 'Summarizes a queue''s dead letters by error pattern, day, consumer group and retry count. Error patterns ignore ids, '

@@ -35,13 +35,14 @@ BEGIN
                 'newestWriteAt', queen._utc_ms(l.newest),
                 'pending', l.pending) ORDER BY l.partitions DESC, l.name), '[]'))
         FROM (
-            SELECT q.name, coalesce(q.namespace, '') AS namespace, coalesce(q.task, '') AS task, count(p.id) AS partitions,
-                count(*) FILTER (WHERE p.last_write_at > v_now - interval '1 hour') AS hour,
+            SELECT q.name, coalesce(q.namespace, '') AS namespace, coalesce(q.task, '') AS task,
+                count(p.id) AS partitions, count(*) FILTER (WHERE p.last_write_at > v_now - interval '1 hour') AS hour,
                 count(*) FILTER (WHERE p.last_write_at > v_now - interval '24 hours') AS day,
                 count(*) FILTER (WHERE p.last_write_at > v_now - interval '7 days') AS week,
                 count(*) FILTER (WHERE p.created_at > v_now - interval '24 hours') AS created,
                 min(p.last_write_at) AS oldest, max(p.last_write_at) AS newest,
-                coalesce((SELECT s.pending_messages FROM queen.stats s WHERE s.stat_type = 'queue' AND s.stat_key = q.id::text), 0) AS pending
+                coalesce((SELECT s.pending_messages FROM queen.stats s
+                    WHERE s.stat_type = 'queue' AND s.stat_key = q.id::text), 0) AS pending
             FROM queen.queues q
             LEFT JOIN queen.log_partitions p ON p.queue_id = q.id
             WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL

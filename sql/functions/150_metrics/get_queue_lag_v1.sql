@@ -34,7 +34,8 @@ BEGIN
                 max(m.max_lag_ms) FILTER (WHERE m.lag_count > 0) AS max_lag
             FROM queen.queue_lag_metrics m
             JOIN queen.queues q ON q.id = m.queue_id AND q.tenant_id = v_tenant AND q.deleted_at IS NULL
-            WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to AND (p_queue IS NULL OR q.name = p_queue)
+            WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to
+              AND (p_queue IS NULL OR q.name = p_queue)
             GROUP BY 1, 2
         ) b);
 END $$;

@@ -24,13 +24,16 @@ BEGIN
         WITH bucket AS (
             SELECT queen._bucket(m.bucket_time, v_minutes) AS at, q.name, sum(m.push_request_count) AS push_requests,
                 sum(m.push_message_count) AS pushed, sum(m.pop_count) AS popped, sum(m.pop_empty_count) AS empty,
-                sum(m.ack_request_count) AS ack_requests, sum(m.ack_success_count) AS ack_success, sum(m.ack_failed_count) AS ack_failed,
-                sum(m.transaction_count) AS transactions, sum(m.partitions_created) AS created, sum(m.partitions_deleted) AS deleted,
-                max(m.partition_count) AS partitions, sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0) AS avg_lag,
+                sum(m.ack_request_count) AS ack_requests, sum(m.ack_success_count) AS ack_success,
+                sum(m.ack_failed_count) AS ack_failed, sum(m.transaction_count) AS transactions,
+                sum(m.partitions_created) AS created, sum(m.partitions_deleted) AS deleted,
+                max(m.partition_count) AS partitions,
+                sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0) AS avg_lag,
                 max(m.max_lag_ms) FILTER (WHERE m.lag_count > 0) AS max_lag, sum(m.parked_count) / v_minutes AS parked
             FROM queen.queue_lag_metrics m
             JOIN queen.queues q ON q.id = m.queue_id AND q.tenant_id = v_tenant AND q.deleted_at IS NULL
-            WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to AND (p_queue IS NULL OR q.name = p_queue)
+            WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to
+              AND (p_queue IS NULL OR q.name = p_queue)
             GROUP BY 1, 2
         )
         SELECT json_build_object(

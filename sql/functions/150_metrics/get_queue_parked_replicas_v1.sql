@@ -22,10 +22,12 @@ DECLARE
 BEGIN
     RETURN (
         WITH bucket AS (
-            SELECT queen._bucket(m.bucket_time, v_minutes) AS at, q.name, m.hostname, m.worker_id, sum(m.parked_count) / v_minutes AS parked
+            SELECT queen._bucket(m.bucket_time, v_minutes) AS at, q.name, m.hostname, m.worker_id,
+                sum(m.parked_count) / v_minutes AS parked
             FROM queen.queue_parked_replica m
             JOIN queen.queues q ON q.id = m.queue_id AND q.tenant_id = v_tenant AND q.deleted_at IS NULL
-            WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to AND (p_queue IS NULL OR q.name = p_queue)
+            WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to
+              AND (p_queue IS NULL OR q.name = p_queue)
             GROUP BY 1, 2, 3, 4
         )
         SELECT json_build_object(
@@ -38,7 +40,8 @@ BEGIN
                 'workerId', b.worker_id,
                 'parkedCount', b.parked) ORDER BY b.at, b.name, b.hostname, b.worker_id), '[]'),
             'replicas', coalesce((
-                SELECT json_agg(json_build_object('hostname', r.hostname, 'workerId', r.worker_id) ORDER BY r.hostname, r.worker_id)
+                SELECT json_agg(json_build_object('hostname', r.hostname, 'workerId', r.worker_id)
+                    ORDER BY r.hostname, r.worker_id)
                 FROM (SELECT DISTINCT n.hostname, n.worker_id FROM bucket n) r), '[]'))
         FROM bucket b);
 END $$;

@@ -22,23 +22,43 @@ BEGIN
     PERFORM queen._require_whole_server();
     RETURN (
         WITH bucket AS (
-            SELECT m.hostname, m.port, m.worker_id, queen._bucket(m.timestamp, v_minutes) AS at, sum(m.sample_count) AS samples,
+            SELECT m.hostname, m.port, m.worker_id, queen._bucket(m.timestamp, v_minutes) AS at,
+                sum(m.sample_count) AS samples,
                 json_build_object(
-                    'cpu', json_build_object('user_us', queen._merge_summaries(array_agg(m.metrics #> '{cpu,user_us}' ORDER BY m.timestamp), array_agg(m.sample_count ORDER BY m.timestamp)),
-                        'system_us', queen._merge_summaries(array_agg(m.metrics #> '{cpu,system_us}' ORDER BY m.timestamp), array_agg(m.sample_count ORDER BY m.timestamp))),
-                    'memory', json_build_object('rss_bytes', queen._merge_summaries(array_agg(m.metrics #> '{memory,rss_bytes}' ORDER BY m.timestamp), array_agg(m.sample_count ORDER BY m.timestamp))),
-                    'database', json_build_object('pool_size', queen._merge_summaries(array_agg(m.metrics #> '{database,pool_size}' ORDER BY m.timestamp), array_agg(m.sample_count ORDER BY m.timestamp)),
-                        'pool_idle', queen._merge_summaries(array_agg(m.metrics #> '{database,pool_idle}' ORDER BY m.timestamp), array_agg(m.sample_count ORDER BY m.timestamp)),
-                        'pool_active', queen._merge_summaries(array_agg(m.metrics #> '{database,pool_active}' ORDER BY m.timestamp), array_agg(m.sample_count ORDER BY m.timestamp))),
+                    'cpu', json_build_object(
+                        'user_us', queen._merge_summaries(
+                            array_agg(m.metrics #> '{cpu,user_us}' ORDER BY m.timestamp),
+                            array_agg(m.sample_count ORDER BY m.timestamp)),
+                        'system_us', queen._merge_summaries(
+                            array_agg(m.metrics #> '{cpu,system_us}' ORDER BY m.timestamp),
+                            array_agg(m.sample_count ORDER BY m.timestamp))),
+                    'memory', json_build_object(
+                        'rss_bytes', queen._merge_summaries(
+                            array_agg(m.metrics #> '{memory,rss_bytes}' ORDER BY m.timestamp),
+                            array_agg(m.sample_count ORDER BY m.timestamp))),
+                    'database', json_build_object(
+                        'pool_size', queen._merge_summaries(
+                            array_agg(m.metrics #> '{database,pool_size}' ORDER BY m.timestamp),
+                            array_agg(m.sample_count ORDER BY m.timestamp)),
+                        'pool_idle', queen._merge_summaries(
+                            array_agg(m.metrics #> '{database,pool_idle}' ORDER BY m.timestamp),
+                            array_agg(m.sample_count ORDER BY m.timestamp)),
+                        'pool_active', queen._merge_summaries(
+                            array_agg(m.metrics #> '{database,pool_active}' ORDER BY m.timestamp),
+                            array_agg(m.sample_count ORDER BY m.timestamp))),
                     'threadpool', NULL,
-                    'uptime_seconds', queen._merge_summaries(array_agg(m.metrics #> '{uptime_seconds}' ORDER BY m.timestamp), array_agg(m.sample_count ORDER BY m.timestamp)),
+                    'uptime_seconds', queen._merge_summaries(
+                        array_agg(m.metrics #> '{uptime_seconds}' ORDER BY m.timestamp),
+                        array_agg(m.sample_count ORDER BY m.timestamp)),
                     'shared_state', json_build_object('enabled', false)) AS metrics
             FROM queen.system_metrics m
-            WHERE m.timestamp >= v_from AND m.timestamp <= v_to AND (p_hostname IS NULL OR m.hostname = p_hostname) AND (p_worker_id IS NULL OR m.worker_id = p_worker_id)
+            WHERE m.timestamp >= v_from AND m.timestamp <= v_to AND (p_hostname IS NULL OR m.hostname = p_hostname)
+              AND (p_worker_id IS NULL OR m.worker_id = p_worker_id)
             GROUP BY 1, 2, 3, 4
         ), replica AS (
             SELECT b.hostname, b.port, b.worker_id, json_agg(json_build_object(
-                'timestamp', queen._utc_ms(b.at), 'sampleCount', b.samples, 'metrics', b.metrics) ORDER BY b.at) AS points
+                'timestamp', queen._utc_ms(b.at), 'sampleCount', b.samples, 'metrics', b.metrics)
+                    ORDER BY b.at) AS points
             FROM bucket b
             GROUP BY 1, 2, 3
         )

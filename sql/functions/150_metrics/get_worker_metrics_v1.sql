@@ -24,7 +24,10 @@ BEGIN
     RETURN json_build_object(
             'timeRange', json_build_object('from', queen._utc_ms(v_from), 'to', queen._utc_ms(v_to)),
             'bucketMinutes', v_minutes,
-        'pointCount', (SELECT count(DISTINCT queen._bucket(m.bucket_time, v_minutes)) FROM queen.worker_metrics m WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to AND (p_hostname IS NULL OR m.hostname = p_hostname) AND (p_worker_id IS NULL OR m.worker_id = p_worker_id)),
+        'pointCount', (SELECT count(DISTINCT queen._bucket(m.bucket_time, v_minutes)) FROM queen.worker_metrics m
+            WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to
+              AND (p_hostname IS NULL OR m.hostname = p_hostname)
+              AND (p_worker_id IS NULL OR m.worker_id = p_worker_id)),
         'timeSeries', queen._worker_series(v_from, v_to, v_minutes, p_hostname, p_worker_id),
         'workers', (
             SELECT coalesce(json_agg(json_build_object(
@@ -39,11 +42,15 @@ BEGIN
                 'messagesProcessed', w.messages,
                 'lastSeen', queen._utc_ms(w.seen)) ORDER BY w.hostname, w.worker_id, w.pid), '[]')
             FROM (
-                SELECT m.hostname, m.worker_id, m.pid, avg(m.avg_event_loop_lag_ms) AS avg_late, max(m.max_event_loop_lag_ms) AS max_late,
-                    round(avg(m.avg_free_slots))::bigint AS free, (array_agg(m.db_connections ORDER BY m.flushed_at DESC))[1] AS connections,
-                    sum(m.push_message_count + m.pop_message_count + m.ack_message_count) AS messages, max(m.flushed_at) AS seen
+                SELECT m.hostname, m.worker_id, m.pid, avg(m.avg_event_loop_lag_ms) AS avg_late,
+                    max(m.max_event_loop_lag_ms) AS max_late, round(avg(m.avg_free_slots))::bigint AS free,
+                    (array_agg(m.db_connections ORDER BY m.flushed_at DESC))[1] AS connections,
+                    sum(m.push_message_count + m.pop_message_count + m.ack_message_count) AS messages,
+                    max(m.flushed_at) AS seen
                 FROM queen.worker_metrics m
-                WHERE m.bucket_time >= statement_timestamp() - interval '5 minutes' AND (p_hostname IS NULL OR m.hostname = p_hostname) AND (p_worker_id IS NULL OR m.worker_id = p_worker_id)
+                WHERE m.bucket_time >= statement_timestamp() - interval '5 minutes'
+                  AND (p_hostname IS NULL OR m.hostname = p_hostname)
+                  AND (p_worker_id IS NULL OR m.worker_id = p_worker_id)
                 GROUP BY 1, 2, 3
             ) w),
         'queues', (
@@ -53,11 +60,13 @@ BEGIN
                 'avgLagMs', l.avg_lag,
                 'maxLagMs', l.max_lag) ORDER BY l.pops DESC, l.name), '[]')
             FROM (
-                SELECT q.name, sum(m.pop_count) AS pops, coalesce(sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0), 0) AS avg_lag,
+                SELECT q.name, sum(m.pop_count) AS pops,
+                    coalesce(sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0), 0) AS avg_lag,
                     max(m.max_lag_ms) AS max_lag
                 FROM queen.queue_lag_metrics m
                 JOIN queen.queues q ON q.id = m.queue_id AND q.deleted_at IS NULL
-                WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to AND (p_queue IS NULL OR q.name = p_queue)
+                WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to
+                  AND (p_queue IS NULL OR q.name = p_queue)
                 GROUP BY q.name
                 HAVING sum(m.pop_count) > 0
             ) l),
@@ -72,7 +81,8 @@ BEGIN
                 'totalDbErrors', s.total_db_errors,
                 'totalAckFailed', s.total_ack_failed,
                 'totalDlq', s.total_dlq,
-                'pendingMessages', (SELECT coalesce(sum(t.pending_messages), 0) FROM queen.stats t WHERE t.stat_type = 'queue'))
+                'pendingMessages', (SELECT coalesce(sum(t.pending_messages), 0) FROM queen.stats t
+                    WHERE t.stat_type = 'queue'))
             FROM queen._totals() s));
 END $$;
 COMMENT ON FUNCTION queen.get_worker_metrics_v1(timestamptz, timestamptz, text, text, integer) IS

@@ -35,12 +35,14 @@ BEGIN
         WITH tenant_queue AS MATERIALIZED (
             SELECT q.id, q.name, coalesce(q.namespace, '') AS namespace, coalesce(q.task, '') AS task,
                 coalesce(s.pending_messages, 0) AS pending, coalesce(s.processing_messages, 0) AS processing,
-                coalesce(s.dead_letter_messages, 0) AS dead, coalesce(s.retained_bytes, 0) AS bytes, coalesce(s.child_count, 0) AS partitions,
+                coalesce(s.dead_letter_messages, 0) AS dead, coalesce(s.retained_bytes, 0) AS bytes,
+                coalesce(s.child_count, 0) AS partitions,
                 (SELECT count(*) FROM (
                     SELECT x.consumer_group FROM queen.consumer_groups_metadata x
                     WHERE x.queue_id = q.id AND x.partition_name = '' AND x.namespace = '' AND x.task = ''
                     UNION
-                    SELECT k.consumer_group FROM queen.log_partitions p JOIN queen.log_consumers k ON k.partition_id = p.id WHERE p.queue_id = q.id) g) AS groups
+                    SELECT k.consumer_group FROM queen.log_partitions p
+                    JOIN queen.log_consumers k ON k.partition_id = p.id WHERE p.queue_id = q.id) g) AS groups
             FROM queen.queues q
             LEFT JOIN queen.stats s ON s.stat_type = 'queue' AND s.stat_key = q.id::text
             WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL
@@ -51,7 +53,8 @@ BEGIN
             WHERE m.bucket_time >= queen._bucket(v_from, 1) AND m.bucket_time <= v_to
         ), used AS (
             SELECT m.queue_id,
-                sum(m.push_request_count + m.pop_count + m.pop_empty_count + m.ack_request_count + m.transaction_count) > 0 AS touched,
+                sum(m.push_request_count + m.pop_count + m.pop_empty_count + m.ack_request_count + m.transaction_count)
+                    > 0 AS touched,
                 sum(m.push_message_count + m.pop_count) > 0 AS active
             FROM measured m
             GROUP BY 1
@@ -59,9 +62,11 @@ BEGIN
             SELECT DISTINCT m.at FROM measured m
         ), member AS MATERIALIZED (
             -- Each queue appears under its grouping key and again in the tenant total.
-            SELECT false AS whole, CASE v_group_by WHEN 'namespace' THEN q.namespace WHEN 'task' THEN q.task ELSE q.name END AS key, q.*
+            SELECT false AS whole,
+                CASE v_group_by WHEN 'namespace' THEN q.namespace WHEN 'task' THEN q.task ELSE q.name END AS key, q.*
             FROM tenant_queue q
-            WHERE (p_namespace IS NULL OR q.namespace = p_namespace) AND (p_task IS NULL OR q.task = p_task) AND (p_queue IS NULL OR q.name = p_queue)
+            WHERE (p_namespace IS NULL OR q.namespace = p_namespace) AND (p_task IS NULL OR q.task = p_task)
+              AND (p_queue IS NULL OR q.name = p_queue)
             UNION ALL
             SELECT true, '', q.* FROM tenant_queue q
         ), pushed AS (
@@ -76,7 +81,8 @@ BEGIN
             SELECT b.* FROM member b WHERE b.whole OR b.key IN (SELECT p.key FROM pushed p)
         ), backlog AS (
             -- The tenant total exists even if there are no queues.
-            SELECT w.whole, w.key, count(b.id) AS queues, min(b.namespace) AS namespace, min(b.task) AS task, json_build_object(
+            SELECT w.whole, w.key, count(b.id) AS queues, min(b.namespace) AS namespace, min(b.task) AS task,
+                json_build_object(
                 'pending', coalesce(sum(b.pending), 0),
                 'processing', coalesce(sum(b.processing), 0),
                 'deadLetter', coalesce(sum(b.dead), 0),
@@ -92,9 +98,11 @@ BEGIN
             LEFT JOIN used u ON u.queue_id = b.id
             GROUP BY 1, 2
         ), cell AS (
-            SELECT b.whole, b.key, m.at, sum(m.push_message_count) AS pushed, sum(m.pop_count) AS popped, sum(m.pop_empty_count) AS empty,
-                sum(m.ack_failed_count) AS failed, sum(m.parked_count) / v_minutes AS parked,
-                sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0) AS avg_lag, max(m.max_lag_ms) FILTER (WHERE m.lag_count > 0) AS max_lag
+            SELECT b.whole, b.key, m.at, sum(m.push_message_count) AS pushed, sum(m.pop_count) AS popped,
+                sum(m.pop_empty_count) AS empty, sum(m.ack_failed_count) AS failed,
+                sum(m.parked_count) / v_minutes AS parked, sum(m.avg_lag_ms * m.lag_count)
+                    / nullif(sum(m.lag_count), 0) AS avg_lag,
+                    max(m.max_lag_ms) FILTER (WHERE m.lag_count > 0) AS max_lag
             FROM shown b
             JOIN measured m ON m.queue_id = b.id
             GROUP BY 1, 2, 3
@@ -138,11 +146,14 @@ BEGIN
             'groupBy', v_group_by,
             'buckets', coalesce((SELECT json_agg(queen._utc_ms(a.at) ORDER BY a.at) FROM axis a), '[]'),
             'rows', coalesce(json_agg(
-                CASE WHEN v_group_by = 'queue' THEN json_build_object('key', o.key, 'queues', o.queues, 'namespace', o.namespace, 'task', o.task,
+                CASE WHEN v_group_by = 'queue'
+                    THEN json_build_object('key', o.key, 'queues', o.queues, 'namespace', o.namespace, 'task', o.task,
                     'window', d."window", 'series', l.series, 'now', o.now)
-                ELSE json_build_object('key', o.key, 'queues', o.queues, 'window', d."window", 'series', l.series, 'now', o.now) END
+                ELSE json_build_object('key', o.key, 'queues', o.queues, 'window', d."window", 'series', l.series,
+                    'now', o.now) END
                 ORDER BY d.pushed DESC, o.key COLLATE "C") FILTER (WHERE NOT o.whole), '[]'),
-            'tenant', (json_agg(json_build_object('queues', o.queues, 'window', d."window", 'series', l.series, 'now', o.now)) FILTER (WHERE o.whole)) -> 0)
+            'tenant', (json_agg(json_build_object('queues', o.queues, 'window', d."window", 'series', l.series,
+                'now', o.now)) FILTER (WHERE o.whole)) -> 0)
         FROM backlog o
         JOIN line l USING (whole, key)
         JOIN done d USING (whole, key));
@@ -150,4 +161,5 @@ END $$;
 COMMENT ON FUNCTION queen.get_workload_v1(timestamptz, timestamptz, text, text, text, text, uuid, integer) IS
 'Returns activity over a time range and the current backlog, by namespace, task or queue and for the whole tenant. '
 'The default range is the last hour. Returns the p_max_rows rows with the most pushed messages.';
-REVOKE ALL ON FUNCTION queen.get_workload_v1(timestamptz, timestamptz, text, text, text, text, uuid, integer) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen.get_workload_v1(timestamptz, timestamptz, text, text, text, text, uuid, integer)
+    FROM PUBLIC;

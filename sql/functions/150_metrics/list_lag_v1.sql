@@ -11,10 +11,12 @@ SET search_path = queen, pg_catalog, pg_temp
 SET jit = off
 SET work_mem = '32MB'
 AS $$
-    (SELECT q.name, NULL, sum(s.pending_messages)::bigint, max(s.max_lag_seconds), sum(s.dead_letter_messages)::bigint, count(*) OVER ()
+    (SELECT q.name, NULL, sum(s.pending_messages)::bigint, max(s.max_lag_seconds), sum(s.dead_letter_messages)::bigint,
+        count(*) OVER ()
      FROM queen.stats s
      JOIN queen.queues q ON q.id = s.queue_id AND q.deleted_at IS NULL
-     WHERE (q.tenant_id = (SELECT queen._current_tenant()) OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
+     WHERE (q.tenant_id = (SELECT queen._current_tenant())
+         OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
        AND s.stat_type = 'queue' AND (s.pending_messages > 0 OR s.dead_letter_messages > 0)
      GROUP BY q.name
      ORDER BY 4 DESC, 3 DESC, 1
@@ -25,7 +27,8 @@ AS $$
     (SELECT g.queue, g.consumer_group, sum(g.lag)::bigint, 0, 0, count(*) OVER ()
      FROM (SELECT DISTINCT q.tenant_id
            FROM queen.queues q
-           WHERE (q.tenant_id = (SELECT queen._current_tenant()) OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
+           WHERE (q.tenant_id = (SELECT queen._current_tenant()) OR (SELECT queen._sees_all_tenants()
+               OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
              AND q.deleted_at IS NULL AND p_max_rows > 0) t
      CROSS JOIN LATERAL queen._group_lag(t.tenant_id, NULL) g
      GROUP BY g.queue, g.consumer_group

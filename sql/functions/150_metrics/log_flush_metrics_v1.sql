@@ -42,24 +42,27 @@ BEGIN
     END IF;
     r_out.worked := queen._add_queue_metrics(queen._bucket(v_at, 1), p_hostname, p_worker_id, p_queues);
     INSERT INTO queen.system_metrics ("timestamp", hostname, port, worker_id, pid, sample_count, metrics)
-    VALUES (v_at, p_hostname, p_port, p_worker_id, p_pid, coalesce((p_system ->> 'samples')::bigint, 1), p_system - 'samples')
+    VALUES (v_at, p_hostname, p_port, p_worker_id, p_pid, coalesce((p_system ->> 'samples')::bigint, 1),
+        p_system - 'samples')
     ON CONFLICT DO NOTHING;
     INSERT INTO queen.worker_metrics (flush_id, bucket_time, hostname, worker_id, pid, port, flushed_at,
-        push_request_count, pop_request_count, ack_request_count, push_message_count, pop_message_count, ack_message_count,
-        ack_success_count, ack_failed_count, transaction_count, conflated_count, db_error_count, dlq_count, jobs_done,
-        avg_lag_ms, max_lag_ms, lag_count, avg_event_loop_lag_ms, max_event_loop_lag_ms, avg_free_slots, min_free_slots, db_connections)
+        push_request_count, pop_request_count, ack_request_count, push_message_count, pop_message_count,
+        ack_message_count, ack_success_count, ack_failed_count, transaction_count, conflated_count, db_error_count,
+        dlq_count, jobs_done, avg_lag_ms, max_lag_ms, lag_count, avg_event_loop_lag_ms, max_event_loop_lag_ms,
+        avg_free_slots, min_free_slots, db_connections)
     SELECT p_flush_id, queen._bucket(v_at, 1), p_hostname, p_worker_id, p_pid, p_port, v_at,
-        coalesce(w.push_requests, 0), coalesce(w.pop_requests, 0), coalesce(w.ack_requests, 0), coalesce(w.push_messages, 0),
-        coalesce(w.pop_messages, 0), coalesce(w.ack_messages, 0), coalesce(w.ack_success, 0), coalesce(w.ack_failed, 0),
-        coalesce(w.transactions, 0), coalesce(w.conflated, 0), coalesce(w.db_errors, 0), coalesce(w.dlq, 0), coalesce(w.jobs, 0),
+        coalesce(w.push_requests, 0), coalesce(w.pop_requests, 0), coalesce(w.ack_requests, 0),
+        coalesce(w.push_messages, 0), coalesce(w.pop_messages, 0), coalesce(w.ack_messages, 0),
+        coalesce(w.ack_success, 0), coalesce(w.ack_failed, 0), coalesce(w.transactions, 0), coalesce(w.conflated, 0),
+        coalesce(w.db_errors, 0), coalesce(w.dlq, 0), coalesce(w.jobs, 0),
         coalesce(w.lag_ms / nullif(w.lag_count, 0), 0), coalesce(w.max_lag_ms, 0), coalesce(w.lag_count, 0),
         coalesce(w.avg_event_loop_lag_ms, 0), coalesce(w.max_event_loop_lag_ms, 0), coalesce(w.avg_free_slots, 0),
         coalesce(w.min_free_slots, 0), coalesce(w.db_connections, 0)
-    FROM jsonb_to_record(p_worker) w (push_requests bigint, pop_requests bigint, ack_requests bigint, push_messages bigint,
-        pop_messages bigint, ack_messages bigint, ack_success bigint, ack_failed bigint, transactions bigint, conflated bigint,
-        db_errors bigint, dlq bigint, jobs bigint, lag_ms double precision, max_lag_ms bigint, lag_count bigint,
-        avg_event_loop_lag_ms double precision, max_event_loop_lag_ms bigint, avg_free_slots double precision, min_free_slots bigint,
-        db_connections bigint)
+    FROM jsonb_to_record(p_worker) w (push_requests bigint, pop_requests bigint, ack_requests bigint,
+        push_messages bigint, pop_messages bigint, ack_messages bigint, ack_success bigint, ack_failed bigint,
+        transactions bigint, conflated bigint, db_errors bigint, dlq bigint, jobs bigint, lag_ms double precision,
+        max_lag_ms bigint, lag_count bigint, avg_event_loop_lag_ms double precision, max_event_loop_lag_ms bigint,
+        avg_free_slots double precision, min_free_slots bigint, db_connections bigint)
     RETURNING * INTO r_row;
     -- Do this last, because it locks a row shared by all servers.
     PERFORM queen._add_totals(r_row);
@@ -68,7 +71,8 @@ END $$;
 COMMENT ON FUNCTION queen.log_flush_metrics_v1(uuid, text, integer, integer, jsonb, jsonb, jsonb, integer) IS
 'Stores the metrics that a server has collected since its last flush, once per flush id. Each server calls it every '
 'METRICS_FLUSH_MS and at shutdown.';
-REVOKE ALL ON FUNCTION queen.log_flush_metrics_v1(uuid, text, integer, integer, jsonb, jsonb, jsonb, integer) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen.log_flush_metrics_v1(uuid, text, integer, integer, jsonb, jsonb, jsonb, integer)
+    FROM PUBLIC;
 
 /*
  * Adds a flush to the lifetime totals. A trigger would count the rows again when a dump is restored.
@@ -80,12 +84,12 @@ REVOKE ALL ON FUNCTION queen.log_flush_metrics_v1(uuid, text, integer, integer, 
 CREATE OR REPLACE FUNCTION queen._add_totals(r_row queen.worker_metrics) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    INSERT INTO queen.worker_metrics_summary AS s (total_push_requests, total_pop_requests, total_ack_requests, total_push_messages,
-        total_pop_messages, total_ack_messages, total_ack_success, total_ack_failed, total_transactions, total_conflated,
-        total_db_errors, total_dlq, updated_at)
+    INSERT INTO queen.worker_metrics_summary AS s (total_push_requests, total_pop_requests, total_ack_requests,
+        total_push_messages, total_pop_messages, total_ack_messages, total_ack_success, total_ack_failed,
+        total_transactions, total_conflated, total_db_errors, total_dlq, updated_at)
     VALUES (r_row.push_request_count, r_row.pop_request_count, r_row.ack_request_count, r_row.push_message_count,
-        r_row.pop_message_count, r_row.ack_message_count, r_row.ack_success_count, r_row.ack_failed_count, r_row.transaction_count,
-        r_row.conflated_count, r_row.db_error_count, r_row.dlq_count, r_row.flushed_at)
+        r_row.pop_message_count, r_row.ack_message_count, r_row.ack_success_count, r_row.ack_failed_count,
+        r_row.transaction_count, r_row.conflated_count, r_row.db_error_count, r_row.dlq_count, r_row.flushed_at)
     ON CONFLICT (singleton) DO UPDATE
     SET total_push_requests = s.total_push_requests + excluded.total_push_requests,
         total_pop_requests = s.total_pop_requests + excluded.total_pop_requests,

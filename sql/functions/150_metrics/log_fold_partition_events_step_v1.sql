@@ -7,7 +7,8 @@
  * Bounds:    p_max_rows events.
  * Raises:    QN400 if p_max_rows is not positive.
  */
-CREATE OR REPLACE FUNCTION queen.log_fold_partition_events_step_v1(p_max_rows integer DEFAULT 10000) RETURNS SETOF queen.step_row
+CREATE OR REPLACE FUNCTION queen.log_fold_partition_events_step_v1(p_max_rows integer DEFAULT 10000)
+RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off
@@ -20,8 +21,10 @@ BEGIN
     IF coalesce(p_max_rows, 0) <= 0 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be positive', 'p_max_rows');
     END IF;
-    v_event_ids := ARRAY(SELECT e.id FROM queen.partition_events e ORDER BY e.id LIMIT p_max_rows FOR UPDATE SKIP LOCKED);
-    PERFORM queen._lock_metrics_queues(ARRAY(SELECT DISTINCT e.queue_id FROM queen.partition_events e WHERE e.id = ANY (v_event_ids)));
+    v_event_ids := ARRAY(SELECT e.id FROM queen.partition_events e ORDER BY e.id LIMIT p_max_rows
+        FOR UPDATE SKIP LOCKED);
+    PERFORM queen._lock_metrics_queues(ARRAY(SELECT DISTINCT e.queue_id FROM queen.partition_events e
+        WHERE e.id = ANY (v_event_ids)));
     INSERT INTO queen.queue_lag_metrics AS m (bucket_time, queue_id, partitions_created, partitions_deleted)
     SELECT queen._bucket(e.at, 1), e.queue_id, sum(e.created), sum(e.deleted)
     FROM queen.partition_events e

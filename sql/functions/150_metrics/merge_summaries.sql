@@ -6,11 +6,13 @@ CREATE OR REPLACE FUNCTION queen._merge_summaries(
 ) RETURNS json
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT json_build_object(
-        'avg', sum((l.summary ->> 'avg')::float8 * l.samples) / nullif(sum(l.samples) FILTER (WHERE l.summary ? 'avg'), 0),
+        'avg', sum((l.summary ->> 'avg')::float8 * l.samples)
+            / nullif(sum(l.samples) FILTER (WHERE l.summary ? 'avg'), 0),
         'min', min((l.summary ->> 'min')::float8),
         'max', max((l.summary ->> 'max')::float8),
         'last', (array_agg((l.summary ->> 'last')::float8 ORDER BY l.ord DESC) FILTER (WHERE l.summary ? 'last'))[1])
     FROM unnest(p_summaries, p_counts) WITH ORDINALITY l (summary, samples, ord)
 $$;
 REVOKE ALL ON FUNCTION queen._merge_summaries(jsonb[], bigint[]) FROM PUBLIC;
-COMMENT ON FUNCTION queen._merge_summaries(jsonb[], bigint[]) IS 'Merges several {avg, min, max, last} summaries into one.';
+COMMENT ON FUNCTION queen._merge_summaries(jsonb[], bigint[]) IS
+'Merges several {avg, min, max, last} summaries into one.';

@@ -39,15 +39,19 @@ LANGUAGE sql STABLE AS $$
         'ackFailed', b.ack_failed,
         'dlqCount', b.dead) ORDER BY b.at DESC), '[]')
     FROM (
-        SELECT queen._bucket(m.bucket_time, p_minutes) AS at, sum(m.push_message_count) AS pushed, sum(m.pop_message_count) AS popped,
-            sum(m.ack_message_count) AS acked, sum(m.push_request_count) AS push_requests, sum(m.pop_request_count) AS pop_requests,
-            sum(m.ack_request_count) AS ack_requests, sum(m.jobs_done) AS jobs, avg(m.avg_event_loop_lag_ms) AS avg_late,
-            max(m.max_event_loop_lag_ms) AS max_late, avg(m.avg_free_slots) AS avg_free, min(m.min_free_slots) AS min_free,
-            max(m.db_connections) AS connections, coalesce(sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0), 0) AS avg_lag,
+        SELECT queen._bucket(m.bucket_time, p_minutes) AS at, sum(m.push_message_count) AS pushed,
+            sum(m.pop_message_count) AS popped, sum(m.ack_message_count) AS acked,
+            sum(m.push_request_count) AS push_requests, sum(m.pop_request_count) AS pop_requests,
+            sum(m.ack_request_count) AS ack_requests, sum(m.jobs_done) AS jobs,
+            avg(m.avg_event_loop_lag_ms) AS avg_late, max(m.max_event_loop_lag_ms) AS max_late,
+            avg(m.avg_free_slots) AS avg_free, min(m.min_free_slots) AS min_free,
+            max(m.db_connections) AS connections,
+            coalesce(sum(m.avg_lag_ms * m.lag_count) / nullif(sum(m.lag_count), 0), 0) AS avg_lag,
             max(m.max_lag_ms) AS max_lag, sum(m.lag_count) AS lag_count, sum(m.db_error_count) AS errors,
             sum(m.ack_success_count) AS ack_success, sum(m.ack_failed_count) AS ack_failed, sum(m.dlq_count) AS dead
         FROM queen.worker_metrics m
-        WHERE m.bucket_time >= queen._bucket(p_from, 1) AND m.bucket_time <= p_to AND (p_hostname IS NULL OR m.hostname = p_hostname) AND (p_worker_id IS NULL OR m.worker_id = p_worker_id)
+        WHERE m.bucket_time >= queen._bucket(p_from, 1) AND m.bucket_time <= p_to
+          AND (p_hostname IS NULL OR m.hostname = p_hostname) AND (p_worker_id IS NULL OR m.worker_id = p_worker_id)
         GROUP BY 1
     ) b
 $$;

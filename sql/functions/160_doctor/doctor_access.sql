@@ -7,7 +7,8 @@ CREATE OR REPLACE FUNCTION queen._functions_checksum() RETURNS text
 LANGUAGE sql STABLE AS $$
     -- Must match the checksum that db/migrate stores with each release; a test compares the two.
     SELECT md5(coalesce(string_agg(md5(concat_ws('/', p.proname, p.pronargs, p.pronargdefaults, p.prokind,
-        p.provolatile, p.prosecdef, p.proconfig::text, p.prosrc)), '' ORDER BY p.proname COLLATE "C", md5(p.prosrc)), ''))
+        p.provolatile, p.prosecdef, p.proconfig::text, p.prosrc)), '' ORDER BY p.proname COLLATE "C", md5(p.prosrc)),
+        ''))
     FROM pg_catalog.pg_proc p
     WHERE p.pronamespace = 'queen'::regnamespace
         AND p.prorettype NOT IN ('trigger'::regtype, 'event_trigger'::regtype)
@@ -47,7 +48,8 @@ LANGUAGE sql STABLE AS $$
     SELECT
         'grants', 'error', 'role ' || o.rolname,
         format('the role cannot execute %s of the functions it needs, such as %s', count(*), min(o.routine::text)),
-        format(E'GRANT USAGE ON SCHEMA queen TO %1$I;\nGRANT EXECUTE ON ROUTINE %2$s TO %1$I;', o.rolname, string_agg(o.routine::text, ', '))
+        format(E'GRANT USAGE ON SCHEMA queen TO %1$I;\nGRANT EXECUTE ON ROUTINE %2$s TO %1$I;', o.rolname,
+            string_agg(o.routine::text, ', '))
     FROM own o
     WHERE o.known AND NOT (o.held AND o.enters)
     GROUP BY o.rolname
@@ -84,7 +86,8 @@ LANGUAGE sql STABLE AS $$
     GROUP BY c.oid, w.grantee
     UNION ALL
     SELECT
-        'grants', 'error', 'schema queen', format('%s may create objects in the schema, which the functions could then use', w.grantee),
+        'grants', 'error', 'schema queen',
+        format('%s may create objects in the schema, which the functions could then use', w.grantee),
         format('REVOKE CREATE ON SCHEMA queen FROM %s;', w.grantee)
     FROM pg_catalog.pg_namespace n
     CROSS JOIN LATERAL pg_catalog.aclexplode(n.nspacl) a

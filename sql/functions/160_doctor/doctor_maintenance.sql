@@ -42,16 +42,19 @@ LANGUAGE sql VOLATILE AS $$
     -- An expired claim has no holder. An active claim is a long run and is not reported.
     SELECT
         CASE l.task WHEN 'stats_refresh' THEN 'reconciler' ELSE 'maintenance' END, 'warning', format('task %s', l.task),
-        format('due since %s, last ended %s%s: no server runs it. The statements run it once', queen._utc(l.next_due_at),
-            coalesce('at ' || queen._utc(l.last_end_at), 'never'), ', last holder ' || l.holder),
-        format(E'CALL queen.run_maintenance_v1();\nUPDATE queen.maintenance_leases SET next_due_at = clock_timestamp() WHERE task = %L;', l.task)
+        format('due since %s, last ended %s%s: no server runs it. The statements run it once',
+            queen._utc(l.next_due_at), coalesce('at ' || queen._utc(l.last_end_at), 'never'),
+            ', last holder ' || l.holder),
+        format(E'CALL queen.run_maintenance_v1();\nUPDATE queen.maintenance_leases SET next_due_at '
+            '= clock_timestamp() WHERE task = %L;', l.task)
     FROM queen.maintenance_leases l
     WHERE l.enabled AND coalesce(l.lease_until <= clock_timestamp(), true)
       AND l.next_due_at < clock_timestamp() - greatest(p_late, least(l.period_ms, 31536000000) * interval '2 ms')
     UNION ALL
     SELECT
         'maintenance', 'warning', 'deleted queues',
-        format('the rows of %s are not reclaimed yet; the oldest was deleted at %s', queen._pluralize(count(*), 'deleted queue'), queen._utc(min(q.deleted_at))),
+        format('the rows of %s are not reclaimed yet; the oldest was deleted at %s',
+            queen._pluralize(count(*), 'deleted queue'), queen._utc(min(q.deleted_at))),
         'CALL queen.run_maintenance_v1();'
     FROM queen.queues q
     WHERE q.deleted_at < clock_timestamp() - 60 * p_late

@@ -12,7 +12,8 @@ LANGUAGE sql VOLATILE AS $$
     SELECT
         'stuck group', 'warning', format('group %s on queue %s', g.consumer_group, g.queue),
         format('idle since %s; it keeps %s of %s from being deleted as consumed. Restart or delete the group',
-            queen._utc(g.active_at), queen._pluralize(g.behind, 'message'), queen._pluralize(g.partitions, 'partition')),
+            queen._utc(g.active_at), queen._pluralize(g.behind, 'message'),
+            queen._pluralize(g.partitions, 'partition')),
         format('SELECT queen.delete_consumer_group_v1(%L, %L);', g.consumer_group, g.queue)
     FROM (
         SELECT
@@ -38,7 +39,8 @@ LANGUAGE sql VOLATILE AS $$
     ) g
     WHERE g.active_at < clock_timestamp() - p_stuck AND coalesce(g.leased_until < clock_timestamp(), true)
       -- A group that has been idle for longer than groupIdleSeconds no longer delays retention.
-      AND NOT (g.group_idle_seconds > 0 AND queen._is_idle(g.id, g.consumer_group, clock_timestamp() - g.group_idle_seconds * interval '1 s', true))
+      AND NOT (g.group_idle_seconds > 0
+          AND queen._is_idle(g.id, g.consumer_group, clock_timestamp() - g.group_idle_seconds * interval '1 s', true))
 $$;
 REVOKE ALL ON FUNCTION queen._doctor_groups(uuid, interval) FROM PUBLIC;
 
@@ -54,17 +56,20 @@ LANGUAGE sql VOLATILE AS $$
         format('SELECT queen.configure_queue_v1(%L, ''{"retentionEnabled": true}'', ''merge'');', q.name)
     FROM queen.queues q
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id) AND NOT q.retention_enabled
-      AND (q.retention_seconds > 0 OR q.completed_retention_seconds > 0 OR q.retention_bytes > 0 OR q.retention_messages > 0)
+      AND (q.retention_seconds > 0 OR q.completed_retention_seconds > 0 OR q.retention_bytes > 0
+          OR q.retention_messages > 0)
     UNION ALL
     SELECT
         'retention', 'warning', format('queue %s', q.name),
-        format('expired messages remain in %s, the oldest from %s', queen._pluralize(count(*), 'partition'), queen._utc(min(p.oldest_live_at))),
+        format('expired messages remain in %s, the oldest from %s', queen._pluralize(count(*), 'partition'),
+            queen._utc(min(p.oldest_live_at))),
         'CALL queen.run_maintenance_v1();'
     FROM queen.queues q
     JOIN queen.log_partitions p ON p.queue_id = q.id
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
       -- A sink hold delays deletion intentionally.
-      AND q.retention_enabled AND q.retention_seconds > 0 AND q.cleanup_policy <> 'compact' AND q.retention_sink_hold = ''
+      AND q.retention_enabled AND q.retention_seconds > 0 AND q.cleanup_policy <> 'compact'
+      AND q.retention_sink_hold = ''
       AND p.oldest_live_at < clock_timestamp() - q.retention_seconds * interval '1 s' - p_late
     GROUP BY q.id, q.name
     UNION ALL
@@ -72,13 +77,16 @@ LANGUAGE sql VOLATILE AS $$
     SELECT
         'retention', 'warning', format('queue %s', q.name),
         format('the first message of %s is from the future (latest: %s), which blocks deletion by age until then. '
-            'The statements delete the first segment of each', queen._pluralize(count(*), 'partition'), queen._utc(max(p.oldest_live_at))),
-        string_agg(format('SELECT queen.log_retention_step_v1(%L, p_age_before => ''infinity'', p_max_rows => 1);', p.id), E'\n' ORDER BY p.id)
+            'The statements delete the first segment of each', queen._pluralize(count(*), 'partition'),
+            queen._utc(max(p.oldest_live_at))),
+        string_agg(format('SELECT queen.log_retention_step_v1(%L, p_age_before => ''infinity'', p_max_rows => 1);',
+            p.id), E'\n' ORDER BY p.id)
     FROM queen.queues q
     JOIN queen.log_partitions p ON p.queue_id = q.id
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
       AND (q.max_wait_time_seconds > 0
-           OR q.retention_enabled AND q.cleanup_policy <> 'compact' AND (q.retention_seconds > 0 OR q.completed_retention_seconds > 0))
+           OR q.retention_enabled AND q.cleanup_policy <> 'compact'
+           AND (q.retention_seconds > 0 OR q.completed_retention_seconds > 0))
       AND p.oldest_live_at > clock_timestamp() + p_late
     GROUP BY q.id, q.name
 $$;
@@ -98,8 +106,10 @@ LANGUAGE sql VOLATILE AS $$
     SELECT
         'growth', 'warning', format('queue %s', g.name),
         format('it holds %s, grows by %s a day and has no limit: %s in %s. The statement sets a retention period',
-            pg_size_pretty(g.bytes), pg_size_pretty((g.slope * 86400)::bigint), pg_size_pretty(p_size_bytes), queen._pluralize(g.days::numeric, 'day')),
-        format('SELECT queen.configure_queue_v1(%L, ''{"retentionEnabled": true, "retentionSeconds": %s}'', ''merge'');',
+            pg_size_pretty(g.bytes), pg_size_pretty((g.slope * 86400)::bigint), pg_size_pretty(p_size_bytes),
+            queen._pluralize(g.days::numeric, 'day')),
+        format('SELECT queen.configure_queue_v1(%L, ''{"retentionEnabled": true, '
+            '"retentionSeconds": %s}'', ''merge'');',
             g.name, least(greatest(p_size_bytes / g.slope, 3600), 2147483647)::bigint)
     FROM (
         SELECT
@@ -137,7 +147,8 @@ CREATE OR REPLACE FUNCTION queen._doctor_emptied(
 LANGUAGE sql VOLATILE AS $$
     SELECT
         'compaction', 'note', format('queue %s', q.name),
-        format('%s of %s segments are empty after compaction; they use space and slow reads until retention deletes them',
+        format('%s of %s segments are empty after compaction; they use space and slow reads until '
+            'retention deletes them',
             sum(e.emptied), sum(e.segments)),
         format('SELECT queen.configure_queue_v1(%L, ''{"cleanupPolicy": "compact,delete"}'', ''merge'');', q.name)
     FROM queen.queues q

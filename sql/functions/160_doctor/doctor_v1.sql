@@ -24,7 +24,8 @@ DECLARE
     v_tenant uuid := CASE WHEN NOT queen._sees_all_tenants() THEN queen._current_tenant() END;
     v_late interval := p_late_seconds * interval '1 s';
 BEGIN
-    IF least(p_size_bytes, p_growth_days, p_old_seconds, p_late_seconds, p_stuck_seconds, p_dead_rows, p_bloat_bytes, p_wal_bytes, p_emptied_rows) < 0 THEN
+    IF least(p_size_bytes, p_growth_days, p_old_seconds, p_late_seconds, p_stuck_seconds, p_dead_rows, p_bloat_bytes,
+        p_wal_bytes, p_emptied_rows) < 0 THEN
         PERFORM queen._raise('QN400', 'a limit must not be negative', 'p_size_bytes');
     END IF;
     RETURN QUERY
@@ -42,10 +43,12 @@ BEGIN
         UNION ALL SELECT * FROM queen._doctor_growth(v_tenant, p_size_bytes, p_growth_days)
         UNION ALL SELECT * FROM queen._doctor_emptied(v_tenant, p_emptied_rows)
     ) d
-    ORDER BY array_position('{error,warning,note}', d.severity), d.check_name COLLATE "C", d.object COLLATE "C", d.finding COLLATE "C";
+    ORDER BY array_position('{error,warning,note}', d.severity), d.check_name COLLATE "C", d.object COLLATE "C",
+        d.finding COLLATE "C";
 END $$;
 COMMENT ON FUNCTION queen.doctor_v1(bigint, integer, integer, integer, integer, bigint, bigint, bigint, bigint) IS
 'Checks the installation and returns one row per finding, most severe first, with statements that fix it. Changes '
 'nothing. Warns about queues projected to reach p_size_bytes within p_growth_days; the other arguments are thresholds '
 'in seconds, rows or bytes.';
-REVOKE ALL ON FUNCTION queen.doctor_v1(bigint, integer, integer, integer, integer, bigint, bigint, bigint, bigint) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen.doctor_v1(bigint, integer, integer, integer, integer, bigint, bigint, bigint, bigint)
+    FROM PUBLIC;

@@ -23,7 +23,8 @@ SET jit = off AS $$
         SELECT x.queue_id, x.consumer_group FROM queen.consumer_groups_metadata x
         WHERE x.partition_name = '' AND x.namespace = '' AND x.task = ''
         UNION
-        SELECT p.queue_id, c.consumer_group FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id
+        SELECT p.queue_id, c.consumer_group FROM queen.log_consumers c
+        JOIN queen.log_partitions p ON p.id = c.partition_id
     ) g ON g.queue_id = q.id
     LEFT JOIN (
         SELECT
@@ -38,7 +39,8 @@ SET jit = off AS $$
         GROUP BY t.queue_id, t.consumer_group
     ) s ON s.queue_id = q.id AND s.consumer_group = g.consumer_group
     LEFT JOIN (
-        SELECT x.queue_id, x.consumer_group, max(x.last_active_at) AS last_active_at FROM queen.group_activity x GROUP BY x.queue_id, x.consumer_group
+        SELECT x.queue_id, x.consumer_group, max(x.last_active_at) AS last_active_at FROM queen.group_activity x
+        GROUP BY x.queue_id, x.consumer_group
     ) a ON a.queue_id = q.id AND a.consumer_group = g.consumer_group
     LEFT JOIN queen.consumer_groups_metadata m ON m.queue_id = q.id AND m.consumer_group = g.consumer_group
         AND m.partition_name = '' AND m.namespace = '' AND m.task = ''

@@ -12,12 +12,15 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
     FROM (
         SELECT
             l.task::text AS task, l.enabled, l.period_ms / 1000.0::double precision, l.next_due_at,
-            CASE WHEN l.enabled AND coalesce(l.lease_until < clock_timestamp(), true) THEN queen._age_seconds(l.next_due_at) ELSE 0 END,
-            coalesce(l.lease_until > clock_timestamp(), false), l.holder, l.last_start_at, l.last_end_at, l.last_duration_ms, l.runs
+            CASE WHEN l.enabled
+                AND coalesce(l.lease_until < clock_timestamp(), true) THEN queen._age_seconds(l.next_due_at) ELSE 0 END,
+            coalesce(l.lease_until > clock_timestamp(), false), l.holder, l.last_start_at, l.last_end_at,
+            l.last_duration_ms, l.runs
         FROM queen.maintenance_leases l
         UNION ALL
         SELECT
-            'settle', true, 2, m.at + interval '2 seconds', queen._age_seconds(m.at + interval '2 seconds'), false, NULL, NULL, m.at, NULL,
+            'settle', true, 2, m.at + interval '2 seconds', queen._age_seconds(m.at + interval '2 seconds'), false,
+            NULL, NULL, m.at, NULL,
             0
         FROM (SELECT max(c.marked_at) AS at FROM queen.clock_marks c WHERE NOT c.by_search) m
     ) t

@@ -17,16 +17,16 @@ SET jit = off AS $$
         coalesce(s.partitions, 0), coalesce(s.messages, 0), coalesce(s.pending, 0), coalesce(s.processing, 0),
         coalesce(s.pending - s.processing, 0), coalesce(s.completed, 0), coalesce(s.dead_letters, 0),
         s.oldest_pending_at, queen._age_seconds(s.oldest_pending_at), s.newest_message_at, coalesce(s.size_bytes, 0),
-        coalesce(c.retained_bytes, 0), coalesce(c.ingested_per_second, 0), coalesce(c.processed_per_second, 0), c.last_computed_at,
-        q.created_at, q.id
+        coalesce(c.retained_bytes, 0), coalesce(c.ingested_per_second, 0), coalesce(c.processed_per_second, 0),
+        c.last_computed_at, q.created_at, q.id
     FROM queen.queues q
     LEFT JOIN (
         SELECT
             p.queue_id, count(*) AS partitions,
-            sum(p.messages)::bigint AS messages, sum(p.pending)::bigint AS pending, sum(p.processing)::bigint AS processing,
-            sum(p.completed)::bigint AS completed, sum(p.dead_letters)::bigint AS dead_letters,
-            min(p.oldest_pending_at) AS oldest_pending_at, max(p.newest_message_at) AS newest_message_at,
-            sum(p.size_bytes)::bigint AS size_bytes
+            sum(p.messages)::bigint AS messages, sum(p.pending)::bigint AS pending,
+            sum(p.processing)::bigint AS processing, sum(p.completed)::bigint AS completed,
+            sum(p.dead_letters)::bigint AS dead_letters, min(p.oldest_pending_at) AS oldest_pending_at,
+            max(p.newest_message_at) AS newest_message_at, sum(p.size_bytes)::bigint AS size_bytes
         FROM queen._partition_counts(queen._tenant(p_tenant_id), p_queue) p
         GROUP BY p.queue_id
     ) s ON s.queue_id = q.id

@@ -17,33 +17,37 @@ SET jit = off AS $$
         r.rules OR q.max_wait_time_seconds > 0,
         CASE
             WHEN r.rules OR q.max_wait_time_seconds > 0 THEN NULL
-            WHEN q.cleanup_policy = 'compact' AND q.retention_enabled AND w.windows THEN 'cleanupPolicy compact keeps the newest value of each key whatever its age'
+            WHEN q.cleanup_policy = 'compact' AND q.retention_enabled
+                AND w.windows THEN 'cleanupPolicy compact keeps the newest value of each key whatever its age'
             WHEN w.windows THEN 'retentionEnabled is false'
             WHEN q.retention_enabled THEN 'no window and no limit is set'
             ELSE 'nothing is set'
         END,
         q.cleanup_policy, q.retention_enabled, q.retention_seconds::bigint, q.completed_retention_seconds::bigint,
-        q.max_wait_time_seconds::bigint, q.retention_bytes, q.retention_messages, q.dead_letter_retention_seconds::bigint,
-        coalesce(s.messages, 0), coalesce(s.size_bytes, 0),
+        q.max_wait_time_seconds::bigint, q.retention_bytes, q.retention_messages,
+        q.dead_letter_retention_seconds::bigint, coalesce(s.messages, 0), coalesce(s.size_bytes, 0),
         s.oldest_at, queen._age_seconds(s.oldest_at),
         -- Only retentionSeconds sets a deadline; the completed rule also depends on consumers.
-        CASE WHEN r.rules AND q.retention_seconds > 0 THEN greatest(queen._age_seconds(s.oldest_at) - q.retention_seconds, 0) ELSE 0 END,
+        CASE WHEN r.rules AND q.retention_seconds > 0
+            THEN greatest(queen._age_seconds(s.oldest_at) - q.retention_seconds, 0) ELSE 0 END,
         coalesce(s.unreclaimed, 0), coalesce(d.messages, 0), coalesce(d.bytes, 0), d.last_at, q.id
     FROM queen.queues q
     CROSS JOIN LATERAL (
-        SELECT q.retention_seconds > 0 OR q.completed_retention_seconds > 0 OR q.retention_bytes > 0 OR q.retention_messages > 0 AS windows
+        SELECT q.retention_seconds > 0 OR q.completed_retention_seconds > 0 OR q.retention_bytes > 0
+            OR q.retention_messages > 0 AS windows
     ) w
     CROSS JOIN LATERAL (SELECT q.retention_enabled AND w.windows AND q.cleanup_policy <> 'compact' AS rules) r
     LEFT JOIN (
         SELECT
-            p.queue_id, sum(p.messages)::bigint AS messages, sum(p.size_bytes)::bigint AS size_bytes, min(l.oldest_live_at) AS oldest_at,
-            count(*) FILTER (WHERE l.reclaimed_to < l.log_start) AS unreclaimed
+            p.queue_id, sum(p.messages)::bigint AS messages, sum(p.size_bytes)::bigint AS size_bytes,
+            min(l.oldest_live_at) AS oldest_at, count(*) FILTER (WHERE l.reclaimed_to < l.log_start) AS unreclaimed
         FROM queen._partition_counts(queen._tenant(p_tenant_id), p_queue) p
         JOIN queen.log_partitions l ON l.id = p.partition_id
         GROUP BY p.queue_id
     ) s ON s.queue_id = q.id
     LEFT JOIN (
-        SELECT h.queue_id, sum(h.messages_deleted)::bigint AS messages, sum(h.bytes_deleted)::bigint AS bytes, max(h.executed_at) AS last_at
+        SELECT h.queue_id, sum(h.messages_deleted)::bigint AS messages, sum(h.bytes_deleted)::bigint AS bytes,
+            max(h.executed_at) AS last_at
         FROM queen.retention_history h
         WHERE h.executed_at > clock_timestamp() - interval '1 day'
         GROUP BY h.queue_id

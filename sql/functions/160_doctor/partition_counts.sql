@@ -20,7 +20,8 @@ LANGUAGE sql VOLATILE AS $$
     FROM queen._backlog(ARRAY(
         SELECT x.id
         FROM queen.queues x
-        WHERE x.tenant_id = p_tenant_id AND x.deleted_at IS NULL AND (p_queue IS NULL OR x.name = p_queue COLLATE "C")), NULL) b
+        WHERE x.tenant_id = p_tenant_id AND x.deleted_at IS NULL AND (p_queue IS NULL OR x.name = p_queue COLLATE "C")),
+            NULL) b
     JOIN queen.partition_head h ON h.id = b.partition_id
     JOIN queen.queues q ON q.id = b.queue_id
     CROSS JOIN LATERAL (SELECT count(*) AS dead FROM queen.log_dlq l WHERE l.partition_id = h.id) d

@@ -18,14 +18,17 @@ BEGIN
     -- Dynamic SQL runs the same skip scan over the partition ids of each table.
     FOR r IN
         SELECT * FROM (VALUES
-            ('log_segments', 'segments'), ('log_txns', 'hash rows'), ('log_consumers', 'cursors'), ('log_dlq', 'dead letters'),
-            ('log_keys', 'keys'), ('log_compaction', 'compaction progress'), ('log_dirty', 'segments to compact')) t (name, what)
+            ('log_segments', 'segments'), ('log_txns', 'hash rows'), ('log_consumers', 'cursors'),
+            ('log_dlq', 'dead letters'),
+            ('log_keys', 'keys'), ('log_compaction', 'compaction progress'),
+            ('log_dirty', 'segments to compact')) t (name, what)
     LOOP
         RETURN QUERY EXECUTE format($q$
             WITH RECURSIVE owner AS (
                 (SELECT x.partition_id AS id FROM queen.%1$I x ORDER BY x.partition_id LIMIT 1)
                 UNION ALL
-                SELECT (SELECT x.partition_id FROM queen.%1$I x WHERE x.partition_id > o.id ORDER BY x.partition_id LIMIT 1)
+                SELECT (SELECT x.partition_id FROM queen.%1$I x WHERE x.partition_id > o.id
+                    ORDER BY x.partition_id LIMIT 1)
                 FROM owner o
                 WHERE o.id IS NOT NULL
             )

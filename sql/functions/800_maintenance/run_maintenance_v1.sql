@@ -32,7 +32,8 @@ BEGIN
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;
-    PERFORM queen.log_register_task_v1('stats_refresh', 10000, true), queen.log_register_task_v1('retained_bytes', 600000, true);
+    PERFORM queen.log_register_task_v1('stats_refresh', 10000, true),
+        queen.log_register_task_v1('retained_bytes', 600000, true);
     -- Statistics are refreshed on every call. Sizes are measured only when due, because that reads every segment row.
     SELECT c.fence INTO v_fence FROM queen.log_claim_task_v1('stats_refresh', v_holder, true) c;
     COMMIT;
@@ -100,7 +101,8 @@ BEGIN
         LOOP
             BEGIN
                 IF r_due.phase = 1 THEN
-                    SELECT s.done INTO v_done FROM queen.log_retention_step_v1(r_due.partition_id, r_due.age_before, r_due.completed_before,
+                    SELECT s.done INTO v_done
+                    FROM queen.log_retention_step_v1(r_due.partition_id, r_due.age_before, r_due.completed_before,
                         r_due.max_bytes, r_due.max_messages, r_due.idle_groups, r_due.idle_before) s;
                 ELSIF r_due.phase = 2 THEN
                     SELECT s.done INTO v_done FROM queen.log_purge_hashes_step_v1(r_due.partition_id, r_due.before) s;

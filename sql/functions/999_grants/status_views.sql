@@ -4,7 +4,8 @@ LANGUAGE sql STABLE AS $$
     -- EXECUTE is checked against the user of a view, so its function must be granted too.
     SELECT v.view, v.routine, '{queen_reader,queen_admin,queen_server}'::text[]
     FROM (VALUES
-        ('queue_status', 'list_queue_status_v1'), ('group_status', 'list_group_status_v1'), ('partition_status', 'list_partition_status_v1'),
+        ('queue_status', 'list_queue_status_v1'), ('group_status', 'list_group_status_v1'),
+        ('partition_status', 'list_partition_status_v1'),
         ('retention_status', 'list_retention_status_v1'), ('maintenance_status', 'list_maintenance_status_v1'),
         ('partition_pins', 'list_partition_pins_v1')) v (view, routine)
 $$;
@@ -14,7 +15,8 @@ DO $$
 DECLARE
     r record;
 BEGIN
-    FOR r IN SELECT w.rolname, v.view, v.routine FROM queen._status_views() v JOIN pg_catalog.pg_roles w ON w.rolname = ANY (v.roles)
+    FOR r IN SELECT w.rolname, v.view, v.routine FROM queen._status_views() v
+        JOIN pg_catalog.pg_roles w ON w.rolname = ANY (v.roles)
     LOOP
         EXECUTE format('GRANT USAGE ON SCHEMA queen TO %I', r.rolname);
         EXECUTE format('GRANT SELECT ON queen.%I TO %I', r.view, r.rolname);

@@ -29,10 +29,12 @@ DECLARE
     v_newest bigint;
     v_done queen.compacted_segment[];
     v_compact_until timestamptz := CASE WHEN p_lag_seconds > 0 THEN p_now - make_interval(secs => p_lag_seconds) END;
-    v_expire_before timestamptz := CASE WHEN p_grace_seconds > 0 THEN p_now - make_interval(secs => p_grace_seconds) END;
+    v_expire_before timestamptz := CASE
+        WHEN p_grace_seconds > 0 THEN p_now - make_interval(secs => p_grace_seconds) END;
 BEGIN
     SELECT * INTO r_at FROM queen.log_compaction c WHERE c.partition_id = p_partition_id;
-    SELECT p.log_start, coalesce(queen._newest_base(p.id, p.log_start), p.log_start) INTO v_start, v_newest FROM queen.log_partitions p WHERE p.id = p_partition_id;
+    SELECT p.log_start, coalesce(queen._newest_base(p.id, p.log_start), p.log_start) INTO v_start, v_newest
+    FROM queen.log_partitions p WHERE p.id = p_partition_id;
     r_new := queen._compacted(r_at, v_start, v_newest, v_compact_until, v_expire_before, greatest(p_max_frames, 1));
     IF r_new.examined = 0 THEN
         RETURN NULL;
@@ -63,10 +65,12 @@ BEGIN
         -- A segment stays dirty if another step has marked more frames obsolete since it was built.
         UPDATE queen.log_dirty x SET obsolete = false, tombstones = true
         FROM unnest(v_done) d
-        WHERE x.partition_id = p_partition_id AND x.base_offset = d.base_offset AND d.tombstones AND x.gone IS NOT DISTINCT FROM d.gone;
+        WHERE x.partition_id = p_partition_id AND x.base_offset = d.base_offset AND d.tombstones
+          AND x.gone IS NOT DISTINCT FROM d.gone;
         DELETE FROM queen.log_dirty x
         USING unnest(v_done) d
-        WHERE x.partition_id = p_partition_id AND x.base_offset = d.base_offset AND NOT d.tombstones AND x.gone IS NOT DISTINCT FROM d.gone;
+        WHERE x.partition_id = p_partition_id AND x.base_offset = d.base_offset AND NOT d.tombstones
+          AND x.gone IS NOT DISTINCT FROM d.gone;
     END IF;
     UPDATE queen.log_compaction c SET compacted_to = greatest(c.compacted_to, r_new.examined_to), key_steps = 0
     WHERE c.partition_id = p_partition_id;
@@ -99,51 +103,6 @@ $$;
 REVOKE ALL ON FUNCTION queen._newest_base(uuid, bigint) FROM PUBLIC;
 
 /*
- * Returns the compacted segments that can be written now. A cursor locked by another session counts as a lease on
- * everything after it.
- *
- * Locks:     the caller holds the partition row; cursors that have not passed the segments, FOR SHARE SKIP LOCKED.
- * Isolation: READ COMMITTED.
- * Bounds:    the partition's cursors and one index lookup per segment.
- */
-CREATE OR REPLACE FUNCTION queen._rewritable(
-    p_partition_id uuid,
-    p_segments queen.compacted_segment[]
-) RETURNS queen.compacted_segment[]
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_held text[];
-    v_last bigint := (SELECT max(u.end_offset) FROM unnest(p_segments) u);
-    v_first_kept bigint;
-    v_free bigint[];
-BEGIN
-    v_held := ARRAY(
-        SELECT c.consumer_group FROM queen.log_consumers c
-        WHERE c.partition_id = p_partition_id AND c.committed < v_last
-        ORDER BY c.consumer_group
-        FOR SHARE SKIP LOCKED);
-    v_free := ARRAY(
-        SELECT u.base_offset
-        FROM queen.log_partitions p
-        CROSS JOIN unnest(p_segments) u
-        JOIN queen.log_segments s ON s.partition_id = p.id AND s.base_offset = u.base_offset
-        WHERE p.id = p_partition_id AND s.base_offset >= p.log_start
-          AND s.base_offset < queen._newest_base(p.id, p.log_start)
-          AND s.frames = u.old_frames AND s.bytes = u.old_bytes
-          AND NOT EXISTS (
-              SELECT FROM queen.log_consumers c
-              WHERE c.partition_id = p.id AND c.committed < u.end_offset
-                AND (c.consumer_group <> ALL (v_held)
-                     OR c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp() AND c.batch_end >= u.base_offset)));
-    v_first_kept := (SELECT min(u.base_offset) FROM unnest(p_segments) u WHERE u.base_offset <> ALL (v_free));
-    RETURN ARRAY(
-        SELECT u FROM unnest(p_segments) u
-        WHERE u.base_offset = ANY (v_free) AND (v_first_kept IS NULL OR u.base_offset < v_first_kept OR u.buried IS NULL)
-        ORDER BY u.base_offset);
-END $$;
-REVOKE ALL ON FUNCTION queen._rewritable(uuid, queen.compacted_segment[]) FROM PUBLIC;
-
-/*
  * Adds the removed frames and bytes to the partition's counters and to retention_history. Call it once per rewrite.
  *
  * Locks:     the caller holds the partition row.
@@ -158,7 +117,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_sum record;
 BEGIN
-    SELECT sum(u.old_frames - u.frames) AS frames, sum(u.old_bytes - u.bytes) AS bytes, min(u.base_offset) AS first, max(u.end_offset) AS last
+    SELECT sum(u.old_frames - u.frames) AS frames, sum(u.old_bytes - u.bytes) AS bytes, min(u.base_offset) AS first,
+        max(u.end_offset) AS last
     INTO r_sum
     FROM unnest(p_segments) u
     WHERE u.frames < u.old_frames;
@@ -168,7 +128,8 @@ BEGIN
     UPDATE queen.log_partitions p
     SET removed_frames = p.removed_frames + r_sum.frames, removed_bytes = p.removed_bytes + r_sum.bytes
     WHERE p.id = p_partition_id;
-    INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, messages_deleted, bytes_deleted, first_offset, last_offset)
+    INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, messages_deleted,
+        bytes_deleted, first_offset, last_offset)
     SELECT q.tenant_id, q.id, p.id, 'compaction', r_sum.frames, r_sum.bytes, r_sum.first, r_sum.last
     FROM queen.log_partitions p
     JOIN queen.queues q ON q.id = p.queue_id
