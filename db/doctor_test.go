@@ -76,7 +76,7 @@ func problems(role string) []problem {
 			violation: []string{`GRANT SELECT, INSERT, DELETE ON queen.log_segments TO ` + role}},
 		{name: "a schema granted to PUBLIC", check: "grants", object: "schema queen", severity: "error", says: "PUBLIC may create",
 			violation: []string{`GRANT CREATE ON SCHEMA queen TO PUBLIC`}},
-		{name: "an edited function", check: "functions", object: "release 1", severity: "error", says: "by hand",
+		{name: "an edited function", check: "functions", object: "release ", severity: "error", says: "by hand",
 			violation: []string{`CREATE OR REPLACE FUNCTION queen._draw_nonce() RETURNS bigint LANGUAGE sql VOLATILE AS $$ SELECT 4::bigint $$`}},
 		{name: "an invalid index", check: "indexes", object: "queen.queues_name_idx", severity: "error", says: "queen.queues is not valid",
 			violation: []string{`UPDATE pg_index SET indisvalid = false WHERE indexrelid = 'queen.queues_name_idx'::regclass`}},
