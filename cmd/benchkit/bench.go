@@ -1,10 +1,10 @@
-// Package bench owns what every benchmark cell shares: the flags, the seeded
+// Package benchkit owns what every benchmark cell shares: the flags, the seeded
 // payloads, the private PostgreSQL, the measuring loop and the result. The
 // programs that run cells bring a Target each.
 //
 // It must never touch a database that it did not create: a cell runs in a
 // database of its own, which is dropped afterwards.
-package bench
+package benchkit
 
 import (
 	"context"

@@ -18,7 +18,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"regent.local/regent/testdata/bench"
+	"regent.local/regent/cmd/benchkit"
 )
 
 func main() {
@@ -33,21 +33,21 @@ func main() {
 }
 
 func newRiverCmd() *cobra.Command {
-	o := bench.DefaultOptions()
+	o := benchkit.DefaultOptions()
 	o.Target = "river"
 	cmd := &cobra.Command{
 		Use:   "river",
 		Short: "Measure one cell of River; prints JSON as regent bench does",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			kind, known := map[string]bench.Kind{"push": bench.Push, "e2e": bench.EndToEnd}[o.Op]
+			kind, known := map[string]benchkit.Kind{"push": benchkit.Push, "e2e": benchkit.EndToEnd}[o.Op]
 			if !known {
 				return fmt.Errorf("--op must be push or e2e")
 			}
 			if err := o.Check(); err != nil {
 				return err
 			}
-			result, err := bench.Run(cmd.Context(), o, kind, newRiver, slog.New(slog.DiscardHandler))
+			result, err := benchkit.Run(cmd.Context(), o, kind, newRiver, slog.New(slog.DiscardHandler))
 			if err != nil {
 				return err
 			}

@@ -13,7 +13,7 @@ import (
 	"github.com/riverqueue/river/riverdriver/riverpgxv5"
 	"github.com/riverqueue/river/rivermigrate"
 
-	"regent.local/regent/testdata/bench"
+	"regent.local/regent/cmd/benchkit"
 )
 
 // payloadJob is a job without work whose arguments are the payload.
@@ -49,7 +49,7 @@ type riverTarget struct {
 	client *river.Client[pgx.Tx] // of the workers; nil without consumers
 }
 
-func newRiver(ctx context.Context, dsn string, _ bench.Options) (bench.Target, error) {
+func newRiver(ctx context.Context, dsn string, _ benchkit.Options) (benchkit.Target, error) {
 	pool, err := pgxpool.New(ctx, dsn)
 	if err != nil {
 		return nil, err
@@ -79,7 +79,7 @@ func (t *riverTarget) Close() {
 
 // Consumer sees what the workers have done. All consumers share one client, as
 // the workers of a program do.
-func (t *riverTarget) Consumer(ctx context.Context, _ int) (bench.Consumer, error) {
+func (t *riverTarget) Consumer(ctx context.Context, _ int) (benchkit.Consumer, error) {
 	if t.client == nil {
 		if err := t.work(ctx); err != nil {
 			return nil, err
@@ -156,7 +156,7 @@ func (c *riverConsumer) Take(ctx context.Context, n int, seen func([]string)) (i
 	return len(payloads), nil
 }
 
-func (t *riverTarget) Producer(ctx context.Context, _ int) (bench.Producer, error) {
+func (t *riverTarget) Producer(ctx context.Context, _ int) (benchkit.Producer, error) {
 	config, err := pgxpool.ParseConfig(t.dsn)
 	if err != nil {
 		return nil, err

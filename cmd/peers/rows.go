@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"text/tabwriter"
 
-	"regent.local/regent/testdata/bench"
+	"regent.local/regent/cmd/benchkit"
 )
 
 // Names of the cells of a group.
@@ -59,27 +59,27 @@ type row struct {
 	name   string
 	cell   string
 	peer   string // empty: the target is absolute; bareForm: what the cell itself compares with
-	figure func(*bench.Result) float64
+	figure func(*benchkit.Result) float64
 	unit   string
 	target float64
 	atMost bool // the figure must not exceed the target; else it must reach it
 }
 
-func rate(r *bench.Result) float64   { return r.MessagesPerS }
-func p50(r *bench.Result) float64    { return r.P50ms }
-func p99(r *bench.Result) float64    { return r.P99ms }
-func wal(r *bench.Result) float64    { return orZero(r.WALBytes) }
-func stored(r *bench.Result) float64 { return orZero(r.StoredBytes) }
-func memory(r *bench.Result) float64 { return orZero(r.ServerBytes) / 1e6 }
+func rate(r *benchkit.Result) float64   { return r.MessagesPerS }
+func p50(r *benchkit.Result) float64    { return r.P50ms }
+func p99(r *benchkit.Result) float64    { return r.P99ms }
+func wal(r *benchkit.Result) float64    { return orZero(r.WALBytes) }
+func stored(r *benchkit.Result) float64 { return orZero(r.StoredBytes) }
+func memory(r *benchkit.Result) float64 { return orZero(r.ServerBytes) / 1e6 }
 
 // cpu is in milliseconds, of whatever the cell counts.
-func cpu(r *bench.Result) float64 { return orZero(r.PostgresCPUus) / 1e3 }
+func cpu(r *benchkit.Result) float64 { return orZero(r.PostgresCPUus) / 1e3 }
 
 // cpuRate is how many of what the cell counts a second of PostgreSQL's processor time does.
-func cpuRate(r *bench.Result) float64 { return 1e6 / orZero(r.PostgresCPUus) }
+func cpuRate(r *benchkit.Result) float64 { return 1e6 / orZero(r.PostgresCPUus) }
 
 // bothCPU is of server and PostgreSQL, in microseconds a message.
-func bothCPU(r *bench.Result) float64 { return orZero(r.PostgresCPUus) + orZero(r.ServerCPUus) }
+func bothCPU(r *benchkit.Result) float64 { return orZero(r.PostgresCPUus) + orZero(r.ServerCPUus) }
 
 func orZero(v *float64) float64 {
 	if v == nil {
@@ -257,7 +257,7 @@ type line struct {
 }
 
 // judge takes the median over the turns.
-func (r row) judge(turns []map[string]*bench.Result) line {
+func (r row) judge(turns []map[string]*benchkit.Result) line {
 	var ours, theirs, ratios []float64
 	for _, turn := range turns {
 		ours = append(ours, r.figure(turn[r.cell]))

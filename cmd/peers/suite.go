@@ -17,7 +17,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"regent.local/regent/testdata/bench"
+	"regent.local/regent/cmd/benchkit"
 )
 
 // suite runs the cells of the rows against one server.
@@ -81,7 +81,7 @@ func (s *suite) run(ctx context.Context) (err error) {
 	if s.self, err = os.Executable(); err != nil {
 		return err
 	}
-	dsn, stop, err := bench.StartServer(ctx, slog.New(slog.DiscardHandler))
+	dsn, stop, err := benchkit.StartServer(ctx, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return err
 	}
@@ -108,14 +108,14 @@ func (s *suite) run(ctx context.Context) (err error) {
 }
 
 // turns runs the cells of a group one after the other, again and again.
-func (s *suite) turns(ctx context.Context, g group) ([]map[string]*bench.Result, error) {
-	var turns []map[string]*bench.Result
+func (s *suite) turns(ctx context.Context, g group) ([]map[string]*benchkit.Result, error) {
+	var turns []map[string]*benchkit.Result
 	rounds := cmp.Or(g.turns, s.rounds)
 	if g.once {
 		rounds = 1
 	}
 	for n := range rounds {
-		turn := map[string]*bench.Result{}
+		turn := map[string]*benchkit.Result{}
 		for _, c := range g.cells {
 			r, err := s.cell(ctx, c)
 			if err != nil {
@@ -130,7 +130,7 @@ func (s *suite) turns(ctx context.Context, g group) ([]map[string]*bench.Result,
 }
 
 // cell runs one program once.
-func (s *suite) cell(ctx context.Context, c cell) (*bench.Result, error) {
+func (s *suite) cell(ctx context.Context, c cell) (*benchkit.Result, error) {
 	program, args := s.regent, []string{"bench", "--output", "json"}
 	if c.name == riverCell {
 		program, args = s.self, []string{"river"}
@@ -144,7 +144,7 @@ func (s *suite) cell(ctx context.Context, c cell) (*bench.Result, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cell %s %v: %w", c.name, c.args, err)
 	}
-	var r bench.Result
+	var r benchkit.Result
 	if err := json.Unmarshal(text, &r); err != nil {
 		return nil, fmt.Errorf("cell %s: read its result: %w", c.name, err)
 	}

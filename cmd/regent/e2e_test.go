@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -14,159 +13,27 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/cmd/internal/daemon"
+	"regent.local/regent/cmd/internal/ingest"
+	"regent.local/regent/cmd/internal/term"
 )
 
-// server is a running dev or serve process.
-type server struct {
-	cmd    *exec.Cmd
-	url    string
-	dir    string // data folder; empty for serve
-	errOut *syncBuffer
-	exited chan struct{}
-	code   int
-}
-
-// syncBuffer may be written by a process and read by a test.
-type syncBuffer struct {
-	mu  sync.Mutex
-	buf strings.Builder
-}
-
-func (b *syncBuffer) Write(p []byte) (int, error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.buf.Write(p)
-}
-
-func (b *syncBuffer) String() string {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return b.buf.String()
-}
-
-// launch starts a server process and waits for its address.
-func launch(t *testing.T, args ...string) *server {
-	t.Helper()
-	return launchCmd(t, program(t, args...))
-}
-
-func launchCmd(t *testing.T, cmd *exec.Cmd) *server {
-	t.Helper()
-	args := cmd.Args[1:]
-	s := &server{cmd: cmd, errOut: &syncBuffer{}, exited: make(chan struct{})}
-	s.cmd.Stderr = s.errOut
-	out, err := s.cmd.StdoutPipe()
-	require.NoError(t, err)
-	require.NoError(t, s.cmd.Start())
-	ready := make(chan string, 1)
-	go func() {
-		lines := bufio.NewScanner(out)
-		for lines.Scan() {
-			if address, found := strings.CutPrefix(lines.Text(), "  API   "); found {
-				ready <- address
-			}
-		}
-		_ = s.cmd.Wait()
-		s.code = s.cmd.ProcessState.ExitCode()
-		close(s.exited)
-	}()
-	select {
-	case s.url = <-ready:
-	case <-s.exited:
-		t.Fatalf("%v ended with %d: %s", args, s.code, s.errOut)
-	case <-time.After(time.Minute):
-		_ = s.cmd.Process.Kill()
-		t.Fatalf("%v does not get ready: %s", args, s.errOut)
-	}
-	return s
-}
-
-func (s *server) signal(t *testing.T, sig os.Signal) {
-	t.Helper()
-	require.NoError(t, s.cmd.Process.Signal(sig))
-	select {
-	case <-s.exited:
-	case <-time.After(time.Minute):
-		t.Fatalf("it does not end: %s", s.errOut)
-	}
-}
-
-// newDir is a folder that PostgreSQL's user may enter, too.
-func newDir() (string, error) {
-	dir, err := os.MkdirTemp("", "regent-cli-")
-	if err != nil {
-		return "", err
-	}
-	return dir, os.Chmod(dir, 0o755)
-}
-
-func launchDev(t *testing.T, dir string) *server {
-	t.Helper()
-	s := launch(t, "dev", "--port", "0", "--data-dir", dir)
-	s.dir = dir
-	return s
-}
-
-func (s *server) dsn(t *testing.T) string {
-	t.Helper()
-	text, err := os.ReadFile(filepath.Join(s.dir, dsnFile))
-	require.NoError(t, err)
-	return strings.TrimSpace(string(text))
-}
-
-// shared is one dev server for all tests that do not kill it.
-var shared sharedServer
-
-type sharedServer struct {
-	once   sync.Once
-	server *server
-	dir    string
-}
-
-func (s *sharedServer) get(t *testing.T) *server {
-	t.Helper()
-	s.once.Do(func() {
-		dir, err := newDir()
-		require.NoError(t, err)
-		s.dir = dir
-		s.server = launchDev(t, filepath.Join(dir, "data"))
-	})
-	require.NotNil(t, s.server, "the shared server did not start")
-	return s.server
-}
-
-func (s *sharedServer) stop() {
-	if s.server != nil {
-		_ = s.server.cmd.Process.Signal(syscall.SIGTERM)
-		<-s.server.exited
-	}
-	if s.dir != "" {
-		_ = os.RemoveAll(s.dir)
-	}
-}
-
-// faces are the two ways to reach a server.
-func faces(t *testing.T, s *server) map[string][]string {
-	t.Helper()
-	return map[string][]string{"http": {"--url", s.url}, "sql": {"--dsn", s.dsn(t)}}
-}
-
-func with(face []string, args ...string) []string { return append(args, face...) }
-
 // decodeLines reads NDJSON.
-func decodeLines(t *testing.T, text string) []message {
+func decodeLines(t *testing.T, text string) []client.Message {
 	t.Helper()
-	var all []message
+	var all []client.Message
 	dec := json.NewDecoder(strings.NewReader(text))
 	for {
-		var m message
+		var m client.Message
 		err := dec.Decode(&m)
 		if err == io.EOF {
 			return all
@@ -176,83 +43,76 @@ func decodeLines(t *testing.T, text string) []message {
 	}
 }
 
-func writeFile(t *testing.T, text string) string {
+func report(t *testing.T, r clitest.Result) ingest.Report {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "events.ndjson")
-	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-	return path
-}
-
-func report(t *testing.T, r result) pushReport {
-	t.Helper()
-	var rep pushReport
-	require.NoError(t, json.Unmarshal([]byte(r.out), &rep), r.err)
+	var rep ingest.Report
+	require.NoError(t, json.Unmarshal([]byte(r.Out), &rep), r.Err)
 	return rep
 }
 
 func TestEverydayCommands(t *testing.T) {
 	t.Parallel()
-	s := shared.get(t)
-	for name, face := range faces(t, s) {
+	s := clitest.Shared(t)
+	for name, backend := range clitest.Backends(t, s) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			queue := "everyday-" + name
-			got := call(t, "", with(face, "queue", "configure", queue, "--lease-time", "45s", "--set", "task=7")...)
-			require.Equal(t, 0, got.code, got.err)
-			require.Contains(t, got.out, `"leaseTime": 45`)
+			got := clitest.Call(t, "", clitest.With(backend, "queue", "configure", queue, "--lease-time", "45s", "--set", "task=7")...)
+			require.Equal(t, 0, got.Code, got.Err)
+			require.Contains(t, got.Out, `"leaseTime": 45`)
 
-			require.Equal(t, exitNothing, call(t, "", with(face, "push", queue)...).code)
-			got = call(t, "{\"n\": 1.50, \"p\":\"a\"}\n{\"n\":2,\"p\":\"b\"}\n", with(face, "push", queue, "--partition-key", "p")...)
-			require.Equal(t, 0, got.code, got.err)
+			require.Equal(t, term.ExitNothing, clitest.Call(t, "", clitest.With(backend, "push", queue)...).Code)
+			got = clitest.Call(t, "{\"n\": 1.50, \"p\":\"a\"}\n{\"n\":2,\"p\":\"b\"}\n", clitest.With(backend, "push", queue, "--partition-key", "p")...)
+			require.Equal(t, 0, got.Code, got.Err)
 			require.EqualValues(t, 2, report(t, got).Queued)
 
-			got = call(t, "", with(face, "pop", queue, "--group", "g", "--from", "all", "--batch", "10", "--partitions", "0")...)
-			require.Equal(t, 0, got.code, got.err)
-			popped := decodeLines(t, got.out)
+			got = clitest.Call(t, "", clitest.With(backend, "pop", queue, "--group", "g", "--from", "all", "--batch", "10", "--partitions", "0")...)
+			require.Equal(t, 0, got.Code, got.Err)
+			popped := decodeLines(t, got.Out)
 			require.Len(t, popped, 2)
 			for _, m := range popped {
 				require.Equal(t, "g", m.ConsumerGroup)
 				require.NotEmpty(t, m.LeaseID)
 				require.Equal(t, 1, m.DeliveryAttempt)
 			}
-			require.Contains(t, got.out, `"data":{"n": 1.50, "p":"a"}}`, "payloads keep their bytes")
-			require.Equal(t, exitNothing, call(t, "", with(face, "pop", queue, "--group", "g", "--wait", "300ms")...).code)
+			require.Contains(t, got.Out, `"data":{"n": 1.50, "p":"a"}}`, "payloads keep their bytes")
+			require.Equal(t, term.ExitNothing, clitest.Call(t, "", clitest.With(backend, "pop", queue, "--group", "g", "--wait", "300ms")...).Code)
 
-			acked := call(t, got.out, with(face, "ack", "-")...)
-			require.Equal(t, 0, acked.code, acked.err)
-			require.Equal(t, 2, strings.Count(acked.out, `"success": true`))
-			again := call(t, got.out, with(face, "ack", "-", "--status", "failed")...)
-			require.Equal(t, exitUser, again.code, "a refused item makes the command fail")
-			require.Contains(t, again.err, "2 of 2")
+			acked := clitest.Call(t, got.Out, clitest.With(backend, "ack", "-")...)
+			require.Equal(t, 0, acked.Code, acked.Err)
+			require.Equal(t, 2, strings.Count(acked.Out, `"success": true`))
+			retry := clitest.Call(t, got.Out, clitest.With(backend, "ack", "-", "--status", "failed")...)
+			require.Equal(t, term.ExitUser, retry.Code, "a refused item makes the command fail")
+			require.Contains(t, retry.Err, "2 of 2")
 
-			tailed := call(t, "", "tail", queue, "--dsn", s.dsn(t), "--from", "all")
-			require.Len(t, decodeLines(t, tailed.out), 2, tailed.err)
+			tailed := clitest.Call(t, "", "tail", queue, "--dsn", s.DSN(t), "--from", "all")
+			require.Len(t, decodeLines(t, tailed.Out), 2, tailed.Err)
 
-			shown := call(t, "", with(face, "queue", "show", queue, "-o", "yaml")...)
-			require.Contains(t, shown.out, "leaseTime: 45")
-			require.Contains(t, shown.out, `task: "7"`)
-			require.Contains(t, call(t, "", with(face, "queue", "list", "-o", "table")...).out, queue)
+			shown := clitest.Call(t, "", clitest.With(backend, "queue", "show", queue, "-o", "yaml")...)
+			require.Contains(t, shown.Out, "leaseTime: 45")
+			require.Contains(t, shown.Out, `task: "7"`)
+			require.Contains(t, clitest.Call(t, "", clitest.With(backend, "queue", "list", "-o", "table")...).Out, queue)
 
-			require.Equal(t, exitUser, call(t, "", with(face, "queue", "delete", queue)...).code)
-			dry := call(t, "", with(face, "queue", "delete", queue, "--dry-run")...)
-			require.Equal(t, 0, dry.code)
-			require.Contains(t, dry.out, `"messages": 2`)
-			require.Equal(t, 0, call(t, "", with(face, "queue", "delete", queue, "--yes")...).code)
-			for _, args := range [][]string{{"pop", queue}, {"pop", queue, "--partition", "p"}, {"tail", queue, "--dsn", s.dsn(t)},
+			require.Equal(t, term.ExitUser, clitest.Call(t, "", clitest.With(backend, "queue", "delete", queue)...).Code)
+			dry := clitest.Call(t, "", clitest.With(backend, "queue", "delete", queue, "--dry-run")...)
+			require.Equal(t, 0, dry.Code)
+			require.Contains(t, dry.Out, `"messages": 2`)
+			require.Equal(t, 0, clitest.Call(t, "", clitest.With(backend, "queue", "delete", queue, "--yes")...).Code)
+			for _, args := range [][]string{{"pop", queue}, {"pop", queue, "--partition", "p"}, {"tail", queue, "--dsn", s.DSN(t)},
 				{"queue", "show", queue}, {"queue", "delete", queue, "--yes"}, {"queue", "delete", queue, "--dry-run"}, {"queue", "retention-preview", queue},
 				{"dlq", "list", queue}, {"dlq", "redrive", queue, "--yes"}, {"dlq", "redrive", queue, "--dry-run"}, {"dlq", "delete", queue, "--yes"},
 				{"dlq", "delete", queue, "--dry-run"}, {"message", "list", queue}} {
 				if args[0] != "tail" {
-					args = with(face, args...)
+					args = clitest.With(backend, args...)
 				}
-				got := call(t, "", args...)
-				require.Equal(t, exitUser, got.code, args)
-				require.Equal(t, fmt.Sprintf("regent: queue %q does not exist\n", queue), got.err)
+				got := clitest.Call(t, "", args...)
+				require.Equal(t, term.ExitUser, got.Code, args)
+				require.Equal(t, fmt.Sprintf("regent: queue %q does not exist\n", queue), got.Err)
 			}
-			require.Equal(t, exitUser, call(t, "", with(face, "queue", "show", queue)...).code, "nothing was made")
-			waited := call(t, "", with(face, "pop", queue, "--wait", "200ms")...)
-			require.Equal(t, exitNothing, waited.code, "who waits may come before the queue: "+waited.err)
-			require.Equal(t, 0, call(t, "", with(face, "queue", "delete", queue, "--yes")...).code)
+			require.Equal(t, term.ExitUser, clitest.Call(t, "", clitest.With(backend, "queue", "show", queue)...).Code, "nothing was made")
+			waited := clitest.Call(t, "", clitest.With(backend, "pop", queue, "--wait", "200ms")...)
+			require.Equal(t, term.ExitNothing, waited.Code, "who waits may come before the queue: "+waited.Err)
+			require.Equal(t, 0, clitest.Call(t, "", clitest.With(backend, "queue", "delete", queue, "--yes")...).Code)
 		})
 	}
 }
@@ -260,8 +120,8 @@ func TestEverydayCommands(t *testing.T) {
 // A message is one line whatever its payload, which keeps its bytes but for line breaks.
 func TestMessagesAreLines(t *testing.T) {
 	t.Parallel()
-	s := shared.get(t)
-	conn, err := pgx.Connect(t.Context(), s.dsn(t))
+	s := clitest.Shared(t)
+	conn, err := pgx.Connect(t.Context(), s.DSN(t))
 	require.NoError(t, err)
 	defer conn.Close(context.Background())
 	const payload = "{\"a\" : [1.0,  2e3 ],\n\t\"b\":\"x\\ny <&>\\u2028\",\r\n\"c\":null }"
@@ -271,81 +131,81 @@ func TestMessagesAreLines(t *testing.T) {
 	require.NoError(t, err)
 	want := `"data":` + strings.NewReplacer("\n", " ", "\r", " ").Replace(payload) + "}\n"
 	for _, args := range [][]string{
-		{"pop", "lines", "--from", "all", "--batch", "5", "--group", "h", "--url", s.url}, {"pop", "lines", "--from", "all", "--batch", "5", "--group", "s", "--dsn", s.dsn(t)},
-		{"tail", "lines", "--dsn", s.dsn(t)}, {"tail", "lines", "--dsn", s.dsn(t), "-o", "ndjson"},
+		{"pop", "lines", "--from", "all", "--batch", "5", "--group", "h", "--url", s.URL}, {"pop", "lines", "--from", "all", "--batch", "5", "--group", "s", "--dsn", s.DSN(t)},
+		{"tail", "lines", "--dsn", s.DSN(t)}, {"tail", "lines", "--dsn", s.DSN(t), "-o", "ndjson"},
 	} {
-		got := call(t, "", args...)
-		require.Equal(t, 0, got.code, got.err)
-		require.Contains(t, got.out, want, args)
-		require.True(t, strings.HasSuffix(got.out, `"data":null}`+"\n"), got.out)
-		require.Equal(t, 2, strings.Count(got.out, "\n"))
-		require.Len(t, decodeLines(t, got.out), 2)
+		got := clitest.Call(t, "", args...)
+		require.Equal(t, 0, got.Code, got.Err)
+		require.Contains(t, got.Out, want, args)
+		require.True(t, strings.HasSuffix(got.Out, `"data":null}`+"\n"), got.Out)
+		require.Equal(t, 2, strings.Count(got.Out, "\n"))
+		require.Len(t, decodeLines(t, got.Out), 2)
 	}
 }
 
 func TestEncryptedQueuesOnTheCommandLine(t *testing.T) {
 	t.Parallel()
-	s := shared.get(t)
-	require.Equal(t, 0, call(t, "", "queue", "configure", "vault", "--encryption-enabled", "--url", s.url).code)
-	sql := []string{"--dsn", s.dsn(t)}
+	s := clitest.Shared(t)
+	require.Equal(t, 0, clitest.Call(t, "", "queue", "configure", "vault", "--encryption-enabled", "--url", s.URL).Code)
+	sql := []string{"--dsn", s.DSN(t)}
 
-	got := call(t, "{\"card\": \"4111\"}\n", with(sql, "push", "vault")...)
-	require.Equal(t, exitUser, got.code)
-	require.Contains(t, got.err, "the queue is encrypted")
-	require.Contains(t, got.err, "push over HTTP")
-	got = call(t, "{\"card\": \"4111\"}\n", "push", "vault", "--url", s.url, "--retry-for", "0s")
-	require.Equal(t, exitServer, got.code, "that server has no key")
-	require.Contains(t, got.err, "no usable encryption key")
-	require.NotContains(t, got.err, "4111")
+	got := clitest.Call(t, "{\"card\": \"4111\"}\n", clitest.With(sql, "push", "vault")...)
+	require.Equal(t, term.ExitUser, got.Code)
+	require.Contains(t, got.Err, "the queue is encrypted")
+	require.Contains(t, got.Err, "push over HTTP")
+	got = clitest.Call(t, "{\"card\": \"4111\"}\n", "push", "vault", "--url", s.URL, "--retry-for", "0s")
+	require.Equal(t, term.ExitServer, got.Code, "that server has no key")
+	require.Contains(t, got.Err, "no usable encryption key")
+	require.NotContains(t, got.Err, "4111")
 
 	envelope := `{"encrypted":"YQ==","iv":"YQ==","authTag":"YQ==","kid":"k"}`
-	require.Equal(t, 0, call(t, envelope+"\n", with(sql, "push", "vault")...).code, "what a server has sealed may be moved")
+	require.Equal(t, 0, clitest.Call(t, envelope+"\n", clitest.With(sql, "push", "vault")...).Code, "what a server has sealed may be moved")
 	// What died before the queue was encrypted stays dead without a key, and ends no redrive of others.
-	killAll(t, sql, "vaulted", "p", 2)
-	require.Equal(t, 0, call(t, "", "queue", "configure", "vaulted", "--encryption-enabled", "--url", s.url).code)
-	for why, face := range map[string][]string{"no usable encryption key": {"--url", s.url}, "through a server that has a key": sql} {
-		got = call(t, "", with(face, "dlq", "redrive", "vaulted", "--yes", "-o", "ndjson")...)
-		require.Equal(t, exitUser, got.code)
-		require.Equal(t, 2, strings.Count(got.out, `"result":"failed"`), got.out)
-		require.Equal(t, 2, strings.Count(got.out, why), got.out)
+	clitest.DeadLetterAll(t, sql, "vaulted", "p", 2)
+	require.Equal(t, 0, clitest.Call(t, "", "queue", "configure", "vaulted", "--encryption-enabled", "--url", s.URL).Code)
+	for why, backend := range map[string][]string{"no usable encryption key": {"--url", s.URL}, "through a server that has a key": sql} {
+		got = clitest.Call(t, "", clitest.With(backend, "dlq", "redrive", "vaulted", "--yes", "-o", "ndjson")...)
+		require.Equal(t, term.ExitUser, got.Code)
+		require.Equal(t, 2, strings.Count(got.Out, `"result":"failed"`), got.Out)
+		require.Equal(t, 2, strings.Count(got.Out, why), got.Out)
 	}
 	for _, command := range []string{"pop", "tail"} {
-		got = call(t, "", with(sql, command, "vault", "--from", "all", "-o", "ndjson")...)
-		require.Equal(t, 0, got.code, got.err)
-		require.Equal(t, envelope, string(decodeLines(t, got.out)[0].Data), command)
+		got = clitest.Call(t, "", clitest.With(sql, command, "vault", "--from", "all", "-o", "ndjson")...)
+		require.Equal(t, 0, got.Code, got.Err)
+		require.Equal(t, envelope, string(decodeLines(t, got.Out)[0].Data), command)
 	}
 }
 
 func TestTailMovesNothing(t *testing.T) {
 	t.Parallel()
-	s := shared.get(t)
-	dsn := s.dsn(t)
-	require.Equal(t, 0, call(t, numbered(30, 3), "push", "tailed", "--partition-key", "p", "--dsn", dsn).code)
+	s := clitest.Shared(t)
+	dsn := s.DSN(t)
+	require.Equal(t, 0, clitest.Call(t, clitest.Numbered(30, 3), "push", "tailed", "--partition-key", "p", "--dsn", dsn).Code)
 
 	var texts []string
-	last := decodeLines(t, call(t, "", "tail", "tailed", "--dsn", dsn, "-n", "4").out)
+	last := decodeLines(t, clitest.Call(t, "", "tail", "tailed", "--dsn", dsn, "-n", "4").Out)
 	require.Len(t, last, 4)
 	for _, from := range []string{"all", "5m ago", "2020-01-01T00:00:00Z"} {
-		got := call(t, "", "tail", "tailed", "--dsn", dsn, "--from", from, "--partition", "1")
-		texts = append(texts, got.out)
-		require.Len(t, decodeLines(t, got.out), 10, got.err)
+		got := clitest.Call(t, "", "tail", "tailed", "--dsn", dsn, "--from", from, "--partition", "1")
+		texts = append(texts, got.Out)
+		require.Len(t, decodeLines(t, got.Out), 10, got.Err)
 	}
 	require.Equal(t, texts[0], texts[1])
-	require.Empty(t, call(t, "", "tail", "tailed", "--dsn", dsn, "--from", "now").out)
-	require.Equal(t, exitUser, call(t, "", "tail", "tailed", "--dsn", dsn, "--partition", "9").code)
+	require.Empty(t, clitest.Call(t, "", "tail", "tailed", "--dsn", dsn, "--from", "now").Out)
+	require.Equal(t, term.ExitUser, clitest.Call(t, "", "tail", "tailed", "--dsn", dsn, "--partition", "9").Code)
 
-	got := call(t, "", "pop", "tailed", "--dsn", dsn, "--batch", "100", "--partitions", "0")
-	require.Len(t, decodeLines(t, got.out), 30, "tail has taken nothing")
+	got := clitest.Call(t, "", "pop", "tailed", "--dsn", dsn, "--batch", "100", "--partitions", "0")
+	require.Len(t, decodeLines(t, got.Out), 30, "tail has taken nothing")
 }
 
 func TestTailFollows(t *testing.T) {
 	t.Parallel()
-	s := shared.get(t)
-	dsn := s.dsn(t)
-	require.Equal(t, 0, call(t, numbered(3, 1), "push", "followed", "--dsn", dsn).code)
+	s := clitest.Shared(t)
+	dsn := s.DSN(t)
+	require.Equal(t, 0, clitest.Call(t, clitest.Numbered(3, 1), "push", "followed", "--dsn", dsn).Code)
 
-	var out syncBuffer
-	cmd := program(t, "tail", "followed", "-f", "--from", "now", "--data-dir", s.dir)
+	var out clitest.SyncBuffer
+	cmd := clitest.Program(t, "tail", "followed", "-f", "--from", "now", "--data-dir", s.Dir)
 	cmd.Stdout = &out
 	require.NoError(t, cmd.Start())
 	ids := func() (ids []string) {
@@ -358,10 +218,10 @@ func TestTailFollows(t *testing.T) {
 	pushed := 0
 	require.Eventually(t, func() bool {
 		pushed++
-		require.Equal(t, 0, call(t, fmt.Sprintf("%d\n", pushed), "push", "followed", "--partition", "new", "--dsn", dsn).code)
+		require.Equal(t, 0, clitest.Call(t, fmt.Sprintf("%d\n", pushed), "push", "followed", "--partition", "new", "--dsn", dsn).Code)
 		return len(ids()) > 0
 	}, 30*time.Second, 300*time.Millisecond)
-	require.Equal(t, 0, call(t, "\"end\"\n", "push", "followed", "--partition", "new", "--dsn", dsn).code)
+	require.Equal(t, 0, clitest.Call(t, "\"end\"\n", "push", "followed", "--partition", "new", "--dsn", dsn).Code)
 	require.Eventually(t, func() bool { return strings.Contains(out.String(), `"end"`) }, 30*time.Second, 50*time.Millisecond)
 	require.NoError(t, cmd.Process.Signal(os.Interrupt))
 	require.NoError(t, cmd.Wait(), "ending it is no error")
@@ -375,10 +235,10 @@ func TestTailFollows(t *testing.T) {
 // storedNumbers returns field n of every message, by partition, in order.
 func storedNumbers(t *testing.T, dsn, queue string) map[string][]int {
 	t.Helper()
-	got := call(t, "", "tail", queue, "--dsn", dsn, "--from", "all")
-	require.Equal(t, 0, got.code, got.err)
+	got := clitest.Call(t, "", "tail", queue, "--dsn", dsn, "--from", "all")
+	require.Equal(t, 0, got.Code, got.Err)
 	numbers := map[string][]int{}
-	for _, m := range decodeLines(t, got.out) {
+	for _, m := range decodeLines(t, got.Out) {
 		var doc struct{ N int }
 		require.NoError(t, json.Unmarshal(m.Data, &doc))
 		numbers[m.Partition] = append(numbers[m.Partition], doc.N)
@@ -403,29 +263,29 @@ func requireOnce(t *testing.T, numbers map[string][]int, lines, partitions int) 
 
 func TestPushGoesOnAfterAKill(t *testing.T) {
 	t.Parallel()
-	s := shared.get(t)
+	s := clitest.Shared(t)
 	const lines, partitions = 12000, 7
-	for name, face := range faces(t, s) {
+	for name, backend := range clitest.Backends(t, s) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			queue, file := "killed-"+name, writeFile(t, numbered(lines, partitions))
-			whole := with(face, "push", queue, file, "--partition-key", "p")
+			queue, file := "killed-"+name, clitest.WriteFile(t, clitest.Numbered(lines, partitions))
+			whole := clitest.With(backend, "push", queue, file, "--partition-key", "p")
 			args := append(slices.Clone(whole), "--batch", "5", "--concurrency", "2")
 			kills := 0
 			for from := int64(0); kills < 2; kills++ {
 				from = killInTheMiddle(t, args, file, from)
 			}
-			got := call(t, "", whole...) // the rest in larger calls: nobody kills this one
-			require.Equal(t, 0, got.code, got.err)
-			require.Contains(t, got.err, "resuming")
+			got := clitest.Call(t, "", whole...) // the rest in larger calls: nobody kills this one
+			require.Equal(t, 0, got.Code, got.Err)
+			require.Contains(t, got.Err, "resuming")
 			rep := report(t, got)
 			require.Greater(t, rep.FirstLine, int64(1))
 			require.Less(t, rep.Lines, int64(lines))
-			requireOnce(t, storedNumbers(t, s.dsn(t), queue), lines, partitions)
-			require.NoFileExists(t, file+progressSuffix)
+			requireOnce(t, storedNumbers(t, s.DSN(t), queue), lines, partitions)
+			require.NoFileExists(t, file+ingest.ProgressSuffix)
 
-			again := report(t, call(t, "", whole...))
-			require.EqualValues(t, lines, again.Duplicates, "the same file is stored once")
+			retry := report(t, clitest.Call(t, "", whole...))
+			require.EqualValues(t, lines, retry.Duplicates, "the same file is stored once")
 		})
 	}
 }
@@ -434,13 +294,13 @@ func TestPushGoesOnAfterAKill(t *testing.T) {
 // the line of its progress.
 func killInTheMiddle(t *testing.T, args []string, file string, from int64) int64 {
 	t.Helper()
-	cmd := program(t, args...)
-	var errOut syncBuffer
+	cmd := clitest.Program(t, args...)
+	var errOut clitest.SyncBuffer
 	cmd.Stderr = &errOut
 	require.NoError(t, cmd.Start())
 	var at int64
 	require.Eventually(t, func() bool {
-		p, err := loadProgress(file + progressSuffix)
+		p, err := ingest.LoadProgress(file + ingest.ProgressSuffix)
 		require.NoError(t, err, "the file is whole at any time")
 		if p != nil {
 			at = p.Line
@@ -454,15 +314,15 @@ func killInTheMiddle(t *testing.T, args []string, file string, from int64) int64
 
 func TestPushResumesOnlyItsOwn(t *testing.T) {
 	t.Parallel()
-	s := shared.get(t)
-	dsn := s.dsn(t)
-	file := writeFile(t, numbered(20, 1)+"nonsense\n"+numbered(3, 1))
+	s := clitest.Shared(t)
+	dsn := s.DSN(t)
+	file := clitest.WriteFile(t, clitest.Numbered(20, 1)+"nonsense\n"+clitest.Numbered(3, 1))
 	queue := fmt.Sprintf("resumed-%d", time.Now().UnixNano())
 	args := []string{"push", queue, file, "--dsn", dsn}
-	stopped := call(t, "", args...)
-	require.Equal(t, exitUser, stopped.code)
-	require.Contains(t, stopped.err, file+": line 21: not JSON")
-	p, err := loadProgress(file + progressSuffix)
+	stopped := clitest.Call(t, "", args...)
+	require.Equal(t, term.ExitUser, stopped.Code)
+	require.Contains(t, stopped.Err, file+": line 21: not JSON")
+	p, err := ingest.LoadProgress(file + ingest.ProgressSuffix)
 	require.NoError(t, err)
 	require.EqualValues(t, 20, p.Line)
 	require.NotEmpty(t, p.QueueID)
@@ -470,63 +330,63 @@ func TestPushResumesOnlyItsOwn(t *testing.T) {
 	whole, err := os.ReadFile(file)
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(file, append(whole, "1\n"...), 0o600))
-	changed := call(t, "", args...)
-	require.Equal(t, exitUser, changed.code)
-	require.Contains(t, changed.err, "is of another content of the input, which has changed since; --restart pushes the input from its first line and stores lines again that were sent already, those before the change, too")
+	changed := clitest.Call(t, "", args...)
+	require.Equal(t, term.ExitUser, changed.Code)
+	require.Contains(t, changed.Err, "is of another content of the input, which has changed since; --restart pushes the input from its first line and stores lines again that were sent already, those before the change, too")
 	require.NoError(t, os.WriteFile(file, whole, 0o600))
 	require.NoError(t, os.Chtimes(file, time.Unix(1e9, 0), time.Unix(1e9, 0)))
-	touched := call(t, "", append(args, "--restart")...)
-	require.EqualValues(t, 20, report(t, touched).Duplicates, "the same content at another time: %s", touched.err)
+	touched := clitest.Call(t, "", append(args, "--restart")...)
+	require.EqualValues(t, 20, report(t, touched).Duplicates, "the same content at another time: %s", touched.Err)
 
-	other := call(t, "", "push", "elsewhere", file, "--dsn", dsn)
-	require.Equal(t, exitUser, other.code)
-	require.Contains(t, other.err, `is of a push to queue "`+queue+`"`)
+	other := clitest.Call(t, "", "push", "elsewhere", file, "--dsn", dsn)
+	require.Equal(t, term.ExitUser, other.Code)
+	require.Contains(t, other.Err, `is of a push to queue "`+queue+`"`)
 
 	p.Time = time.Now().Add(-2 * time.Hour)
-	require.NoError(t, p.save(file+progressSuffix))
-	late := call(t, "", args...)
-	require.Equal(t, exitUser, late.code)
-	require.Contains(t, late.err, "dedup window of 1h0m0s")
-	skipped := call(t, "", append(args, "--yes", "--skip-bad")...)
-	require.Equal(t, 0, skipped.code, skipped.err)
+	require.NoError(t, p.Save(file+ingest.ProgressSuffix))
+	late := clitest.Call(t, "", args...)
+	require.Equal(t, term.ExitUser, late.Code)
+	require.Contains(t, late.Err, "dedup window of 1h0m0s")
+	skipped := clitest.Call(t, "", append(args, "--yes", "--skip-bad")...)
+	require.Equal(t, 0, skipped.Code, skipped.Err)
 	require.EqualValues(t, 3, report(t, skipped).Queued)
 	require.EqualValues(t, 1, report(t, skipped).Skipped)
 
-	require.NoError(t, p.save(file+progressSuffix))
-	require.Equal(t, 0, call(t, "", "queue", "delete", queue, "--yes", "--dsn", dsn).code)
-	gone := call(t, "", args...)
-	require.Equal(t, exitUser, gone.code)
-	require.Contains(t, gone.err, "that is gone")
-	restarted := call(t, "", append(args, "--restart", "--skip-bad")...)
-	require.EqualValues(t, 23, report(t, restarted).Queued, restarted.err)
+	require.NoError(t, p.Save(file+ingest.ProgressSuffix))
+	require.Equal(t, 0, clitest.Call(t, "", "queue", "delete", queue, "--yes", "--dsn", dsn).Code)
+	gone := clitest.Call(t, "", args...)
+	require.Equal(t, term.ExitUser, gone.Code)
+	require.Contains(t, gone.Err, "that is gone")
+	restarted := clitest.Call(t, "", append(args, "--restart", "--skip-bad")...)
+	require.EqualValues(t, 23, report(t, restarted).Queued, restarted.Err)
 }
 
 func TestDevLosesNothing(t *testing.T) {
 	t.Parallel()
-	root, err := newDir()
+	root, err := clitest.NewDir()
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(root) })
 	dir := filepath.Join(root, "it's here")
-	s := launchDev(t, dir)
-	st, err := os.Stat(filepath.Join(dir, dsnFile))
+	s := clitest.LaunchDev(t, dir)
+	st, err := os.Stat(filepath.Join(dir, daemon.DSNFile))
 	require.NoError(t, err)
 	require.Equal(t, os.FileMode(0o600), st.Mode().Perm())
-	require.Equal(t, 0, call(t, numbered(100, 1), "push", "kept", "--partition", "0", "--dsn", s.dsn(t)).code)
+	require.Equal(t, 0, clitest.Call(t, clitest.Numbered(100, 1), "push", "kept", "--partition", "0", "--dsn", s.DSN(t)).Code)
 
-	s.signal(t, os.Kill)
-	s = launchDev(t, dir)
-	require.Equal(t, 0, call(t, numbered(200, 1), "push", "kept", "--partition", "1", "--dsn", s.dsn(t)).code)
+	s.Signal(t, os.Kill)
+	s = clitest.LaunchDev(t, dir)
+	require.Equal(t, 0, clitest.Call(t, clitest.Numbered(200, 1), "push", "kept", "--partition", "1", "--dsn", s.DSN(t)).Code)
 
 	killPostgres(t, dir)
-	require.Eventually(t, func() bool { return status(s.url+"/health") == http.StatusServiceUnavailable }, 10*time.Second, time.Millisecond)
-	require.Equal(t, http.StatusOK, status(s.url+"/livez"))
-	require.Eventually(t, func() bool { return status(s.url+"/health") == http.StatusOK }, time.Minute, 20*time.Millisecond, "%s", s.errOut)
-	numbers := storedNumbers(t, s.dsn(t), "kept")
+	require.Eventually(t, func() bool { return status(s.URL+"/health") == http.StatusServiceUnavailable }, 10*time.Second, time.Millisecond)
+	require.Equal(t, http.StatusOK, status(s.URL+"/livez"))
+	require.Eventually(t, func() bool { return status(s.URL+"/health") == http.StatusOK }, time.Minute, 20*time.Millisecond, "%s", s.ErrOut)
+	numbers := storedNumbers(t, s.DSN(t), "kept")
 	require.Len(t, numbers["0"], 100)
 	require.Len(t, numbers["1"], 200)
 
-	s.signal(t, syscall.SIGTERM)
-	require.Equal(t, 0, s.code, s.errOut)
+	s.Signal(t, syscall.SIGTERM)
+	require.Equal(t, 0, s.Code, s.ErrOut)
 	require.NoFileExists(t, filepath.Join(dir, "pg", "postmaster.pid"), "PostgreSQL is stopped, too")
 }
 
@@ -559,34 +419,34 @@ func status(url string) int {
 
 func TestDevThatCannotListenStartsNothing(t *testing.T) {
 	t.Parallel()
-	_, port, _ := strings.Cut(strings.TrimPrefix(shared.get(t).url, "http://"), ":")
+	_, port, _ := strings.Cut(strings.TrimPrefix(clitest.Shared(t).URL, "http://"), ":")
 	dir := filepath.Join(t.TempDir(), "data")
-	out, err := program(t, "dev", "--port", port, "--data-dir", dir).CombinedOutput()
-	require.Equal(t, exitUser, err.(*exec.ExitError).ExitCode())
+	out, err := clitest.Program(t, "dev", "--port", port, "--data-dir", dir).CombinedOutput()
+	require.Equal(t, term.ExitUser, err.(*exec.ExitError).ExitCode())
 	taken := "is taken (address already in use): choose another port with --port or PORT, 0 takes a free one"
 	require.Contains(t, string(out), "127.0.0.1:"+port+" "+taken)
-	out, err = program(t, "serve", "--port", port, "--dsn", shared.get(t).dsn(t)).CombinedOutput()
-	require.Equal(t, exitUser, err.(*exec.ExitError).ExitCode())
+	out, err = clitest.Program(t, "serve", "--port", port, "--dsn", clitest.Shared(t).DSN(t)).CombinedOutput()
+	require.Equal(t, term.ExitUser, err.(*exec.ExitError).ExitCode())
 	require.Contains(t, string(out), "127.0.0.1:"+port+" "+taken)
 	other := httptest.NewServer(http.NotFoundHandler())
 	defer other.Close()
 	_, port, _ = strings.Cut(strings.TrimPrefix(other.URL, "http://"), ":")
-	out, err = program(t, "dev", "--port", port, "--data-dir", dir).CombinedOutput()
-	require.Equal(t, exitUser, err.(*exec.ExitError).ExitCode())
+	out, err = clitest.Program(t, "dev", "--port", port, "--data-dir", dir).CombinedOutput()
+	require.Equal(t, term.ExitUser, err.(*exec.ExitError).ExitCode())
 	require.Contains(t, string(out), "127.0.0.1:"+port+" "+taken+"\n", "nothing is said of who that is")
-	require.Eventually(t, func() bool { return regentAnswers(t.Context(), strings.TrimPrefix(shared.get(t).url, "http://")) }, time.Minute, time.Millisecond)
-	require.False(t, regentAnswers(t.Context(), "127.0.0.1:"+port))
+	require.Eventually(t, func() bool { return daemon.IsRegent(t.Context(), strings.TrimPrefix(clitest.Shared(t).URL, "http://")) }, time.Minute, time.Millisecond)
+	require.False(t, daemon.IsRegent(t.Context(), "127.0.0.1:"+port))
 	require.NoDirExists(t, dir)
 }
 
 func TestDevMayBeEndedWhileItStarts(t *testing.T) {
 	t.Parallel()
-	dir, err := newDir()
+	dir, err := clitest.NewDir()
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	for _, after := range []time.Duration{0, 100 * time.Millisecond, 500 * time.Millisecond, time.Second} {
-		cmd := program(t, "dev", "--port", "0", "--data-dir", filepath.Join(dir, "data"))
-		var errOut syncBuffer
+		cmd := clitest.Program(t, "dev", "--port", "0", "--data-dir", filepath.Join(dir, "data"))
+		var errOut clitest.SyncBuffer
 		cmd.Stderr = &errOut
 		require.NoError(t, cmd.Start())
 		require.Eventually(t, func() bool { return errOut.String() != "" }, 30*time.Second, time.Millisecond)
@@ -594,12 +454,12 @@ func TestDevMayBeEndedWhileItStarts(t *testing.T) {
 		require.NoError(t, cmd.Process.Signal(os.Interrupt))
 		require.NoError(t, cmd.Wait(), "%s", &errOut)
 	}
-	launchDev(t, filepath.Join(dir, "data")).signal(t, os.Interrupt)
+	clitest.LaunchDev(t, filepath.Join(dir, "data")).Signal(t, os.Interrupt)
 }
 
 func TestServeChecksTheSchema(t *testing.T) {
 	t.Parallel()
-	base := shared.get(t).dsn(t)
+	base := clitest.Shared(t).DSN(t)
 	conn, err := pgx.Connect(t.Context(), base)
 	require.NoError(t, err)
 	defer conn.Close(context.WithoutCancel(t.Context()))
@@ -607,21 +467,21 @@ func TestServeChecksTheSchema(t *testing.T) {
 	require.NoError(t, err)
 	dsn := strings.Replace(base, "/postgres?", "/served?", 1)
 
-	first := program(t, "serve", "--port", "0", "--dsn", dsn)
+	first := clitest.Program(t, "serve", "--port", "0", "--dsn", dsn)
 	first.Env = append(first.Environ(), "LOG_LEVEL=loud", "STATS_INTERVAL_MS=5")
 	out, err := first.CombinedOutput()
 	require.Contains(t, string(out), "variable=STATS_INTERVAL_MS value=5 used=10000")
 	require.Contains(t, string(out), "variable=LOG_LEVEL value=loud used=info")
 	require.Error(t, err)
 	require.Contains(t, string(out), "regent migrate up")
-	require.Equal(t, exitUser, err.(*exec.ExitError).ExitCode())
+	require.Equal(t, term.ExitUser, err.(*exec.ExitError).ExitCode())
 
-	s := launch(t, "serve", "--port", "0", "--dsn", dsn, "--migrate")
-	require.Equal(t, http.StatusOK, status(s.url+"/health"))
-	require.True(t, strings.HasPrefix(s.url, "http://127.0.0.1:"), s.url)
-	s.signal(t, os.Interrupt)
-	require.Equal(t, 0, s.code, s.errOut)
+	s := clitest.Launch(t, "serve", "--port", "0", "--dsn", dsn, "--migrate")
+	require.Equal(t, http.StatusOK, status(s.URL+"/health"))
+	require.True(t, strings.HasPrefix(s.URL, "http://127.0.0.1:"), s.URL)
+	s.Signal(t, os.Interrupt)
+	require.Equal(t, 0, s.Code, s.ErrOut)
 
-	out, err = program(t, "serve", "--port", "0", "--dsn", "postgres://127.0.0.1:1/x").CombinedOutput()
-	require.Equal(t, exitServer, err.(*exec.ExitError).ExitCode(), "%s", out)
+	out, err = clitest.Program(t, "serve", "--port", "0", "--dsn", "postgres://"+clitest.ClosedAddr+"/x").CombinedOutput()
+	require.Equal(t, term.ExitServer, err.(*exec.ExitError).ExitCode(), "%s", out)
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
 )
 
 // accountLedger writes down, in the transaction of the push, what was stored, and
@@ -163,16 +165,16 @@ func (s *accountSoak) audit() {
 		return nil
 	})
 	require.NoError(s.t, err)
-	verified := call(s.t, "", "verify", "--dsn", s.server.dsn(s.t))
-	require.Equal(s.t, 0, verified.code, "%s%s", verified.out, verified.err)
+	verified := clitest.Call(s.t, "", "verify", "--dsn", s.server.DSN(s.t))
+	require.Equal(s.t, 0, verified.Code, "%s%s", verified.Out, verified.Err)
 }
 
 // copyDown gives the database what clients were told and got.
 func (s *accountSoak) copyDown(ctx context.Context) {
-	var told, delivered [][]any
+	var reported, delivered [][]any
 	for _, q := range s.queues {
 		for _, id := range q.pushed {
-			told = append(told, []any{q.name, id})
+			reported = append(reported, []any{q.name, id})
 		}
 		for _, name := range q.groups {
 			for id := range s.got[q.name+"/"+name] {
@@ -180,7 +182,7 @@ func (s *accountSoak) copyDown(ctx context.Context) {
 			}
 		}
 	}
-	_, err := s.pool.CopyFrom(ctx, pgx.Identifier{"soak", "told"}, []string{"queue", "id"}, pgx.CopyFromRows(told))
+	_, err := s.pool.CopyFrom(ctx, pgx.Identifier{"soak", "told"}, []string{"queue", "id"}, pgx.CopyFromRows(reported))
 	require.NoError(s.t, err)
 	_, err = s.pool.CopyFrom(ctx, pgx.Identifier{"soak", "delivered"}, []string{"queue", "consumer_group", "id"}, pgx.CopyFromRows(delivered))
 	require.NoError(s.t, err)
@@ -188,7 +190,7 @@ func (s *accountSoak) copyDown(ctx context.Context) {
 
 func (s *accountSoak) summary(took time.Duration) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%.0f s; killed or deleted: %v\n", took.Seconds(), s.said)
+	fmt.Fprintf(&b, "%.0f s; killed or deleted: %v\n", took.Seconds(), s.notified)
 	rows, err := s.pool.Query(s.t.Context(), `
 		SELECT format('%-10s %7s pushed, %7s there, deleted: %s', f.queue, f.n,
 		    (SELECT coalesce(sum(s.frames), 0) FROM soak.present s WHERE s.partition_id = ANY (f.ids)),

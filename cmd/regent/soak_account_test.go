@@ -22,6 +22,11 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
+
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/cmd/internal/daemon"
+	"regent.local/regent/db/dbtest"
 )
 
 // The account of the deletions: messages are pushed to queues of every rule that
@@ -31,9 +36,7 @@ import (
 
 // TestSoakAccount runs for ten minutes.
 func TestSoakAccount(t *testing.T) {
-	if os.Getenv("REGENT_SOAK") == "" {
-		t.Skip("takes ten minutes: REGENT_SOAK=1 runs it, REGENT_SOAK_MINUTES changes its size")
-	}
+	dbtest.Long(t) // REGENT_SOAK_MINUTES changes its size
 	lasts := time.Duration(envNumber(t, "REGENT_SOAK_MINUTES", 10)) * time.Minute
 	newAccountSoak(t, accountPlan{lasts: lasts, kills: max(int(lasts.Minutes()*2), 2), window: 20, push: 400 * time.Millisecond,
 		idle: lasts > groupIdle+time.Minute, hold: lasts > 3*time.Minute, limit: lasts + 5*time.Minute}).run()
@@ -42,6 +45,7 @@ func TestSoakAccount(t *testing.T) {
 // TestSoakAccountSmall is the same in seconds. No group is idle for long enough
 // and no sink late enough to let anything go.
 func TestSoakAccountSmall(t *testing.T) {
+	dbtest.Long(t)
 	t.Parallel()
 	newAccountSoak(t, accountPlan{lasts: 4 * time.Second, kills: 2, window: 1, push: 50 * time.Millisecond, limit: 3 * time.Minute,
 		env: []string{"RETENTION_INTERVAL=300", "REGENT_COMPACTION_INTERVAL_MS=300"}}).run()
@@ -108,26 +112,26 @@ func (p accountPlan) queues() []*accountQueue {
 
 // accountSoak is one run.
 type accountSoak struct {
-	t      *testing.T
-	plan   accountPlan
-	dir    string
-	port   int
-	url    string
-	server *server
-	pool   *pgxpool.Pool
-	queues []*accountQueue
-	mu     sync.Mutex
-	got    map[string]map[string]bool // queue/group: transaction ids that were delivered
-	lazyAt time.Time                  // when the group that goes idle was last there
-	said   map[string]int
+	t        *testing.T
+	plan     accountPlan
+	dir      string
+	port     int
+	url      string
+	server   *clitest.Server
+	pool     *pgxpool.Pool
+	queues   []*accountQueue
+	mu       sync.Mutex
+	got      map[string]map[string]bool // queue/group: transaction ids that were delivered
+	lazyAt   time.Time                  // when the group that goes idle was last there
+	notified map[string]int
 }
 
 func newAccountSoak(t *testing.T, plan accountPlan) *accountSoak {
 	t.Helper()
-	root, err := newDir()
+	root, err := clitest.NewDir()
 	require.NoError(t, err)
 	s := &accountSoak{t: t, plan: plan, dir: filepath.Join(root, "data"), port: quietPort(t), queues: plan.queues(),
-		got: map[string]map[string]bool{}, said: map[string]int{}}
+		got: map[string]map[string]bool{}, notified: map[string]int{}}
 	t.Cleanup(func() {
 		if s.server != nil {
 			endServer(s.server)
@@ -136,12 +140,12 @@ func newAccountSoak(t *testing.T, plan accountPlan) *accountSoak {
 		_ = os.RemoveAll(root)
 	})
 	s.start()
-	s.url = s.server.url // as after every other start
-	cfg, err := pgxpool.ParseConfig(s.server.dsn(t))
+	s.url = s.server.URL // as after every other start
+	cfg, err := pgxpool.ParseConfig(s.server.DSN(t))
 	require.NoError(t, err)
 	cfg.MaxConns = 3
 	cfg.BeforeConnect = func(_ context.Context, c *pgx.ConnConfig) error { // a PostgreSQL that is started again has another port
-		text, err := os.ReadFile(filepath.Join(s.dir, dsnFile))
+		text, err := os.ReadFile(filepath.Join(s.dir, daemon.DSNFile))
 		if err != nil {
 			return err
 		}
@@ -161,10 +165,10 @@ func newAccountSoak(t *testing.T, plan accountPlan) *accountSoak {
 
 func (s *accountSoak) start() {
 	s.t.Helper()
-	cmd := program(s.t, "dev", "--port", strconv.Itoa(s.port), "--data-dir", s.dir)
+	cmd := clitest.Program(s.t, "dev", "--port", strconv.Itoa(s.port), "--data-dir", s.dir)
 	cmd.Env = append(cmd.Env, s.plan.env...)
-	s.server = launchCmd(s.t, cmd)
-	s.server.dir = s.dir
+	s.server = clitest.LaunchCmd(s.t, cmd)
+	s.server.Dir = s.dir
 }
 
 func (s *accountSoak) run() {
@@ -181,19 +185,19 @@ func (s *accountSoak) run() {
 			group.Go(func() error { return s.consume(working, q, name) })
 		}
 	}
-	group.Go(func() error { return s.meddle(working) })
+	group.Go(func() error { return s.injectFailures(working) })
 	for n := range s.plan.kills {
-		if sleep(ctx, time.Until(began.Add(s.plan.lasts*time.Duration(n+1)/time.Duration(s.plan.kills+1)))) == nil {
+		if client.Sleep(ctx, time.Until(began.Add(s.plan.lasts*time.Duration(n+1)/time.Duration(s.plan.kills+1)))) == nil {
 			s.kill(n%2 == 1)
 		}
 	}
 	for waits := true; waits; {
 		idle, err := s.idleRules(ctx)
 		waits = err != nil || len(idle) > 0 || time.Since(began) < s.plan.lasts
-		require.False(s.t, waits && sleep(ctx, 100*time.Millisecond) != nil, "deleted nothing: %v (%v)", idle, err)
+		require.False(s.t, waits && client.Sleep(ctx, 100*time.Millisecond) != nil, "deleted nothing: %v (%v)", idle, err)
 	}
 	stop()
-	require.NoError(s.t, group.Wait(), "%s", s.server.errOut)
+	require.NoError(s.t, group.Wait(), "%s", s.server.ErrOut)
 	took := time.Since(began)
 	s.settle()
 	s.audit()
@@ -259,7 +263,7 @@ func (s *accountSoak) push(ctx, working context.Context, q *accountQueue) error 
 		if err := s.pushUntilStored(ctx, q, s.batch(q, rand.IntN(accountParts), 1+rand.IntN(8))); err != nil {
 			return err
 		}
-		_ = sleep(working, s.plan.push)
+		_ = client.Sleep(working, s.plan.push)
 	}
 	return nil
 }
@@ -267,15 +271,15 @@ func (s *accountSoak) push(ctx, working context.Context, q *accountQueue) error 
 func (s *accountSoak) pushUntilStored(ctx context.Context, q *accountQueue, items []map[string]any) error {
 	for {
 		status, body := s.call(ctx, http.MethodPost, "/api/v1/push", map[string]any{"items": items})
-		var verdicts []struct{ Status string }
-		if status == http.StatusCreated && json.Unmarshal(body, &verdicts) == nil && !slices.ContainsFunc(verdicts,
+		var results []struct{ Status string }
+		if status == http.StatusCreated && json.Unmarshal(body, &results) == nil && !slices.ContainsFunc(results,
 			func(v struct{ Status string }) bool { return v.Status != "queued" && v.Status != "duplicate" }) {
 			return nil
 		}
 		if status >= 400 && status < 500 {
 			return fmt.Errorf("push to %s: %d %s", q.name, status, body)
 		}
-		if err := sleep(ctx, 50*time.Millisecond); err != nil {
+		if err := client.Sleep(ctx, 50*time.Millisecond); err != nil {
 			return fmt.Errorf("push to %s: %w; the last answer was %d %s", q.name, err, status, body)
 		}
 	}
@@ -298,7 +302,7 @@ func (s *accountSoak) consume(working context.Context, q *accountQueue, name str
 			Messages []struct{ TransactionID, PartitionID, LeaseID string }
 		}
 		if status != http.StatusOK || json.Unmarshal(body, &popped) != nil || len(popped.Messages) == 0 {
-			_ = sleep(working, 50*time.Millisecond)
+			_ = client.Sleep(working, 50*time.Millisecond)
 			continue
 		}
 		var acks []map[string]any
@@ -313,7 +317,7 @@ func (s *accountSoak) consume(working context.Context, q *accountQueue, name str
 			acks = append(acks, ack)
 		}
 		if name == "slow" {
-			_ = sleep(working, 5*s.plan.push)
+			_ = client.Sleep(working, 5*s.plan.push)
 		}
 		s.call(working, http.MethodPost, "/api/v1/ack/batch", map[string]any{"consumerGroup": name, "acknowledgments": acks})
 	}
@@ -325,11 +329,11 @@ func popPath(queue, group string, batch int) string {
 		"partitions": {strconv.Itoa(accountParts)}, "leaseSeconds": {"3"}}.Encode()
 }
 
-// meddle moves the sink on, deletes a queue now and then, and ends one backend of
+// injectFailures moves the sink on, deletes a queue now and then, and ends one backend of
 // the server after the other.
-func (s *accountSoak) meddle(working context.Context) error {
+func (s *accountSoak) injectFailures(working context.Context) error {
 	pause := max(s.plan.lasts/40, time.Second)
-	for n := 1; sleep(working, pause) == nil; n++ {
+	for n := 1; client.Sleep(working, pause) == nil; n++ {
 		_, _ = s.pool.Exec(working, `WITH at AS (SELECT clock_timestamp() AS now)
 			INSERT INTO soak.pointers SELECT a.now, a.now FROM at a, queen.kv_put_v1('queen-s3', 's3:lake:hold:committed', jsonb_build_object('tEnd', to_char(a.now AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"')))`)
 		if n%2 == 0 {
@@ -348,7 +352,7 @@ func (s *accountSoak) meddle(working context.Context) error {
 func (s *accountSoak) note(what string, times int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.said[what] += times
+	s.notified[what] += times
 }
 
 // kill kills with -9 and waits until the server is healthy again.
@@ -358,13 +362,13 @@ func (s *accountSoak) kill(postgres bool) {
 		s.note("PostgreSQL", 1)
 		before := s.postmaster()
 		killPostgres(s.t, s.dir)
-		require.Eventually(s.t, func() bool { now := s.postmaster(); return now != "" && now != before }, 2*time.Minute, 20*time.Millisecond, "%s", s.server.errOut)
+		require.Eventually(s.t, func() bool { now := s.postmaster(); return now != "" && now != before }, 2*time.Minute, 20*time.Millisecond, "%s", s.server.ErrOut)
 	} else {
 		s.note("regent dev", 1)
-		s.server.signal(s.t, os.Kill)
+		s.server.Signal(s.t, os.Kill)
 		s.start()
 	}
-	require.Eventually(s.t, func() bool { return status(s.url+"/health") == http.StatusOK }, 2*time.Minute, 20*time.Millisecond, "%s", s.server.errOut)
+	require.Eventually(s.t, func() bool { return status(s.url+"/health") == http.StatusOK }, 2*time.Minute, 20*time.Millisecond, "%s", s.server.ErrOut)
 }
 
 // postmaster is the process number of PostgreSQL, empty while there is none.
@@ -402,7 +406,7 @@ func (s *accountSoak) settle() {
 			+ (SELECT count(*) FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id JOIN queen.queues q ON q.id = p.queue_id
 			   WHERE s.base_offset < p.log_start AND q.name NOT IN ('age', 'evict', 'mixed', 'both', 'hold'))`).Scan(&left)
 		return err == nil && left == 0
-	}, 2*time.Minute, 100*time.Millisecond, "%s", s.server.errOut)
+	}, 2*time.Minute, 100*time.Millisecond, "%s", s.server.ErrOut)
 }
 
 // call is one HTTP call; a status of 0 is no answer.
@@ -423,9 +427,9 @@ func (s *accountSoak) call(ctx context.Context, method, path string, body any) (
 		return 0, nil
 	}
 	defer resp.Body.Close()
-	answer, err := io.ReadAll(resp.Body)
+	response, err := io.ReadAll(resp.Body)
 	if err != nil {
 		return 0, nil
 	}
-	return resp.StatusCode, answer
+	return resp.StatusCode, response
 }

@@ -13,7 +13,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/client"
 )
 
 // soakKeys is the number of partitions. soakTurn and soakBack multiply to 1
@@ -71,7 +74,7 @@ func TestSoakEvents(t *testing.T) {
 		require.True(t, json.Valid(e.text))
 		require.GreaterOrEqual(t, len(e.text), 150)
 		require.LessOrEqual(t, len(e.text), 260)
-		k, seq, err := checkEvent(message{Partition: e.account, TransactionID: e.id, Data: e.text})
+		k, seq, err := checkEvent(client.Message{Partition: e.account, TransactionID: e.id, Data: e.text})
 		require.NoError(t, err)
 		require.Equal(t, i, soakIndex(k, seq))
 		require.Equal(t, next[e.account], seq)
@@ -85,10 +88,10 @@ func TestSoakEvents(t *testing.T) {
 // TestSoakNotices holds the audit against deliveries that a server must not make.
 func TestSoakNotices(t *testing.T) {
 	t.Parallel()
-	mail := func(seqs ...int) (messages []message) {
+	mail := func(seqs ...int) (messages []client.Message) {
 		for _, seq := range seqs {
 			e := soakEvent(soakIndex(5, seq))
-			messages = append(messages, message{Partition: e.account, TransactionID: e.id, Data: e.text})
+			messages = append(messages, client.Message{Partition: e.account, TransactionID: e.id, Data: e.text})
 		}
 		return messages
 	}
@@ -97,7 +100,7 @@ func TestSoakNotices(t *testing.T) {
 	changed := mail(10)
 	changed[0].Data = mail(11)[0].Data
 	for name, c := range map[string]struct {
-		messages []message
+		messages []client.Message
 		why      string
 	}{
 		"new":                     {mail(10, 11), ""},
@@ -130,7 +133,7 @@ func TestSoakNotices(t *testing.T) {
 
 // checkEvent says which event a message is, and fails unless it is that event
 // to the byte.
-func checkEvent(m message) (k, seq int, err error) {
+func checkEvent(m client.Message) (k, seq int, err error) {
 	var doc struct {
 		Account string
 		Seq     int
@@ -156,7 +159,7 @@ type soakGroup struct {
 	mu      sync.Mutex
 	keys    [soakKeys]soakKey
 	seen    int // events, each once
-	again   int // deliveries of an event that had been seen
+	retry   int // deliveries of an event that had been seen
 	failed  int // calls without an answer, or with a 503
 	refused int // acks
 	reasons map[string]int
@@ -173,12 +176,12 @@ type soakKey struct {
 // soakRun is a delivery's share of one partition.
 type soakRun struct {
 	key, first int
-	messages   []message
+	messages   []client.Message
 }
 
 func (g *soakGroup) String() string {
 	return fmt.Sprintf("group %s: %s seen in order, %s redeliveries, %s calls failed, %s acks refused %v", g.name,
-		grouped(int64(g.seen)), grouped(int64(g.again)), grouped(int64(g.failed)), grouped(int64(g.refused)), g.reasons)
+		humanize.Comma(int64(g.seen)), humanize.Comma(int64(g.retry)), humanize.Comma(int64(g.failed)), humanize.Comma(int64(g.refused)), g.reasons)
 }
 
 func (g *soakGroup) seenSoFar() int {
@@ -199,7 +202,7 @@ func (g *soakGroup) floors() (floors [soakKeys]int) {
 
 // deliver notes a delivery and checks it: each partition's share begins at the
 // unacked point, and goes on without a gap.
-func (g *soakGroup) deliver(floors [soakKeys]int, messages []message) ([]soakRun, error) {
+func (g *soakGroup) deliver(floors [soakKeys]int, messages []client.Message) ([]soakRun, error) {
 	var runs []soakRun
 	for _, m := range messages {
 		k, seq, err := checkEvent(m)
@@ -227,22 +230,22 @@ func (g *soakGroup) deliver(floors [soakKeys]int, messages []message) ([]soakRun
 		fresh := max(r.first+len(r.messages)-key.next, 0)
 		key.next += fresh
 		g.seen += fresh
-		g.again += len(r.messages) - fresh
+		g.retry += len(r.messages) - fresh
 	}
 	return runs, nil
 }
 
 // ack acks by id. A forgetful worker acks only the first half of each
 // partition's share.
-func (g *soakGroup) ack(ctx context.Context, c *httpClient, runs []soakRun, forget bool) error {
-	var items []ackItem
+func (g *soakGroup) ack(ctx context.Context, c *client.HTTP, runs []soakRun, forget bool) error {
+	var items []client.AckItem
 	var ends []soakRun // of each item: its partition and number
 	for _, r := range runs {
 		if forget {
 			r.messages = r.messages[:len(r.messages)/2]
 		}
 		for i, m := range r.messages {
-			items = append(items, ackItem{TransactionID: m.TransactionID, PartitionID: m.PartitionID, LeaseID: m.LeaseID, Status: "completed"})
+			items = append(items, client.AckItem{TransactionID: m.TransactionID, PartitionID: m.PartitionID, LeaseID: m.LeaseID, Status: "completed"})
 			ends = append(ends, soakRun{key: r.key, first: r.first + i})
 		}
 	}
@@ -250,17 +253,17 @@ func (g *soakGroup) ack(ctx context.Context, c *httpClient, runs []soakRun, forg
 		return nil
 	}
 	g.noteAcks(ends, func(k *soakKey, end int) { k.tried = max(k.tried, end) })
-	verdicts, err := c.Ack(ctx, g.name, items)
+	results, err := c.Ack(ctx, g.name, items)
 	if err != nil {
 		return g.noteFailure(ctx, err)
 	}
 	var confirmed []soakRun
-	for i, v := range verdicts {
+	for i, v := range results {
 		if v.Success {
 			confirmed = append(confirmed, ends[i])
 			continue
 		}
-		g.noteRefusal(text(v.Error))
+		g.noteRefusal(client.Deref(v.Error))
 	}
 	g.noteAcks(confirmed, func(k *soakKey, end int) { k.acked = max(k.acked, end) })
 	return nil
@@ -286,13 +289,13 @@ func (g *soakGroup) noteRefusal(reason string) {
 
 // noteFailure lets pass what a killed server does to a call: no answer, or 503.
 func (g *soakGroup) noteFailure(ctx context.Context, err error) error {
-	var network *networkError
-	var answer *statusError
-	if !errors.As(err, &network) && !(errors.As(err, &answer) && answer.status == http.StatusServiceUnavailable) {
+	var network *client.NetworkError
+	var response *client.StatusError
+	if !errors.As(err, &network) && !(errors.As(err, &response) && response.Status == http.StatusServiceUnavailable) {
 		return fmt.Errorf("consumer of %s: %w", g.name, err)
 	}
 	g.mu.Lock()
 	g.failed++
 	g.mu.Unlock()
-	return sleep(ctx, 100*time.Millisecond)
+	return client.Sleep(ctx, 100*time.Millisecond)
 }

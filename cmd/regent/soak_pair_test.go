@@ -1,5 +1,3 @@
-//go:build unix
-
 package main
 
 import (
@@ -15,10 +13,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/db/dbtest"
 )
 
@@ -28,9 +29,7 @@ import (
 
 // TestSoakPair runs for ten minutes.
 func TestSoakPair(t *testing.T) {
-	if os.Getenv("REGENT_SOAK") == "" {
-		t.Skip("takes ten minutes: REGENT_SOAK=1 runs it, REGENT_SOAK_MINUTES and REGENT_SOAK_RATE (events a second) change its size")
-	}
+	dbtest.Long(t) // REGENT_SOAK_MINUTES and REGENT_SOAK_RATE (events a second) change its size
 	lasts := time.Duration(envNumber(t, "REGENT_SOAK_MINUTES", 10)) * time.Minute
 	newPairSoak(t, soakPlan{
 		events: int(lasts.Seconds()) * envNumber(t, "REGENT_SOAK_RATE", 400), limit: lasts + 5*time.Minute,
@@ -40,6 +39,7 @@ func TestSoakPair(t *testing.T) {
 
 // TestSoakPairSmall is the same in seconds.
 func TestSoakPairSmall(t *testing.T) {
+	dbtest.Long(t)
 	t.Parallel()
 	newPairSoak(t, soakPlan{events: 4000, limit: 3 * time.Minute, lease: time.Second, batch: 200, parts: 16},
 		5*time.Second, time.Second).run()
@@ -52,10 +52,10 @@ type pairSoak struct {
 	lasts  time.Duration // the pushing
 	pause  time.Duration // between two kills
 	dir    string        // of the dev server that keeps PostgreSQL
-	keeper *server
+	keeper *clitest.Server
 	pooler *dbtest.Pooler
 	dsn    string // without the pooler
-	pair   [2]*server
+	pair   [2]*clitest.Server
 	ports  [2]int
 	groups []*soakGroup
 	pushed [2]pairPush
@@ -68,19 +68,19 @@ type pairPush struct{ calls, failed, queued, duplicates, buffered atomic.Int64 }
 
 func newPairSoak(t *testing.T, plan soakPlan, lasts, pause time.Duration) *pairSoak {
 	t.Helper()
-	root, err := newDir()
+	root, err := clitest.NewDir()
 	require.NoError(t, err)
 	s := &pairSoak{t: t, plan: plan, lasts: lasts, pause: pause, dir: filepath.Join(root, "data"), kills: map[string]int{},
 		groups: []*soakGroup{{name: "billing"}, {name: "search"}}}
 	t.Cleanup(func() { _ = os.RemoveAll(root) })
-	s.keeper = launchDev(t, s.dir)
+	s.keeper = clitest.LaunchDev(t, s.dir)
 	t.Cleanup(func() {
 		endServer(s.keeper)
 		endPostgres(s.dir)
 	})
 	// By its socket: who knocks at a port of the loopback while PostgreSQL is away may
 	// get that port for its own end, and keep PostgreSQL from it.
-	target, err := pgx.ParseConfig(s.keeper.dsn(t))
+	target, err := pgx.ParseConfig(s.keeper.DSN(t))
 	require.NoError(t, err)
 	target.Host = filepath.Join(s.dir, "run")
 	s.dsn = fmt.Sprintf("host=%s port=%d user=%s dbname=%s", target.Host, target.Port, target.User, target.Database)
@@ -96,19 +96,19 @@ func newPairSoak(t *testing.T, plan soakPlan, lasts, pause time.Duration) *pairS
 // serve starts one of the two, again on the same port.
 func (s *pairSoak) serve(i int) {
 	s.t.Helper()
-	cmd := program(s.t, "serve", "--dsn", s.pooler.DSN("postgres"), "--port", strconv.Itoa(s.ports[i]))
+	cmd := clitest.Program(s.t, "serve", "--dsn", s.pooler.DSN("postgres"), "--port", strconv.Itoa(s.ports[i]))
 	cmd.Env = append(cmd.Env, "REGENT_EXEC_MODE=cache_describe", "REGENT_LISTEN="+s.dsn, "DB_POOL_SIZE=16")
-	s.pair[i] = launchCmd(s.t, cmd)
+	s.pair[i] = clitest.LaunchCmd(s.t, cmd)
 }
 
 func (s *pairSoak) run() {
-	made := call(s.t, "", "queue", "configure", soakQueue, "--url", s.pair[0].url, "--dedup-window", "1h")
-	require.Equal(s.t, 0, made.code, made.err)
+	made := clitest.Call(s.t, "", "queue", "configure", soakQueue, "--url", s.pair[0].URL, "--dedup-window", "1h")
+	require.Equal(s.t, 0, made.Code, made.Err)
 	ctx, cancel := context.WithTimeout(s.t.Context(), s.plan.limit)
 	defer cancel()
 	began := time.Now()
 	group, ctx := errgroup.WithContext(ctx)
-	urls := [2]string{s.pair[0].url, s.pair[1].url}
+	urls := [2]string{s.pair[0].URL, s.pair[1].URL}
 	for half := range urls {
 		group.Go(func() error { return s.push(ctx, half, urls) })
 		for _, g := range s.groups {
@@ -116,9 +116,9 @@ func (s *pairSoak) run() {
 		}
 	}
 	s.killAll(ctx, began)
-	require.NoError(s.t, group.Wait(), "%s\n%s", s.summary(time.Since(began)), s.pair[0].errOut.String()+s.pair[1].errOut.String())
+	require.NoError(s.t, group.Wait(), "%s\n%s", s.summary(time.Since(began)), s.pair[0].ErrOut.String()+s.pair[1].ErrOut.String())
 	took := time.Since(began)
-	s.plan.audit(s.t, s.pair[1].url, s.groups)
+	s.plan.audit(s.t, s.pair[1].URL, s.groups)
 	var queued int64
 	for i := range s.pushed {
 		p := &s.pushed[i]
@@ -129,17 +129,17 @@ func (s *pairSoak) run() {
 	s.t.Log(s.summary(took))
 }
 
-// killAll kills one process after the other for as long as is pushed, and waits
+// DeadLetterAll kills one process after the other for as long as is pushed, and waits
 // each time until both servers are healthy again.
 func (s *pairSoak) killAll(ctx context.Context, began time.Time) {
 	s.t.Helper()
-	for n := 0; sleep(ctx, s.pause) == nil && (time.Since(began) < s.lasts || n < 4); n++ {
+	for n := 0; client.Sleep(ctx, s.pause) == nil && (time.Since(began) < s.lasts || n < 4); n++ {
 		at := time.Now()
 		switch n % 4 {
 		case 0, 2:
 			i := n / 2 % 2
 			s.kills[fmt.Sprintf("server %d", i+1)]++
-			s.pair[i].signal(s.t, os.Kill)
+			s.pair[i].Signal(s.t, os.Kill)
 			s.serve(i)
 		case 1:
 			s.kills["pgbouncer"]++
@@ -148,10 +148,10 @@ func (s *pairSoak) killAll(ctx context.Context, began time.Time) {
 		default:
 			s.kills["PostgreSQL"]++
 			killPostgres(s.t, s.dir)
-			require.Eventually(s.t, func() bool { return status(s.keeper.url+"/health") != http.StatusOK }, 10*time.Second, time.Millisecond)
+			require.Eventually(s.t, func() bool { return status(s.keeper.URL+"/health") != http.StatusOK }, 10*time.Second, time.Millisecond)
 		}
-		for _, one := range []*server{s.keeper, s.pair[0], s.pair[1]} {
-			require.Eventually(s.t, func() bool { return status(one.url+"/health") == http.StatusOK }, time.Minute, 20*time.Millisecond, "%s", one.errOut)
+		for _, one := range []*clitest.Server{s.keeper, s.pair[0], s.pair[1]} {
+			require.Eventually(s.t, func() bool { return status(one.URL+"/health") == http.StatusOK }, time.Minute, 20*time.Millisecond, "%s", one.ErrOut)
 		}
 		s.slow = max(s.slow, time.Since(at))
 	}
@@ -163,9 +163,9 @@ const pairBatch = 32
 // push sends half of the accounts in order, a batch again and again, to either
 // server, until the answer says that all of it is stored.
 func (s *pairSoak) push(ctx context.Context, half int, urls [2]string) error {
-	var clients [2]*httpClient
+	var clients [2]*client.HTTP
 	for i, url := range urls {
-		c, err := newHTTPClient(url, "", retrier{})
+		c, err := client.NewHTTP(url, "", client.Retrier{})
 		if err != nil {
 			return err
 		}
@@ -173,17 +173,17 @@ func (s *pairSoak) push(ctx context.Context, half int, urls [2]string) error {
 		clients[i] = c
 	}
 	began, to := time.Now(), half
-	var items []pushItem
+	var items []client.PushItem
 	for i := range s.plan.events {
 		e := soakEvent(i)
 		if int(e.account[len(e.account)-1])%2 == half {
-			items = append(items, pushItem{Queue: soakQueue, Partition: e.account, TransactionID: e.id, Payload: e.text})
+			items = append(items, client.PushItem{Queue: soakQueue, Partition: e.account, TransactionID: e.id, Payload: e.text})
 		}
 		if len(items) < pairBatch && i < s.plan.events-1 {
 			continue
 		}
 		due := began.Add(s.lasts * time.Duration(i) / time.Duration(s.plan.events))
-		if err := sleep(ctx, max(time.Until(due), 0)); err != nil {
+		if err := client.Sleep(ctx, max(time.Until(due), 0)); err != nil {
 			return err
 		}
 		for len(items) > 0 {
@@ -199,21 +199,21 @@ func (s *pairSoak) push(ctx context.Context, half int, urls [2]string) error {
 
 // send pushes items and answers those to send again: all from the first one on
 // that is not known to be stored, so that no partition gets out of order.
-func (p *pairPush) send(ctx context.Context, c *httpClient, items []pushItem) ([]pushItem, error) {
+func (p *pairPush) send(ctx context.Context, c *client.HTTP, items []client.PushItem) ([]client.PushItem, error) {
 	p.calls.Add(1)
-	verdicts, err := c.Push(ctx, items)
+	results, err := c.Push(ctx, items)
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	var network *networkError
-	var answer *statusError
-	if errors.As(err, &network) || errors.As(err, &answer) && answer.status == http.StatusServiceUnavailable {
+	var network *client.NetworkError
+	var response *client.StatusError
+	if errors.As(err, &network) || errors.As(err, &response) && response.Status == http.StatusServiceUnavailable {
 		p.failed.Add(1)
-		return items, sleep(ctx, 50*time.Millisecond)
+		return items, client.Sleep(ctx, 50*time.Millisecond)
 	} else if err != nil {
 		return nil, err
 	}
-	for i, v := range verdicts {
+	for i, v := range results {
 		switch v.Status {
 		case "queued":
 			p.queued.Add(1)
@@ -223,7 +223,7 @@ func (p *pairPush) send(ctx context.Context, c *httpClient, items []pushItem) ([
 			p.buffered.Add(1)
 		default:
 			p.failed.Add(1)
-			return items[i:], sleep(ctx, 50*time.Millisecond)
+			return items[i:], client.Sleep(ctx, 50*time.Millisecond)
 		}
 	}
 	return nil, nil
@@ -232,11 +232,11 @@ func (p *pairPush) send(ctx context.Context, c *httpClient, items []pushItem) ([
 func (s *pairSoak) summary(took time.Duration) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s events in %.1f s over two servers behind pgbouncer\n  kill -9: %v; all healthy again after %.1f s at most\n",
-		grouped(int64(s.plan.events)), took.Seconds(), s.kills, s.slow.Seconds())
+		humanize.Comma(int64(s.plan.events)), took.Seconds(), s.kills, s.slow.Seconds())
 	for i := range s.pushed {
 		p := &s.pushed[i]
 		fmt.Fprintf(&b, "  producer %d: %s calls, %s without an answer that all is stored, %s queued, %s duplicates reported\n", i+1,
-			grouped(p.calls.Load()), grouped(p.failed.Load()), grouped(p.queued.Load()), grouped(p.duplicates.Load()))
+			humanize.Comma(p.calls.Load()), humanize.Comma(p.failed.Load()), humanize.Comma(p.queued.Load()), humanize.Comma(p.duplicates.Load()))
 	}
 	for _, g := range s.groups {
 		fmt.Fprintf(&b, "  %s\n", g)

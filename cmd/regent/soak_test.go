@@ -19,8 +19,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
+
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/cmd/internal/ingest"
+	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/dbtest"
 )
 
 // The soak: one push and four consumers work on a server that is killed again
@@ -52,9 +59,7 @@ type soakKill struct {
 }
 
 func TestSoak(t *testing.T) {
-	if os.Getenv("REGENT_SOAK") == "" {
-		t.Skip("takes minutes: REGENT_SOAK=1 runs it, REGENT_SOAK_EVENTS and REGENT_SOAK_MINUTES change its size and limit")
-	}
+	dbtest.Long(t) // REGENT_SOAK_EVENTS and REGENT_SOAK_MINUTES change its size and limit
 	newSoak(t, soakPlan{
 		events: envNumber(t, "REGENT_SOAK_EVENTS", 1_000_000),
 		kills:  []soakKill{{at: 0.15}, {at: 0.35, postgres: true}, {at: 0.55}, {at: 0.8}},
@@ -66,6 +71,7 @@ func TestSoak(t *testing.T) {
 // TestSoakSmall is the soak in seconds. Its push gives up early, so that it has to be
 // run again.
 func TestSoakSmall(t *testing.T) {
+	dbtest.Long(t)
 	t.Parallel()
 	newSoak(t, soakPlan{
 		events: 10_000, kills: []soakKill{{at: 0.2}, {at: 0.5, postgres: true}}, limit: 2 * time.Minute,
@@ -88,22 +94,22 @@ func envNumber(t *testing.T, name string, otherwise int) int {
 
 // soak is one run.
 type soak struct {
-	t       *testing.T
-	plan    soakPlan
-	dir     string // the server's data folder
-	file    string // the events
-	port    int
-	url     string
-	server  *server
-	groups  []*soakGroup
-	reports []pushReport // of every run of the push
-	pushed  chan struct{}
-	said    []string // what the kills hit
+	t        *testing.T
+	plan     soakPlan
+	dir      string // the server's data folder
+	file     string // the events
+	port     int
+	url      string
+	server   *clitest.Server
+	groups   []*soakGroup
+	reports  []ingest.Report // of every run of the push
+	pushed   chan struct{}
+	notified []string // what the kills hit
 }
 
 func newSoak(t *testing.T, plan soakPlan) *soak {
 	t.Helper()
-	root, err := newDir()
+	root, err := clitest.NewDir()
 	require.NoError(t, err)
 	s := &soak{t: t, plan: plan, dir: filepath.Join(root, "data"), file: filepath.Join(root, "events.ndjson"),
 		port: quietPort(t), pushed: make(chan struct{}),
@@ -142,8 +148,8 @@ func quietPort(t *testing.T) int {
 
 func (s *soak) run() {
 	s.start()
-	made := call(s.t, "", "queue", "configure", soakQueue, "--url", s.url, "--dedup-window", "1h")
-	require.Equal(s.t, 0, made.code, made.err)
+	made := clitest.Call(s.t, "", "queue", "configure", soakQueue, "--url", s.url, "--dedup-window", "1h")
+	require.Equal(s.t, 0, made.Code, made.Err)
 	ctx, cancel := context.WithTimeout(s.t.Context(), s.plan.limit)
 	defer cancel()
 	began := time.Now()
@@ -160,7 +166,7 @@ func (s *soak) run() {
 		}
 		s.kill(kill)
 	}
-	require.NoError(s.t, group.Wait(), "%s\n%s", s.state(), s.server.errOut)
+	require.NoError(s.t, group.Wait(), "%s\n%s", s.state(), s.server.ErrOut)
 	took := time.Since(began)
 	s.audit()
 	s.t.Log(s.summary(took))
@@ -169,8 +175,8 @@ func (s *soak) run() {
 // start starts the server, again on the same folder and port.
 func (s *soak) start() {
 	s.t.Helper()
-	s.server = launch(s.t, "dev", "--port", strconv.Itoa(s.port), "--data-dir", s.dir)
-	require.Equal(s.t, s.url, s.server.url)
+	s.server = clitest.Launch(s.t, "dev", "--port", strconv.Itoa(s.port), "--data-dir", s.dir)
+	require.Equal(s.t, s.url, s.server.URL)
 }
 
 // stop ends the server, and a PostgreSQL that a failed test left alone.
@@ -182,12 +188,12 @@ func (s *soak) stop() {
 }
 
 // endServer stops a server, by force when it does not.
-func endServer(s *server) {
-	_ = s.cmd.Process.Signal(syscall.SIGTERM)
+func endServer(s *clitest.Server) {
+	_ = s.Cmd.Process.Signal(syscall.SIGTERM)
 	select {
-	case <-s.exited:
+	case <-s.Exited:
 	case <-time.After(time.Minute):
-		_ = s.cmd.Process.Kill()
+		_ = s.Cmd.Process.Kill()
 	}
 }
 
@@ -219,7 +225,7 @@ func (s *soak) reach(ctx context.Context, part float64) bool {
 		if float64(done) >= part*float64((1+len(s.groups))*s.plan.events) {
 			return true
 		}
-		if sleep(ctx, soakPause) != nil {
+		if client.Sleep(ctx, soakPause) != nil {
 			return false
 		}
 	}
@@ -232,7 +238,7 @@ func (s *soak) pushedLines() int {
 		return s.plan.events
 	default:
 	}
-	p, err := loadProgress(s.file + progressSuffix)
+	p, err := ingest.LoadProgress(s.file + ingest.ProgressSuffix)
 	require.NoError(s.t, err)
 	if p == nil {
 		return 0
@@ -241,9 +247,9 @@ func (s *soak) pushedLines() int {
 }
 
 func (s *soak) state() string {
-	text := fmt.Sprintf("pushed %s", grouped(int64(s.pushedLines())))
+	text := fmt.Sprintf("pushed %s", humanize.Comma(int64(s.pushedLines())))
 	for _, g := range s.groups {
-		text += fmt.Sprintf(", %s seen by %s", grouped(int64(g.seenSoFar())), g.name)
+		text += fmt.Sprintf(", %s seen by %s", humanize.Comma(int64(g.seenSoFar())), g.name)
 	}
 	return text
 }
@@ -257,11 +263,11 @@ func (s *soak) kill(k soakKill) {
 		killPostgres(s.t, s.dir)
 		require.Eventually(s.t, func() bool { return status(s.url+"/health") != http.StatusOK }, 10*time.Second, time.Millisecond)
 	} else {
-		s.server.signal(s.t, os.Kill)
+		s.server.Signal(s.t, os.Kill)
 		s.start()
 	}
-	require.Eventually(s.t, func() bool { return status(s.url+"/health") == http.StatusOK }, time.Minute, 20*time.Millisecond, "%s", s.server.errOut)
-	s.said = append(s.said, fmt.Sprintf("kill -9 of %s with %s; back after %.1f s", what, state, time.Since(began).Seconds()))
+	require.Eventually(s.t, func() bool { return status(s.url+"/health") == http.StatusOK }, time.Minute, 20*time.Millisecond, "%s", s.server.ErrOut)
+	s.notified = append(s.notified, fmt.Sprintf("kill -9 of %s with %s; back after %.1f s", what, state, time.Since(began).Seconds()))
 }
 
 // push runs regent push until it is done.
@@ -274,20 +280,20 @@ func (s *soak) push(ctx context.Context) error {
 			return err
 		case code == 0:
 			return nil
-		case code != exitServer:
+		case code != term.ExitServer:
 			return fmt.Errorf("push ended with %d: %s", code, errOut)
 		}
-		if err := sleep(ctx, soakPause); err != nil {
+		if err := client.Sleep(ctx, soakPause); err != nil {
 			return err
 		}
 	}
 }
 
 func (s *soak) pushOnce(ctx context.Context) (code int, errOut string, err error) {
-	cmd := program(s.t, append([]string{"push", soakQueue, s.file, "--url", s.url,
+	cmd := clitest.Program(s.t, append([]string{"push", soakQueue, s.file, "--url", s.url,
 		"--partition-key", "account", "--id-key", "$.id", "-o", "json"}, s.plan.push...)...)
-	var out, said bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &out, &said
+	var out, output bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &output
 	if err := cmd.Start(); err != nil {
 		return 0, "", err
 	}
@@ -298,25 +304,25 @@ func (s *soak) pushOnce(ctx context.Context) (code int, errOut string, err error
 	}
 	code = cmd.ProcessState.ExitCode()
 	if code != 0 && out.Len() == 0 { // it did not get as far as to begin
-		return code, said.String(), nil
+		return code, output.String(), nil
 	}
-	var rep pushReport
+	var rep ingest.Report
 	if err := json.Unmarshal(out.Bytes(), &rep); err != nil {
-		return 0, "", fmt.Errorf("report of push %q: %w; %s", out.String(), err, said.String())
+		return 0, "", fmt.Errorf("report of push %q: %w; %s", out.String(), err, output.String())
 	}
 	s.reports = append(s.reports, rep)
-	return code, said.String(), nil
+	return code, output.String(), nil
 }
 
 // consume takes and acks until the group has everything and no lease is left:
 // a pop that waits longer than a lease then finds nothing.
 func (p soakPlan) consume(ctx context.Context, url string, g *soakGroup) error {
-	c, err := newHTTPClient(url, "", retrier{})
+	c, err := client.NewHTTP(url, "", client.Retrier{})
 	if err != nil {
 		return err
 	}
 	defer c.Close()
-	req := popRequest{Queue: soakQueue, Group: g.name, Batch: p.batch, Partitions: p.parts,
+	req := client.PopRequest{Queue: soakQueue, Group: g.name, Batch: p.batch, Partitions: p.parts,
 		Wait: time.Second, Lease: p.lease, Mode: "all"}
 	for taken := 1; ; {
 		complete := g.seenSoFar() >= p.events
@@ -361,7 +367,7 @@ func (s *soak) audit() {
 		queued += rep.Queued
 	}
 	require.LessOrEqual(t, queued, int64(s.plan.events))
-	require.NoFileExists(t, s.file+progressSuffix)
+	require.NoFileExists(t, s.file+ingest.ProgressSuffix)
 	s.plan.audit(t, s.url, s.groups)
 }
 
@@ -379,14 +385,14 @@ func (p soakPlan) audit(t *testing.T, url string, groups []*soakGroup) {
 	require.NoError(t, err)
 	require.NoError(t, r.Body.Close())
 	require.Equal(t, http.StatusOK, r.StatusCode)
-	list := call(t, "", "queue", "list", "--url", url, "-o", "ndjson")
-	require.Equal(t, 0, list.code, list.err)
+	list := clitest.Call(t, "", "queue", "list", "--url", url, "-o", "ndjson")
+	require.Equal(t, 0, list.Code, list.Err)
 	var q struct {
 		Name       string
 		Partitions int
 		Messages   struct{ Total, Pending, Processing int }
 	}
-	require.NoError(t, json.Unmarshal([]byte(list.out), &q))
+	require.NoError(t, json.Unmarshal([]byte(list.Out), &q))
 	require.Equal(t, soakQueue, q.Name)
 	require.Equal(t, min(soakKeys, p.events), q.Partitions)
 	require.Equal(t, p.events, q.Messages.Total, "messages stored")
@@ -403,11 +409,11 @@ func (s *soak) summary(took time.Duration) string {
 	}
 	stored := s.plan.events // as audited
 	fmt.Fprintf(&b, "%s events in %.1f s, %s a second, stored once each and seen by 2 groups of %d workers\n",
-		grouped(int64(stored)), took.Seconds(), grouped(int64(float64(stored)/took.Seconds())), soakWorkers)
-	for _, text := range s.said {
+		humanize.Comma(int64(stored)), took.Seconds(), humanize.Comma(int64(float64(stored)/took.Seconds())), soakWorkers)
+	for _, text := range s.notified {
 		fmt.Fprintf(&b, "  %s\n", text)
 	}
-	fmt.Fprintf(&b, "  push: %d runs, %s queued, %s duplicates reported\n", len(s.reports), grouped(queued), grouped(duplicates))
+	fmt.Fprintf(&b, "  push: %d runs, %s queued, %s duplicates reported\n", len(s.reports), humanize.Comma(queued), humanize.Comma(duplicates))
 	for _, g := range s.groups {
 		fmt.Fprintf(&b, "  %s\n", g)
 	}

@@ -19,6 +19,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
 )
 
 // spooling is a database of its own and the folder of a spool, which one server
@@ -27,12 +29,12 @@ type spooling struct {
 	t        *testing.T
 	dsn, dir string
 	pool     *pgxpool.Pool
-	wire     *tap
+	proxy    *proxy
 }
 
 func newSpooling(t *testing.T) *spooling {
 	t.Helper()
-	base, err := url.Parse(shared.get(t).dsn(t))
+	base, err := url.Parse(clitest.Shared(t).DSN(t))
 	require.NoError(t, err)
 	conn, err := pgx.Connect(t.Context(), base.String())
 	require.NoError(t, err)
@@ -45,24 +47,24 @@ func newSpooling(t *testing.T) *spooling {
 	s.pool, err = pgxpool.New(context.Background(), s.dsn)
 	require.NoError(t, err)
 	t.Cleanup(s.pool.Close)
-	s.wire = newTap(t, base.Host)
+	s.proxy = newProxy(t, base.Host)
 	return s
 }
 
 // serve starts a server; through the tap, or straight.
-func (s *spooling) serve(tapped bool) *server {
+func (s *spooling) serve(proxied bool) *clitest.Server {
 	s.t.Helper()
 	dsn := s.dsn
-	if tapped {
+	if proxied {
 		u, err := url.Parse(dsn)
 		require.NoError(s.t, err)
-		u.Host = s.wire.listener.Addr().String()
+		u.Host = s.proxy.listener.Addr().String()
 		dsn = u.String()
 	}
-	cmd := program(s.t, "serve", "--dsn", dsn, "--migrate", "--port", "0")
+	cmd := clitest.Program(s.t, "serve", "--dsn", dsn, "--migrate", "--port", "0")
 	cmd.Env = append(cmd.Env, "FILE_BUFFER_DIR="+s.dir, "FILE_BUFFER_FLUSH_MS=10", "DB_POOL_SIZE=4")
-	server := launchCmd(s.t, cmd)
-	s.t.Cleanup(func() { _ = server.cmd.Process.Kill(); <-server.exited })
+	server := clitest.LaunchCmd(s.t, cmd)
+	s.t.Cleanup(func() { _ = server.Cmd.Process.Kill(); <-server.Exited })
 	return server
 }
 
@@ -80,45 +82,45 @@ func (s *spooling) is(sql string) (yes bool) {
 
 // sees waits until a server knows what was switched by SQL: its view may be half a
 // second old, and asking it renews that.
-func (s *spooling) sees(server *server, want string) {
+func (s *spooling) sees(server *clitest.Server, want string) {
 	s.t.Helper()
 	require.Eventually(s.t, func() bool {
-		answer, err := http.Get(server.url + "/api/v1/system/maintenance")
+		response, err := http.Get(server.URL + "/api/v1/system/maintenance")
 		if err != nil {
 			return false
 		}
-		defer answer.Body.Close()
-		text, err := io.ReadAll(answer.Body)
+		defer response.Body.Close()
+		text, err := io.ReadAll(response.Body)
 		return err == nil && strings.Contains(string(text), want)
 	}, time.Minute, 10*time.Millisecond)
 }
 
-func (s *spooling) push(server *server, payload int) string {
+func (s *spooling) push(server *clitest.Server, payload int) string {
 	s.t.Helper()
 	body := fmt.Sprintf(`{"items":[{"queue":"q","partition":"p","payload":%d}]}`, payload)
-	answer, err := http.Post(server.url+"/api/v1/push", "application/json", strings.NewReader(body))
+	response, err := http.Post(server.URL+"/api/v1/push", "application/json", strings.NewReader(body))
 	require.NoError(s.t, err)
-	defer answer.Body.Close()
-	text, err := io.ReadAll(answer.Body)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
 	require.NoError(s.t, err)
-	require.Equal(s.t, http.StatusCreated, answer.StatusCode, "%s", text)
+	require.Equal(s.t, http.StatusCreated, response.StatusCode, "%s", text)
 	return string(text)
 }
 
-// tap passes bytes between servers and PostgreSQL. Once its condition holds it
+// proxy passes bytes between servers and PostgreSQL. Once its condition holds it
 // keeps back whatever PostgreSQL answers.
-type tap struct {
+type proxy struct {
 	listener net.Listener
 	mu       sync.Mutex
 	reached  func() bool // nil passes everything
 	holding  atomic.Bool
 }
 
-func newTap(t *testing.T, target string) *tap {
+func newProxy(t *testing.T, target string) *proxy {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	w := &tap{listener: listener}
+	w := &proxy{listener: listener}
 	t.Cleanup(func() { listener.Close() })
 	go func() {
 		for {
@@ -132,14 +134,14 @@ func newTap(t *testing.T, target string) *tap {
 	return w
 }
 
-func (w *tap) join(client net.Conn, target string) {
-	defer client.Close()
+func (w *proxy) join(caller net.Conn, target string) {
+	defer caller.Close()
 	server, err := net.Dial("tcp", target)
 	if err != nil {
 		return
 	}
 	defer server.Close()
-	go func() { _, _ = io.Copy(server, client); server.Close() }()
+	go func() { _, _ = io.Copy(server, caller); server.Close() }()
 	chunk := make([]byte, 64<<10)
 	for {
 		n, err := server.Read(chunk)
@@ -147,14 +149,14 @@ func (w *tap) join(client net.Conn, target string) {
 			return
 		}
 		if !w.keeps() {
-			if _, err := client.Write(chunk[:n]); err != nil {
+			if _, err := caller.Write(chunk[:n]); err != nil {
 				return
 			}
 		}
 	}
 }
 
-func (w *tap) keeps() bool {
+func (w *proxy) keeps() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.reached != nil && w.reached() {
@@ -163,7 +165,7 @@ func (w *tap) keeps() bool {
 	return w.holding.Load()
 }
 
-func (w *tap) holdWhen(reached func() bool) {
+func (w *proxy) holdWhen(reached func() bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.reached = reached
@@ -195,8 +197,8 @@ func TestKilledReplayStoresEveryMessageOnce(t *testing.T) {
 				}
 		},
 		"committed, not answered": func(s *spooling) (func() bool, func()) {
-			s.wire.holdWhen(func() bool { return s.is(stored) })
-			return s.wire.holding.Load, func() {}
+			s.proxy.holdWhen(func() bool { return s.is(stored) })
+			return s.proxy.holding.Load, func() {}
 		},
 		"file renamed, not forgotten": func(s *spooling) (func() bool, func()) {
 			s.exec(`CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_advisory_xact_lock_shared(4711); RETURN OLD; END $$`)
@@ -215,8 +217,8 @@ func TestKilledReplayStoresEveryMessageOnce(t *testing.T) {
 				}
 		},
 		"file forgotten, not removed": func(s *spooling) (func() bool, func()) {
-			s.wire.holdWhen(func() bool { return s.is(stored) && s.is(`SELECT count(*) = 0 FROM queen.spool_files`) })
-			return s.wire.holding.Load, func() {}
+			s.proxy.holdWhen(func() bool { return s.is(stored) && s.is(`SELECT count(*) = 0 FROM queen.spool_files`) })
+			return s.proxy.holding.Load, func() {}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -233,8 +235,8 @@ func TestKilledReplayStoresEveryMessageOnce(t *testing.T) {
 			if name != "answered, not replayed" {
 				s.exec(`SELECT queen.set_maintenance_v1(false)`)
 			}
-			require.Eventually(t, reached, time.Minute, time.Millisecond, "%s", first.errOut)
-			first.signal(t, syscall.SIGKILL)
+			require.Eventually(t, reached, time.Minute, time.Millisecond, "%s", first.ErrOut)
+			first.Signal(t, syscall.SIGKILL)
 			release()
 
 			second := s.serve(false)
@@ -242,7 +244,7 @@ func TestKilledReplayStoresEveryMessageOnce(t *testing.T) {
 			require.Eventually(t, func() bool {
 				left, _ := filepath.Glob(filepath.Join(s.dir, "*.spool*"))
 				return len(left) == 0 && s.is(`SELECT count(*) = 0 FROM queen.spool_files`)
-			}, time.Minute, 10*time.Millisecond, "%s", second.errOut)
+			}, time.Minute, 10*time.Millisecond, "%s", second.ErrOut)
 			rows, err := s.pool.Query(context.Background(), `SELECT u.p FROM queen.log_segments s, unnest(s.payloads) WITH ORDINALITY u (p, k) ORDER BY s.base_offset, u.k`)
 			require.NoError(t, err)
 			payloads, err := pgx.CollectRows(rows, pgx.RowTo[string])

@@ -1,0 +1,203 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/ingest"
+	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/cmd/internal/term"
+)
+
+// ackBatch is how many acknowledgements go into one call.
+const ackBatch = 1000
+
+type ackFlags struct {
+	target                            target.Flags
+	format                            term.Format
+	partitionID, transactionID, lease string
+	group, status, reason             string
+}
+
+func newAckCmd() *cobra.Command {
+	var f ackFlags
+	cmd := &cobra.Command{
+		Use:   "ack [-]",
+		Short: "Acknowledge messages",
+		Long: `Ack says what became of popped messages: completed, failed (again, until the
+queue's retry limit files it as a dead letter), retry (again, without counting)
+or dlq (dead letter now). With - it reads the output of "regent pop -o ndjson".
+
+In a partition the first message that is not completed ends its batch: those
+behind it are handed out again, whatever is said of them. To file each of several
+as a dead letter, pop them one by one.
+
+It prints one verdict a message, and ends with exit code 1 when any of them was
+refused.`,
+		Example: `  regent ack --group billing --partition-id $P --transaction-id $T --lease $L
+  regent pop orders --group billing -o ndjson | regent ack --group billing -`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error { return runAck(cmd, &f, args) },
+	}
+	f.target.AddFlags(cmd, popRetryFor)
+	f.format.AddFlag(cmd)
+	fl := cmd.Flags()
+	fl.StringVar(&f.partitionID, "partition-id", "", "the message's partitionId")
+	fl.StringVar(&f.transactionID, "transaction-id", "", "the message's transactionId")
+	fl.StringVar(&f.lease, "lease", "", "the message's leaseId")
+	fl.StringVar(&f.group, "group", "", "consumer group (default with -: the messages' own)")
+	fl.StringVar(&f.status, "status", "completed", "completed, failed, retry or dlq")
+	fl.StringVar(&f.reason, "error", "", "why it failed; kept with a dead letter")
+	return cmd
+}
+
+func runAck(cmd *cobra.Command, f *ackFlags, args []string) error {
+	if !slices.Contains([]string{"completed", "failed", "retry", "dlq"}, f.status) {
+		return fmt.Errorf("--status %q is none of completed, failed, retry, dlq", f.status)
+	}
+	calls, err := f.calls(cmd.InOrStdin(), args)
+	if err != nil {
+		return err
+	}
+	if len(calls) == 0 {
+		return term.NothingToDo("no messages to acknowledge")
+	}
+	c, err := client.Open(cmd.Context(), cmd, &f.target)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	var results []client.AckResult
+	for _, call := range calls {
+		got, err := c.Ack(cmd.Context(), call.group, call.items)
+		if err != nil {
+			return errors.Join(err, printAckResults(cmd, f.format, results))
+		}
+		results = append(results, got...)
+	}
+	if err := printAckResults(cmd, f.format, results); err != nil {
+		return err
+	}
+	return ackError(results)
+}
+
+// ackCall is what goes into one request: one group, a bounded number of items.
+type ackCall struct {
+	group string
+	items []client.AckItem
+}
+
+// calls collects what to acknowledge from the flags or from messages in in.
+func (f *ackFlags) calls(in io.Reader, args []string) ([]ackCall, error) {
+	switch {
+	case len(args) == 0 && f.partitionID != "" && f.transactionID != "":
+		item := client.AckItem{TransactionID: f.transactionID, PartitionID: f.partitionID, LeaseID: f.lease,
+			Status: f.status, Error: client.Optional(f.reason)}
+		return []ackCall{{f.group, []client.AckItem{item}}}, nil
+	case len(args) == 0:
+		return nil, errors.New("name a message by --partition-id and --transaction-id, or give - to read messages")
+	case args[0] != "-":
+		return nil, fmt.Errorf("argument %q: only - (standard input) is known", args[0])
+	case f.partitionID != "" || f.transactionID != "" || f.lease != "":
+		return nil, errors.New("--partition-id, --transaction-id and --lease do not go with -")
+	}
+	return f.readMessages(in)
+}
+
+// readMessages keeps the order of the input.
+func (f *ackFlags) readMessages(in io.Reader) (calls []ackCall, err error) {
+	lines := ingest.NewLineReader(in, ingest.Line{})
+	for {
+		l, err := lines.Next()
+		if errors.Is(err, io.EOF) {
+			return calls, nil
+		}
+		if err != nil {
+			return nil, fmt.Errorf("standard input: %w", err)
+		}
+		if len(l.Data) == 0 {
+			continue
+		}
+		group, item, err := f.itemOf(l)
+		if err != nil {
+			return nil, fmt.Errorf("standard input: %w", err)
+		}
+		last := len(calls) - 1
+		if last < 0 || calls[last].group != group || len(calls[last].items) == ackBatch {
+			calls = append(calls, ackCall{group: group})
+			last++
+		}
+		calls[last].items = append(calls[last].items, item)
+	}
+}
+
+func (f *ackFlags) itemOf(l ingest.Line) (group string, item client.AckItem, err error) {
+	var m client.Message
+	dec := json.NewDecoder(bytes.NewReader(l.Data))
+	if err := dec.Decode(&m); err != nil {
+		return "", client.AckItem{}, &ingest.BadLine{No: l.No, Reason: ingest.WhyInvalid(l.Data)}
+	}
+	if m.PartitionID == "" || m.TransactionID == "" {
+		return "", client.AckItem{}, &ingest.BadLine{No: l.No, Reason: "no partitionId or no transactionId: not a message of regent pop -o ndjson"}
+	}
+	if group = f.group; group == "" {
+		group = m.ConsumerGroup
+	}
+	return group, client.AckItem{TransactionID: m.TransactionID, PartitionID: m.PartitionID, LeaseID: m.LeaseID,
+		Status: f.status, Error: client.Optional(f.reason)}, nil
+}
+
+func printAckResults(cmd *cobra.Command, format term.Format, results []client.AckResult) error {
+	items := make([]any, len(results))
+	for i, v := range results {
+		items[i] = v
+	}
+	return format.PrintList(cmd, results, items, func() term.Table { return ackResultTable(results) })
+}
+
+func ackResultTable(results []client.AckResult) term.Table {
+	t := term.Table{Header: []string{"TRANSACTION ID", "VERDICT", "LEASE", "REASON"}}
+	for _, v := range results {
+		word, lease, reason := "done", "kept", ""
+		switch {
+		case !v.Success:
+			word = "refused"
+		case v.DLQ:
+			word = "dead letter"
+		case v.Noop:
+			word = "done before"
+		}
+		if v.LeaseReleased {
+			lease = "released"
+		}
+		if v.Error != nil {
+			reason = *v.Error
+		}
+		t.Rows = append(t.Rows, []string{term.OneLine(v.TransactionID, 60), word, lease, term.OneLine(reason, 100)})
+	}
+	return t
+}
+
+// ackError fails when any item was refused.
+func ackError(results []client.AckResult) error {
+	refused, reason := 0, ""
+	for _, v := range results {
+		if !v.Success {
+			refused++
+			if v.Error != nil && reason == "" {
+				reason = ": " + *v.Error
+			}
+		}
+	}
+	if refused == 0 {
+		return nil
+	}
+	return term.WithCode(term.ExitUser, fmt.Errorf("%d of %s refused%s", refused, term.Count(int64(len(results)), "acknowledgement"), reason))
+}

@@ -1,0 +1,28 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestAckReadsWhatPopPrints(t *testing.T) {
+	t.Parallel()
+	popped := `{"queue":"q","partition":"p","partitionId":"P1","transactionId":"t1","leaseId":"L","consumerGroup":"g","data":{"partitionId":"no"}}
+{"queue":"q","partition":"p","partitionId":"P1","transactionId":"t2","leaseId":"L","consumerGroup":"g","data":1}
+{"queue":"q","partition":"p","partitionId":"P2","transactionId":"t3","data":1}
+`
+	f := ackFlags{status: "failed", reason: "why"}
+	calls, err := f.calls(strings.NewReader(popped), []string{"-"})
+	require.NoError(t, err)
+	require.Len(t, calls, 2)
+	require.Equal(t, "g", calls[0].group)
+	require.Len(t, calls[0].items, 2)
+	require.Equal(t, "L", calls[0].items[0].LeaseID)
+	require.Equal(t, "why", *calls[0].items[0].Error)
+	require.Empty(t, calls[1].group)
+
+	_, err = f.calls(strings.NewReader(popped+"{}\n"), []string{"-"})
+	require.ErrorContains(t, err, "line 4")
+}

@@ -1,0 +1,192 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/cmd/internal/term"
+)
+
+func newDLQCmd() *cobra.Command {
+	return parentCmd("dlq", "Look at dead letters, move them back, or delete them",
+		newDLQListCmd(), newDLQReplayCmd(), newDLQRedriveCmd(), newDLQDeleteCmd())
+}
+
+func newDLQListCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	var f client.DeadLetterFilter
+	var limit, offset int
+	cmd := &cobra.Command{
+		Use:   "list [QUEUE]",
+		Short: "List dead letters, newest first",
+		Args:  cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if limit < 1 || limit > client.MaxPage || offset < 0 {
+				return fmt.Errorf("--limit must be 1 to %d, --offset not negative", client.MaxPage)
+			}
+			f.Queue = firstOf(args)
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			letters, err := c.DeadLetters(cmd.Context(), f, limit, offset)
+			if err == nil && len(letters) == 0 {
+				err = client.MissingQueue(cmd.Context(), c, f.Queue)
+			}
+			if err != nil {
+				return err
+			}
+			return printLetters(cmd, format, letters)
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	cmd.Flags().StringVar(&f.Group, "group", "", "only those of this consumer group")
+	cmd.Flags().IntVar(&limit, "limit", 100, "length of the page, in dead letters")
+	cmd.Flags().IntVar(&offset, "offset", 0, "how many dead letters to pass over")
+	return cmd
+}
+
+func firstOf(args []string) string {
+	if len(args) == 0 {
+		return ""
+	}
+	return args[0]
+}
+
+func printLetters(cmd *cobra.Command, format term.Format, letters []client.DeadLetter) error {
+	items := make([]any, len(letters))
+	for i, l := range letters {
+		items[i] = l
+	}
+	return format.PrintList(cmd, letters, items, func() term.Table {
+		t := term.Table{Header: []string{"ID", "FAILED", "QUEUE", "PARTITION", "GROUP", "TRANSACTION ID", "RETRIES", "REASON"}}
+		for _, l := range letters {
+			t.Rows = append(t.Rows, []string{l.ID, l.FailedAt.Format(client.TimestampLayout), l.Queue, l.Partition, l.ConsumerGroup,
+				term.OneLine(l.TransactionID, 40), humanize.Comma(int64(l.RetryCount)), term.OneLine(client.Deref(l.ErrorMessage), 60)})
+		}
+		return t
+	})
+}
+
+func newDLQReplayCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	var queue, partition string
+	cmd := &cobra.Command{
+		Use:   "replay ID",
+		Short: "Move one dead letter back to its queue",
+		Long: `Replay stores the message anew at the end of its partition, with the
+transactionId dlq:ID, and deletes the dead letter: both or neither. Every group
+sees the new message. --to-queue and --to-partition send it elsewhere; what is
+missing is created.`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			o, err := c.Replay(cmd.Context(), args[0], queue, partition)
+			if err != nil {
+				return err
+			}
+			if o.Result == "gone" {
+				return term.NothingToDo("there is no dead letter %q", args[0])
+			}
+			if err := format.Print(cmd, o, func() term.Table { return outcomeTable([]client.ReplayResult{o}) }); err != nil {
+				return err
+			}
+			return (&tally{}).add([]client.ReplayResult{o}).err()
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	cmd.Flags().StringVar(&queue, "to-queue", "", "another queue than its own")
+	cmd.Flags().StringVar(&partition, "to-partition", "", "another partition than its own")
+	return cmd
+}
+
+func newDLQDeleteCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	var f client.DeadLetterFilter
+	var dryRun, yes bool
+	cmd := &cobra.Command{
+		Use:   "delete QUEUE",
+		Short: "Delete the dead letters of a queue",
+		Long: `Delete removes the dead letters of a queue, or of one of its groups. It cannot be
+undone. --dry-run shows how many would go; --yes is needed to do it.`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			f.Queue = args[0]
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			return deleteLetters(cmd, c, format, f, dryRun, yes)
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	cmd.Flags().StringVar(&f.Group, "group", "", "only those of this consumer group")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show how many would go and change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "really delete")
+	return cmd
+}
+
+// noSuchLetter is the outcome of a delete that found nothing.
+func noSuchLetter(ctx context.Context, c client.Client, queue string) error {
+	if err := client.MissingQueue(ctx, c, queue); err != nil {
+		return err
+	}
+	return term.NothingToDo("queue %q has no such dead letter", queue)
+}
+
+// dlqDeletion is what a delete takes away.
+type dlqDeletion struct {
+	Queue         string `json:"queue"`
+	ConsumerGroup string `json:"consumerGroup,omitempty"`
+	DryRun        bool   `json:"dryRun"`
+	Deleted       int    `json:"deleted"`
+	Matching      int    `json:"matching"`
+}
+
+func deleteLetters(cmd *cobra.Command, c client.Client, format term.Format, f client.DeadLetterFilter, dryRun, yes bool) error {
+	b := dlqDeletion{Queue: f.Queue, ConsumerGroup: f.Group, DryRun: dryRun}
+	if !yes || dryRun {
+		letters, err := client.AllDeadLetters(cmd.Context(), c, f)
+		if err != nil {
+			return err
+		}
+		b.Matching = len(letters)
+		if b.Matching == 0 {
+			return noSuchLetter(cmd.Context(), c, f.Queue)
+		}
+		if !dryRun {
+			return fmt.Errorf("would delete %s of queue %s; --yes does it", term.Count(int64(b.Matching), "dead letter"), f.Queue)
+		}
+		return format.Print(cmd, b, func() term.Table {
+			return term.Lines(fmt.Sprintf("would delete %s of queue %s", term.Count(int64(b.Matching), "dead letter"), f.Queue))
+		})
+	}
+	deleted, err := c.DeleteDeadLetters(cmd.Context(), f)
+	if err != nil {
+		return err
+	}
+	if deleted == 0 {
+		return noSuchLetter(cmd.Context(), c, f.Queue)
+	}
+	b.Deleted, b.Matching = deleted, deleted
+	return format.Print(cmd, b, func() term.Table {
+		return term.Lines(fmt.Sprintf("deleted %s of queue %s", term.Count(int64(deleted), "dead letter"), f.Queue))
+	})
+}

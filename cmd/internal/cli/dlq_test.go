@@ -1,0 +1,456 @@
+package cli
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/cmd/internal/term"
+)
+
+func letters(t *testing.T, backend []string, args ...string) (all []client.DeadLetter) {
+	t.Helper()
+	got := clitest.Call(t, "", clitest.With(backend, append([]string{"dlq", "list"}, args...)...)...)
+	require.Equal(t, 0, got.Code, got.Err)
+	require.NoError(t, json.Unmarshal([]byte(got.Out), &all))
+	return all
+}
+
+func replayResults(t *testing.T, text string) (all []string) {
+	t.Helper()
+	dec := json.NewDecoder(strings.NewReader(text))
+	for dec.More() {
+		var o client.ReplayResult
+		require.NoError(t, dec.Decode(&o))
+		all = append(all, o.Result)
+	}
+	return all
+}
+
+func TestDeadLetterCommands(t *testing.T) {
+	t.Parallel()
+	s := clitest.Shared(t)
+	for name, backend := range clitest.Backends(t, s) {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			queue := "dlq-" + name
+			clitest.DeadLetterAll(t, backend, queue, "p", 4)
+			listed := letters(t, backend, queue)
+			require.Len(t, listed, 4)
+			require.Equal(t, `{"n":3}`, compacted(t, listed[0].Data), "newest first")
+			require.Len(t, letters(t, backend, queue, "--limit", "1", "--offset", "3"), 1)
+			require.Empty(t, letters(t, backend, queue, "--group", "other"))
+			require.Contains(t, clitest.Call(t, "", clitest.With(backend, "dlq", "list", queue, "-o", "table")...).Out, "no "+queue)
+
+			// One, to its own place and elsewhere.
+			got := clitest.Call(t, "", clitest.With(backend, "dlq", "replay", listed[3].ID)...)
+			require.Equal(t, 0, got.Code, got.Err)
+			require.Contains(t, got.Out, `"result": "moved"`)
+			require.Equal(t, term.ExitNothing, clitest.Call(t, "", clitest.With(backend, "dlq", "replay", listed[3].ID)...).Code)
+			require.Equal(t, term.ExitNothing, clitest.Call(t, "", clitest.With(backend, "dlq", "replay", "nonsense")...).Code)
+			got = clitest.Call(t, "", clitest.With(backend, "dlq", "replay", listed[2].ID, "--to-queue", queue+"-repair", "--to-partition", "x", "-o", "table")...)
+			require.Equal(t, 0, got.Code, got.Err)
+			require.Contains(t, got.Out, queue+"-repair")
+
+			// Many: shown first, then done, then nothing left.
+			require.Equal(t, term.ExitUser, clitest.Call(t, "", clitest.With(backend, "dlq", "redrive")...).Code, "every queue only with --all")
+			require.Equal(t, term.ExitUser, clitest.Call(t, "", clitest.With(backend, "dlq", "redrive", queue, "--all")...).Code)
+			dry := clitest.Call(t, "", clitest.With(backend, "dlq", "redrive", queue, "--dry-run", "-o", "ndjson")...)
+			require.Equal(t, 0, dry.Code, dry.Err)
+			require.Equal(t, []string{"movable", "movable"}, replayResults(t, dry.Out))
+			asked := clitest.Call(t, "", clitest.With(backend, "dlq", "redrive", queue)...)
+			require.Equal(t, term.ExitUser, asked.Code)
+			require.Contains(t, asked.Err, "2 movable")
+			require.Len(t, letters(t, backend, queue), 2, "neither changed anything")
+			for _, filter := range [][]string{{"--error", "other"}, {"--partition", "other"}, {"--group", "other"}, {"--until", "1h ago"}, {"--since", "2100-01-01T00:00:00Z"}} {
+				require.Equal(t, term.ExitNothing, clitest.Call(t, "", clitest.With(backend, append([]string{"dlq", "redrive", queue, "--yes"}, filter...)...)...).Code, "%v", filter)
+			}
+			done := clitest.Call(t, "", clitest.With(backend, "dlq", "redrive", queue, "--yes", "--error", "no "+queue, "--since", "1h ago", "-o", "ndjson")...)
+			require.Equal(t, 0, done.Code, done.Err)
+			require.Equal(t, []string{"moved", "moved"}, replayResults(t, done.Out))
+			require.Contains(t, done.Err, "2 moved")
+			require.Equal(t, term.ExitNothing, clitest.Call(t, "", clitest.With(backend, "dlq", "redrive", queue, "--yes")...).Code)
+			popped := clitest.Call(t, "", clitest.With(backend, "pop", queue, "--group", "g", "--batch", "9")...)
+			require.Equal(t, 3, strings.Count(popped.Out, "\n"), popped.Out)
+
+			// A lost payload, which the list does not tell from null.
+			clitest.DeadLetterAll(t, backend, queue+"-c", "p", 1)
+			conn, err := pgx.Connect(t.Context(), s.DSN(t))
+			require.NoError(t, err)
+			defer conn.Close(context.Background())
+			_, err = conn.Exec(t.Context(), `UPDATE queen.log_dlq SET payload = NULL WHERE id = $1`, letters(t, backend, queue+"-c")[0].ID)
+			require.NoError(t, err)
+			dry = clitest.Call(t, "", clitest.With(backend, "dlq", "redrive", queue+"-c", "--dry-run", "-o", "ndjson")...)
+			require.Equal(t, map[string][]string{"http": {"movable"}, "sql": {"failed"}}[name], replayResults(t, dry.Out))
+			require.Contains(t, dry.Out, "lost")
+			require.Equal(t, term.ExitUser, clitest.Call(t, "", clitest.With(backend, "dlq", "redrive", queue+"-c", "--yes")...).Code)
+
+			// Deleting.
+			clitest.DeadLetterAll(t, backend, queue+"-b", "p", 2)
+			require.Equal(t, term.ExitUser, clitest.Call(t, "", clitest.With(backend, "dlq", "delete", queue+"-b")...).Code)
+			require.Contains(t, clitest.Call(t, "", clitest.With(backend, "dlq", "delete", queue+"-b", "--dry-run")...).Out, `"matching": 2`)
+			require.Contains(t, clitest.Call(t, "", clitest.With(backend, "dlq", "delete", queue+"-b", "--yes")...).Out, `"deleted": 2`)
+			require.Equal(t, term.ExitNothing, clitest.Call(t, "", clitest.With(backend, "dlq", "delete", queue+"-b", "--yes")...).Code)
+		})
+	}
+}
+
+func compacted(t *testing.T, text json.RawMessage) string {
+	t.Helper()
+	var value any
+	require.NoError(t, json.Unmarshal(text, &value))
+	out, err := json.Marshal(value)
+	require.NoError(t, err)
+	return string(out)
+}
+
+// fakeRedriver answers a redrive from memory; what it was asked for is kept.
+type fakeRedriver struct {
+	client.Client
+	pending []client.ReplayResult
+	steps   []int
+}
+
+func (p *fakeRedriver) Redrive(_ context.Context, _ client.DeadLetterFilter, step int, _ bool, each func(done []client.ReplayResult, of int) error) error {
+	for len(p.pending) > 0 {
+		n := min(step, len(p.pending))
+		p.steps = append(p.steps, n)
+		part := p.pending[:n]
+		p.pending = p.pending[n:]
+		if err := each(part, 0); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func TestRedriveKeepsToItsRate(t *testing.T) {
+	t.Parallel()
+	f := redriveFlags{rate: 200}
+	require.NoError(t, f.prepare([]string{"q"}, time.Now()))
+	require.Equal(t, 50, f.step)
+	synctest.Test(t, func(t *testing.T) {
+		cmd := &cobra.Command{}
+		cmd.SetContext(t.Context())
+		p := &fakeRedriver{pending: make([]client.ReplayResult, 150)}
+		done, began := 0, time.Now()
+		require.NoError(t, p.Redrive(t.Context(), f.filter, f.step, false, func(o []client.ReplayResult, _ int) error {
+			done += len(o)
+			return f.pace(cmd, done)
+		}))
+		require.Equal(t, 750*time.Millisecond, time.Since(began), "150 at 200 per second, on the fake clock")
+		require.Equal(t, []int{50, 50, 50}, p.steps)
+	})
+
+	var reported strings.Builder
+	f.lastReport = time.Time{}
+	f.reportProgress(&reported, (&tally{}).add([]client.ReplayResult{{Result: "moved"}, {Result: "gone"}}))
+	f.lastReport = time.Now().Add(time.Hour)
+	f.reportProgress(&reported, &tally{})
+	f.lastReport = time.Time{}
+	f.reportProgress(&reported, &tally{}) // nothing yet
+	f.lastReport = time.Time{}
+	f.reportProgress(&reported, &tally{total: 1, of: 1250, counts: map[string]int{"moved": 1}})
+	require.Equal(t, "1 moved, 1 gone so far\n1 moved so far, of 1,250\n", reported.String())
+}
+
+func TestTallyJudgesWhatWasKept(t *testing.T) {
+	t.Parallel()
+	var sum tally
+	require.NoError(t, sum.add([]client.ReplayResult{{Result: "moved"}, {Result: "gone"}}).err())
+	err := sum.add([]client.ReplayResult{{Result: "failed", Error: "its payload is lost"}, {Result: "busy"}}).err()
+	require.ErrorContains(t, err, "2 of 4 dead letters kept: its payload is lost")
+	require.Equal(t, term.ExitUser, term.ExitCode(err))
+	require.Equal(t, "1 moved, 1 gone, 1 failed, 1 busy", sum.String())
+}
+
+// dlqServer is a server with dead letters, which answers a replay once it may.
+type dlqServer struct {
+	mu      sync.Mutex
+	letters []client.DeadLetter
+	running map[string]int // by partition
+	most    int            // replays at a time
+	moved   []string
+	failing string          // the id that is answered 500
+	arrived chan struct{}   // a replay has come
+	may     <-chan struct{} // closed: replays are answered
+}
+
+// newDLQServer has n letters, two in turn of each of so many partitions, the oldest first.
+func newDLQServer(n, partitions int, may <-chan struct{}) *dlqServer {
+	p := &dlqServer{running: map[string]int{}, arrived: make(chan struct{}, n), may: may}
+	for i := range n {
+		part := fmt.Sprint("p", i/2%partitions)
+		p.letters = append(p.letters, client.DeadLetter{ID: fmt.Sprintf("id-%03d", i), PartitionID: part, Partition: part, Queue: "q", TransactionID: fmt.Sprint("t", i)})
+	}
+	return p
+}
+
+func (p *dlqServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	id, isReplay := strings.CutSuffix(strings.TrimPrefix(r.URL.Path, "/api/v1/dlq/"), "/replay")
+	if !isReplay {
+		newest := slices.Clone(p.letters)
+		slices.Reverse(newest)
+		_ = json.NewEncoder(w).Encode(map[string]any{"messages": newest})
+		return
+	}
+	at := slices.IndexFunc(p.letters, func(l client.DeadLetter) bool { return l.ID == id })
+	part := p.letters[at].PartitionID
+	p.begin(part)
+	p.arrived <- struct{}{}
+	<-p.may
+	defer p.end(part)
+	if id == p.failing {
+		w.WriteHeader(http.StatusInternalServerError)
+		return
+	}
+	p.mu.Lock()
+	p.moved = append(p.moved, id)
+	p.mu.Unlock()
+	fmt.Fprintf(w, `{"success":true,"result":"moved","dlqId":%q,"replayedAs":{"offset":%d}}`, id, at)
+}
+
+func (p *dlqServer) begin(part string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.running[part]++
+	all := 0
+	for _, n := range p.running {
+		all += n
+	}
+	p.most = max(p.most, all)
+	if p.running[part] > 1 {
+		p.most = 1000 // two of one partition: their order is lost
+	}
+}
+
+func (p *dlqServer) end(part string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.running[part]--
+}
+
+// redrive runs one against p, and returns what was told.
+func (p *dlqServer) redrive(ctx context.Context, t *testing.T) (reported []string, err error) {
+	t.Helper()
+	c, err := client.NewHTTP(stubServer(t, p.ServeHTTP).URL, "", client.Retrier{})
+	require.NoError(t, err)
+	defer c.Close()
+	err = c.Redrive(ctx, client.DeadLetterFilter{}, redriveStep, false, func(done []client.ReplayResult, of int) error {
+		require.Equal(t, len(p.letters), of)
+		for _, o := range done {
+			require.Equal(t, "moved", o.Result)
+			require.Equal(t, "t"+strings.TrimLeft(o.DlqID[3:len(o.DlqID)-1], "0")+o.DlqID[len(o.DlqID)-1:], o.TransactionID)
+			reported = append(reported, o.DlqID)
+		}
+		return nil
+	})
+	return reported, err
+}
+
+// Over HTTP several partitions go side by side, each in its order, and the outcomes
+// are told in the order of the failures.
+func TestARedriveOverHTTPHasSeveralInFlight(t *testing.T) {
+	t.Parallel()
+	may := make(chan struct{})
+	p := newDLQServer(250, client.RedriveInFlight+4, may)
+	go func() { // nobody is answered before so many ask at a time
+		for range client.RedriveInFlight {
+			<-p.arrived
+		}
+		close(may)
+	}()
+	reported, err := p.redrive(t.Context(), t)
+	require.NoError(t, err)
+	require.Len(t, reported, 250)
+	require.True(t, slices.IsSorted(reported), "%v", reported)
+	require.Equal(t, client.RedriveInFlight, p.most)
+	moved := map[string]string{}
+	for _, id := range p.moved {
+		part := p.letters[slices.IndexFunc(p.letters, func(l client.DeadLetter) bool { return l.ID == id })].Partition
+		require.Greater(t, id, moved[part], "the order of %s", part)
+		moved[part] = id
+	}
+}
+
+// What the server moved is told, whatever ends the redrive.
+func TestARedriveThatIsEndedTellsWhatItMoved(t *testing.T) {
+	t.Parallel()
+	open := make(chan struct{})
+	close(open)
+	failed := newDLQServer(250, 12, open)
+	failed.failing = "id-130"
+	reported, err := failed.redrive(t.Context(), t)
+	require.Equal(t, term.ExitServer, term.ExitCode(err))
+	require.ErrorContains(t, err, "replay id-130: ")
+	slices.Sort(failed.moved)
+	require.Equal(t, failed.moved, reported)
+	require.NotContains(t, reported, "id-131", "the next of its partition")
+
+	may := make(chan struct{})
+	p := newDLQServer(250, 12, may)
+	ctx, cancel := context.WithCancel(t.Context())
+	go func() {
+		for range client.RedriveInFlight {
+			<-p.arrived
+		}
+		cancel()
+		close(may)
+	}()
+	reported, err = p.redrive(ctx, t)
+	require.ErrorIs(t, err, context.Canceled)
+	slices.Sort(p.moved)
+	require.Equal(t, p.moved, reported)
+	require.Len(t, reported, client.RedriveInFlight)
+}
+
+// An interrupt is no fault of the server's: a redrive tells what it moved and how to
+// go on, a pop that waits just ends.
+func TestInterruptsOfRedriveAndPop(t *testing.T) {
+	t.Parallel()
+	signal := errors.New("interrupt signal received")
+	may := make(chan struct{})
+	p := newDLQServer(250, 12, may)
+	ctx, interrupt := context.WithCancelCause(t.Context())
+	go func() {
+		for range client.RedriveInFlight {
+			<-p.arrived
+		}
+		interrupt(signal)
+		close(may)
+	}()
+	var out, errOut bytes.Buffer
+	code := Run(ctx, []string{"dlq", "redrive", "q", "--yes", "-o", "ndjson", "--url", stubServer(t, p.ServeHTTP).URL}, nil, &out, &errOut)
+	require.Equal(t, term.ExitUser, code)
+	require.Len(t, replayResults(t, out.String()), client.RedriveInFlight)
+	require.True(t, strings.HasSuffix(errOut.String(), "8 moved\nregent: redrive stopped: interrupted; the same command goes on with what is left\n"), errOut.String())
+
+	arrived := make(chan struct{})
+	waiting := stubServer(t, func(_ http.ResponseWriter, r *http.Request) {
+		close(arrived)
+		<-r.Context().Done()
+	})
+	s := clitest.Shared(t)
+	for backend, c := range map[string]struct {
+		args  []string
+		begun func() bool
+	}{
+		"http": {[]string{"--url", waiting.URL}, func() bool { <-arrived; return true }},
+		"sql":  {[]string{"--dsn", s.DSN(t)}, func() bool { return clitest.Call(t, "", "queue", "show", "interrupted", "--dsn", s.DSN(t)).Code == 0 }},
+	} {
+		ctx, interrupt := context.WithCancelCause(t.Context())
+		ended := make(chan clitest.Result, 1)
+		go func() {
+			var out, errOut bytes.Buffer
+			code := Run(ctx, append([]string{"pop", "interrupted", "--wait", "1h"}, c.args...), nil, &out, &errOut)
+			ended <- clitest.Result{Code: code, Out: out.String(), Err: errOut.String()}
+		}()
+		require.Eventually(t, c.begun, time.Minute, 100*time.Millisecond, backend)
+		interrupt(signal)
+		require.Equal(t, clitest.Result{}, <-ended, backend)
+	}
+}
+
+// What an answer does not tell is left out, or a dash.
+func TestOutcomesLeaveOutWhatIsNotKnown(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		status            int
+		answer, json, row string
+		code              int
+	}{
+		"moved": {200, `{"success":true,"result":"moved","queue":"q","partition":"p","consumerGroup":"g","dlqId":"a","originalTransactionId":"t","replayedAs":{"offset":7}}`,
+			`{"dlqId":"a","result":"moved","queue":"q","partition":"p","consumerGroup":"g","transactionId":"t","offset":7}`, "moved - q p g t 7", 0},
+		"failed": {400, `{"error":"its payload is lost","result":"failed"}`,
+			`{"dlqId":"a","result":"failed","offset":null,"error":"its payload is lost"}`, "failed - - - - - - its payload is lost", term.ExitUser},
+	} {
+		url := stubServer(t, func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(c.status)
+			fmt.Fprint(w, c.answer)
+		}).URL
+		got := clitest.Call(t, "", "dlq", "replay", "a", "--url", url)
+		require.Equal(t, c.code, got.Code, name)
+		require.JSONEq(t, c.json, got.Out, name)
+		rows := strings.Split(clitest.Call(t, "", "dlq", "replay", "a", "--url", url, "-o", "table").Out, "\n")
+		require.Equal(t, c.row, strings.Join(strings.Fields(rows[1]), " "), name)
+	}
+}
+
+// A redrive that is killed in the middle and started anew moves each dead letter
+// once, in its order, and leaves at most one step untold.
+func TestARedriveThatIsKilledIsStartedAnew(t *testing.T) {
+	t.Parallel()
+	s := clitest.Shared(t)
+	conn, err := pgx.Connect(t.Context(), s.DSN(t))
+	require.NoError(t, err)
+	defer conn.Close(context.Background())
+	const letters, step = 120, 5
+	for name, backend := range clitest.Backends(t, s) {
+		queue := fmt.Sprintf("killed-%s-%d", name, time.Now().UnixNano())
+		_, err := conn.Exec(t.Context(), `WITH made AS (SELECT queen.push_v1($1, '-1', 'p' || i) FROM generate_series(0, 3) i) SELECT count(*) FROM made`, queue)
+		require.NoError(t, err)
+		_, err = conn.Exec(t.Context(), `INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload, failed_at)
+			SELECT p.id, 'g', i, gen_random_uuid(), 't' || i, i::text, now() - interval '1 hour' + i * interval '1 ms'
+			FROM generate_series(0, $2 - 1) i JOIN queen.queues q ON q.name = $1 JOIN queen.log_partitions p ON p.queue_id = q.id AND p.name = 'p' || i % 4`, queue, letters)
+		require.NoError(t, err)
+
+		// At this rate it would take six seconds.
+		first := killedRedrive(t, clitest.With(backend, "dlq", "redrive", queue, "--yes", "--rate", "20", "-o", "ndjson"), 2*step)
+		second := clitest.Call(t, "", clitest.With(backend, "dlq", "redrive", queue, "--yes", "-o", "ndjson")...)
+		require.Equal(t, 0, second.Code, second.Err)
+		reported := append(replayResults(t, first), replayResults(t, second.Out)...)
+		require.NotContains(t, reported, "failed")
+		require.InDelta(t, letters-step/2.0, len(reported), step/2.0, "told at most once, and at most a step is missing")
+
+		rows, err := conn.Query(t.Context(), `SELECT p.name, array_agg(f.payload::int ORDER BY s.base_offset, f.ord)
+			FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id JOIN queen.log_segments s ON s.partition_id = p.id,
+			unnest(s.payloads) WITH ORDINALITY f (payload, ord) WHERE q.name = $1 GROUP BY p.name`, queue)
+		require.NoError(t, err)
+		total := 0
+		for rows.Next() {
+			var partition string
+			var got []int
+			require.NoError(t, rows.Scan(&partition, &got))
+			require.True(t, slices.IsSorted(got), "%s: %v", partition, got)
+			require.Len(t, slices.Compact(got), letters/4+1, "%s: each once", partition)
+			total++
+		}
+		require.NoError(t, rows.Err())
+		require.Equal(t, 4, total)
+	}
+}
+
+// killedRedrive kills a redrive when it has told so many outcomes, and returns them.
+func killedRedrive(t *testing.T, args []string, lines int) string {
+	t.Helper()
+	cmd := clitest.Program(t, args...)
+	out, err := cmd.StdoutPipe()
+	require.NoError(t, err)
+	require.NoError(t, cmd.Start())
+	var reported strings.Builder
+	scanner := bufio.NewScanner(out)
+	for n := 1; scanner.Scan(); n++ {
+		reported.WriteString(scanner.Text() + "\n")
+		if n == lines {
+			require.NoError(t, cmd.Process.Kill())
+		}
+	}
+	require.Error(t, cmd.Wait(), "it was killed before it was done")
+	return reported.String()
+}

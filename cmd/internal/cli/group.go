@@ -1,0 +1,394 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/cmd/internal/term"
+)
+
+func newGroupCmd() *cobra.Command {
+	return parentCmd("group", "List, show, move and delete consumer groups",
+		newGroupListCmd(), newGroupShowCmd(), newGroupSeekCmd(), newGroupDeleteCmd())
+}
+
+// groupInfo is a group on a queue, as tables show it.
+type groupInfo struct {
+	Name              string  `json:"name"`
+	QueueName         string  `json:"queueName"`
+	PartitionCursors  int64   `json:"partitionCursors"`
+	PartitionsWithLag int64   `json:"partitionsWithLag"`
+	TotalLag          int64   `json:"totalLag"`
+	MaxTimeLag        int64   `json:"maxTimeLag"`
+	State             string  `json:"state"`
+	SubscriptionMode  *string `json:"subscriptionMode"`
+}
+
+func newGroupListCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	cmd := &cobra.Command{
+		Use:   "list",
+		Short: "List consumer groups, once for each queue, with how far they are behind",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			text, err := c.Groups(cmd.Context())
+			if err != nil {
+				return err
+			}
+			var groups []json.RawMessage
+			if err := client.Decode(text, &groups); err != nil {
+				return fmt.Errorf("list groups: %w", err)
+			}
+			items := make([]any, len(groups))
+			for i, g := range groups {
+				items[i] = g
+			}
+			return format.PrintList(cmd, text, items, func() term.Table { return groupTable(groups) })
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	return cmd
+}
+
+func groupTable(groups []json.RawMessage) term.Table {
+	t := term.Table{Header: []string{"GROUP", "QUEUE", "STATE", "BEHIND", "SECONDS", "PARTITIONS", "WITH LAG", "BEGAN AT"}}
+	for _, text := range groups {
+		var g groupInfo
+		if json.Unmarshal(text, &g) != nil {
+			continue
+		}
+		began := "-"
+		if g.SubscriptionMode != nil {
+			began = *g.SubscriptionMode
+		}
+		t.Rows = append(t.Rows, []string{g.Name, g.QueueName, g.State, humanize.Comma(g.TotalLag), humanize.Comma(g.MaxTimeLag),
+			humanize.Comma(g.PartitionCursors), humanize.Comma(g.PartitionsWithLag), began})
+	}
+	return t
+}
+
+// groupDetail is a group by queue, as tables show it.
+type groupDetail map[string]groupOnQueue
+
+type groupOnQueue struct {
+	Partitions []partitionLag `json:"partitions"`
+}
+
+// partitionLag is a group on a partition.
+type partitionLag struct {
+	Partition      string `json:"partition"`
+	TotalConsumed  int64  `json:"totalConsumed"`
+	OffsetLag      int64  `json:"offsetLag"`
+	TimeLagSeconds int64  `json:"timeLagSeconds"`
+	LeaseActive    bool   `json:"leaseActive"`
+	notStarted     bool   // it owes all of it, and has no cursor there
+}
+
+// addUnstarted adds the partitions that the group owes and has no cursor on: it is
+// registered on their queue, and has not come to them yet.
+func (d groupDetail) addUnstarted(text json.RawMessage, group string) error {
+	var all []struct {
+		Group     string `json:"consumer_group"`
+		Queue     string `json:"queue_name"`
+		Partition string `json:"partition_name"`
+		Behind    int64  `json:"offset_lag"`
+		Seconds   int64  `json:"time_lag_seconds"`
+	}
+	if err := client.Decode(text, &all); err != nil {
+		return fmt.Errorf("show group: %w", err)
+	}
+	started := map[[2]string]bool{}
+	for queue, on := range d {
+		for _, p := range on.Partitions {
+			started[[2]string{queue, p.Partition}] = true
+		}
+	}
+	for _, l := range all {
+		if l.Group != group || started[[2]string{l.Queue, l.Partition}] {
+			continue
+		}
+		on := d[l.Queue]
+		on.Partitions = append(on.Partitions, partitionLag{Partition: l.Partition, OffsetLag: l.Behind, TimeLagSeconds: l.Seconds, notStarted: true})
+		d[l.Queue] = on
+	}
+	return nil
+}
+
+func newGroupShowCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	cmd := &cobra.Command{
+		Use:   "show GROUP",
+		Short: "Show where a group stands on every partition",
+		Long: `Show prints where a group stands on each partition that it has a cursor on. The
+table also has those that it owes and has not started yet; the other formats are
+the API's document, which has not.`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			text, err := c.Group(cmd.Context(), args[0])
+			if err != nil {
+				return err
+			}
+			var detail groupDetail
+			if err := client.Decode(text, &detail); err != nil {
+				return fmt.Errorf("show group: %w", err)
+			}
+			if len(detail) == 0 || format.Resolve(cmd.OutOrStdout(), "json") == "table" {
+				lagging, err := c.Lagging(cmd.Context())
+				if err != nil {
+					return err
+				}
+				if err := detail.addUnstarted(lagging, args[0]); err != nil {
+					return err
+				}
+			}
+			if len(detail) == 0 {
+				return term.NothingToDo("group %q has no cursor", args[0])
+			}
+			return format.Print(cmd, text, func() term.Table { return groupDetailTable(detail) })
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	return cmd
+}
+
+func groupDetailTable(detail groupDetail) term.Table {
+	t := term.Table{Header: []string{"QUEUE", "PARTITION", "BEHIND", "SECONDS", "CONSUMED", "LEASED"}}
+	for _, queue := range slices.Sorted(maps.Keys(detail)) {
+		for _, p := range detail[queue].Partitions {
+			leased, consumed := "no", humanize.Comma(p.TotalConsumed)
+			switch {
+			case p.LeaseActive:
+				leased = "yes"
+			case p.notStarted:
+				consumed = "not started"
+			}
+			t.Rows = append(t.Rows, []string{queue, p.Partition, humanize.Comma(p.OffsetLag), humanize.Comma(p.TimeLagSeconds), consumed, leased})
+		}
+	}
+	return t
+}
+
+func newGroupSeekCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	var s client.SeekTarget
+	var to string
+	var dryRun, yes bool
+	cmd := &cobra.Command{
+		Use:   "seek GROUP QUEUE",
+		Short: "Move a group on a queue, to the end or to a time",
+		Long: `Seek moves the group's cursors, forwards or back: behind the last message, or
+before the first messages stored at or after a time. Leases end; what was in
+flight may come again. A group that is not known yet gets cursors there, so mind
+its spelling. --dry-run shows where the group stands, and refuses what --yes would
+refuse; --yes is needed to move it.`,
+		Example: `  regent group seek billing orders --to "1h ago" --yes
+  regent group seek billing orders --to end --partition customer-7 --yes`,
+		Args: cobra.ExactArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s.Group, s.Queue = args[0], args[1]
+			if to == "" {
+				return errors.New("--to must be end or a time")
+			}
+			if to != "end" {
+				at, err := term.ParseTime(to, time.Now())
+				if err != nil {
+					return fmt.Errorf("--to: %w", err)
+				}
+				s.To = &at
+			}
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			if dryRun || !yes {
+				if err := seekable(cmd.Context(), c, s); err != nil {
+					return err
+				}
+			}
+			return changeGroup(cmd, c, format, s.Group, s.Queue, dryRun, yes, "move", func() (json.RawMessage, error) { return c.Seek(cmd.Context(), s) })
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	cmd.Flags().StringVar(&to, "to", "", "end, or a time: RFC 3339, now, 15m ago")
+	cmd.Flags().StringVar(&s.Partition, "partition", "", "this partition only")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show where the group stands and change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "really move it")
+	return cmd
+}
+
+func newGroupDeleteCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	var dryRun, yes, keep bool
+	cmd := &cobra.Command{
+		Use:   "delete GROUP [QUEUE]",
+		Short: "Forget a group, on one queue or on all",
+		Long: `Delete removes the group's cursors and its subscription. No message goes. If the
+group pops again it begins as a new one, or, with --keep-subscription, where its
+subscription says. --dry-run shows what would go; --yes is needed to do it.`,
+		Args: cobra.RangeArgs(1, 2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			queue := firstOf(args[1:])
+			if _, overHTTP := c.(*client.HTTP); overHTTP { // before anything is asked
+				if err := client.CheckPathNames(append(client.NonEmpty(queue), args[0])...); err != nil {
+					return err
+				}
+			}
+			return changeGroup(cmd, c, format, args[0], queue, dryRun, yes, "delete", func() (json.RawMessage, error) {
+				return c.DeleteGroup(cmd.Context(), args[0], queue, keep)
+			})
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	cmd.Flags().BoolVar(&keep, "keep-subscription", false, "forget the cursors only")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would go and change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "really delete")
+	return cmd
+}
+
+// changeGroup shows where a group stands, or does what was confirmed.
+func changeGroup(cmd *cobra.Command, c client.Client, format term.Format, group, queue string, dryRun, yes bool, verb string, do func() (json.RawMessage, error)) error {
+	var own []json.RawMessage
+	var err error
+	if dryRun || !yes || verb == "delete" {
+		if own, err = entriesOf(cmd, c, group, queue); err != nil {
+			return err
+		}
+	}
+	if yes && !dryRun {
+		text, err := do()
+		if err != nil {
+			return err
+		}
+		if verb == "delete" && len(own) == 0 && partitionsOf(text) == 0 {
+			return term.NothingToDo("there is no group %q%s", group, onQueue(queue))
+		}
+		return format.Print(cmd, text, func() term.Table { return term.Lines(describeChange(text, verb, group, queue)) })
+	}
+	if len(own) == 0 && verb == "delete" {
+		return term.NothingToDo("there is no group %q%s", group, onQueue(queue))
+	}
+	if len(own) == 0 {
+		created := fmt.Errorf("group %q is not%s yet; --yes gives it cursors there", group, onQueue(queue))
+		if !dryRun {
+			return created
+		}
+		fmt.Fprintln(cmd.ErrOrStderr(), "regent:", created)
+	}
+	if !dryRun {
+		return fmt.Errorf("this would %s group %q on %s; --yes does it", verb, group, term.Count(int64(len(own)), "queue"))
+	}
+	items := make([]any, len(own))
+	for i, one := range own {
+		items[i] = one
+	}
+	return format.PrintList(cmd, items, items, func() term.Table { return groupTable(own) })
+}
+
+// seekable refuses what a seek would refuse, in its words.
+func seekable(ctx context.Context, c client.Client, s client.SeekTarget) error {
+	if _, overHTTP := c.(*client.HTTP); overHTTP {
+		if err := client.CheckPathNames(append(client.NonEmpty(s.Partition), s.Group, s.Queue)...); err != nil {
+			return err
+		}
+	}
+	text, err := c.Queue(ctx, s.Queue)
+	var parts []partitionInfo
+	if err == nil {
+		_, parts, err = readQueue(text)
+	}
+	switch {
+	case err != nil && !errors.Is(err, client.ErrNoQueue):
+		return err
+	case s.Partition != "" && !slices.ContainsFunc(parts, func(p partitionInfo) bool { return p.Name == s.Partition }):
+		return fmt.Errorf("seek %q: Partition not found", s.Group)
+	case len(parts) == 0:
+		return fmt.Errorf("seek %q: Queue not found or has no partitions", s.Group)
+	}
+	return nil
+}
+
+// entriesOf finds the entries of a group, one a queue, in the list of groups.
+func entriesOf(cmd *cobra.Command, c client.Client, group, queue string) (own []json.RawMessage, err error) {
+	text, err := c.Groups(cmd.Context())
+	if err != nil {
+		return nil, err
+	}
+	var all []json.RawMessage
+	if err := client.Decode(text, &all); err != nil {
+		return nil, fmt.Errorf("list groups: %w", err)
+	}
+	for _, one := range all {
+		var g groupInfo
+		if json.Unmarshal(one, &g) == nil && g.Name == group && (queue == "" || g.QueueName == queue) {
+			own = append(own, one)
+		}
+	}
+	return own, nil
+}
+
+// describeChange says what a seek or a delete did, in partitions.
+func describeChange(text json.RawMessage, verb, group, queue string) string {
+	n := partitionsOf(text)
+	if n < 0 {
+		return string(text)
+	}
+	return fmt.Sprintf("%sd group %s%s: %s", verb, group, onQueue(queue), term.Count(n, "partition"))
+}
+
+// partitionsOf counts those that a seek or a delete changed; -1 when it does not say.
+func partitionsOf(text json.RawMessage) int64 {
+	var did struct {
+		Moved     int64 `json:"partitionsUpdated"`
+		One       bool  `json:"updated"` // of a seek on one partition
+		Forgotten int64 `json:"deletedPartitions"`
+	}
+	switch {
+	case json.Unmarshal(text, &did) != nil:
+		return -1
+	case did.One:
+		return 1
+	}
+	return did.Moved + did.Forgotten
+}
+
+// onQueue names a queue, if there is one.
+func onQueue(queue string) string {
+	if queue == "" {
+		return ""
+	}
+	return " on queue " + queue
+}

@@ -1,0 +1,45 @@
+package cli
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/cmd/internal/term"
+)
+
+// The extension itself is tested in db/migrate; here another one bears its name.
+func TestMigrateOnAnExtensionDatabase(t *testing.T) {
+	t.Parallel()
+	base := clitest.Shared(t).DSN(t)
+	exec := func(dsn, sql string) {
+		t.Helper()
+		conn, err := pgx.Connect(t.Context(), dsn)
+		require.NoError(t, err)
+		defer conn.Close(context.WithoutCancel(t.Context()))
+		_, err = conn.Exec(t.Context(), sql, pgx.QueryExecModeSimpleProtocol)
+		require.NoError(t, err)
+	}
+	exec(base, "CREATE DATABASE extended")
+	dsn := strings.Replace(base, "/postgres?", "/extended?", 1)
+	up := func() clitest.Result { return clitest.Call(t, "", "migrate", "up", "--dsn", dsn) }
+	status := func() clitest.Result { return clitest.Call(t, "", "migrate", "status", "-o", "table", "--dsn", dsn) }
+	require.Equal(t, 0, up().Code)
+	require.NotContains(t, status().Out, "extension")
+
+	exec(dsn, `BEGIN; SET LOCAL allow_system_table_mods = on;
+		UPDATE pg_extension SET extname = 'regent' WHERE extname = 'plpgsql'; COMMIT`)
+	require.Equal(t, term.ExitNothing, up().Code)
+	require.Regexp(t, `(?m)^schema +current\s+owner +extension regent, upgraded by ALTER EXTENSION regent UPDATE`, status().Out)
+
+	exec(dsn, `UPDATE queen.schema_functions SET hash = 'of an older release'`)
+	behind := up()
+	require.Equal(t, term.ExitUser, behind.Code)
+	require.Contains(t, behind.Err, "run ALTER EXTENSION regent UPDATE")
+	require.NotContains(t, behind.Err, "migrate up")
+	require.Regexp(t, `(?m)^schema +behind\s+owner +extension regent`, status().Out)
+}

@@ -1,0 +1,83 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/cmd/internal/term"
+)
+
+// Keys of messages, and the options of queues that use them, each by its flag.
+func TestPushWithKeys(t *testing.T) {
+	t.Parallel()
+	s := clitest.Shared(t)
+	for name, backend := range clitest.Backends(t, s) {
+		queue := "keys-" + name
+		got := clitest.Call(t, "", clitest.With(backend, "queue", "configure", queue, "--cleanup-policy", "compact,delete", "--delete-retention", "1h", "--min-compaction-lag", "30s",
+			"--retention-bytes", "64KiB", "--retention-messages", "1000", "--group-idle", "10m", "--dead-letter-retention", "7d", "-o", "table")...)
+		require.Equal(t, 0, got.Code, got.Err)
+		shown := strings.Join(strings.Fields(got.Out), " ")
+		for option, value := range map[string]string{"cleanupPolicy": `"compact,delete"`, "deleteRetentionSeconds": "3600", "minCompactionLagSeconds": "30",
+			"retentionBytes": "65536", "retentionMessages": "1000", "groupIdleSeconds": "600", "deadLetterRetentionSeconds": "604800"} {
+			require.Contains(t, shown, " "+option+" "+value, name)
+		}
+		require.Equal(t, term.ExitUser, clitest.Call(t, "", clitest.With(backend, "queue", "configure", queue, "--retention-bytes", "much")...).Code)
+
+		got = clitest.Call(t, `{"id":"a<b"}`+"\n"+`{"id":7}`+"\n", clitest.With(backend, "push", queue, "--key", "id")...)
+		require.Equal(t, 0, got.Code, got.Err)
+		got = clitest.Call(t, "", "tail", queue, "--dsn", s.DSN(t))
+		require.Contains(t, got.Out, `"key":"a<b"`, name)
+		require.Contains(t, got.Out, `"key":"7"`, name)
+		for line, want := range map[string]string{`{"n":1}`: "nothing at", `{"id":""}`: "the key is empty", fmt.Sprintf(`{"id":%q}`, strings.Repeat("x", 1025)): "longer than 1024 bytes", `{"id":[]}`: "not a string",
+			`{"id":"a\u0001b"}`: "holds a control character"} {
+			got = clitest.Call(t, line+"\n", clitest.With(backend, "push", queue, "--key", "id")...)
+			require.Equal(t, term.ExitUser, got.Code)
+			require.Contains(t, got.Err, want)
+		}
+	}
+}
+
+// An interrupted push from standard input ends although no line comes, and counts
+// what was under way.
+func TestPushOfStandardInputIsInterrupted(t *testing.T) {
+	t.Parallel()
+	for name, answeredFirst := range map[string]bool{"no line comes": true, "an answer is due": false} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			ctx, interrupt := context.WithCancelCause(t.Context())
+			arrived, may := make(chan struct{}), make(chan struct{})
+			server := stubServer(t, func(w http.ResponseWriter, r *http.Request) {
+				_, _ = io.Copy(io.Discard, r.Body)
+				close(arrived)
+				<-may
+				fmt.Fprint(w, `[{"status":"queued"}]`)
+			})
+			in, typed := io.Pipe() // never closed, as a terminal
+			go func() {
+				_, _ = io.WriteString(typed, "1\n")
+				<-arrived
+				if answeredFirst {
+					close(may)
+				}
+				interrupt(errors.New("interrupt signal received"))
+				if !answeredFirst {
+					close(may)
+				}
+			}()
+			var out, errOut bytes.Buffer
+			code := Run(ctx, []string{"push", "q", "--url", server.URL}, in, &out, &errOut)
+			require.Equal(t, term.ExitUser, code)
+			require.Contains(t, errOut.String(), "regent: push of standard input stopped: interrupted\n")
+			require.Contains(t, out.String(), `"queued": 1,`)
+		})
+	}
+}

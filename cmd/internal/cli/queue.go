@@ -1,0 +1,334 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/cmd/internal/term"
+)
+
+const queryRetryFor = 2 * time.Second
+
+func newQueueCmd() *cobra.Command {
+	return parentCmd("queue", "List, show, configure, apply and delete queues",
+		newQueueListCmd(), newQueueShowCmd(), newQueueConfigureCmd(), newQueueApplyCmd(), newQueueDeleteCmd(), newQueuePreviewCmd())
+}
+
+// queueCounts are the numbers of a queue or a partition. Null means unknown.
+type queueCounts struct {
+	Total, Pending, Processing, Completed, DeadLetter *int64
+}
+
+// queueInfo is the part of the API's documents that tables show.
+type queueInfo struct {
+	ID            string                     `json:"id"`
+	Name          string                     `json:"name"`
+	Namespace     string                     `json:"namespace"`
+	Task          string                     `json:"task"`
+	CreatedAt     string                     `json:"createdAt"`
+	Partitions    json.RawMessage            `json:"partitions"` // a number in the list, an array in the detail
+	RetainedBytes int64                      `json:"retainedBytes"`
+	Segments      struct{ Segments int64 }   `json:"segments"`
+	Messages      queueCounts                `json:"messages"`
+	Totals        queueCounts                `json:"totals"`
+	Options       map[string]json.RawMessage `json:"options"`
+}
+
+type partitionInfo struct {
+	ID            string      `json:"id"`
+	Name          string      `json:"name"`
+	Stats         queueCounts `json:"stats"`
+	NewestMessage *string     `json:"newestMessage"`
+}
+
+func number(n *int64) string {
+	if n == nil {
+		return "-"
+	}
+	return humanize.Comma(*n)
+}
+
+// countedOrNot is a number that may be unknown, with its noun.
+func countedOrNot(n *int64, noun string) string {
+	if n == nil {
+		return "- " + noun + "s"
+	}
+	return term.Count(*n, noun)
+}
+
+func newQueueListCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	cmd := &cobra.Command{
+		Use:   "list",
+		Short: "List queues, newest first",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			text, err := c.Queues(cmd.Context())
+			if err != nil {
+				return err
+			}
+			var list struct {
+				Queues []json.RawMessage `json:"queues"`
+			}
+			if err := client.Decode(text, &list); err != nil {
+				return fmt.Errorf("list queues: %w", err)
+			}
+			items := make([]any, len(list.Queues))
+			for i, q := range list.Queues {
+				items[i] = q
+			}
+			return format.PrintList(cmd, text, items, func() term.Table { return queueTable(list.Queues) })
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	return cmd
+}
+
+func queueTable(queues []json.RawMessage) term.Table {
+	t := term.Table{Header: []string{"QUEUE", "PARTITIONS", "MESSAGES", "PENDING", "PROCESSING", "SIZE", "CREATED"}}
+	for _, text := range queues {
+		var q queueInfo
+		if json.Unmarshal(text, &q) != nil {
+			continue
+		}
+		t.Rows = append(t.Rows, []string{q.Name, string(q.Partitions), number(q.Messages.Total), number(q.Messages.Pending),
+			number(q.Messages.Processing), term.FormatSize(q.RetainedBytes), q.CreatedAt})
+	}
+	return t
+}
+
+func newQueueShowCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	cmd := &cobra.Command{
+		Use:   "show NAME",
+		Short: "Show a queue's options, partitions and numbers",
+		Args:  cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			text, err := c.Queue(cmd.Context(), args[0])
+			if err != nil {
+				return err
+			}
+			q, parts, err := readQueue(text)
+			if err != nil {
+				return err
+			}
+			return format.Print(cmd, text, func() term.Table { return detailTable(q, parts) })
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	return cmd
+}
+
+func readQueue(text json.RawMessage) (q queueInfo, parts []partitionInfo, err error) {
+	if err := client.Decode(text, &q); err != nil {
+		return q, nil, fmt.Errorf("show queue: %w", err)
+	}
+	if len(q.Partitions) > 0 {
+		err = client.Decode(q.Partitions, &parts)
+	}
+	return q, parts, err
+}
+
+func detailTable(q queueInfo, parts []partitionInfo) term.Table {
+	t := term.Lines(
+		"queue "+q.Name+"  id "+q.ID+"  created "+q.CreatedAt,
+		fmt.Sprintf("%s, %s (%s pending, %s processing, %s), %s in %s",
+			term.Count(int64(len(parts)), "partition"), countedOrNot(q.Totals.Total, "message"), number(q.Totals.Pending), number(q.Totals.Processing),
+			countedOrNot(q.Totals.DeadLetter, "dead letter"), term.FormatSize(q.RetainedBytes), term.Count(q.Segments.Segments, "segment")),
+		"")
+	for _, name := range slices.Sorted(maps.Keys(q.Options)) {
+		t.Rows = append(t.Rows, []string{"  " + name, string(q.Options[name])})
+	}
+	if len(parts) == 0 {
+		return t
+	}
+	t.Rows = append(t.Rows, []string{""}, []string{"PARTITION", "MESSAGES", "PENDING", "PROCESSING", "DEAD LETTERS", "NEWEST"})
+	for _, p := range parts {
+		newest := "-"
+		if p.NewestMessage != nil {
+			newest = *p.NewestMessage
+		}
+		t.Rows = append(t.Rows, []string{p.Name, number(p.Stats.Total), number(p.Stats.Pending),
+			number(p.Stats.Processing), number(p.Stats.DeadLetter), newest})
+	}
+	return t
+}
+
+func newQueueConfigureCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	var sets []string
+	var mode string
+	var dryRun, yes bool
+	options := map[string]json.RawMessage{}
+	cmd := &cobra.Command{
+		Use:   "configure NAME",
+		Short: "Create a queue or change its options",
+		Long: `Configure creates the queue when it does not exist. Options that are not named
+keep their value (--mode merge) or go back to their default (--mode replace);
+the value null means the default. When the next sweep would then delete more than
+before, --yes is needed; --dry-run shows what.`,
+		Example: `  regent queue configure orders --lease-time 30s --set retentionEnabled=true
+  regent queue configure orders --mode replace --retention 7d --retention-enabled`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if mode != "merge" && mode != "replace" {
+				return fmt.Errorf("--mode %q is neither merge nor replace", mode)
+			}
+			for _, s := range sets {
+				name, value, err := parseSet(s)
+				if err != nil {
+					return err
+				}
+				options[name] = value
+			}
+			return configureQueue(cmd, &remote, format, client.ConfigureRequest{Queue: args[0], Mode: mode, Options: options, DryRun: dryRun}, yes)
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	cmd.Flags().StringArrayVar(&sets, "set", nil, "option NAME=VALUE by its name in the API; may be repeated")
+	cmd.Flags().StringVar(&mode, "mode", "merge", "merge or replace")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing; show what the queue would be, and what retention would then delete")
+	cmd.Flags().BoolVar(&yes, "yes", false, "also when the next sweep will then delete messages")
+	for _, o := range optionFlags() {
+		flag := cmd.Flags().VarPF(optionValue{o, options}, o.flag, "", o.help())
+		if o.kind == optBool {
+			flag.NoOptDefVal = "true"
+		}
+	}
+	return cmd
+}
+
+func configureQueue(cmd *cobra.Command, remote *target.Flags, format term.Format, req client.ConfigureRequest, yes bool) error {
+	c, err := client.Open(cmd.Context(), cmd, remote)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	if !req.DryRun && !yes {
+		plan, err := planQueue(cmd, c, manifestQueue{req: req}, false)
+		if err == nil {
+			err = plan.checkDataLoss()
+		}
+		if err != nil {
+			return err
+		}
+	}
+	text, err := c.Configure(cmd.Context(), req)
+	if err != nil {
+		return err
+	}
+	var q queueInfo
+	if err := client.Decode(text, &q); err != nil {
+		return fmt.Errorf("configure %q: %w", req.Queue, err)
+	}
+	return format.Print(cmd, text, func() term.Table {
+		t := term.Lines("queue " + req.Queue + " is configured")
+		if req.DryRun {
+			t = dryRunTable(req.Queue, text)
+		}
+		for _, name := range slices.Sorted(maps.Keys(q.Options)) {
+			t.Rows = append(t.Rows, []string{"  " + name, string(q.Options[name])})
+		}
+		return t
+	})
+}
+
+// deletion is what a delete takes away.
+type deletion struct {
+	Queue       string `json:"queue"`
+	Deleted     bool   `json:"deleted"`
+	DryRun      bool   `json:"dryRun"`
+	Partitions  int    `json:"partitions"`
+	Messages    int64  `json:"messages"`
+	DeadLetters int64  `json:"deadLetters"`
+	Bytes       int64  `json:"bytes"`
+}
+
+func (d deletion) String() string {
+	verb := "deleted"
+	if !d.Deleted {
+		verb = "would delete"
+	}
+	return fmt.Sprintf("%s queue %s: %s, %s, %s, %s", verb, d.Queue, term.Count(int64(d.Partitions), "partition"),
+		term.Count(d.Messages, "message"), term.Count(d.DeadLetters, "dead letter"), term.FormatSize(d.Bytes))
+}
+
+func newQueueDeleteCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	var dryRun, yes bool
+	cmd := &cobra.Command{
+		Use:   "delete NAME",
+		Short: "Delete a queue with everything in it",
+		Long: `Delete removes the queue, its partitions, messages, cursors and dead letters. It
+cannot be undone. --dry-run shows what would go; --yes is needed to do it.`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			return deleteQueue(cmd, c, format, args[0], dryRun, yes)
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would go and change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "really delete")
+	return cmd
+}
+
+func deleteQueue(cmd *cobra.Command, c client.Client, format term.Format, name string, dryRun, yes bool) error {
+	text, err := c.Queue(cmd.Context(), name)
+	if err != nil {
+		return err
+	}
+	q, parts, err := readQueue(text)
+	if err != nil {
+		return err
+	}
+	d := deletion{Queue: name, DryRun: dryRun, Partitions: len(parts), Messages: value(q.Totals.Total),
+		DeadLetters: value(q.Totals.DeadLetter), Bytes: q.RetainedBytes}
+	if !dryRun && !yes {
+		return fmt.Errorf("%s; --yes does it", d)
+	}
+	if !dryRun {
+		if _, err := c.DeleteQueue(cmd.Context(), name); err != nil {
+			return err
+		}
+		d.Deleted = true
+	}
+	return format.Print(cmd, d, func() term.Table { return term.Lines(d.String()) })
+}
+
+func value(n *int64) int64 {
+	if n == nil {
+		return 0
+	}
+	return *n
+}

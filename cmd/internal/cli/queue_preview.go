@@ -1,0 +1,78 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/api"
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/cmd/internal/term"
+)
+
+func newQueuePreviewCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	cmd := &cobra.Command{
+		Use:   "retention-preview NAME",
+		Short: "Show what the next sweep would delete, and by which rule",
+		Long: `Retention-preview deletes nothing. To see what other options would bring, ask
+"regent queue configure NAME ... --dry-run".`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			text, err := c.RetentionPreview(cmd.Context(), args[0])
+			if err != nil {
+				return err
+			}
+			var p api.RetentionPreview
+			if err := json.Unmarshal(text, &p); err != nil {
+				return fmt.Errorf("preview %q: %w", args[0], err)
+			}
+			return format.Print(cmd, text, func() term.Table { return previewTable(p) })
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	return cmd
+}
+
+// dryRunTable begins the answer to a configure that changed nothing.
+func dryRunTable(queue string, text json.RawMessage) term.Table {
+	t := term.Lines("nothing was changed; queue " + queue + " would be:")
+	var response struct{ Retention *api.RetentionPreview }
+	if json.Unmarshal(text, &response) == nil && response.Retention != nil {
+		t = previewTable(*response.Retention)
+		t.Rows = append(t.Rows, []string{""}, []string{"nothing was changed; queue " + queue + " would be:"})
+	}
+	return t
+}
+
+// previewTable is a line for each rule that would delete something, and one for
+// each partition.
+func previewTable(p api.RetentionPreview) term.Table {
+	if p.Totals.Segments == 0 && p.Hashes.Rows == 0 {
+		return term.Lines("the next sweep would delete nothing from queue " + p.Queue)
+	}
+	t := term.Lines(fmt.Sprintf("the next sweep would delete %s (%s unread, %s) in %s from queue %s, and forget %s of old transaction ids",
+		term.Count(p.Totals.Messages, "message"), humanize.Comma(p.Totals.Unread), term.FormatSize(p.Totals.Bytes), term.Count(p.Totals.Segments, "segment"), p.Queue, term.Count(p.Hashes.Rows, "row")))
+	if !p.Complete {
+		t.Rows = append(t.Rows, []string{"and more than this: the preview did not look at everything"})
+	}
+	if len(p.Partitions) == 0 {
+		return t
+	}
+	t.Rows = append(t.Rows, []string{""}, []string{"PARTITION", "RULE", "OFFSETS", "SEGMENTS", "MESSAGES", "UNREAD", "SIZE"})
+	for _, c := range p.Partitions {
+		t.Rows = append(t.Rows, []string{c.Partition, c.Rule, fmt.Sprintf("%d-%d", c.FirstOffset, c.LastOffset), humanize.Comma(c.Segments),
+			humanize.Comma(c.Messages), humanize.Comma(c.Unread), term.FormatSize(c.Bytes)})
+	}
+	return t
+}

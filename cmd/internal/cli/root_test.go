@@ -1,0 +1,146 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/cmd/internal/term"
+)
+
+func TestCommandLinesThatAreRefused(t *testing.T) {
+	t.Parallel()
+	for _, args := range [][]string{
+		{"bogus"}, {"queue", "bogus"}, {"push"}, {"push", "q", "--bogus"}, {"push", "q", "--batch", "0"},
+		{"push", "q", "--partition", "a", "--partition-key", "b"}, {"push", "q", "--partition-key", "$["}, {"push", "q", "no-such-file"},
+		{"pop", "q", "--wait", "30"}, {"pop", "q", "--from", "yesterday"}, {"pop", "q", "--batch", "0"},
+		{"pop", "q", "--partition", "p", "--partitions", "2"},
+		{"ack"}, {"ack", "file"}, {"ack", "-", "--lease", "x"}, {"ack", "--status", "nack"},
+		{"queue", "configure", "q", "--mode", "Replace"}, {"queue", "configure", "q", "--set", "leaseTime"},
+		{"queue", "configure", "q", "--lease-time", "1500ms"}, {"queue", "list", "-o", "xml"},
+		{"queue", "list", "--url", "nowhere"}, {"queue", "list", "--url", "http://x", "--dsn", "y"},
+		{"tail", "q", "-n", "5", "--from", "all"}, {"tail", "q", "--data-dir", "no-such-folder"},
+		{"openapi", "--openapi", "2.0"}, {"openapi", "-o", "xml"}, {"serve", "--dsn", "://"},
+	} {
+		t.Run(strings.Join(args, " "), func(t *testing.T) {
+			t.Parallel()
+			got := clitest.Call(t, "", args...)
+			require.Equal(t, term.ExitUser, got.Code, got.Err)
+			require.Empty(t, got.Out)
+			lines := strings.Split(strings.TrimSpace(got.Err), "\n")
+			require.True(t, strings.HasPrefix(lines[len(lines)-1], "regent: "), got.Err)
+		})
+	}
+}
+
+// What is refused says in a sentence what to do instead.
+func TestRefusalsSayWhatToDo(t *testing.T) {
+	t.Parallel()
+	for want, args := range map[string][]string{
+		"no argument is given, but the usage is: regent pop QUEUE [flags]":                    {"pop"},
+		"2 arguments are given, but the usage is: regent tail QUEUE [flags]":                  {"tail", "a", "b"},
+		"no argument is given, but the usage is: regent push QUEUE [FILE] [flags]":            {"push"},
+		"one argument is given, but the usage is: regent serve [flags]":                       {"serve", "now"},
+		"--port must be between 0 and 65535, got -5":                                          {"serve", "--port", "-5"},
+		"no argument is given, but the usage is: regent queue configure NAME [flags]":         {"queue", "configure"},
+		`see "regent queue delete --help"`:                                                    {"queue", "delete"},
+		"--set leaseTimme: there is no such option; did you mean leaseTime?":                  {"queue", "configure", "q", "--set", "leaseTimme=5"},
+		"--set leasetime: there is no such option; did you mean leaseTime?":                   {"queue", "configure", "q", "--set", "leasetime=5"},
+		"--set retention: there is no such option; did you mean":                              {"queue", "configure", "q", "--set", "retention=5"},
+		"--set foo: there is no such option; there are namespace":                             {"queue", "configure", "q", "--set", "foo=1"},
+		"--set tll: there is no such option; did you mean ttl?":                               {"queue", "configure", "q", "--set", "tll=1"},
+		"--set quux: there is no such option; there are namespace, task, priority, leaseTime": {"queue", "configure", "q", "--set", "quux=5"},
+		`--from "yesterday": want all, new, now, RFC 3339 or "15m ago"`:                       {"pop", "q", "--from", "yesterday"},
+		`invalid argument "x" for "--batch" flag: want a whole number (see`:                   {"pop", "q", "--batch", "x"},
+		`invalid argument "x" for "--dry-run" flag: want true or false (see`:                  {"queue", "configure", "q", "--dry-run=x"},
+		`unknown command "nothing" for "regent" (see "regent --help")`:                        {"help", "nothing"},
+		`unknown command "lst" for "regent queue" (see "regent queue --help")`:                {"help", "queue", "lst"},
+		`--role "admn" is none of admin, read-write, read-only, write-only`:                   {"key", "create", "k", "--role", "admn"},
+		`--from "new": want all, now, RFC 3339 or "15m ago"`:                                  {"tail", "q", "--from", "new"},
+	} {
+		got := clitest.Call(t, "", args...)
+		require.Equal(t, term.ExitUser, got.Code, args)
+		require.Contains(t, got.Err, want, args)
+		require.Equal(t, 1, strings.Count(got.Err, "\n"), got.Err)
+	}
+}
+
+// Where nobody listens, the message says how to name or start somebody.
+func TestRefusedConnectionsSayWhatToDo(t *testing.T) {
+	t.Parallel()
+	for want, args := range map[string][]string{
+		`cannot connect to http://` + clitest.ClosedAddr + ` (--url): nobody listens there; start a server with "regent dev"`: {"queue", "list", "--url", "http://" + clitest.ClosedAddr, "--retry-for", "1ms"},
+		"cannot connect to postgres://me@" + clitest.ClosedAddr + "/x (--dsn): nobody listens there; name another database":   {"queue", "list", "--dsn", "postgres://me:s3cret@" + clitest.ClosedAddr + "/x", "--retry-for", "1ms"},
+		"cannot connect to postgres://me@" + clitest.ClosedAddr + "/y (--dsn): nobody listens there; name another database":   {"doctor", "--dsn", "postgres://me:s3cret@" + clitest.ClosedAddr + "/y"},
+		"cannot connect to http://nowhere.invalid (--url): ":                                                                  {"queue", "list", "--url", "http://nowhere.invalid", "--retry-for", "1ms"},
+		"cannot connect to postgres://me@nowhere.invalid:5432/x (--dsn): ":                                                    {"queue", "list", "--dsn", "postgres://me:s3cret@nowhere.invalid/x", "--retry-for", "1ms"},
+	} {
+		got := clitest.Call(t, "", args...)
+		require.Equal(t, term.ExitServer, got.Code, args)
+		require.True(t, strings.HasPrefix(got.Err, "regent: "+want), got.Err)
+		require.NotContains(t, got.Err, "s3cret")
+	}
+}
+
+// A name from a variable that is not set is empty: it must not mean all, or another
+// route.
+func TestEmptyArgumentsAreRefused(t *testing.T) {
+	t.Parallel()
+	for line, want := range map[string]string{
+		"queue show %": "NAME is empty", "queue configure %": "NAME is empty", "queue delete % --yes": "NAME is empty", "queue retention-preview %": "NAME is empty",
+		"push %": "QUEUE is empty", "push q %": "FILE is empty; to name none, leave it out", "pop %": "QUEUE is empty", "tail %": "QUEUE is empty",
+		"dlq list %": "QUEUE is empty; to name none, leave it out", "dlq redrive % --all --yes": "QUEUE is empty; to name none, leave it out", "dlq delete % --yes": "QUEUE is empty",
+		"dlq replay %": "ID is empty", "group show %": "GROUP is empty", "group seek g % --to end": "QUEUE is empty", "group delete g % --yes": "QUEUE is empty; to name none, leave it out",
+		"message list %": "QUEUE is empty; to name none, leave it out", "message show % t": "PARTITION-ID is empty", "key create % --role admin": "NAME is empty",
+	} {
+		args := strings.Fields(line)
+		for i := range args {
+			args[i] = strings.TrimPrefix(args[i], "%")
+		}
+		got := clitest.Call(t, "", args...)
+		require.Equal(t, term.ExitUser, got.Code, line)
+		require.Equal(t, "regent: "+want+"\n", got.Err, line)
+	}
+}
+
+func TestVersionFlag(t *testing.T) {
+	t.Parallel()
+	got := clitest.Call(t, "", "--version")
+	require.Equal(t, 0, got.Code, got.Err)
+	require.Equal(t, clitest.Call(t, "", "version", "-o", "table").Out, strings.Replace(got.Out, " version", "", 1))
+}
+
+func TestVersionNamesTheBuild(t *testing.T) {
+	t.Parallel()
+	got := clitest.Call(t, "", "version", "-o", "table")
+	require.Equal(t, 0, got.Code)
+	require.Regexp(t, `^regent \S+ \(commit \S+, go\S+, \S+/\S+\)\n$`, got.Out)
+}
+
+func TestOpenAPIPrintsEveryForm(t *testing.T) {
+	t.Parallel()
+	require.Contains(t, clitest.Call(t, "", "openapi").Out, "openapi: 3.1")
+	require.Contains(t, clitest.Call(t, "", "openapi", "--openapi", "3.0").Out, "openapi: 3.0")
+	require.Contains(t, clitest.Call(t, "", "openapi", "-o", "json").Out, `"openapi": "3.1`)
+}
+
+// A name that a URL resolves away would lead to another route.
+func TestNamesWithoutAnAddressAreRefused(t *testing.T) {
+	t.Parallel()
+	for _, args := range [][]string{
+		{"queue", "show", ".."}, {"queue", "delete", ".", "--yes"}, {"queue", "retention-preview", "."}, {"pop", ".."}, {"pop", "q", "--partition", ".", "--wait", "1s"},
+		{"group", "show", ".."}, {"group", "delete", "g", "..", "--yes"}, {"group", "delete", "..", "--yes"}, {"group", "seek", "g", "..", "--to", "end", "--yes"},
+		{"group", "seek", "g", "q", "--to", "end", "--partition", "..", "--yes"},
+	} {
+		got := clitest.Call(t, "", append(args, "--url", "http://"+clitest.ClosedAddr)...)
+		require.Equal(t, term.ExitUser, got.Code, args)
+		require.Contains(t, got.Err, "has no address over HTTP; use --dsn", args)
+	}
+	got := clitest.Call(t, "", "group", "delete", "g", "", "--yes", "--url", "http://"+clitest.ClosedAddr)
+	require.Equal(t, term.ExitUser, got.Code)
+	require.Equal(t, "regent: QUEUE is empty; to name none, leave it out\n", got.Err)
+}
+
+func TestMain(m *testing.M) { clitest.Main(m, Run) }

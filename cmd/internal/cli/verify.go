@@ -1,0 +1,262 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db"
+)
+
+const (
+	// verifyOffsets is how many offsets one statement reads; a segment has up to 1000.
+	verifyOffsets = 100_000
+	// verifyPartitions is how many partitions one statement reads at most.
+	verifyPartitions = 200
+	// maxViolations ends a run: a database with so many is read no further.
+	maxViolations = 1000
+	progressEvery = 5 * time.Second
+)
+
+// violation is one broken invariant.
+type violation struct {
+	Check       string     `json:"check"`
+	Queue       string     `json:"queue"`
+	Partition   string     `json:"partition"`
+	PartitionID *uuid.UUID `json:"partitionId"`
+	Offset      *int64     `json:"offset"`
+	Finding     string     `json:"finding"`
+}
+
+// verifyReport is what verify prints.
+type verifyReport struct {
+	Sound      bool        `json:"sound"`
+	Partitions int64       `json:"partitions"`
+	Offsets    int64       `json:"offsets"` // of the range from log start to head, over all partitions
+	Complete   bool        `json:"complete"`
+	Skipped    string      `json:"skipped,omitempty"` // what this role may not look at
+	Breaches   []violation `json:"breaches"`
+}
+
+func newVerifyCmd() *cobra.Command {
+	var dsn string
+	var format term.Format
+	cmd := &cobra.Command{
+		Use:   "verify",
+		Short: "Check everything that is stored against its invariants",
+		Long: `Verify reads all messages of a live or restored database and checks that they are
+whole: segments without a hole, stamps and ids in order, the hash of every id,
+sizes and sums against a recount, cursors, and rows that belong to nothing. It
+changes nothing and locks nothing; pushes and deletions may go on, since each
+statement reads a snapshot of its own. Memory stays small whatever is stored.
+
+In psql: SELECT * FROM queen.verify_v1();
+
+Exit code 5 means that something is wrong.`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			url, err := target.ResolveDatabase(cmd, dsn)
+			if err != nil {
+				return err
+			}
+			c, err := openOperator(cmd.Context(), cmd, url)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			v := &verifier{client: c, window: verifyOffsets, progress: cmd.ErrOrStderr(), lastReport: time.Now(), result: verifyReport{Breaches: []violation{}}}
+			if err := v.run(cmd.Context()); err != nil {
+				return explainCall(err)
+			}
+			return v.result.report(cmd, format)
+		},
+	}
+	dsnFlag(cmd, &dsn)
+	format.AddFlag(cmd)
+	return cmd
+}
+
+func (v verifyReport) report(cmd *cobra.Command, format term.Format) error {
+	items := make([]any, len(v.Breaches))
+	for i, b := range v.Breaches {
+		items[i] = b
+	}
+	if err := format.PrintList(cmd, v, items, v.table); err != nil {
+		return err
+	}
+	if v.Sound {
+		return nil
+	}
+	return term.WithCode(term.ExitCheck, errors.New(v.count()))
+}
+
+func (v verifyReport) count() string {
+	return term.Count(int64(len(v.Breaches)), "breach")
+}
+
+func (v verifyReport) table() term.Table {
+	word := "all is well"
+	if !v.Sound {
+		word = v.count()
+	}
+	last := fmt.Sprintf("%s: %s with %s read", word, term.Count(v.Partitions, "partition"), term.Count(v.Offsets, "offset"))
+	if !v.Complete {
+		last += ", the rest was not"
+	}
+	if v.Skipped != "" {
+		last += "; " + v.Skipped
+	}
+	if v.Sound {
+		return term.Lines(last)
+	}
+	t := term.Table{Header: []string{"CHECK", "QUEUE", "PARTITION", "OFFSET", "FINDING"}}
+	for _, b := range v.Breaches {
+		offset, partition := "-", b.Partition
+		if b.Offset != nil {
+			offset = fmt.Sprint(*b.Offset)
+		}
+		if partition == "" && b.PartitionID != nil {
+			partition = b.PartitionID.String()
+		}
+		t.Rows = append(t.Rows, []string{b.Check, cmp.Or(b.Queue, "-"), partition, offset, term.OneLine(b.Finding, 200)})
+	}
+	t.Rows = append(t.Rows, []string{last})
+	return t
+}
+
+// verifier reads a database in short statements.
+type verifier struct {
+	client     *client.SQL
+	window     int64 // offsets that one statement reads
+	progress   io.Writer
+	lastReport time.Time
+	result     verifyReport
+	small      []uuid.UUID // partitions that go into one statement
+	span       int64       // the offsets of those
+}
+
+// errTooManyViolations ends a run with too many breaches.
+var errTooManyViolations = errors.New("too many breaches")
+
+func (v *verifier) run(ctx context.Context) error {
+	err := v.all(ctx)
+	if err != nil && !errors.Is(err, errTooManyViolations) {
+		return err
+	}
+	v.result.Complete = err == nil
+	v.result.Sound = len(v.result.Breaches) == 0
+	return nil
+}
+
+// all goes through the partitions in the order of their ids. One that is made
+// meanwhile may be left out.
+func (v *verifier) all(ctx context.Context) error {
+	var after *uuid.UUID
+	for {
+		var ranges []db.VerifyRangeRow
+		err := v.client.Run(ctx, client.RetryIdempotent, func() (err error) {
+			ranges, err = v.client.Queries.ListVerifyRanges(ctx, after, verifyPartitions)
+			return err
+		})
+		if err != nil {
+			return fmt.Errorf("list partitions: %w", err)
+		}
+		if len(ranges) == 0 {
+			break
+		}
+		for _, r := range ranges {
+			if err := v.partition(ctx, r); err != nil {
+				return err
+			}
+		}
+		after = &ranges[len(ranges)-1].PartitionID
+		if err := v.flush(ctx); err != nil {
+			return err
+		}
+	}
+	return v.orphans(ctx)
+}
+
+// partition collects small partitions, and reads a large one in pieces.
+func (v *verifier) partition(ctx context.Context, r db.VerifyRangeRow) error {
+	span := max(r.HeadOffset-r.LogStart+1, 0)
+	v.result.Partitions++
+	v.result.Offsets += span
+	if span <= v.window {
+		v.small = append(v.small, r.PartitionID)
+		v.span += span
+		if v.span < v.window {
+			return nil
+		}
+		return v.flush(ctx)
+	}
+	from := int64(0)
+	for to := r.LogStart + v.window; to <= r.HeadOffset; to += v.window {
+		if err := v.read(ctx, []uuid.UUID{r.PartitionID}, from, to); err != nil {
+			return err
+		}
+		from = to
+	}
+	return v.read(ctx, []uuid.UUID{r.PartitionID}, from, math.MaxInt64)
+}
+
+func (v *verifier) flush(ctx context.Context) error {
+	if len(v.small) == 0 {
+		return nil
+	}
+	ids := v.small
+	v.small, v.span = nil, 0
+	return v.read(ctx, ids, 0, math.MaxInt64)
+}
+
+func (v *verifier) read(ctx context.Context, ids []uuid.UUID, from, to int64) error {
+	err := v.collect(ctx, func() ([]db.VerifyRow, error) {
+		return v.client.Queries.VerifyPartitions(ctx, db.VerifyPartitionsParams{PartitionIds: ids, FromOffset: from, ToOffset: to})
+	})
+	if err != nil && !errors.Is(err, errTooManyViolations) {
+		return fmt.Errorf("verify partitions: %w", err)
+	}
+	if time.Since(v.lastReport) > progressEvery {
+		v.lastReport = time.Now()
+		fmt.Fprintf(v.progress, "%s, %s, %s\n", term.Count(v.result.Partitions, "partition"), term.Count(v.result.Offsets, "offset"), v.result.count())
+	}
+	return err
+}
+
+func (v *verifier) orphans(ctx context.Context) error {
+	err := v.collect(ctx, func() ([]db.VerifyRow, error) { return v.client.Queries.VerifyOrphans(ctx) })
+	if term.IsDenied(err) {
+		v.result.Skipped = "rows that belong to no partition were not looked for: only the owner and queen_server may"
+		return nil
+	}
+	return err
+}
+
+func (v *verifier) collect(ctx context.Context, call func() ([]db.VerifyRow, error)) error {
+	var rows []db.VerifyRow
+	err := v.client.Run(ctx, client.RetryIdempotent, func() (err error) {
+		rows, err = call()
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	for _, r := range rows {
+		v.result.Breaches = append(v.result.Breaches, violation{Check: r.CheckName, Queue: r.Queue, Partition: r.Partition,
+			PartitionID: r.PartitionID, Offset: r.Offset, Finding: r.Finding})
+	}
+	if len(v.result.Breaches) >= maxViolations {
+		return errTooManyViolations
+	}
+	return nil
+}

@@ -1,0 +1,417 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	regent "regent.local/regent/api/sdk/go"
+	"regent.local/regent/api/sdk/go/rest"
+	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/cmd/internal/term"
+)
+
+const (
+	CallTimeout = 60 * time.Second
+	// PollMargin is how much later than asked a long poll may be answered.
+	PollMargin = 15 * time.Second
+	JSONType   = "application/json"
+)
+
+// HTTP talks to the HTTP API through the generated client, of which it takes
+// the bare answers: what a server says is printed as it is, and payloads keep
+// their bytes. It alone decides what is repeated.
+type HTTP struct {
+	*regent.Client
+	base  *url.URL
+	http  *http.Client
+	retry Retrier
+}
+
+func NewHTTP(base, token string, retry Retrier) (*HTTP, error) {
+	u, err := url.Parse(base)
+	if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
+		return nil, fmt.Errorf("--url is not an address like %s", target.DefaultURL)
+	}
+	plain := &http.Client{Transport: &http.Transport{
+		Proxy:               http.ProxyFromEnvironment,
+		DialContext:         (&net.Dialer{Timeout: 5 * time.Second}).DialContext,
+		MaxIdleConnsPerHost: 64,
+		IdleConnTimeout:     30 * time.Second,
+	}}
+	options := []regent.Option{regent.WithHTTPClient(plain)}
+	if token != "" {
+		options = append(options, regent.WithToken(token))
+	}
+	sdk, err := regent.New(base, options...)
+	if err != nil {
+		return nil, fmt.Errorf("make client: %w", err)
+	}
+	return &HTTP{Client: sdk, base: u, http: plain, retry: retry}, nil
+}
+
+// StatusError is an answer that is not a success.
+type StatusError struct {
+	Status     int
+	code       string // QN400 and its like
+	text       string
+	result     string // of a replay that was refused
+	retryAfter time.Duration
+}
+
+// Error is the text of a refusal as the functions word it, which is the same by
+// --dsn; what is not theirs says that it is the server's.
+func (e *StatusError) Error() string {
+	if e.Status < 500 && strings.HasPrefix(e.code, "QN4") {
+		return e.text
+	}
+	return fmt.Sprintf("server answered %d: %s", e.Status, e.text)
+}
+
+func (e *StatusError) ExitCode() int {
+	switch {
+	case e.Status == http.StatusUnauthorized, e.Status == http.StatusForbidden:
+		return term.ExitAuth
+	case e.Status == http.StatusTooManyRequests, e.Status >= 500:
+		return term.ExitServer
+	}
+	return term.ExitUser
+}
+
+// retry: 503 and 429 promise that nothing was committed.
+func (e *StatusError) retry() (later, unsent bool) {
+	refused := e.Status == http.StatusServiceUnavailable || e.Status == http.StatusTooManyRequests
+	return refused, refused
+}
+
+func (e *StatusError) retryAfterHint() time.Duration { return e.retryAfter }
+
+// NetworkError is a call without an answer.
+type NetworkError struct {
+	Err     error
+	address string // that could not be connected to; empty: it could
+}
+
+func (e *NetworkError) Error() string                 { return e.Err.Error() }
+func (e *NetworkError) Unwrap() error                 { return e.Err }
+func (e *NetworkError) ExitCode() int                 { return term.ExitServer }
+func (e *NetworkError) retryAfterHint() time.Duration { return 0 }
+
+func (e *NetworkError) retry() (later, unsent bool) {
+	var op *net.OpError
+	return true, errors.As(e.Err, &op) && op.Op == "dial"
+}
+
+// send makes one request with the generated client.
+type send func(ctx context.Context) (*http.Response, error)
+
+// Call returns the body of a 2xx answer, empty for 204.
+func (c *HTTP) Call(ctx context.Context, may RetryPolicy, send send) ([]byte, error) {
+	return c.callFor(ctx, CallTimeout, may, send)
+}
+
+// callFor is call for answers that may take longer than others.
+func (c *HTTP) callFor(ctx context.Context, timeout time.Duration, may RetryPolicy, send send) (body []byte, err error) {
+	err = c.retry.do(ctx, may, func() error {
+		body, err = c.once(ctx, timeout, send)
+		return err
+	})
+	return body, err
+}
+
+func (c *HTTP) once(ctx context.Context, timeout time.Duration, send send) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	resp, err := send(ctx)
+	if err != nil {
+		return nil, c.wrapNetworkError(err)
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
+	if err != nil {
+		return nil, &NetworkError{Err: fmt.Errorf("read answer: %w", err)}
+	}
+	if resp.StatusCode >= 300 {
+		return nil, NewStatusError(resp.StatusCode, resp.Header.Get("Retry-After"), body)
+	}
+	return body, nil
+}
+
+// NonEmpty is a name, if there is one.
+func NonEmpty(name string) []string {
+	if name == "" {
+		return nil
+	}
+	return []string{name}
+}
+
+// CheckPathNames refuses names that no path of a URL can hold: a segment that is
+// empty or made of dots would lead to another route.
+func CheckPathNames(names ...string) error {
+	for _, name := range names {
+		if name == "" || name == "." || name == ".." {
+			return fmt.Errorf("the name %q has no address over HTTP; use --dsn", name)
+		}
+	}
+	return nil
+}
+
+// wrapNetworkError notes the address when there was no way to it.
+func (c *HTTP) wrapNetworkError(err error) error {
+	failed := &NetworkError{Err: err}
+	if _, unsent := failed.retry(); unsent {
+		failed.address = c.base.Redacted()
+	}
+	return failed
+}
+
+func NewStatusError(status int, retryAfter string, body []byte) *StatusError {
+	e := &StatusError{Status: status, text: http.StatusText(status)}
+	var output struct {
+		Error  string `json:"error"`
+		Code   string `json:"code"`
+		Result string `json:"result"`
+	}
+	if json.Unmarshal(body, &output) == nil && output.Error != "" {
+		e.text, e.code, e.result = output.Error, output.Code, output.Result
+	} else if text := term.OneLine(strings.TrimSpace(string(body)), 200); text != "" {
+		e.text = text
+	}
+	if s, err := strconv.Atoi(retryAfter); err == nil {
+		e.retryAfter = min(time.Duration(max(s, 0))*time.Second, maxBackoff)
+	}
+	return e
+}
+
+// Decode reads an answer of the server, whose fault a bad one is.
+func Decode(body []byte, into any) error {
+	if err := json.Unmarshal(body, into); err != nil {
+		return term.WithCode(term.ExitServer, fmt.Errorf("read answer: %w", err))
+	}
+	return nil
+}
+
+// push does not leave the body to the generated client, which would encode it
+// with encoding/json: that compacts payloads and escapes characters in them.
+func (c *HTTP) push(ctx context.Context, may RetryPolicy, items []PushItem) ([]byte, error) {
+	text := PushBody(items)
+	return c.Call(ctx, may, func(ctx context.Context) (*http.Response, error) {
+		return c.PushWithBody(withGrace(ctx, responseGrace), JSONType, bytes.NewReader(text))
+	})
+}
+
+func (c *HTTP) Push(ctx context.Context, items []PushItem) ([]PushResult, error) {
+	body, err := c.push(ctx, pushRetryPolicy(items), items)
+	if err != nil {
+		return nil, fmt.Errorf("push: %w", err)
+	}
+	var results []PushResult
+	if err := Decode(body, &results); err != nil {
+		return nil, fmt.Errorf("push: %w", err)
+	}
+	return results, CheckResultCount(len(items), len(results))
+}
+
+// pushRetryPolicy allows a lost answer to be repeated only when ids tell the server
+// what it has already.
+func pushRetryPolicy(items []PushItem) RetryPolicy {
+	for _, it := range items {
+		if it.TransactionID == "" {
+			return RetryUnsent
+		}
+	}
+	return RetryIdempotent
+}
+
+// PushBody splices payloads in as they are.
+func PushBody(items []PushItem) []byte {
+	var b bytes.Buffer
+	b.WriteString(`{"items":[`)
+	for i, it := range items {
+		if i > 0 {
+			b.WriteByte(',')
+		}
+		b.WriteString(`{"queue":`)
+		b.Write(JSONText(it.Queue))
+		b.WriteString(`,"partition":`)
+		b.Write(JSONText(it.Partition))
+		if it.TransactionID != "" {
+			b.WriteString(`,"transactionId":`)
+			b.Write(JSONText(it.TransactionID))
+		}
+		if it.Key != "" {
+			b.WriteString(`,"key":`)
+			b.Write(JSONText(it.Key))
+		}
+		b.WriteString(`,"payload":`)
+		b.Write(it.Payload)
+		b.WriteByte('}')
+	}
+	b.WriteString(`]}`)
+	return b.Bytes()
+}
+
+func JSONText(s string) []byte {
+	text, _ := json.Marshal(s) // a string always has a JSON form
+	return text
+}
+
+func (c *HTTP) Pop(ctx context.Context, req PopRequest) ([]Message, error) {
+	if err := CheckPathNames(append(NonEmpty(req.Partition), req.Queue)...); err != nil {
+		return nil, err
+	}
+	params := popParams(req)
+	body, err := c.callFor(ctx, max(CallTimeout, req.Wait+PollMargin), RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+		if req.Partition == "" {
+			return c.PopQueue(ctx, req.Queue, params)
+		}
+		return c.PopPartition(ctx, req.Queue, req.Partition, (*rest.PopPartitionParams)(params))
+	})
+	if err != nil {
+		return nil, fmt.Errorf("pop from %q: %w", req.Queue, err)
+	}
+	if len(body) == 0 {
+		return nil, nil
+	}
+	var response struct {
+		Messages []Message `json:"messages"`
+	}
+	if err := Decode(body, &response); err != nil {
+		return nil, fmt.Errorf("pop from %q: %w", req.Queue, err)
+	}
+	for i := range response.Messages {
+		response.Messages[i].Queue = req.Queue
+	}
+	return response.Messages, nil
+}
+
+func popParams(req PopRequest) *rest.PopQueueParams {
+	wait := req.Wait > 0
+	p := &rest.PopQueueParams{Batch: &req.Batch, Wait: &wait, ConsumerGroup: Optional(req.Group),
+		SubscriptionMode: Optional(req.Mode), SubscriptionFrom: Optional(req.From)}
+	if wait {
+		ms := int(req.Wait.Milliseconds())
+		p.Timeout = &ms
+	}
+	if req.Partitions != 1 && req.Partition == "" {
+		p.Partitions = &req.Partitions
+	}
+	if req.Lease > 0 {
+		s := seconds(req.Lease)
+		p.LeaseSeconds = &s
+	}
+	if req.AutoAck {
+		p.AutoAck = &req.AutoAck
+	}
+	return p
+}
+
+// seconds rounds up, so that a short time never becomes "none".
+func seconds(d time.Duration) int {
+	return int((d + time.Second - 1) / time.Second)
+}
+
+func (c *HTTP) Ack(ctx context.Context, group string, items []AckItem) ([]AckResult, error) {
+	request := rest.AckBatchRequest{ConsumerGroup: Optional(group), Acknowledgments: make([]rest.AckItem, len(items))}
+	for i, it := range items {
+		request.Acknowledgments[i] = rest.AckItem{TransactionID: &it.TransactionID, PartitionID: &it.PartitionID,
+			Status: &it.Status, LeaseID: Optional(it.LeaseID), Error: it.Error}
+	}
+	body, err := c.Call(ctx, ackRetryPolicy(items), func(ctx context.Context) (*http.Response, error) { return c.AckBatch(ctx, request) })
+	if err != nil {
+		return nil, fmt.Errorf("ack: %w", err)
+	}
+	var results []AckResult
+	if err := Decode(body, &results); err != nil {
+		return nil, fmt.Errorf("ack: %w", err)
+	}
+	return results, CheckResultCount(len(items), len(results))
+}
+
+// ackRetryPolicy: a completed message acked twice is a noop, a failed one could be
+// charged twice.
+func ackRetryPolicy(items []AckItem) RetryPolicy {
+	for _, it := range items {
+		if it.Status != "completed" {
+			return RetryUnsent
+		}
+	}
+	return RetryIdempotent
+}
+
+func Optional(s string) *string {
+	if s == "" {
+		return nil
+	}
+	return &s
+}
+
+func (c *HTTP) Queues(ctx context.Context) (json.RawMessage, error) {
+	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListQueues(ctx, &rest.ListQueuesParams{}) })
+	if err != nil {
+		return nil, fmt.Errorf("list queues: %w", err)
+	}
+	return body, nil
+}
+
+func (c *HTTP) Queue(ctx context.Context, name string) (json.RawMessage, error) {
+	return c.ofQueue(ctx, "show", name, func(ctx context.Context) (*http.Response, error) { return c.GetQueue(ctx, name) })
+}
+
+func (c *HTTP) RetentionPreview(ctx context.Context, name string) (json.RawMessage, error) {
+	return c.ofQueue(ctx, "preview", name, func(ctx context.Context) (*http.Response, error) { return c.GetRetentionPreview(ctx, name) })
+}
+
+// ofQueue asks about a queue, of which a 404 says that there is none.
+func (c *HTTP) ofQueue(ctx context.Context, verb, name string, send send) (json.RawMessage, error) {
+	if err := CheckPathNames(name); err != nil {
+		return nil, err
+	}
+	body, err := c.Call(ctx, RetryIdempotent, send)
+	var status *StatusError
+	switch {
+	case errors.As(err, &status) && status.Status == http.StatusNotFound:
+		return nil, noQueueError(name)
+	case err != nil:
+		return nil, fmt.Errorf("%s %q: %w", verb, name, err)
+	}
+	return body, nil
+}
+
+// Configure does not leave the body to the generated client, whose types cannot
+// say null: for an option that means its default.
+func (c *HTTP) Configure(ctx context.Context, req ConfigureRequest) (json.RawMessage, error) {
+	payload, err := json.Marshal(req)
+	if err != nil {
+		return nil, fmt.Errorf("configure %q: %w", req.Queue, err)
+	}
+	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+		return c.ConfigureQueueWithBody(ctx, JSONType, bytes.NewReader(payload))
+	})
+	if err != nil {
+		return nil, fmt.Errorf("configure %q: %w", req.Queue, err)
+	}
+	return body, nil
+}
+
+func (c *HTTP) DeleteQueue(ctx context.Context, name string) (json.RawMessage, error) {
+	if err := CheckPathNames(name); err != nil {
+		return nil, err
+	}
+	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) { return c.Client.DeleteQueue(ctx, name) })
+	if err != nil {
+		return nil, fmt.Errorf("delete %q: %w", name, err)
+	}
+	return body, nil
+}
+
+func (c *HTTP) Close() { c.http.CloseIdleConnections() }

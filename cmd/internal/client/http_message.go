@@ -1,0 +1,89 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+func (c *HTTP) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, error) {
+	limit, offset := int32(r.Limit), int32(r.Offset)
+	params := &rest.ListMessagesParams{Queue: Optional(r.Queue), Partition: Optional(r.Partition), Status: Optional(r.Status),
+		From: timeText(r.From), To: timeText(r.To), Limit: &limit, Offset: &offset}
+	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListMessages(ctx, params) })
+	if err != nil {
+		return nil, fmt.Errorf("list messages: %w", err)
+	}
+	var list struct {
+		Messages []BrowsedMessage `json:"messages"`
+	}
+	err = Decode(body, &list)
+	return list.Messages, err
+}
+
+func timeText(t *time.Time) *string {
+	if t == nil {
+		return nil
+	}
+	text := t.UTC().Format(time.RFC3339Nano)
+	return &text
+}
+
+func (c *HTTP) Message(ctx context.Context, a MessageAddress) (m BrowsedMessage, err error) {
+	if CheckPathNames(a.PartitionID, a.TransactionID) != nil {
+		return m, a.errNoMessage()
+	}
+	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+		return c.GetMessage(ctx, a.PartitionID, a.TransactionID)
+	})
+	if notFound(err) {
+		return m, a.errNoMessage()
+	}
+	if err != nil {
+		return m, fmt.Errorf("show message: %w", err)
+	}
+	err = Decode(body, &m)
+	return m, err
+}
+
+func notFound(err error) bool {
+	var status *StatusError
+	return errors.As(err, &status) && status.Status == http.StatusNotFound
+}
+
+func (c *HTTP) DeleteMessage(ctx context.Context, a MessageAddress) (int, error) {
+	if CheckPathNames(a.PartitionID, a.TransactionID) != nil {
+		return 0, nil
+	}
+	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+		return c.Client.DeleteMessage(ctx, a.PartitionID, a.TransactionID)
+	})
+	if notFound(err) {
+		return 0, nil
+	}
+	if err != nil {
+		return 0, fmt.Errorf("delete the dead letters of a message: %w", err)
+	}
+	var response struct{ Message string } // ends with their number
+	if err := Decode(body, &response); err != nil {
+		return 0, err
+	}
+	number := response.Message[strings.LastIndex(response.Message, " ")+1:]
+	return strconv.Atoi(number)
+}
+
+func (c *HTTP) RetryMessage(ctx context.Context, a MessageAddress) (ReplayResult, error) {
+	if CheckPathNames(a.PartitionID, a.TransactionID) != nil {
+		return ReplayResult{Result: "gone"}, nil
+	}
+	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+		return c.Client.RetryMessage(ctx, a.PartitionID, a.TransactionID)
+	})
+	return parseReplay("", "retry message", body, err)
+}

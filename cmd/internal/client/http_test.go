@@ -1,0 +1,129 @@
+package client
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/cmd/internal/term"
+)
+
+func serveHTTP(t *testing.T, retryFor time.Duration, handler http.HandlerFunc) *HTTP {
+	t.Helper()
+	server := httptest.NewServer(handler)
+	t.Cleanup(server.Close)
+	c, err := NewHTTP(server.URL, "secret", Retrier{limit: retryFor})
+	require.NoError(t, err)
+	t.Cleanup(c.Close)
+	return c
+}
+
+func TestPushBodyKeepsPayloadBytes(t *testing.T) {
+	t.Parallel()
+	c := serveHTTP(t, 0, func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		if !strings.Contains(string(body), `"payload":{"n": 1.00, "h":"<&>"}`) || !json.Valid(body) ||
+			r.Header.Get("Authorization") != "Bearer secret" {
+			w.WriteHeader(http.StatusBadRequest)
+			return
+		}
+		w.WriteHeader(http.StatusCreated)
+		_, _ = w.Write([]byte(`[{"index":0,"status":"queued","transaction_id":"t\"1"}]`))
+	})
+	got, err := c.Push(t.Context(), []PushItem{{Queue: `q"`, Partition: "p", TransactionID: `t"1`, Payload: []byte(`{"n": 1.00, "h":"<&>"}`)}})
+	require.NoError(t, err)
+	require.Equal(t, "queued", got[0].Status)
+}
+
+func TestNamesAreEscapedInPaths(t *testing.T) {
+	t.Parallel()
+	var path atomic.Value
+	c := serveHTTP(t, 0, func(w http.ResponseWriter, r *http.Request) {
+		path.Store(r.URL.EscapedPath() + "?" + r.URL.RawQuery)
+		w.WriteHeader(http.StatusNoContent)
+	})
+	got, err := c.Pop(t.Context(), PopRequest{Queue: "a/b?c", Partition: "é%", Batch: 3, Partitions: 1, Lease: 1500 * time.Millisecond})
+	require.NoError(t, err)
+	require.Empty(t, got)
+	require.Equal(t, "/api/v1/pop/queue/a%2Fb%3Fc/partition/%C3%A9%25?batch=3&wait=false&leaseSeconds=2", path.Load())
+}
+
+func TestRetries(t *testing.T) {
+	t.Parallel()
+	drop := func(w http.ResponseWriter) { // the answer is lost after the call was made
+		conn, _, _ := w.(http.Hijacker).Hijack()
+		_ = conn.Close()
+	}
+	response := func(status int) func(http.ResponseWriter) {
+		return func(w http.ResponseWriter) { w.WriteHeader(status) }
+	}
+	push := func(id string) func(*HTTP) error {
+		return func(c *HTTP) error {
+			_, err := c.Push(t.Context(), []PushItem{{Queue: "q", TransactionID: id, Payload: []byte("1")}})
+			return err
+		}
+	}
+	pop := func(c *HTTP) error { _, err := c.Pop(t.Context(), PopRequest{Queue: "q"}); return err }
+	ack := func(status string) func(*HTTP) error {
+		return func(c *HTTP) error { _, err := c.Ack(t.Context(), "g", []AckItem{{Status: status}}); return err }
+	}
+	for name, c := range map[string]struct {
+		first func(http.ResponseWriter)
+		call  func(*HTTP) error
+		calls int32
+		code  int
+	}{
+		"push, refused":                {response(503), push("t"), 2, 0},
+		"push, answer lost":            {drop, push("t"), 2, 0},
+		"push without id, refused":     {response(503), push(""), 2, 0},
+		"push without id, answer lost": {drop, push(""), 1, term.ExitServer},
+		"push, fault":                  {response(500), push("t"), 1, term.ExitServer},
+		"push, bad":                    {response(400), push("t"), 1, term.ExitUser},
+		"push, not allowed":            {response(403), push("t"), 1, term.ExitAuth},
+		"pop, refused":                 {response(503), pop, 2, 0},
+		"pop, answer lost":             {drop, pop, 1, term.ExitServer},
+		"ack, answer lost":             {drop, ack("completed"), 2, 0},
+		"negative ack, answer lost":    {drop, ack("failed"), 1, term.ExitServer},
+		"ack, no token":                {response(401), ack("completed"), 1, term.ExitAuth},
+		"negative ack, over the quota": {response(429), ack("failed"), 2, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var calls atomic.Int32
+			caller := serveHTTP(t, 5*time.Second, func(w http.ResponseWriter, _ *http.Request) {
+				if calls.Add(1) == 1 {
+					c.first(w)
+					return
+				}
+				w.WriteHeader(http.StatusCreated)
+				_, _ = w.Write([]byte(map[bool]string{true: `[{"status":"queued"}]`, false: `{"messages":[]}`}[!strings.HasPrefix(name, "pop")]))
+			})
+			err := c.call(caller)
+			require.Equal(t, c.code, term.ExitCode(err), "%v", err)
+			require.Equal(t, c.calls, calls.Load())
+		})
+	}
+}
+
+func TestServerThatNeverComesBack(t *testing.T) {
+	t.Parallel()
+	c, err := NewHTTP("http://"+clitest.ClosedAddr, "", Retrier{limit: 300 * time.Millisecond})
+	require.NoError(t, err)
+	_, err = c.Queues(t.Context())
+	require.Equal(t, term.ExitServer, term.ExitCode(err))
+}
+
+func TestShares(t *testing.T) {
+	t.Parallel()
+	got := groupAcks([]AckItem{{PartitionID: "a", LeaseID: "1"}, {PartitionID: "b", LeaseID: "1"}, {PartitionID: "a", LeaseID: "1"}, {PartitionID: "a", LeaseID: "2"}})
+	require.Len(t, got, 3)
+	require.Equal(t, []int{0, 2}, got[0].at)
+}

@@ -1,0 +1,51 @@
+package client
+
+import (
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"regent.local/regent/cmd/internal/term"
+)
+
+// milliLayout is how the browsing routes write a time.
+const milliLayout = "2006-01-02T15:04:05.000Z"
+
+// BrowsedMessage is a message that was looked at, in the words of the HTTP API.
+type BrowsedMessage struct {
+	Queue          string          `json:"queue"`
+	Partition      string          `json:"partition"`
+	PartitionID    string          `json:"partitionId"`
+	ID             *string         `json:"id"` // null, as transactionId: the payload is lost
+	TransactionID  *string         `json:"transactionId"`
+	Status         string          `json:"status"`
+	CreatedAt      string          `json:"createdAt"`
+	LeaseExpiresAt *string         `json:"leaseExpiresAt"`
+	TraceID        *string         `json:"traceId"`
+	ProducerSub    *string         `json:"producerSub"`
+	ErrorMessage   *string         `json:"errorMessage,omitempty"`
+	RetryCount     int32           `json:"retryCount,omitempty"`
+	ConsumerGroups json.RawMessage `json:"consumerGroups,omitempty"` // where each group stands; of one message only
+	Data           json.RawMessage `json:"data"`
+}
+
+// line keeps the bytes of the payload, as that of a popped message does.
+func (m BrowsedMessage) Line() ([]byte, error) {
+	data := m.Data
+	m.Data = nil
+	return lineWith(m, data)
+}
+
+// MessageAddress names one message.
+type MessageAddress struct{ PartitionID, TransactionID string }
+
+// errNoMessage is the answer to an address that no message has.
+func (a MessageAddress) errNoMessage() error {
+	return term.WithCode(term.ExitUser, fmt.Errorf("partition %q has no message %q", a.PartitionID, a.TransactionID))
+}
+
+type BrowseRequest struct {
+	Queue, Partition, Status string // empty: any
+	From, To                 *time.Time
+	Limit, Offset            int
+}

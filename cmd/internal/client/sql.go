@@ -1,0 +1,259 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"regent.local/regent/api"
+	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db"
+	"regent.local/regent/db/dberr"
+)
+
+const (
+	// sqlConnections is enough for the workers of a push.
+	sqlConnections = 16
+	// PollEvery is how often a waiting pop or a following tail looks again:
+	// the functions themselves never wait.
+	PollEvery       = 250 * time.Millisecond
+	TimestampLayout = "2006-01-02T15:04:05.000000Z"
+)
+
+// SQL calls the stored functions that people use in psql.
+type SQL struct {
+	pool    *pgxpool.Pool
+	Queries *db.Queries
+	retry   Retrier
+}
+
+func OpenSQL(ctx context.Context, dsn string, retry Retrier) (*SQL, error) {
+	cfg := api.DefaultConfig()
+	cfg.DatabaseURL, cfg.PoolSize = dsn, sqlConnections
+	return OpenPool(ctx, cfg, retry)
+}
+
+func OpenPool(ctx context.Context, cfg api.Config, retry Retrier) (*SQL, error) {
+	config, err := api.PoolConfig(cfg)
+	if err != nil {
+		return nil, err
+	}
+	pool, err := pgxpool.NewWithConfig(ctx, config)
+	if err != nil {
+		return nil, fmt.Errorf("open database connections: %w", err)
+	}
+	return &SQL{pool: pool, Queries: db.New(pool), retry: retry}, nil
+}
+
+func (c *SQL) Close() { c.pool.Close() }
+
+// SQLError is a failed call of a stored function.
+type SQLError struct{ Err error }
+
+func (e *SQLError) Unwrap() error                 { return e.Err }
+func (e *SQLError) retryAfterHint() time.Duration { return 0 }
+
+func (e *SQLError) ExitCode() int {
+	switch {
+	case IsNotInstalled(e.Err):
+		return term.ExitUser
+	case term.IsDenied(e.Err):
+		return term.ExitAuth
+	}
+	return dberr.ExitCode(e.Err)
+}
+
+// Error adds what a server would only log: whoever runs this command may see
+// why the database is not there.
+func (e *SQLError) Error() string {
+	known := dberr.From(e.Err)
+	switch {
+	case IsNotInstalled(e.Err):
+		return NotInstalledMessage
+	case known.Code == "42501":
+		return fmt.Sprintf("the database role may not do that, grant it queen_reader, queen_writer or queen_admin (%s)", e.Err)
+	case known.Code == "":
+		return known.Message + ": " + e.Err.Error()
+	case !strings.HasPrefix(known.Code, "QN"):
+		return fmt.Sprintf("%s (%s): %s", known.Message, known.Code, e.Err)
+	}
+	return known.Message
+}
+
+// retry: an error that the database itself reported has undone the call, unless
+// the database was going away.
+func (e *SQLError) retry() (later, unsent bool) {
+	var pg *pgconn.PgError
+	reported := errors.As(e.Err, &pg) && !strings.HasPrefix(pg.Code, "57P") && !strings.HasPrefix(pg.Code, "08")
+	return dberr.Retryable(e.Err), reported || pgconn.SafeToRetry(e.Err)
+}
+
+// Run makes one call, and repeats it as far as may allows.
+func (c *SQL) Run(ctx context.Context, may RetryPolicy, call func() error) error {
+	return c.retry.do(ctx, may, func() error {
+		if err := call(); err != nil {
+			return &SQLError{Err: err}
+		}
+		return nil
+	})
+}
+
+func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) {
+	arg := db.PushManyParams{Queue: items[0].Queue}
+	for _, it := range items {
+		arg.Payloads = append(arg.Payloads, it.Payload)
+		arg.Partitions = append(arg.Partitions, it.Partition)
+		arg.TransactionIds = append(arg.TransactionIds, it.TransactionID)
+		arg.Keys = append(arg.Keys, Optional(it.Key))
+	}
+	var rows []db.PushedMessage
+	err := c.Run(ctx, pushRetryPolicy(items), func() (err error) {
+		ctx, done := context.WithCancel(ctx)
+		defer done()
+		rows, err = c.Queries.PushMany(withGrace(ctx, responseGrace), arg)
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("push: %w", err)
+	}
+	results := make([]PushResult, len(rows))
+	for i, r := range rows {
+		results[i] = PushResult{Status: r.Status, TransactionID: r.TransactionID}
+	}
+	return results, CheckResultCount(len(items), len(results))
+}
+
+func (c *SQL) Pop(ctx context.Context, req PopRequest) ([]Message, error) {
+	arg := db.PopMessagesParams{Queue: req.Queue, Batch: int32(req.Batch), ConsumerGroup: Optional(req.Group),
+		Partition: Optional(req.Partition), AutoAck: req.AutoAck, MaxPartitions: int32(req.Partitions),
+		SubscriptionMode: req.Mode, SubscriptionFrom: Optional(req.From)}
+	if req.Mode == "" {
+		arg.SubscriptionMode = "new"
+	}
+	if req.Lease > 0 {
+		s := int32(seconds(req.Lease))
+		arg.LeaseSeconds = &s
+	}
+	began := time.Now()
+	for deadline := began.Add(req.Wait); ; {
+		var rows []db.PoppedMessage
+		err := c.Run(ctx, RetryUnsent, func() (err error) {
+			rows, err = c.Queries.PopMessages(ctx, arg)
+			return err
+		})
+		if err != nil {
+			return nil, fmt.Errorf("pop from %q: %w", req.Queue, err)
+		}
+		if left := time.Until(deadline); len(rows) > 0 || left <= 0 {
+			return sqlMessages(req.Queue, req.Group, rows), nil
+		}
+		if err := Sleep(ctx, min(PollEvery, time.Until(deadline))); err != nil {
+			return nil, err
+		}
+		waited := int32(min(time.Since(began), 24*time.Hour).Milliseconds())
+		arg.WaitedMs = &waited
+	}
+}
+
+func sqlMessages(queue, group string, rows []db.PoppedMessage) []Message {
+	messages := make([]Message, len(rows))
+	for i, r := range rows {
+		messages[i] = Message{Queue: queue, Partition: r.Partition, PartitionID: r.PartitionID.String(), Offset: &r.Offset,
+			ID: r.ID.String(), TransactionID: r.TransactionID, Key: r.Key, CreatedAt: r.CreatedAt.UTC().Format(TimestampLayout),
+			LeaseID: r.LeaseID, ConsumerGroup: group, DeliveryAttempt: int(r.DeliveryAttempt), Data: r.Payload}
+	}
+	return messages
+}
+
+// Read returns messages of one partition from an offset or a time on, or the
+// last ones when both are nil. It takes nothing.
+func (c *SQL) Read(ctx context.Context, req ReadRequest) ([]Message, error) {
+	arg := db.ReadPartitionParams{Queue: req.Queue, Partition: req.Partition, FromOffset: req.From, MaxRows: int32(req.Limit), Since: req.Since}
+	var rows []db.PoppedMessage
+	err := c.Run(ctx, RetryIdempotent, func() (err error) {
+		rows, err = c.Queries.ReadPartition(ctx, arg)
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("read %q: %w", req.Queue, err)
+	}
+	return sqlMessages(req.Queue, "", rows), nil
+}
+
+type ReadRequest struct {
+	Queue, Partition string
+	From             *int64
+	Since            *time.Time
+	Limit            int
+}
+
+// document runs a call that answers with one JSON document.
+func (c *SQL) document(ctx context.Context, may RetryPolicy, call func() (json.RawMessage, error)) (text json.RawMessage, err error) {
+	err = c.Run(ctx, may, func() (err error) {
+		text, err = call()
+		return err
+	})
+	return text, err
+}
+
+func (c *SQL) Queues(ctx context.Context) (json.RawMessage, error) {
+	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListQueues(ctx, OwnTenant(), false) })
+	if err != nil {
+		return nil, fmt.Errorf("list queues: %w", err)
+	}
+	return text, nil
+}
+
+// OwnTenant is what the functions take for the session's own tenant.
+func OwnTenant() uuid.UUID { return uuid.MustParse("00000000-0000-0000-0000-000000000001") }
+
+func (c *SQL) Queue(ctx context.Context, name string) (json.RawMessage, error) {
+	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetQueue(ctx, name, OwnTenant()) })
+	switch {
+	case err != nil && errors.Is(dberr.From(err), dberr.ErrNotFound):
+		return nil, noQueueError(name)
+	case err != nil:
+		return nil, fmt.Errorf("show %q: %w", name, err)
+	}
+	return text, nil
+}
+
+func (c *SQL) Configure(ctx context.Context, req ConfigureRequest) (json.RawMessage, error) {
+	options, err := json.Marshal(req.Options)
+	if err != nil {
+		return nil, fmt.Errorf("configure %q: %w", req.Queue, err)
+	}
+	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) {
+		return c.Queries.ConfigureQueue(ctx, db.ConfigureQueueParams{Queue: req.Queue, Options: options, Mode: Optional(req.Mode), TenantID: OwnTenant(), DryRun: req.DryRun})
+	})
+	if err != nil {
+		return nil, fmt.Errorf("configure %q: %w", req.Queue, err)
+	}
+	return text, nil
+}
+
+func (c *SQL) RetentionPreview(ctx context.Context, name string) (json.RawMessage, error) {
+	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetRetentionPreview(ctx, name, OwnTenant()) })
+	switch {
+	case err != nil && errors.Is(dberr.From(err), dberr.ErrNotFound):
+		return nil, noQueueError(name)
+	case err != nil:
+		return nil, fmt.Errorf("preview %q: %w", name, err)
+	}
+	return text, nil
+}
+
+func (c *SQL) DeleteQueue(ctx context.Context, name string) (json.RawMessage, error) {
+	text, err := c.document(ctx, RetryUnsent, func() (json.RawMessage, error) { return c.Queries.DeleteQueue(ctx, name, OwnTenant()) })
+	if err != nil {
+		return nil, fmt.Errorf("delete %q: %w", name, err)
+	}
+	return text, nil
+}

@@ -1,0 +1,54 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"regent.local/regent/db"
+)
+
+func (c *SQL) Groups(ctx context.Context) (json.RawMessage, error) {
+	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListConsumerGroups(ctx, OwnTenant()) })
+	if err != nil {
+		return nil, fmt.Errorf("list groups: %w", err)
+	}
+	return text, nil
+}
+
+func (c *SQL) Group(ctx context.Context, name string) (json.RawMessage, error) {
+	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetConsumerGroup(ctx, name, OwnTenant()) })
+	if err != nil {
+		return nil, fmt.Errorf("show group %q: %w", name, err)
+	}
+	return text, nil
+}
+
+func (c *SQL) Lagging(ctx context.Context) (json.RawMessage, error) {
+	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListLaggingPartitions(ctx, 0, OwnTenant()) })
+	if err != nil {
+		return nil, fmt.Errorf("list lagging partitions: %w", err)
+	}
+	return text, nil
+}
+
+func (c *SQL) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) {
+	text, err := c.document(ctx, RetryUnsent, func() (json.RawMessage, error) {
+		return c.Queries.SeekConsumerGroup(ctx, db.SeekConsumerGroupParams{Queue: s.Queue, ConsumerGroup: s.Group, ToEnd: s.To == nil,
+			Since: s.text(), Partition: Optional(s.Partition), TenantID: OwnTenant()})
+	})
+	if err != nil {
+		return nil, fmt.Errorf("seek %q: %w", s.Group, err)
+	}
+	return text, nil
+}
+
+func (c *SQL) DeleteGroup(ctx context.Context, name, queue string, keep bool) (json.RawMessage, error) {
+	text, err := c.document(ctx, RetryUnsent, func() (json.RawMessage, error) {
+		return c.Queries.DeleteConsumerGroup(ctx, db.DeleteConsumerGroupParams{ConsumerGroup: name, Queue: Optional(queue), DeleteMetadata: !keep, TenantID: OwnTenant()})
+	})
+	if err != nil {
+		return nil, fmt.Errorf("delete group %q: %w", name, err)
+	}
+	return text, nil
+}

@@ -1,0 +1,99 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/google/uuid"
+
+	"regent.local/regent/db"
+)
+
+func (c *SQL) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, error) {
+	arg := db.ListMessagesParams{Queue: Optional(r.Queue), Partition: Optional(r.Partition), Status: Optional(r.Status),
+		Since: r.From, Until: r.To, MaxRows: int32(r.Limit), Skip: int32(r.Offset), TenantID: OwnTenant()}
+	var rows []db.MessageRow
+	err := c.Run(ctx, RetryIdempotent, func() (err error) {
+		rows, err = c.Queries.ListMessages(ctx, arg)
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("list messages: %w", err)
+	}
+	messages := make([]BrowsedMessage, len(rows))
+	for i := range rows {
+		messages[i] = sqlBrowsed(&rows[i])
+	}
+	return messages, nil
+}
+
+func sqlBrowsed(r *db.MessageRow) BrowsedMessage {
+	m := BrowsedMessage{Queue: r.Queue, Partition: r.Partition, PartitionID: r.PartitionID.String(), Status: r.Status, CreatedAt: r.CreatedAt.UTC().Format(milliLayout),
+		TraceID: r.TraceID, ProducerSub: r.ProducerSub}
+	if r.LeaseExpiresAt != nil {
+		at := r.LeaseExpiresAt.UTC().Format(milliLayout)
+		m.LeaseExpiresAt = &at
+	}
+	if m.Data = json.RawMessage("null"); r.Payload != nil && json.Valid([]byte(*r.Payload)) {
+		id := r.ID.String()
+		m.ID, m.TransactionID, m.Data = &id, &r.TransactionID, json.RawMessage(*r.Payload)
+	}
+	return m
+}
+
+func (c *SQL) Message(ctx context.Context, a MessageAddress) (BrowsedMessage, error) {
+	partition, err := uuid.Parse(a.PartitionID)
+	if err != nil {
+		return BrowsedMessage{}, a.errNoMessage()
+	}
+	var rows []db.MessageRow
+	err = c.Run(ctx, RetryIdempotent, func() (err error) {
+		rows, err = c.Queries.GetMessage(ctx, db.GetMessageParams{PartitionID: partition, TransactionID: a.TransactionID, TenantID: OwnTenant()})
+		return err
+	})
+	if err != nil {
+		return BrowsedMessage{}, fmt.Errorf("show message: %w", err)
+	}
+	if len(rows) == 0 {
+		return BrowsedMessage{}, a.errNoMessage()
+	}
+	m := sqlBrowsed(&rows[0])
+	m.ErrorMessage, m.RetryCount, m.ConsumerGroups = rows[0].Error, rows[0].RetryCount, rows[0].Groups
+	return m, nil
+}
+
+func (c *SQL) DeleteMessage(ctx context.Context, a MessageAddress) (int, error) {
+	partition, err := uuid.Parse(a.PartitionID)
+	if err != nil {
+		return 0, nil
+	}
+	var deleted int32
+	err = c.Run(ctx, RetryUnsent, func() (err error) {
+		deleted, err = c.Queries.DeleteMessage(ctx, db.DeleteMessageParams{PartitionID: partition, TransactionID: a.TransactionID, TenantID: OwnTenant()})
+		return err
+	})
+	if err != nil {
+		return 0, fmt.Errorf("delete the dead letters of a message: %w", err)
+	}
+	return int(deleted), nil
+}
+
+func (c *SQL) RetryMessage(ctx context.Context, a MessageAddress) (ReplayResult, error) {
+	partition, err := uuid.Parse(a.PartitionID)
+	if err != nil {
+		return ReplayResult{Result: "gone"}, nil
+	}
+	var rows []db.ReplayRow
+	err = c.Run(ctx, RetryUnsent, func() (err error) {
+		rows, err = c.Queries.RetryMessage(ctx, db.RetryMessageParams{PartitionID: partition, TransactionID: a.TransactionID, TenantID: OwnTenant()})
+		return err
+	})
+	switch {
+	case err != nil:
+		return ReplayResult{}, fmt.Errorf("retry message: %w", err)
+	case len(rows) == 0:
+		return ReplayResult{Result: "gone"}, nil
+	}
+	return sqlOutcome(rows[0]), nil
+}

@@ -1,0 +1,58 @@
+package daemon
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"log/slog"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api"
+	"regent.local/regent/db/dbtest"
+)
+
+func TestShortCauseLeavesOutTheLog(t *testing.T) {
+	t.Parallel()
+	killed := errors.New("signal: killed")
+	require.Equal(t, killed, shortCause(fmt.Errorf("postgres ended: %w; its log says:\n%s", killed, "much")))
+	require.Equal(t, killed, shortCause(killed))
+}
+
+func TestPoolerRefusalNamesTheSetting(t *testing.T) {
+	t.Parallel()
+	refused := &pgconn.PgError{Severity: "FATAL", Code: "08P01", Message: "unsupported startup parameter: lock_timeout"}
+	err := MigrationError(fmt.Errorf("connect: %w", refused))
+	require.ErrorIs(t, err, refused)
+	require.ErrorContains(t, err, "REGENT_EXEC_MODE=cache_describe")
+	require.NotContains(t, MigrationError(&pgconn.PgError{Code: "08P01", Message: "no such user"}).Error(), "REGENT")
+}
+
+// A pool of which no second one fits the database is warned of at the start; one
+// of the default size is not (F199).
+func TestLargePoolLogsWarning(t *testing.T) {
+	t.Parallel()
+	cfg := api.DefaultConfig()
+	cfg.DatabaseURL = dbtest.NewEmpty(t).DSN
+	for size, want := range map[int]string{0: "", 10_000: "DB_POOL_SIZE=10000"} {
+		cfg.PoolSize = size
+		pool, err := api.OpenPool(t.Context(), cfg)
+		require.NoError(t, err)
+		var text bytes.Buffer
+		warnIfPoolTooLarge(t.Context(), pool, slog.New(slog.NewTextHandler(&text, nil)))
+		pool.Close()
+		require.Contains(t, text.String(), want)
+		require.Equal(t, want == "", text.Len() == 0)
+	}
+}
+
+func TestShellWord(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{"/a/b.c": "/a/b.c", "/a b": "'/a b'", "it's": `'it'\''s'`, "$x": "'$x'", "": "''"} {
+		require.Equal(t, want, shellQuote(text))
+	}
+}
+
+func TestMain(m *testing.M) { dbtest.Main(m) }

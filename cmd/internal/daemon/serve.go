@@ -1,0 +1,203 @@
+// Package daemon runs the HTTP server and the background workers, on an existing
+// database (Serve) or on a private PostgreSQL (Dev).
+package daemon
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/api"
+	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/dberr"
+	"regent.local/regent/db/migrate"
+	"regent.local/regent/db/session"
+)
+
+func Serve(cmd *cobra.Command, cfg api.Config, apply bool) error {
+	ctx := cmd.Context()
+	log, err := newLogger(cmd.ErrOrStderr(), cfg.Ignored)
+	if err != nil {
+		return err
+	}
+	if !cmd.Flags().Changed("migrate") {
+		if apply, err = target.EnvBool("QUEEN_APPLY_SCHEMA", false); err != nil {
+			return err
+		}
+	}
+	if apply {
+		if err := migrate.Up(ctx, cfg.DatabaseURL, log); err != nil {
+			return MigrationError(err)
+		}
+	}
+	pool, err := api.OpenPool(ctx, cfg)
+	if err != nil {
+		return MigrationError(err)
+	}
+	defer pool.Close()
+	if err := migrate.Check(ctx, pool); err != nil {
+		return MigrationError(err)
+	}
+	warnIfPoolTooLarge(ctx, pool, log)
+	return ServeAPI(ctx, cfg, pool, log, func(address string) error {
+		return term.WriteAll(cmd.OutOrStdout(), []byte("Regent is ready.\n  API   "+address+"\n  docs  "+address+"/docs\n"))
+	})
+}
+
+// warnIfPoolTooLarge says so when no second server of this size fits the connections that
+// the database allows (F199). A pooler in between allows more.
+func warnIfPoolTooLarge(ctx context.Context, pool *pgxpool.Pool, log *slog.Logger) {
+	size := int(pool.Config().MaxConns)
+	limit, err := session.MaxConnections(ctx, pool.Config().ConnConfig)
+	if err != nil || 2*size <= limit {
+		return
+	}
+	log.WarnContext(ctx, "the pool is large for the database: with a second server, calls would fail for want of connections",
+		"DB_POOL_SIZE", size, "max_connections", limit, "servers_that_fit", limit/size)
+}
+
+// ServeAPI listens, calls ready with the API's address, and serves until ctx
+// ends. The loops of the workers run meanwhile.
+func ServeAPI(ctx context.Context, cfg api.Config, pool *pgxpool.Pool, log *slog.Logger, ready func(address string) error) error {
+	server, err := api.New(cfg, pool, log)
+	if err != nil {
+		return err
+	}
+	listener, err := listenOn(ctx, cfg)
+	if err != nil {
+		return err
+	}
+	stopLoops := startLoops(ctx, pool, server, cfg, log)
+	defer stopLoops()
+	address := apiAddress(listener.Addr())
+	if cfg.TLSCert != "" {
+		address = "https" + strings.TrimPrefix(address, "http")
+	}
+	if err := ready(address); err != nil {
+		return errors.Join(err, listener.Close())
+	}
+	if err := server.Run(ctx, listener); err != nil {
+		return term.WithCode(term.ExitServer, fmt.Errorf("serve: %w", err))
+	}
+	return nil
+}
+
+func listenOn(ctx context.Context, cfg api.Config) (net.Listener, error) {
+	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", cfg.Addr())
+	if err != nil {
+		return nil, term.WithCode(term.ExitUser, listenError(ctx, cfg.Addr(), err))
+	}
+	return listener, nil
+}
+
+// listenError says what to do about an address that cannot be had.
+func listenError(ctx context.Context, address string, err error) error {
+	if !errors.Is(err, syscall.EADDRINUSE) {
+		return fmt.Errorf("listen for the API on %s (--bind, --port): %w", address, err)
+	}
+	holder := ""
+	if IsRegent(ctx, address) {
+		holder = "; a Regent server answers there already"
+	}
+	return fmt.Errorf("%s is taken (address already in use): choose another port with --port or PORT, 0 takes a free one%s", address, holder)
+}
+
+// IsRegent reports whether the server at an address is one of this API.
+func IsRegent(ctx context.Context, address string) bool {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/health", nil)
+	if err != nil {
+		return false
+	}
+	resp, err := (&http.Client{Transport: &http.Transport{DisableKeepAlives: true}}).Do(req)
+	if err != nil {
+		return false
+	}
+	defer resp.Body.Close()
+	var health api.Health
+	return json.NewDecoder(io.LimitReader(resp.Body, 1<<16)).Decode(&health) == nil && health.Engine != ""
+}
+
+// apiAddress is what a client on this machine uses.
+func apiAddress(addr net.Addr) string {
+	host, port, err := net.SplitHostPort(addr.String())
+	if err != nil {
+		return "http://" + addr.String()
+	}
+	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
+		host = "127.0.0.1"
+	}
+	return "http://" + net.JoinHostPort(host, port)
+}
+
+// newLogger follows LOG_LEVEL and QUEEN_LOG_JSON, and begins with the values of the
+// environment that are ignored.
+func newLogger(out io.Writer, ignored []api.Ignored) (*slog.Logger, error) {
+	asJSON, err := target.EnvBool("QUEEN_LOG_JSON", false)
+	if err != nil {
+		return nil, err
+	}
+	name := os.Getenv("LOG_LEVEL")
+	level, known := logLevel(name)
+	if !known {
+		ignored = append(ignored, api.Ignored{Name: "LOG_LEVEL", Value: name, Used: "info"})
+	}
+	options := &slog.HandlerOptions{Level: level}
+	log := slog.New(slog.NewTextHandler(out, options))
+	if asJSON {
+		log = slog.New(slog.NewJSONHandler(out, options))
+	}
+	for _, v := range ignored {
+		log.Warn("a value in the environment makes no sense and is ignored", "variable", v.Name, "value", v.Value, "used", v.Used)
+	}
+	return log, nil
+}
+
+// logLevel takes info for a word that it does not know.
+func logLevel(name string) (level slog.Level, known bool) {
+	switch strings.ToLower(strings.TrimSpace(name)) {
+	case "trace", "debug":
+		return slog.LevelDebug, true
+	case "warn", "warning":
+		return slog.LevelWarn, true
+	case "error":
+		return slog.LevelError, true
+	case "", "info":
+		return slog.LevelInfo, true
+	}
+	return slog.LevelInfo, false
+}
+
+// MigrationError gives an error of package migrate its exit code: a wrong
+// connection string is the user's, the rest says so itself or is the server's.
+// What a pooler refuses it explains: the pooler's words name no way out.
+func MigrationError(err error) error {
+	var parse *pgconn.ParseConfigError
+	if errors.As(err, &parse) {
+		return term.WithCode(term.ExitUser, err)
+	}
+	code := dberr.ExitCode(err)
+	if term.IsDenied(err) {
+		code = term.ExitAuth
+	}
+	var pg *pgconn.PgError
+	if errors.As(err, &pg) && strings.HasPrefix(pg.Message, "unsupported startup parameter") {
+		err = fmt.Errorf("%w: through a pooler in transaction mode set REGENT_EXEC_MODE=cache_describe", err)
+	}
+	return term.WithCode(code, err)
+}

@@ -1,0 +1,194 @@
+package ingest
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/theory/jsonpath"
+
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/term"
+)
+
+const (
+	maxLine         = 16 << 20 // bytes
+	maxNameChars    = 255
+	maxIDBytes      = 64<<10 - 1
+	maxKeyBytes     = 1 << 10
+	manyBrackets    = 9000 // fewer cannot be nested too deep for the server
+	DefaultPartName = "Default"
+)
+
+// itemMaker turns lines into messages.
+type itemMaker struct {
+	queue, partition    string
+	partitionKey, idKey *jsonpath.Path
+	key                 *jsonpath.Path // nil: no message has one
+	idPrefix            string         // of the ids of lines when idKey is nil
+}
+
+// parsePath reads a JSONPath; a.b is short for $.a.b. Empty means none.
+func parsePath(flag, path string) (*jsonpath.Path, error) {
+	switch {
+	case path == "":
+		return nil, nil
+	case strings.HasPrefix(path, "["):
+		path = "$" + path
+	case !strings.HasPrefix(path, "$"):
+		path = "$." + path
+	}
+	p, err := jsonpath.Parse(path)
+	if err != nil {
+		return nil, fmt.Errorf("--%s: %w", flag, err)
+	}
+	return p, nil
+}
+
+// item returns the message of a line, or a *BadLine.
+func (m itemMaker) item(l Line) (client.PushItem, error) {
+	if !utf8.Valid(l.Data) {
+		return client.PushItem{}, &BadLine{No: l.No, Reason: "not UTF-8"}
+	}
+	it := client.PushItem{Queue: m.queue, Partition: m.partition, Payload: l.Data}
+	if m.partitionKey == nil && m.idKey == nil && m.key == nil {
+		if !json.Valid(l.Data) {
+			return client.PushItem{}, &BadLine{No: l.No, Reason: WhyInvalid(l.Data)}
+		}
+		it.TransactionID = m.lineID(l)
+	} else if err := m.keys(l, &it); err != nil {
+		return client.PushItem{}, err
+	}
+	if why := whyRefused(it); why != "" {
+		return client.PushItem{}, &BadLine{No: l.No, Reason: why}
+	}
+	return it, nil
+}
+
+// whyRefused finds what Go's reader of JSON lets pass and the server's does not.
+// The server would refuse the whole call, without the number of the line.
+func whyRefused(it client.PushItem) string {
+	valid := func(text []byte) bool { return jsontext.Value(text).IsValid(jsontext.AllowDuplicateNames(true)) }
+	if bytes.Contains(it.Payload, []byte(`\u`)) && !valid(it.Payload) {
+		return `not JSON: half of a surrogate pair, as in "\ud83d"`
+	}
+	if bytes.Count(it.Payload, []byte("["))+bytes.Count(it.Payload, []byte("{")) > manyBrackets && !valid(client.PushBody([]client.PushItem{it})) {
+		return "nested too deep"
+	}
+	return ""
+}
+
+// lineID makes the transactionId of a line. The ids of a partition ascend, which
+// the server need not look up: an id above all others is no repeat.
+func (m itemMaker) lineID(l Line) string { return fmt.Sprintf("%s:%012d", m.idPrefix, l.No) }
+
+// keys fills in what comes from the payload.
+func (m itemMaker) keys(l Line, it *client.PushItem) (err error) {
+	doc, err := decodeLine(l.Data)
+	if err != nil {
+		return &BadLine{No: l.No, Reason: WhyInvalid(l.Data)}
+	}
+	it.TransactionID = m.lineID(l)
+	if m.partitionKey != nil {
+		it.Partition, err = scalarAt(m.partitionKey, doc)
+		if err == nil {
+			err = checkPartition(it.Partition)
+		}
+	}
+	if err == nil && m.idKey != nil {
+		it.TransactionID, err = scalarAt(m.idKey, doc)
+		if err == nil {
+			err = checkID(it.TransactionID)
+		}
+	}
+	if err == nil && m.key != nil {
+		it.Key, err = scalarAt(m.key, doc)
+		if err == nil {
+			err = checkKey(it.Key)
+		}
+	}
+	if err != nil {
+		return &BadLine{No: l.No, Reason: err.Error()}
+	}
+	return nil
+}
+
+// checkPartition refuses what the server would refuse for the whole call.
+func checkPartition(name string) error {
+	switch {
+	case utf8.RuneCountInString(name) > maxNameChars:
+		return fmt.Errorf("partition name is longer than %d characters", maxNameChars)
+	case strings.ContainsFunc(name, term.IsControl):
+		return fmt.Errorf("partition name %q holds a control character", name)
+	}
+	return nil
+}
+
+// checkID refuses what the server would refuse for the whole call.
+func checkID(id string) error {
+	switch {
+	case id == "", len(id) > maxIDBytes:
+		return fmt.Errorf("the transactionId is empty or longer than %d bytes", maxIDBytes)
+	case strings.ContainsFunc(id, term.IsControl):
+		return errors.New("the transactionId holds a control character")
+	}
+	return nil
+}
+
+// checkKey refuses what the server would refuse for the whole call, and the empty
+// key, which would be none.
+func checkKey(key string) error {
+	switch {
+	case key == "", len(key) > maxKeyBytes:
+		return fmt.Errorf("the key is empty or longer than %d bytes", maxKeyBytes)
+	case strings.ContainsFunc(key, term.IsControl):
+		return errors.New("the key holds a control character")
+	}
+	return nil
+}
+
+func decodeLine(data []byte) (doc any, err error) {
+	dec := json.NewDecoder(bytes.NewReader(data))
+	dec.UseNumber()
+	if err := dec.Decode(&doc); err != nil {
+		return nil, err
+	}
+	if _, err := dec.Token(); !errors.Is(err, io.EOF) {
+		return nil, errors.New("text after the value")
+	}
+	return doc, nil
+}
+
+func WhyInvalid(data []byte) string {
+	var v json.RawMessage
+	if err := json.Unmarshal(data, &v); err != nil {
+		return "not JSON: " + err.Error()
+	}
+	return "not JSON"
+}
+
+// scalarAt returns the one string, number or boolean at a path as text.
+func scalarAt(path *jsonpath.Path, doc any) (string, error) {
+	found := path.Select(doc)
+	switch len(found) {
+	case 0:
+		return "", fmt.Errorf("nothing at %s", path)
+	case 1:
+	default:
+		return "", fmt.Errorf("%d values at %s, want one", len(found), path)
+	}
+	switch v := found[0].(type) {
+	case string:
+		return v, nil
+	case json.Number:
+		return v.String(), nil
+	case bool:
+		return fmt.Sprint(v), nil
+	}
+	return "", fmt.Errorf("the value at %s is not a string, a number or a boolean", path)
+}

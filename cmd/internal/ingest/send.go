@@ -1,0 +1,239 @@
+package ingest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/maphash"
+	"io"
+	"sync/atomic"
+	"time"
+
+	"github.com/sethvargo/go-retry"
+	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
+
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/term"
+)
+
+const (
+	DefaultBatchBytes = 1 << 20
+	// maxBatchBytes keeps a partition's share of a batch inside one call of
+	// the database, so that it is stored in order or not at all.
+	maxBatchBytes = 3 << 20
+	// linger is how long a batch waits for more lines.
+	linger = 20 * time.Millisecond
+	// memoryBytes bounds what is read but not acknowledged.
+	memoryBytes = 64 << 20
+	// failedTries bounds the calls for items that the server answers as failed.
+	failedTries = 8
+)
+
+// counts are the verdicts so far.
+type counts struct {
+	lines, queued, duplicates, buffered, failed, skipped atomic.Int64
+	// bytes is how far in the input the acknowledged lines reach in sum.
+	bytes atomic.Int64
+}
+
+// pusher moves lines from the reader to the client. A partition belongs to one
+// worker, which sends one batch at a time: that keeps its order.
+type pusher struct {
+	client      client.Client
+	maker       itemMaker
+	batch       int   // lines a call
+	batchBytes  int64 // payload bytes a call
+	concurrency int
+	skipBad     bool
+	onBad       func(error)
+	track       *tracker
+	counts      counts
+	memory      *semaphore.Weighted
+}
+
+// job is a message on its way, and the line it came from.
+type job struct {
+	item   client.PushItem
+	no     int64
+	bytes  int64 // of the input, newline included
+	weight int64 // of the memory budget
+}
+
+// run pushes everything that lines has. After a bad line it sends all lines
+// before that one and returns the *BadLine.
+func (p *pusher) run(ctx context.Context, lines *lineReader) error {
+	p.memory = semaphore.NewWeighted(memoryBytes)
+	group, ctx := errgroup.WithContext(ctx)
+	queues := make([]chan job, p.concurrency)
+	for i := range queues {
+		queues[i] = make(chan job, 2*p.batch)
+		group.Go(func() error { return p.work(ctx, queues[i]) })
+	}
+	var readErr error
+	group.Go(func() error {
+		readErr = p.read(ctx, lines, queues)
+		for _, q := range queues {
+			close(q)
+		}
+		return nil
+	})
+	if err := group.Wait(); err != nil {
+		return err
+	}
+	return readErr
+}
+
+// read spreads the lines over the workers.
+func (p *pusher) read(ctx context.Context, lines *lineReader, queues []chan job) error {
+	seed := maphash.MakeSeed()
+	before := lines.last.end
+	for {
+		l, err := lines.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		length := l.end - before
+		before = l.end
+		j, err := p.prepare(l, length, err)
+		if err != nil {
+			return err
+		}
+		if j == nil {
+			continue
+		}
+		if err := p.memory.Acquire(ctx, j.weight); err != nil {
+			return err
+		}
+		worker := maphash.String(seed, j.item.Partition) % uint64(len(queues))
+		select {
+		case queues[worker] <- *j:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// prepare returns nil for a line that is not to be sent: blank, or bad and
+// skipped. err is what reading the line said.
+func (p *pusher) prepare(l Line, length int64, err error) (*job, error) {
+	var bad *BadLine
+	if err != nil && !errors.As(err, &bad) {
+		return nil, fmt.Errorf("read input: %w", err)
+	}
+	j := &job{no: l.No, bytes: length, weight: min(int64(len(l.Data))+512, memoryBytes)}
+	if err == nil && len(l.Data) > 0 {
+		j.item, err = p.maker.item(l)
+	}
+	if err != nil && !p.skipBad {
+		return nil, err
+	}
+	p.track.begin(l)
+	if err == nil && len(l.Data) > 0 {
+		return j, nil
+	}
+	if err != nil {
+		p.counts.skipped.Add(1)
+		p.onBad(err)
+	}
+	p.settle(*j)
+	return nil, nil
+}
+
+// settle takes a line off the list of open ones.
+func (p *pusher) settle(j job) {
+	p.track.finish(j.no)
+	p.counts.lines.Add(1)
+	p.counts.bytes.Add(j.bytes)
+}
+
+// work sends what arrives, batch by batch, until in is closed.
+func (p *pusher) work(ctx context.Context, in <-chan job) error {
+	for {
+		batch, open := p.collect(ctx, in)
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := p.send(ctx, batch); err != nil {
+			return err
+		}
+		if !open {
+			return nil
+		}
+	}
+}
+
+// collect waits for a first job and takes what follows soon.
+func (p *pusher) collect(ctx context.Context, in <-chan job) (batch []job, open bool) {
+	var size int64
+	var late <-chan time.Time
+	for len(batch) < p.batch && size < p.batchBytes {
+		select {
+		case j, more := <-in:
+			if !more {
+				return batch, false
+			}
+			batch = append(batch, j)
+			size += int64(len(j.item.Payload))
+			if late == nil {
+				late = time.After(linger)
+			}
+		case <-late:
+			return batch, true
+		case <-ctx.Done():
+			return batch, true
+		}
+	}
+	return batch, true
+}
+
+// send pushes a batch and retries the items that the server reports as failed.
+func (p *pusher) send(ctx context.Context, batch []job) error {
+	if len(batch) == 0 {
+		return nil
+	}
+	var failed error
+	err := retry.Do(ctx, retry.WithMaxRetries(failedTries-1, client.Backoff()), func(ctx context.Context) error {
+		rest, why, err := p.sendOnce(ctx, batch)
+		if err != nil {
+			return fmt.Errorf("lines from %d on: %w", batch[0].no, err)
+		}
+		if batch = rest; len(batch) == 0 {
+			return nil
+		}
+		failed = term.WithCode(term.ExitServer, fmt.Errorf("line %d: the server could not store it: %s", batch[0].no, why))
+		return retry.RetryableError(failed)
+	})
+	if err != nil && errors.Is(err, failed) {
+		p.counts.failed.Add(int64(len(batch)))
+	}
+	return err
+}
+
+// sendOnce returns the jobs that the server did not store, and its reason.
+func (p *pusher) sendOnce(ctx context.Context, batch []job) (rest []job, why string, err error) {
+	items := make([]client.PushItem, len(batch))
+	for i, j := range batch {
+		items[i] = j.item
+	}
+	results, err := p.client.Push(ctx, items)
+	if err != nil {
+		return nil, "", err
+	}
+	for i, v := range results {
+		switch v.Status {
+		case "queued":
+			p.counts.queued.Add(1)
+		case "duplicate":
+			p.counts.duplicates.Add(1)
+		case "buffered":
+			p.counts.buffered.Add(1)
+		default:
+			rest, why = append(rest, batch[i]), v.Error
+			continue
+		}
+		p.memory.Release(batch[i].weight)
+		p.settle(batch[i])
+	}
+	return rest, why, nil
+}

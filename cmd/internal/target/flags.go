@@ -1,0 +1,77 @@
+// Package target resolves the server or database that a command connects to, from
+// flags, environment variables and saved contexts. Its errors never contain secrets.
+package target
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/cmd/internal/term"
+)
+
+const DefaultURL = "http://127.0.0.1:6632"
+
+// Flags say where Regent is.
+type Flags struct {
+	URL, DSN, Token string
+	RetryFor        term.DurationFlag
+}
+
+// AddFlags declares the flags; retryFor is the default of --retry-for.
+func (t *Flags) AddFlags(cmd *cobra.Command, retryFor time.Duration) {
+	t.RetryFor = term.DurationFlag(retryFor)
+	f := cmd.Flags()
+	f.StringVar(&t.URL, "url", "", "address of the HTTP API (default: REGENT_URL, else the context, else "+DefaultURL+")")
+	f.StringVar(&t.DSN, "dsn", "", "PostgreSQL connection string: call the SQL functions instead of the HTTP API")
+	f.StringVar(&t.Token, "token", "", "bearer token for the HTTP API (default: REGENT_TOKEN, else the context's)")
+	f.Var(&t.RetryFor, "retry-for", "how long a call that is safe to repeat is repeated while the server is away")
+	ContextFlag(cmd)
+	cmd.MarkFlagsMutuallyExclusive("url", "dsn", "context")
+}
+
+// Resolve decides where to go: the flags, else --context, else the environment,
+// else the current context, else the default. A token that belongs to a context
+// goes to no other address than the context's.
+func (t *Flags) Resolve(cmd *cobra.Command) (to Connection, err error) {
+	token := os.Getenv("REGENT_TOKEN")
+	if t.DSN != "" {
+		SetSource(cmd, "--dsn")
+		err = CheckDSN("--dsn", t.DSN)
+	} else if t.URL != "" {
+		SetSource(cmd, "--url")
+	}
+	if t.URL != "" || t.DSN != "" {
+		return Connection{URL: t.URL, DSN: t.DSN, Token: cmp.Or(t.Token, token)}, err
+	}
+	to, name, err := namedContext(cmd)
+	switch {
+	case err != nil:
+		return to, err
+	case name != "":
+		to.Token = cmp.Or(t.Token, to.Token, token)
+	case os.Getenv("REGENT_URL") != "":
+		SetSource(cmd, "REGENT_URL")
+		return Connection{URL: os.Getenv("REGENT_URL"), Token: cmp.Or(t.Token, token)}, nil
+	default:
+		if to, name, err = currentContext(cmd); err != nil {
+			return to, err
+		}
+		to.Token = cmp.Or(t.Token, token, to.Token)
+	}
+	switch {
+	case to.URL != "":
+		to.DSN = ""
+	case to.DSN != "":
+		return to, CheckDSN(databaseOfContext(name), to.DSN)
+	case name != "":
+		return to, fmt.Errorf("context %q has neither an address nor a database (see \"regent context set --help\")", name)
+	default:
+		SetSource(cmd, "the default")
+		to.URL = DefaultURL
+	}
+	return to, nil
+}

@@ -1,0 +1,195 @@
+// Package term provides output formats, flag value types and exit codes for the commands.
+package term
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+	"go.yaml.in/yaml/v3"
+	xterm "golang.org/x/term"
+)
+
+// Format is the value of -o. The zero value means a table on a terminal
+// and JSON in a pipe.
+type Format string
+
+func (f *Format) Set(s string) error {
+	switch s {
+	case "table", "json", "ndjson", "yaml":
+		*f = Format(s)
+		return nil
+	}
+	return fmt.Errorf("want table, json, ndjson or yaml")
+}
+
+func (f *Format) String() string { return string(*f) }
+func (f *Format) Type() string   { return "format" }
+
+func (f *Format) AddFlag(cmd *cobra.Command) {
+	cmd.Flags().VarP(f, "output", "o", "table, json, ndjson or yaml (default: table on a terminal, json in a pipe)")
+}
+
+// AddLineFlag is addFlag for a command that writes line by line in a pipe.
+func (f *Format) AddLineFlag(cmd *cobra.Command) {
+	cmd.Flags().VarP(f, "output", "o", "table, json, ndjson or yaml (default: table on a terminal, ndjson in a pipe)")
+}
+
+// Resolve returns the format to use for out; piped replaces json in a pipe.
+func (f Format) Resolve(out io.Writer, piped Format) Format {
+	switch {
+	case f != "":
+		return f
+	case IsTerminal(out):
+		return "table"
+	}
+	return piped
+}
+
+// Print writes doc, whose JSON form is what scripts read, or asTable's result.
+func (f Format) Print(cmd *cobra.Command, doc any, asTable func() Table) error {
+	return f.PrintList(cmd, doc, []any{doc}, asTable)
+}
+
+// PrintList is print for a document of which ndjson writes only the items.
+func (f Format) PrintList(cmd *cobra.Command, doc any, items []any, asTable func() Table) error {
+	out := cmd.OutOrStdout()
+	switch f.Resolve(out, "json") {
+	case "table":
+		return asTable().Write(out)
+	case "ndjson":
+		for _, item := range items {
+			if err := writeLine(out, item); err != nil {
+				return err
+			}
+		}
+		return nil
+	case "yaml":
+		return WriteYAML(out, doc)
+	}
+	return WriteJSON(out, doc, "  ")
+}
+
+// writeLine writes one item of ndjson; messages know how, without touching their payload.
+func writeLine(out io.Writer, item any) error {
+	own, ok := item.(interface{ Line() ([]byte, error) })
+	if !ok {
+		return WriteJSON(out, item, "")
+	}
+	text, err := own.Line()
+	if err != nil {
+		return err
+	}
+	return WriteAll(out, text)
+}
+
+// WriteJSON writes one document and a newline. Payloads keep their text but for
+// white space.
+func WriteJSON(out io.Writer, doc any, indent string) error {
+	var buf bytes.Buffer
+	enc := json.NewEncoder(&buf)
+	enc.SetEscapeHTML(false)
+	enc.SetIndent("", indent)
+	if err := enc.Encode(doc); err != nil {
+		return fmt.Errorf("encode output: %w", err)
+	}
+	return WriteAll(out, buf.Bytes())
+}
+
+// WriteYAML goes through JSON, which keeps the order of keys and the names.
+func WriteYAML(out io.Writer, doc any) error {
+	var buf bytes.Buffer
+	if err := WriteJSON(&buf, doc, ""); err != nil {
+		return err
+	}
+	var node yaml.Node
+	if err := yaml.Unmarshal(buf.Bytes(), &node); err != nil {
+		return fmt.Errorf("encode output: %w", err)
+	}
+	blockStyle(&node)
+	text, err := yaml.Marshal(&node)
+	if err != nil {
+		return fmt.Errorf("encode output: %w", err)
+	}
+	return WriteAll(out, text)
+}
+
+func blockStyle(n *yaml.Node) {
+	n.Style = 0
+	for _, child := range n.Content {
+		blockStyle(child)
+	}
+}
+
+func WriteAll(out io.Writer, text []byte) error {
+	if _, err := out.Write(text); err != nil {
+		return fmt.Errorf("write output: %w", err)
+	}
+	return nil
+}
+
+// Table is what a person reads: a header, unless empty, and rows.
+type Table struct {
+	Header []string
+	Rows   [][]string
+}
+
+// Lines is a table without columns.
+func Lines(lines ...string) Table {
+	var t Table
+	for _, l := range lines {
+		t.Rows = append(t.Rows, []string{l})
+	}
+	return t
+}
+
+func (t Table) Write(out io.Writer) error {
+	w := tabwriter.NewWriter(out, 0, 8, 2, ' ', 0)
+	if len(t.Header) > 0 {
+		fmt.Fprintln(w, strings.Join(t.Header, "\t"))
+	}
+	for _, row := range t.Rows {
+		fmt.Fprintln(w, strings.Join(row, "\t"))
+	}
+	if err := w.Flush(); err != nil {
+		return fmt.Errorf("write output: %w", err)
+	}
+	return nil
+}
+
+func IsTerminal(stream any) bool {
+	f, ok := stream.(*os.File)
+	return ok && xterm.IsTerminal(int(f.Fd()))
+}
+
+// OneLine makes text fit for a table cell of at most width characters.
+func OneLine(text string, width int) string {
+	printable := strings.Map(func(r rune) rune {
+		if r < ' ' || r == 0x7f {
+			return ' '
+		}
+		return r
+	}, text)
+	runes := []rune(printable)
+	if len(runes) <= width {
+		return printable
+	}
+	return string(runes[:width-1]) + "…"
+}
+
+// Confirm asks on a terminal; without one the answer is no.
+func Confirm(cmd *cobra.Command, question string) bool {
+	if !IsTerminal(cmd.InOrStdin()) || !IsTerminal(cmd.ErrOrStderr()) {
+		return false
+	}
+	fmt.Fprintf(cmd.ErrOrStderr(), "%s [y/N] ", question)
+	var response string
+	_, _ = fmt.Fscanln(cmd.InOrStdin(), &response)
+	response = strings.ToLower(strings.TrimSpace(response))
+	return response == "y" || response == "yes"
+}

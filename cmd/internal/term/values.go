@@ -1,0 +1,163 @@
+package term
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/cobra"
+)
+
+// ParseDuration reads Go's duration syntax and whole days (7d). A number
+// without a unit is refused, since nobody can tell seconds from milliseconds.
+func ParseDuration(s string) (time.Duration, error) {
+	s = strings.TrimSpace(s)
+	if days, ok := strings.CutSuffix(s, "d"); ok {
+		n, err := strconv.ParseInt(days, 10, 64)
+		if err != nil || n > math.MaxInt64/int64(24*time.Hour) || n < 0 {
+			return 0, fmt.Errorf("%q is not a duration like 30s, 15m or 7d", s)
+		}
+		return time.Duration(n) * 24 * time.Hour, nil
+	}
+	d, err := time.ParseDuration(s)
+	if err != nil {
+		return 0, fmt.Errorf("%q is not a duration like 30s, 15m or 7d", s)
+	}
+	if d < 0 {
+		return 0, fmt.Errorf("duration %q is negative", s)
+	}
+	return d, nil
+}
+
+// DurationFlag is a flag that takes what ParseDuration takes.
+type DurationFlag time.Duration
+
+func (f *DurationFlag) Set(s string) error {
+	d, err := ParseDuration(s)
+	*f = DurationFlag(d)
+	return err
+}
+
+// String writes without zero parts: 1m, not 1m0s. Help texts show no default
+// for a flag that reads "0".
+func (f *DurationFlag) String() string {
+	if *f == 0 {
+		return "0"
+	}
+	s := time.Duration(*f).String()
+	s = strings.Replace(s, "m0s", "m", 1)
+	return strings.Replace(s, "h0m", "h", 1)
+}
+
+func (f *DurationFlag) Type() string { return "duration" }
+
+// sizeUnits are in bytes; longer names come first, since they end in shorter ones.
+var sizeUnits = []struct {
+	name  string
+	bytes int64
+}{
+	{"kib", 1 << 10}, {"mib", 1 << 20}, {"gib", 1 << 30}, {"tib", 1 << 40},
+	{"kb", 1e3}, {"mb", 1e6}, {"gb", 1e9}, {"tb", 1e12}, {"b", 1},
+}
+
+// ParseSize reads bytes: 64KiB, 1.5MB, 100.
+func ParseSize(s string) (int64, error) {
+	number, unit := strings.ToLower(strings.TrimSpace(s)), int64(1)
+	for _, u := range sizeUnits {
+		if rest, ok := strings.CutSuffix(number, u.name); ok {
+			number, unit = strings.TrimSpace(rest), u.bytes
+			break
+		}
+	}
+	n, err := strconv.ParseFloat(number, 64)
+	if err != nil || n < 0 || n*float64(unit) >= math.MaxInt64 || math.IsNaN(n) {
+		return 0, fmt.Errorf("%q is not a size like 64KiB or 10MB", s)
+	}
+	bytes := n * float64(unit)
+	if bytes != math.Trunc(bytes) {
+		return 0, fmt.Errorf("%q is not a whole number of bytes", s)
+	}
+	return int64(bytes), nil
+}
+
+// SizeFlag is a flag that takes what ParseSize takes.
+type SizeFlag int64
+
+func (f *SizeFlag) Set(s string) error {
+	n, err := ParseSize(s)
+	*f = SizeFlag(n)
+	return err
+}
+
+func (f *SizeFlag) String() string { return FormatSize(int64(*f)) }
+func (f *SizeFlag) Type() string   { return "size" }
+
+// FormatSize writes bytes with a binary unit: 512B, 64KiB, 1.5GiB.
+func FormatSize(n int64) string {
+	unit, value := "B", float64(n)
+	for _, next := range []string{"KiB", "MiB", "GiB", "TiB"} {
+		if value < 1024 {
+			break
+		}
+		unit, value = next, value/1024
+	}
+	return strings.TrimSuffix(strconv.FormatFloat(value, 'f', 1, 64), ".0") + unit
+}
+
+var errTime = errors.New(`want RFC 3339, "now" or "15m ago"`)
+
+// ParseTime reads RFC 3339, "now", or a duration followed by "ago".
+func ParseTime(s string, now time.Time) (time.Time, error) {
+	s = strings.TrimSpace(s)
+	if s == "now" {
+		return now, nil
+	}
+	if past, ok := strings.CutSuffix(s, " ago"); ok {
+		d, err := ParseDuration(past)
+		if err != nil {
+			return time.Time{}, fmt.Errorf("time %q: %w", s, errTime)
+		}
+		return now.Add(-d), nil
+	}
+	t, err := time.Parse(time.RFC3339Nano, s)
+	if err != nil {
+		return time.Time{}, fmt.Errorf("time %q: %w", s, errTime)
+	}
+	return t, nil
+}
+
+// Count is a number with its noun.
+func Count(n int64, noun string) string {
+	switch {
+	case n == 1:
+	case strings.HasSuffix(noun, "ch"):
+		noun += "es"
+	default:
+		noun += "s"
+	}
+	return humanize.Comma(n) + " " + noun
+}
+
+func IsControl(r rune) bool { return r < ' ' || r == 0x7f }
+
+// NearWords are those of the known words that somebody may have meant who typed word:
+// at most distance letters away and half of it at least unchanged, or with the same beginning.
+func NearWords(word string, distance int, known []string) []string {
+	if slices.Contains(known, word) {
+		return []string{word}
+	}
+	all := &cobra.Command{SuggestionsMinimumDistance: min(distance, max(len(word)/2, 1))}
+	for _, name := range known {
+		cmd := &cobra.Command{Use: name, Run: func(*cobra.Command, []string) {}}
+		if strings.HasPrefix(word, name) {
+			cmd.SuggestFor = []string{word}
+		}
+		all.AddCommand(cmd)
+	}
+	return slices.Compact(all.SuggestionsFor(word))
+}
