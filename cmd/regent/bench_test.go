@@ -87,7 +87,7 @@ func TestBenchRefusals(t *testing.T) {
 }
 
 // TestBenchServerMemory measures a server in a process of its own, which has to
-// hold the parked pops and end with the cell.
+// hold the waiting pops and end with the cell.
 func TestBenchServerMemory(t *testing.T) {
 	dbtest.Long(t)
 	dsn := clitest.Shared(t).DSN(t)

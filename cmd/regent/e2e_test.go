@@ -117,7 +117,7 @@ func TestEverydayCommands(t *testing.T) {
 	}
 }
 
-// A message is one line whatever its payload, which keeps its bytes but for line breaks.
+// Each message is one line, and only line breaks in its payload change.
 func TestMessagesAreLines(t *testing.T) {
 	t.Parallel()
 	s := clitest.Shared(t)
@@ -159,8 +159,8 @@ func TestEncryptedQueuesOnTheCommandLine(t *testing.T) {
 	require.NotContains(t, got.Err, "4111")
 
 	envelope := `{"encrypted":"YQ==","iv":"YQ==","authTag":"YQ==","kid":"k"}`
-	require.Equal(t, 0, clitest.Call(t, envelope+"\n", clitest.With(sql, "push", "vault")...).Code, "what a server has sealed may be moved")
-	// What died before the queue was encrypted stays dead without a key, and ends no redrive of others.
+	require.Equal(t, 0, clitest.Call(t, envelope+"\n", clitest.With(sql, "push", "vault")...).Code, "what a server has encrypted may be moved")
+	// Plaintext dead letters of an encrypted queue fail without a key, but do not stop the redrive.
 	clitest.DeadLetterAll(t, sql, "vaulted", "p", 2)
 	require.Equal(t, 0, clitest.Call(t, "", "queue", "configure", "vaulted", "--encryption-enabled", "--url", s.URL).Code)
 	for why, backend := range map[string][]string{"no usable encryption key": {"--url", s.URL}, "through a server that has a key": sql} {
@@ -261,7 +261,7 @@ func requireOnce(t *testing.T, numbers map[string][]int, lines, partitions int) 
 	require.Equal(t, lines, total)
 }
 
-func TestPushGoesOnAfterAKill(t *testing.T) {
+func TestPushResumesAfterKill(t *testing.T) {
 	t.Parallel()
 	s := clitest.Shared(t)
 	const lines, partitions = 12000, 7
@@ -275,7 +275,7 @@ func TestPushGoesOnAfterAKill(t *testing.T) {
 			for from := int64(0); kills < 2; kills++ {
 				from = killInTheMiddle(t, args, file, from)
 			}
-			got := clitest.Call(t, "", whole...) // the rest in larger calls: nobody kills this one
+			got := clitest.Call(t, "", whole...) // finish with larger batches
 			require.Equal(t, 0, got.Code, got.Err)
 			require.Contains(t, got.Err, "resuming")
 			rep := report(t, got)
@@ -290,7 +290,7 @@ func TestPushGoesOnAfterAKill(t *testing.T) {
 	}
 }
 
-// killInTheMiddle kills a push once it has got behind line from, and returns
+// killInTheMiddle kills a push once it has got after line from, and returns
 // the line of its progress.
 func killInTheMiddle(t *testing.T, args []string, file string, from int64) int64 {
 	t.Helper()
@@ -312,7 +312,7 @@ func killInTheMiddle(t *testing.T, args []string, file string, from int64) int64
 	return at
 }
 
-func TestPushResumesOnlyItsOwn(t *testing.T) {
+func TestPushValidatesProgressFile(t *testing.T) {
 	t.Parallel()
 	s := clitest.Shared(t)
 	dsn := s.DSN(t)
@@ -332,7 +332,7 @@ func TestPushResumesOnlyItsOwn(t *testing.T) {
 	require.NoError(t, os.WriteFile(file, append(whole, "1\n"...), 0o600))
 	changed := clitest.Call(t, "", args...)
 	require.Equal(t, term.ExitUser, changed.Code)
-	require.Contains(t, changed.Err, "is of another content of the input, which has changed since; --restart pushes the input from its first line and stores lines again that were sent already, those before the change, too")
+	require.Contains(t, changed.Err, "does not match the input, which has changed; --restart pushes the input from its first line and, without --id-key, stores all lines that were sent already a second time")
 	require.NoError(t, os.WriteFile(file, whole, 0o600))
 	require.NoError(t, os.Chtimes(file, time.Unix(1e9, 0), time.Unix(1e9, 0)))
 	touched := clitest.Call(t, "", append(args, "--restart")...)
@@ -340,7 +340,7 @@ func TestPushResumesOnlyItsOwn(t *testing.T) {
 
 	other := clitest.Call(t, "", "push", "elsewhere", file, "--dsn", dsn)
 	require.Equal(t, term.ExitUser, other.Code)
-	require.Contains(t, other.Err, `is of a push to queue "`+queue+`"`)
+	require.Contains(t, other.Err, `belongs to a push to queue "`+queue+`"`)
 
 	p.Time = time.Now().Add(-2 * time.Hour)
 	require.NoError(t, p.Save(file+ingest.ProgressSuffix))
@@ -356,7 +356,7 @@ func TestPushResumesOnlyItsOwn(t *testing.T) {
 	require.Equal(t, 0, clitest.Call(t, "", "queue", "delete", queue, "--yes", "--dsn", dsn).Code)
 	gone := clitest.Call(t, "", args...)
 	require.Equal(t, term.ExitUser, gone.Code)
-	require.Contains(t, gone.Err, "that is gone")
+	require.Contains(t, gone.Err, "that no longer exists")
 	restarted := clitest.Call(t, "", append(args, "--restart", "--skip-bad")...)
 	require.EqualValues(t, 23, report(t, restarted).Queued, restarted.Err)
 }
@@ -390,7 +390,7 @@ func TestDevLosesNothing(t *testing.T) {
 	require.NoFileExists(t, filepath.Join(dir, "pg", "postmaster.pid"), "PostgreSQL is stopped, too")
 }
 
-// killPostgres kills the postmaster that the folder's own pid file names.
+// killPostgres kills the postmaster that the directory's own pid file names.
 func killPostgres(t *testing.T, dir string) {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(dir, "pg", "postmaster.pid"))
@@ -401,7 +401,7 @@ func killPostgres(t *testing.T, dir string) {
 	require.NoError(t, syscall.Kill(pid, syscall.SIGKILL))
 }
 
-// status is 0 when there is no answer.
+// status is 0 when there is no response.
 func status(url string) int {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
@@ -439,7 +439,7 @@ func TestDevThatCannotListenStartsNothing(t *testing.T) {
 	require.NoDirExists(t, dir)
 }
 
-func TestDevMayBeEndedWhileItStarts(t *testing.T) {
+func TestDevInterruptedDuringStartup(t *testing.T) {
 	t.Parallel()
 	dir, err := clitest.NewDir()
 	require.NoError(t, err)

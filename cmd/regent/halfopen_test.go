@@ -13,10 +13,9 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// F046: the listening connection of a server goes silent without an end, as one
-// whose packets are dropped. What another server stores still gets to a parked
-// pop in time, because the watcher does not rely on it, and pushes go on.
-func TestSilentListenerIsMadeUpFor(t *testing.T) {
+// When the LISTEN connection silently drops packets, polling still delivers another server's push
+// to a waiting pop, and the listener reconnects. Only long tests check the latency.
+func TestStalledListenerFallsBackToPolling(t *testing.T) {
 	t.Parallel()
 	s := newSpooling(t)
 	proxied, err := url.Parse(s.dsn)
@@ -44,8 +43,7 @@ func TestSilentListenerIsMadeUpFor(t *testing.T) {
 	require.Eventually(t, func() bool { return s.is(both) }, time.Minute, 50*time.Millisecond, "it listens again: %s", stalled.ErrOut)
 }
 
-// deliveryLatency is how long a message that one server stored took to a pop parked at
-// another.
+// deliveryLatency measures the time from a push on one server to a waiting pop on another.
 func (s *spooling) deliveryLatency(stalled, other *clitest.Server) time.Duration {
 	t := s.t
 	t.Helper()

@@ -12,8 +12,8 @@ import (
 	"regent.local/regent/cmd/internal/clitest"
 )
 
-// accountLedger writes down, in the transaction of the push, what was stored, and
-// what became a dead letter: apart from the tables of the engine, and never deleted.
+// accountLedger records stored and dead-lettered messages transactionally, in tables that
+// retention never touches.
 const accountLedger = `
 CREATE SCHEMA soak;
 CREATE TABLE soak.segments (queue text, partition_id uuid, base bigint, last bigint, created_at timestamptz, bytes bigint, ids text[], keys text[], dead boolean[],
@@ -50,8 +50,8 @@ CREATE VIEW soak.frames AS
 SELECT f.queue, f.partition_id, f.base + x.n - 1 AS "offset", f.created_at, x.key, x.dead
 FROM soak.segments f CROSS JOIN LATERAL unnest(f.ids, f.keys, f.dead) WITH ORDINALITY x (id, key, dead, n)`
 
-// accountChecks answer a row of text for each breach. $1 is the window of the
-// rules in seconds, $2 when the group that goes idle was last there.
+// accountChecks return one row per violation. $1 is the retention window in seconds, $2 the idle
+// group's last activity.
 var accountChecks = []struct{ name, query string }{
 	{"a segment is deleted once, whole, by one rule", `
 		SELECT concat_ws(' ', queue, partition_id, base, string_agg(rule, ',')) FROM soak.fate WHERE rule IS NOT NULL
@@ -134,7 +134,7 @@ var accountChecks = []struct{ name, query string }{
 		GROUP BY s.queue, s.partition_id, i.id HAVING count(*) > 1`},
 }
 
-// audit holds the tables and the history against the ledger, in one snapshot.
+// audit compares the tables and the history with the ledger, in one snapshot.
 func (s *accountSoak) audit() {
 	s.t.Helper()
 	ctx := s.t.Context()
@@ -169,7 +169,7 @@ func (s *accountSoak) audit() {
 	require.Equal(s.t, 0, verified.Code, "%s%s", verified.Out, verified.Err)
 }
 
-// copyDown gives the database what clients were told and got.
+// copyDown copies the clients' observations into the database.
 func (s *accountSoak) copyDown(ctx context.Context) {
 	var reported, delivered [][]any
 	for _, q := range s.queues {

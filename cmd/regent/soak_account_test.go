@@ -29,10 +29,9 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// The account of the deletions: messages are pushed to queues of every rule that
-// deletes, while the server sweeps and is killed, and PostgreSQL too. Afterwards
-// each message that was ever stored is there, or was deleted by the one rule that
-// the history names, which was right to delete it (R-1..R-49, M-5..M-29, T-9, T-13).
+// The retention soak pushes to queues with every deletion rule while the server and PostgreSQL are
+// killed. Afterwards each stored message either exists or was correctly deleted by the rule that
+// the history names.
 
 // TestSoakAccount runs for ten minutes.
 func TestSoakAccount(t *testing.T) {
@@ -42,8 +41,7 @@ func TestSoakAccount(t *testing.T) {
 		idle: lasts > groupIdle+time.Minute, hold: lasts > 3*time.Minute, limit: lasts + 5*time.Minute}).run()
 }
 
-// TestSoakAccountSmall is the same in seconds. No group is idle for long enough
-// and no sink late enough to let anything go.
+// TestSoakAccountSmall is too short for idle groups and late sinks to release messages.
 func TestSoakAccountSmall(t *testing.T) {
 	dbtest.Long(t)
 	t.Parallel()
@@ -60,7 +58,7 @@ type accountPlan struct {
 	kills        int
 	window       int           // seconds of the rules
 	push         time.Duration // pause between two pushes to a queue
-	idle, hold   bool          // it lasts long enough for these to let something go
+	idle, hold   bool          // whether the run is long enough for these rules to delete
 	env          []string
 }
 
@@ -75,7 +73,7 @@ type accountQueue struct {
 	pushed  []string
 }
 
-// queues are all that may delete, each on its own and together, and one that keeps.
+// queues covers each rule alone, the rules combined, and no rule.
 func (p accountPlan) queues() []*accountQueue {
 	on := func(options map[string]any) map[string]any {
 		options["retentionEnabled"] = true
@@ -122,7 +120,7 @@ type accountSoak struct {
 	queues   []*accountQueue
 	mu       sync.Mutex
 	got      map[string]map[string]bool // queue/group: transaction ids that were delivered
-	lazyAt   time.Time                  // when the group that goes idle was last there
+	lazyAt   time.Time                  // the idle group's last activity
 	notified map[string]int
 }
 
@@ -257,7 +255,7 @@ func (s *accountSoak) batch(q *accountQueue, part, n int) []map[string]any {
 	return items
 }
 
-// push pushes until the work is over, and then until it knows what became of the last call.
+// push pushes until the run ends and the last request has a known result.
 func (s *accountSoak) push(ctx, working context.Context, q *accountQueue) error {
 	for working.Err() == nil {
 		if err := s.pushUntilStored(ctx, q, s.batch(q, rand.IntN(accountParts), 1+rand.IntN(8))); err != nil {
@@ -285,8 +283,8 @@ func (s *accountSoak) pushUntilStored(ctx context.Context, q *accountQueue, item
 	}
 }
 
-// consume takes and acks until the work is over. A judge acks the last of each
-// batch as a dead letter.
+// consume pops and acks until the run ends. The group "judge" dead-letters the last message of
+// each batch.
 func (s *accountSoak) consume(working context.Context, q *accountQueue, name string) error {
 	seen := map[string]bool{}
 	s.mu.Lock()
@@ -329,8 +327,7 @@ func popPath(queue, group string, batch int) string {
 		"partitions": {strconv.Itoa(accountParts)}, "leaseSeconds": {"3"}}.Encode()
 }
 
-// injectFailures moves the sink on, deletes a queue now and then, and ends one backend of
-// the server after the other.
+// injectFailures advances the sink, deletes queues and terminates the server's backends.
 func (s *accountSoak) injectFailures(working context.Context) error {
 	pause := max(s.plan.lasts/40, time.Second)
 	for n := 1; client.Sleep(working, pause) == nil; n++ {
@@ -409,7 +406,7 @@ func (s *accountSoak) settle() {
 	}, 2*time.Minute, 100*time.Millisecond, "%s", s.server.ErrOut)
 }
 
-// call is one HTTP call; a status of 0 is no answer.
+// call is one HTTP call; a status of 0 is no response.
 func (s *accountSoak) call(ctx context.Context, method, path string, body any) (int, []byte) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()

@@ -85,7 +85,7 @@ func TestSoakEvents(t *testing.T) {
 	}
 }
 
-// TestSoakNotices holds the audit against deliveries that a server must not make.
+// TestSoakNotices checks that the audit detects invalid deliveries.
 func TestSoakNotices(t *testing.T) {
 	t.Parallel()
 	mail := func(seqs ...int) (messages []client.Message) {
@@ -131,8 +131,7 @@ func TestSoakNotices(t *testing.T) {
 	}
 }
 
-// checkEvent says which event a message is, and fails unless it is that event
-// to the byte.
+// checkEvent identifies a message's event and compares the bytes.
 func checkEvent(m client.Message) (k, seq int, err error) {
 	var doc struct {
 		Account string
@@ -152,7 +151,7 @@ func checkEvent(m client.Message) (k, seq int, err error) {
 	return k, doc.Seq, nil
 }
 
-// soakGroup is what the workers of one consumer group know together.
+// soakGroup is the state shared by one consumer group's workers.
 type soakGroup struct {
 	name string
 
@@ -160,7 +159,7 @@ type soakGroup struct {
 	keys    [soakKeys]soakKey
 	seen    int // events, each once
 	retry   int // deliveries of an event that had been seen
-	failed  int // calls without an answer, or with a 503
+	failed  int // calls without a response, or with a 503
 	refused int // acks
 	reasons map[string]int
 }
@@ -169,7 +168,7 @@ type soakGroup struct {
 // above the last event it is about: acked <= tried <= next.
 type soakKey struct {
 	next  int // seen
-	tried int // an ack was sent, whatever became of it
+	tried int // an ack was sent
 	acked int // the ack was confirmed
 }
 
@@ -190,7 +189,7 @@ func (g *soakGroup) seenSoFar() int {
 	return g.seen
 }
 
-// floors are the events below which a pop that begins now must not reach.
+// floors returns the lowest event per partition that a new pop may deliver.
 func (g *soakGroup) floors() (floors [soakKeys]int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -287,7 +286,7 @@ func (g *soakGroup) noteRefusal(reason string) {
 	g.reasons[reason]++
 }
 
-// noteFailure lets pass what a killed server does to a call: no answer, or 503.
+// noteFailure tolerates the errors that a killed server causes: no response, or 503.
 func (g *soakGroup) noteFailure(ctx context.Context, err error) error {
 	var network *client.NetworkError
 	var response *client.StatusError

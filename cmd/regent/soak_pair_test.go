@@ -60,7 +60,7 @@ type pairSoak struct {
 	groups []*soakGroup
 	pushed [2]pairPush
 	kills  map[string]int
-	slow   time.Duration // the longest way back
+	slow   time.Duration // the longest recovery
 }
 
 // pairPush is what the producer of one half of the accounts did.
@@ -78,8 +78,8 @@ func newPairSoak(t *testing.T, plan soakPlan, lasts, pause time.Duration) *pairS
 		endServer(s.keeper)
 		endPostgres(s.dir)
 	})
-	// By its socket: who knocks at a port of the loopback while PostgreSQL is away may
-	// get that port for its own end, and keep PostgreSQL from it.
+	// Use the socket: while PostgreSQL is down, a TCP client could be assigned its port and block the
+	// restart.
 	target, err := pgx.ParseConfig(s.keeper.DSN(t))
 	require.NoError(t, err)
 	target.Host = filepath.Join(s.dir, "run")
@@ -129,8 +129,7 @@ func (s *pairSoak) run() {
 	s.t.Log(s.summary(took))
 }
 
-// DeadLetterAll kills one process after the other for as long as is pushed, and waits
-// each time until both servers are healthy again.
+// killAll kills each process in turn while pushes run, and waits for both servers to recover.
 func (s *pairSoak) killAll(ctx context.Context, began time.Time) {
 	s.t.Helper()
 	for n := 0; client.Sleep(ctx, s.pause) == nil && (time.Since(began) < s.lasts || n < 4); n++ {
@@ -160,8 +159,8 @@ func (s *pairSoak) killAll(ctx context.Context, began time.Time) {
 // pairBatch is how many events a call pushes.
 const pairBatch = 32
 
-// push sends half of the accounts in order, a batch again and again, to either
-// server, until the answer says that all of it is stored.
+// push sends half of the accounts in order, a batch repeatedly, to either
+// server, until the response says that all of it is stored.
 func (s *pairSoak) push(ctx context.Context, half int, urls [2]string) error {
 	var clients [2]*client.HTTP
 	for i, url := range urls {
@@ -197,8 +196,8 @@ func (s *pairSoak) push(ctx context.Context, half int, urls [2]string) error {
 	return nil
 }
 
-// send pushes items and answers those to send again: all from the first one on
-// that is not known to be stored, so that no partition gets out of order.
+// send pushes items and returns those to retry, starting at the first unconfirmed one to preserve
+// order.
 func (p *pairPush) send(ctx context.Context, c *client.HTTP, items []client.PushItem) ([]client.PushItem, error) {
 	p.calls.Add(1)
 	results, err := c.Push(ctx, items)

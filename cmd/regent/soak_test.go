@@ -34,9 +34,8 @@ import (
 // and again, and nothing may be lost, stored twice or come out of order.
 const (
 	soakQueue   = "soak"
-	soakWorkers = 2 // a group
-	// soakForget is how often a worker acks half of a delivery and forgets the
-	// rest, as one that dies at work.
+	soakWorkers = 2 // per group
+	// soakForget is how often a worker simulates a crash by acking only half of a delivery.
 	soakForget = 25
 	soakPause  = 50 * time.Millisecond
 )
@@ -47,8 +46,8 @@ type soakPlan struct {
 	kills  []soakKill
 	limit  time.Duration
 	lease  time.Duration
-	batch  int // messages a pop
-	parts  int // partitions a pop
+	batch  int // messages per pop
+	parts  int // partitions per pop
 	push   []string
 }
 
@@ -96,7 +95,7 @@ func envNumber(t *testing.T, name string, otherwise int) int {
 type soak struct {
 	t        *testing.T
 	plan     soakPlan
-	dir      string // the server's data folder
+	dir      string // the server's data directory
 	file     string // the events
 	port     int
 	url      string
@@ -123,12 +122,11 @@ func newSoak(t *testing.T, plan soakPlan) *soak {
 	return s
 }
 
-// quietPorts are those that a test of this process has, or had.
+// quietPorts are the ports already assigned to tests.
 var quietPorts sync.Map
 
-// quietPort is a free port that the kernel gives to nobody: while the server is
-// away, a client that tries to reach it could otherwise be given that very port
-// for its own end, and would reach itself.
+// quietPort returns a free port outside the ephemeral range, so that a client cannot connect to
+// itself while the server is down.
 func quietPort(t *testing.T) int {
 	t.Helper()
 	for range 100 {
@@ -172,7 +170,7 @@ func (s *soak) run() {
 	s.t.Log(s.summary(took))
 }
 
-// start starts the server, again on the same folder and port.
+// start starts the server, again on the same directory and port.
 func (s *soak) start() {
 	s.t.Helper()
 	s.server = clitest.Launch(s.t, "dev", "--port", strconv.Itoa(s.port), "--data-dir", s.dir)
@@ -197,7 +195,7 @@ func endServer(s *clitest.Server) {
 	}
 }
 
-// endPostgres ends the PostgreSQL of a folder that was left alone.
+// endPostgres ends the PostgreSQL of a directory that was left alone.
 func endPostgres(dir string) {
 	text, err := os.ReadFile(filepath.Join(dir, "pg", "postmaster.pid"))
 	if err != nil {
@@ -231,7 +229,7 @@ func (s *soak) reach(ctx context.Context, part float64) bool {
 	}
 }
 
-// pushedLines is what the push has written down.
+// pushedLines reads the progress file.
 func (s *soak) pushedLines() int {
 	select {
 	case <-s.pushed:
@@ -298,12 +296,12 @@ func (s *soak) pushOnce(ctx context.Context) (code int, errOut string, err error
 		return 0, "", err
 	}
 	defer context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() })()
-	_ = cmd.Wait() // the exit code says it
+	_ = cmd.Wait() // the exit code is checked
 	if err := ctx.Err(); err != nil {
 		return 0, "", err
 	}
 	code = cmd.ProcessState.ExitCode()
-	if code != 0 && out.Len() == 0 { // it did not get as far as to begin
+	if code != 0 && out.Len() == 0 { // it failed before starting
 		return code, output.String(), nil
 	}
 	var rep ingest.Report
@@ -371,7 +369,7 @@ func (s *soak) audit() {
 	s.plan.audit(t, s.url, s.groups)
 }
 
-// audit holds what the groups have seen, and what is stored, against the plan.
+// audit compares delivered and stored messages with the plan.
 func (p soakPlan) audit(t *testing.T, url string, groups []*soakGroup) {
 	t.Helper()
 	for _, g := range groups {
@@ -380,7 +378,7 @@ func (p soakPlan) audit(t *testing.T, url string, groups []*soakGroup) {
 			require.Equal(t, soakShare(p.events, k), key.next, "events of %s seen by %s", soakAccount(k), g.name)
 		}
 	}
-	// All are there, as the groups have seen: so as many rows are no duplicates.
+	// The groups saw every event, so an equal row count rules out duplicates.
 	r, err := http.Post(url+"/api/v1/stats/refresh", "application/json", nil) // the list shows what was counted last
 	require.NoError(t, err)
 	require.NoError(t, r.Body.Close())
@@ -428,7 +426,7 @@ func writeEvents(path string, events int) error {
 	}
 	w := bufio.NewWriter(f)
 	for i := range events {
-		_, _ = w.Write(append(soakEvent(i).text, '\n')) // Flush says it, too
+		_, _ = w.Write(append(soakEvent(i).text, '\n')) // Flush returns the error
 	}
 	return errors.Join(w.Flush(), f.Close())
 }

@@ -23,8 +23,7 @@ import (
 	"regent.local/regent/cmd/internal/clitest"
 )
 
-// spooling is a database of its own and the folder of a spool, which one server
-// after the other uses.
+// spooling is a database and a spool directory used by successive servers.
 type spooling struct {
 	t        *testing.T
 	dsn, dir string
@@ -51,7 +50,7 @@ func newSpooling(t *testing.T) *spooling {
 	return s
 }
 
-// serve starts a server; through the tap, or straight.
+// serve starts a server, optionally through the proxy.
 func (s *spooling) serve(proxied bool) *clitest.Server {
 	s.t.Helper()
 	dsn := s.dsn
@@ -80,8 +79,7 @@ func (s *spooling) is(sql string) (yes bool) {
 	return yes
 }
 
-// sees waits until a server knows what was switched by SQL: its view may be half a
-// second old, and asking it renews that.
+// sees waits until the server has noticed a pause flag set over SQL.
 func (s *spooling) sees(server *clitest.Server, want string) {
 	s.t.Helper()
 	require.Eventually(s.t, func() bool {
@@ -107,8 +105,7 @@ func (s *spooling) push(server *clitest.Server, payload int) string {
 	return string(text)
 }
 
-// proxy passes bytes between servers and PostgreSQL. Once its condition holds it
-// keeps back whatever PostgreSQL answers.
+// proxy forwards traffic to PostgreSQL and drops responses once its condition holds.
 type proxy struct {
 	listener net.Listener
 	mu       sync.Mutex
@@ -171,9 +168,8 @@ func (w *proxy) holdWhen(reached func() bool) {
 	w.reached = reached
 }
 
-// A server is killed with -9 at each boundary of the replay of its spool. The
-// next one stores each answered message exactly once, in order, although the
-// queue has no dedup window (P-34, issue 3 item 7).
+// A server is killed at each step of spool replay. Its successor stores every buffered message
+// exactly once and in order, even without a dedup window.
 func TestKilledReplayStoresEveryMessageOnce(t *testing.T) {
 	t.Parallel()
 	const stored = `SELECT count(*) = 3 FROM queen.log_segments`

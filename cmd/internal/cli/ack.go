@@ -31,16 +31,16 @@ func newAckCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ack [-]",
 		Short: "Acknowledge messages",
-		Long: `Ack says what became of popped messages: completed, failed (again, until the
-queue's retry limit files it as a dead letter), retry (again, without counting)
-or dlq (dead letter now). With - it reads the output of "regent pop -o ndjson".
+		Long: `Ack reports the result of processing popped messages: completed, failed
+(redeliver until the queue's retry limit, then dead-letter), retry (redeliver
+without counting an attempt) or dlq (dead-letter now). With -, it reads the
+output of "regent pop -o ndjson".
 
-In a partition the first message that is not completed ends its batch: those
-behind it are handed out again, whatever is said of them. To file each of several
-as a dead letter, pop them one by one.
+Within a partition, the first message that is not completed ends the batch, and
+later messages are redelivered whatever their status. To dead-letter several
+messages, pop them one at a time.
 
-It prints one verdict a message, and ends with exit code 1 when any of them was
-refused.`,
+It prints one result per message and exits with code 1 if any was rejected.`,
 		Example: `  regent ack --group billing --partition-id $P --transaction-id $T --lease $L
   regent pop orders --group billing -o ndjson | regent ack --group billing -`,
 		Args: cobra.MaximumNArgs(1),
@@ -54,13 +54,13 @@ refused.`,
 	fl.StringVar(&f.lease, "lease", "", "the message's leaseId")
 	fl.StringVar(&f.group, "group", "", "consumer group (default with -: the messages' own)")
 	fl.StringVar(&f.status, "status", "completed", "completed, failed, retry or dlq")
-	fl.StringVar(&f.reason, "error", "", "why it failed; kept with a dead letter")
+	fl.StringVar(&f.reason, "error", "", "failure reason, stored with a dead letter")
 	return cmd
 }
 
 func runAck(cmd *cobra.Command, f *ackFlags, args []string) error {
 	if !slices.Contains([]string{"completed", "failed", "retry", "dlq"}, f.status) {
-		return fmt.Errorf("--status %q is none of completed, failed, retry, dlq", f.status)
+		return fmt.Errorf("--status %q is not one of completed, failed, retry, dlq", f.status)
 	}
 	calls, err := f.calls(cmd.InOrStdin(), args)
 	if err != nil {
@@ -88,7 +88,7 @@ func runAck(cmd *cobra.Command, f *ackFlags, args []string) error {
 	return ackError(results)
 }
 
-// ackCall is what goes into one request: one group, a bounded number of items.
+// ackCall is one request: up to ackBatch items of one group.
 type ackCall struct {
 	group string
 	items []client.AckItem
@@ -102,11 +102,11 @@ func (f *ackFlags) calls(in io.Reader, args []string) ([]ackCall, error) {
 			Status: f.status, Error: client.Optional(f.reason)}
 		return []ackCall{{f.group, []client.AckItem{item}}}, nil
 	case len(args) == 0:
-		return nil, errors.New("name a message by --partition-id and --transaction-id, or give - to read messages")
+		return nil, errors.New("specify --partition-id and --transaction-id, or - to read messages from standard input")
 	case args[0] != "-":
-		return nil, fmt.Errorf("argument %q: only - (standard input) is known", args[0])
+		return nil, fmt.Errorf("unexpected argument %q: only - (standard input) is accepted", args[0])
 	case f.partitionID != "" || f.transactionID != "" || f.lease != "":
-		return nil, errors.New("--partition-id, --transaction-id and --lease do not go with -")
+		return nil, errors.New("--partition-id, --transaction-id and --lease cannot be used with -")
 	}
 	return f.readMessages(in)
 }
@@ -145,7 +145,7 @@ func (f *ackFlags) itemOf(l ingest.Line) (group string, item client.AckItem, err
 		return "", client.AckItem{}, &ingest.BadLine{No: l.No, Reason: ingest.WhyInvalid(l.Data)}
 	}
 	if m.PartitionID == "" || m.TransactionID == "" {
-		return "", client.AckItem{}, &ingest.BadLine{No: l.No, Reason: "no partitionId or no transactionId: not a message of regent pop -o ndjson"}
+		return "", client.AckItem{}, &ingest.BadLine{No: l.No, Reason: "missing partitionId or transactionId: expected the output of regent pop -o ndjson"}
 	}
 	if group = f.group; group == "" {
 		group = m.ConsumerGroup
@@ -163,16 +163,16 @@ func printAckResults(cmd *cobra.Command, format term.Format, results []client.Ac
 }
 
 func ackResultTable(results []client.AckResult) term.Table {
-	t := term.Table{Header: []string{"TRANSACTION ID", "VERDICT", "LEASE", "REASON"}}
+	t := term.Table{Header: []string{"TRANSACTION ID", "RESULT", "LEASE", "REASON"}}
 	for _, v := range results {
 		word, lease, reason := "done", "kept", ""
 		switch {
 		case !v.Success:
-			word = "refused"
+			word = "rejected"
 		case v.DLQ:
 			word = "dead letter"
 		case v.Noop:
-			word = "done before"
+			word = "already done"
 		}
 		if v.LeaseReleased {
 			lease = "released"
@@ -185,7 +185,7 @@ func ackResultTable(results []client.AckResult) term.Table {
 	return t
 }
 
-// ackError fails when any item was refused.
+// ackError fails when any item was rejected.
 func ackError(results []client.AckResult) error {
 	refused, reason := 0, ""
 	for _, v := range results {
@@ -199,5 +199,5 @@ func ackError(results []client.AckResult) error {
 	if refused == 0 {
 		return nil
 	}
-	return term.WithCode(term.ExitUser, fmt.Errorf("%d of %s refused%s", refused, term.Count(int64(len(results)), "acknowledgement"), reason))
+	return term.WithCode(term.ExitUser, fmt.Errorf("%d of %s rejected%s", refused, term.Count(int64(len(results)), "acknowledgement"), reason))
 }

@@ -17,11 +17,10 @@ import (
 // completionTimeout bounds how long a shell waits for names.
 const completionTimeout = 2 * time.Second
 
-// lister answers names to complete with.
+// lister returns completion candidates.
 type lister func(ctx context.Context, cmd *cobra.Command) ([]string, error)
 
-// completeNames makes the commands complete what their usage and their flags
-// name: queues and groups of where the command would go, and contexts.
+// completeNames registers shell completion of queues, groups, contexts and enumerations.
 func completeNames(cmd *cobra.Command) {
 	for _, child := range cmd.Commands() {
 		completeNames(child)
@@ -54,8 +53,8 @@ func completeNames(cmd *cobra.Command) {
 	}
 }
 
-// argumentLists are the listers of a command's arguments, by their words in its
-// usage; nil when it has none that is known.
+// argumentLists returns a lister for each argument in the usage line, or nil if none can be
+// completed.
 func argumentLists(cmd *cobra.Command) (lists []lister) {
 	parent := ""
 	if cmd.HasParent() {
@@ -76,8 +75,7 @@ func argumentLists(cmd *cobra.Command) (lists []lister) {
 	return lists
 }
 
-// complete offers names, or nothing when they cannot be had: a shell has no place
-// for errors.
+// complete returns the candidates. It ignores errors, which a shell cannot display.
 func complete(cmd *cobra.Command, list lister) ([]string, cobra.ShellCompDirective) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)
 	defer cancel()
@@ -137,7 +135,7 @@ func groupNames(ctx context.Context, cmd *cobra.Command) ([]string, error) {
 	return slices.Sorted(maps.Keys(names)), err
 }
 
-// completionClient goes where the command would go, by the flags given so far.
+// completionClient connects using the flags typed so far.
 func completionClient(ctx context.Context, cmd *cobra.Command) (client.Client, error) {
 	if err := target.RejectEmptyAddress(cmd); err != nil {
 		return nil, err

@@ -17,20 +17,23 @@ import (
 )
 
 func newContextCmd() *cobra.Command {
-	cmd := parentCmd("context", "Name connections, and choose one",
+	cmd := parentCmd("context", "Manage saved connections",
 		newContextListCmd(), newContextShowCmd(), newContextSetCmd(), newContextUseCmd(), newContextDeleteCmd())
-	cmd.Long = `A context is a named connection: the address of a server with its token, a
-database, or both. They are kept in regent/config.yaml in your configuration
-folder ($XDG_CONFIG_HOME, else ~/.config), which only you may read.
+	cmd.Long = `A context is a named connection: a server URL with its token, a database, or
+both. Contexts are stored in regent/config.yaml in your configuration directory
+($XDG_CONFIG_HOME, else ~/.config), readable only by you.
 
-A command goes where --url or --dsn says, else to the context of --context, else
-where REGENT_URL (or, for commands that work in the database, DATABASE_URL or a
-PG_* variable) says, else to the context of REGENT_CONTEXT, else to the one that
-"regent context use" chose. REGENT_TOKEN goes before the token of a context that
-no flag named. A context with both an address and a database is used by its
-address, and by its database where a command works there alone.
+A command uses the first of these that is set:
 
-"regent serve", "regent dev" and "regent bench" know no contexts.`
+  1. --url or --dsn
+  2. --context
+  3. REGENT_URL (for database commands, DATABASE_URL or the PG_* variables)
+  4. REGENT_CONTEXT
+  5. the context selected with "regent context use"
+
+REGENT_TOKEN overrides a context's token unless --context is given. If a context
+has both a URL and a database, only commands that need a database use the
+latter. The serve, dev and bench commands ignore contexts.`
 	return cmd
 }
 
@@ -116,12 +119,12 @@ func newContextSetCmd() *cobra.Command {
 	var flags contextFlags
 	cmd := &cobra.Command{
 		Use:   "set NAME",
-		Short: "Make a context, or change it",
-		Long: `Set keeps what it is not told: an empty value takes something away. A token stays
-with its address only: a new --url without a --token drops the old token.
+		Short: "Create or update a context",
+		Long: `Set changes only the given fields; an empty value clears a field. Changing --url
+without --token removes the old token.
 
-The value - of --dsn or --token is read from standard input, so that it is in no
-list of processes and in no history.`,
+Pass - as --dsn or --token to read the value from standard input, which keeps it
+out of process lists and shell history.`,
 		Example: `  regent context set prod --url https://regent.example --token - < token.txt
   regent context set local --dsn "$(cat .regent/dsn)"`,
 		Args: cobra.ExactArgs(1),
@@ -181,7 +184,7 @@ func (flags *contextFlags) readSecrets(in io.Reader) error {
 		}
 		text, err := bufio.NewReader(in).ReadString('\n')
 		if *value = strings.TrimSpace(text); *value == "" {
-			return errors.Join(errors.New("standard input holds nothing"), ignoreEOF(err))
+			return errors.Join(errors.New("standard input is empty"), ignoreEOF(err))
 		}
 	}
 	return nil
@@ -198,7 +201,7 @@ func newContextUseCmd() *cobra.Command {
 	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "use NAME",
-		Short: "Choose the context of the commands that name none",
+		Short: "Select the default context",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f, err := target.LoadContexts()
@@ -224,9 +227,9 @@ func newContextDeleteCmd() *cobra.Command {
 	var dryRun, yes bool
 	cmd := &cobra.Command{
 		Use:   "delete NAME",
-		Short: "Forget a context",
-		Long: `Delete forgets a context with its token. When it is in use, none is in use any
-more. --dry-run shows it; --yes is needed to do it.`,
+		Short: "Delete a context",
+		Long: `Delete removes a context and its token. If it was the default, no context is
+selected afterwards. Requires --yes; --dry-run previews the change.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f, err := target.LoadContexts()
@@ -238,7 +241,7 @@ more. --dry-run shows it; --yes is needed to do it.`,
 			}
 			gone := viewContext(f, args[0])
 			if !dryRun && !yes {
-				return fmt.Errorf("this would delete context %q; --yes does it", gone.Name)
+				return fmt.Errorf("this would delete context %q; use --yes to confirm", gone.Name)
 			}
 			if !dryRun {
 				delete(f.Contexts, gone.Name)
@@ -254,6 +257,6 @@ more. --dry-run shows it; --yes is needed to do it.`,
 	}
 	format.AddFlag(cmd)
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the context and change nothing")
-	cmd.Flags().BoolVar(&yes, "yes", false, "really delete")
+	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the deletion")
 	return cmd
 }

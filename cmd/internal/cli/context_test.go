@@ -72,40 +72,39 @@ func TestContextCommands(t *testing.T) {
 	run(term.ExitUser, "", "queue", "list")
 	t.Setenv("REGENT_CONTEXT", "")
 
-	// A token goes to no other address than its own.
+	// Changing the URL removes the token.
 	require.Contains(t, run(0, "", "context", "set", "http", "--url", "http://elsewhere").Err, "is dropped")
 	require.Contains(t, run(0, "", "context", "show", "http").Out, `"hasToken": false`)
 
-	require.Contains(t, run(term.ExitUser, "", "context", "delete", "sql").Err, "--yes does it")
+	require.Contains(t, run(term.ExitUser, "", "context", "delete", "sql").Err, "use --yes to confirm")
 	run(0, "", "context", "delete", "sql", "--dry-run", "--yes")
 	run(0, "", "context", "delete", "sql", "--yes")
 	run(term.ExitNothing, "", "context", "delete", "sql", "--yes")
 	run(term.ExitUser, "", "context", "show")
 
 	for want, args := range map[string][]string{
-		`context "a b": want`:            {"context", "set", "a b", "--url", "http://x"},
-		"needs an address":               {"context", "set", "x", "--token", "s3cret"},
-		"--url is not an address":        {"context", "set", "x", "--url", "s3cret"},
-		"--dsn is no connection string":  {"context", "set", "x", "--dsn", "postgres://u:s3cret/word@h/d"},
-		"--token holds a control":        {"context", "set", "x", "--url", "http://x", "--token", "s3cret\n"},
-		"standard input holds nothing":   {"context", "set", "x", "--url", "http://x", "--token", "-"},
-		"cannot both be read":            {"context", "set", "x", "--dsn", "-", "--token", "-"},
-		"at least one of the flags":      {"context", "set", "x"},
-		`there is no context "x" (see "`: {"context", "use", "x"},
-		"[context url] were all set":     {"queue", "list", "--context", "http", "--url", "http://x"},
+		`context "a b": want`:                    {"context", "set", "a b", "--url", "http://x"},
+		"needs an address":                       {"context", "set", "x", "--token", "s3cret"},
+		"--url is not an address":                {"context", "set", "x", "--url", "s3cret"},
+		"--dsn is not a valid connection string": {"context", "set", "x", "--dsn", "postgres://u:s3cret/word@h/d"},
+		"--token contains a control":             {"context", "set", "x", "--url", "http://x", "--token", "s3cret\n"},
+		"standard input is empty":                {"context", "set", "x", "--url", "http://x", "--token", "-"},
+		"cannot both be read":                    {"context", "set", "x", "--dsn", "-", "--token", "-"},
+		"at least one of the flags":              {"context", "set", "x"},
+		`there is no context "x" (see "`:         {"context", "use", "x"},
+		"[context url] were all set":             {"queue", "list", "--context", "http", "--url", "http://x"},
 	} {
 		require.Contains(t, run(term.ExitUser, "", args...).Err, want)
 	}
 	require.NoError(t, os.Chmod(file, 0o640))
-	require.Contains(t, run(term.ExitUser, "", "queue", "list").Err, "open to others: run chmod 600")
+	require.Contains(t, run(term.ExitUser, "", "queue", "list").Err, "accessible to other users: run chmod 600")
 	run(0, "", "queue", "list", "--url", s.URL)
 	require.NoError(t, os.WriteFile(file, []byte("contexts: s3cret"), 0o600))
 	require.NoError(t, os.Chmod(file, 0o600))
 	require.Contains(t, run(term.ExitUser, "", "context", "list").Err, "cannot be read")
 }
 
-// An address that is given and empty leads nowhere, whatever else is named.
-func TestAnEmptyAddressIsRefused(t *testing.T) {
+func TestEmptyAddressIsRejected(t *testing.T) {
 	clitest.IsolateConfig(t)
 	for flag, commands := range map[string][]string{
 		"dsn": {"queue list", "queue delete q --yes", "push q", "tail q", "serve", "migrate up", "migrate --roles", "key list", "doctor", "verify", "top --once", "bench"},
@@ -121,8 +120,7 @@ func TestAnEmptyAddressIsRefused(t *testing.T) {
 	}
 }
 
-// A password that PostgreSQL refuses is a matter of rights, whichever command it is.
-func TestAWrongPasswordIsNotAuthorised(t *testing.T) {
+func TestWrongPasswordIsAuthError(t *testing.T) {
 	t.Parallel()
 	u, err := url.Parse(clitest.Shared(t).DSN(t))
 	require.NoError(t, err)
@@ -134,8 +132,8 @@ func TestAWrongPasswordIsNotAuthorised(t *testing.T) {
 	}
 }
 
-// The settings of a pool are for the driver: a server would refuse them.
-func TestEveryCommandTakesTheSettingsOfAPool(t *testing.T) {
+// Pool settings must not be sent to PostgreSQL.
+func TestCommandsAcceptPoolSettings(t *testing.T) {
 	t.Parallel()
 	u, err := url.Parse(clitest.Shared(t).DSN(t))
 	require.NoError(t, err)
@@ -149,8 +147,8 @@ func TestEveryCommandTakesTheSettingsOfAPool(t *testing.T) {
 	}
 }
 
-// folderWithDSN is a working folder with a server's connection string, without
-// variables that name another; it returns where the contexts are to be.
+// folderWithDSN changes to a directory that contains .regent/dsn and returns the context file's
+// path.
 func folderWithDSN(t *testing.T, dsn string) (file string) {
 	t.Helper()
 	file = clitest.IsolateConfig(t)
@@ -165,19 +163,18 @@ func folderWithDSN(t *testing.T, dsn string) (file string) {
 	return file
 }
 
-// Whoever cannot connect learns where to, and what chose that.
-func TestConnectionErrorsNameWhatChoseTheServer(t *testing.T) {
+func TestConnectionErrorsNameTheSetting(t *testing.T) {
 	file := folderWithDSN(t, "host=127.0.0.1 port="+clitest.ClosedPort+" user=d dbname=d password=s3cret sslmode=disable")
 	silent := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
 	defer silent.Close()
 	contexts := "contexts:\n  prod: {url: 'http://me:s3cret@" + clitest.ClosedAddr + "'}\n  db: {dsn: 'postgres://me:s3cret@" + clitest.ClosedAddr + "/x?sslmode=disable'}\n  mute: {url: '" + silent.URL + "'}\n"
 	for _, c := range []struct{ current, env, line, want string }{
-		{"prod", "", "queue list", `cannot connect to http://me:xxxxx@` + clitest.ClosedAddr + ` (context "prod" in use): nobody listens there`},
-		{"prod", "db", "queue list", `cannot connect to postgres://me@` + clitest.ClosedAddr + `/x (context "db" of REGENT_CONTEXT): nobody listens there`},
-		{"", "", "queue list --context prod", `cannot connect to http://me:xxxxx@` + clitest.ClosedAddr + ` (context "prod" of --context): nobody listens there`},
-		{"db", "", "doctor", `cannot connect to postgres://me@` + clitest.ClosedAddr + `/x (context "db" in use): nobody listens there`},
-		{"", "", "tail q", "cannot connect to postgres://d@" + clitest.ClosedAddr + "/d (.regent/dsn): nobody listens there"},
-		{"mute", "", "queue list", `EOF (the server is that of context "mute" in use)`},
+		{"prod", "", "queue list", `cannot connect to http://me:xxxxx@` + clitest.ClosedAddr + ` (context "prod" in use): connection refused`},
+		{"prod", "db", "queue list", `cannot connect to postgres://me@` + clitest.ClosedAddr + `/x (context "db" from REGENT_CONTEXT): connection refused`},
+		{"", "", "queue list --context prod", `cannot connect to http://me:xxxxx@` + clitest.ClosedAddr + ` (context "prod" from --context): connection refused`},
+		{"db", "", "doctor", `cannot connect to postgres://me@` + clitest.ClosedAddr + `/x (context "db" in use): connection refused`},
+		{"", "", "tail q", "cannot connect to postgres://d@" + clitest.ClosedAddr + "/d (.regent/dsn): connection refused"},
+		{"mute", "", "queue list", `EOF (server selected by context "mute" in use)`},
 	} {
 		require.NoError(t, os.WriteFile(file, []byte("current: "+c.current+"\n"+contexts), 0o600))
 		t.Setenv("REGENT_CONTEXT", c.env)
@@ -192,8 +189,8 @@ func TestConnectionErrorsNameWhatChoseTheServer(t *testing.T) {
 	}
 }
 
-// A context in use without a database, or without anything, leads nowhere else.
-func TestAContextWithoutTheAddressIsRefused(t *testing.T) {
+// An incomplete context does not fall back to another database.
+func TestIncompleteContextIsRejected(t *testing.T) {
 	file := folderWithDSN(t, "host=127.0.0.1 port="+clitest.ClosedPort)
 	text := "contexts:\n  prod: {url: 'http://" + clitest.ClosedAddr + "'}\n  none: {token: s3cret}\n  bad: {dsn: 'hosst=x'}\n"
 	refused := func(want, line string) {
@@ -204,8 +201,8 @@ func TestAContextWithoutTheAddressIsRefused(t *testing.T) {
 		require.NotContains(t, got.Err, "s3cret", line)
 	}
 	for name, want := range map[string]string{
-		"prod": `this command works in the database, and context "prod" has none`,
-		"none": `this command works in the database, and context "none" has none`,
+		"prod": `this command needs a database, and context "prod" has none`,
+		"none": `this command needs a database, and context "none" has none`,
 		"bad":  `the database of context "bad" has an unknown keyword; did you mean host?`,
 	} {
 		require.NoError(t, os.WriteFile(file, []byte("current: "+name+"\n"+text), 0o600))
@@ -226,12 +223,11 @@ func TestAContextWithoutTheAddressIsRefused(t *testing.T) {
 	refused(`context "prod" has none`, "tail q")
 }
 
-// What is no connection string, or leads elsewhere than it seems to, leads nowhere,
-// and no part of a password is shown.
-func TestAConnectionStringIsChecked(t *testing.T) {
+// Invalid and misleading DSNs are rejected without printing the password.
+func TestDSNValidation(t *testing.T) {
 	file := clitest.IsolateConfig(t)
 	clitest.ClearDatabaseEnv(t)
-	const none, encode, far, empty = "is no connection string", "percent-encoded", "for the value of the one before", "names an empty "
+	const none, encode, far, empty = "is not a valid connection string", "percent-encoded", "where a value is expected", "names an empty "
 	for dsn, want := range map[string]string{
 		"app:s3cret@host/db":                 none,
 		"app:s3cret@host/db?sslmode=disable": none,
@@ -242,12 +238,12 @@ func TestAConnectionStringIsChecked(t *testing.T) {
 		"host.x=h":                           "did you mean host?",
 		"host=127.0.0.1 port=" + clitest.ClosedPort + " dbnam=x": "did you mean dbname?",
 		"postgres://" + clitest.ClosedAddr + "/x?statement=":     "did you mean statement_timeout or statement_cache_capacity?",
-		"host=h password=my s3cretword=x":                        "options='-c NAME=VALUE', a value with a space into quotes",
+		"host=h password=my s3cretword=x":                        "options='-c NAME=VALUE' and quote values that contain spaces",
 		"host=h PASSWORD=s3cret sslmode=bad":                     none,
-		"host=h password = s3cret sslmode=no":                    "sslmode one of its words",
+		"host=h password = s3cret sslmode=no":                    "the file paths and sslmode",
 		"host=h password='s3cret":                                none,
 		"host=h password='s3'cret":                               none,
-		"host=h password='s3' cret=x":                            "a value with a space into quotes",
+		"host=h password='s3' cret=x":                            "quote values that contain spaces",
 		"host=h pool_max_conns=s3cret":                           none,
 		"host=h default_query_exec_mode=x":                       none,
 		"sslmode=disable":                                        none,
@@ -298,7 +294,7 @@ func TestAConnectionStringIsChecked(t *testing.T) {
 		require.Equal(t, term.ExitUser, got.Code, dsn)
 		require.NotContains(t, got.Err, "s3", dsn)
 		require.NoFileExists(t, file)
-		require.Equal(t, "(no connection string)", target.RedactDSN(dsn), dsn)
+		require.Equal(t, "(invalid connection string)", target.RedactDSN(dsn), dsn)
 		t.Setenv("DATABASE_URL", dsn)
 		got = clitest.Call(t, "", "migrate", "up")
 		require.Equal(t, term.ExitUser, got.Code, "%q: %s", dsn, got.Err)
@@ -317,7 +313,7 @@ func TestAConnectionStringIsChecked(t *testing.T) {
 	}
 }
 
-// However a password is written and broken, no error shows four letters of it.
+// No error contains four consecutive letters of a password.
 func TestNoErrorShowsAPassword(t *testing.T) {
 	clitest.IsolateConfig(t)
 	clitest.ClearDatabaseEnv(t)
@@ -362,7 +358,7 @@ func TestNoErrorShowsAPassword(t *testing.T) {
 	}
 }
 
-// A command that no context names goes to the default when there is no file.
+// Without a context file, commands use the default URL.
 func TestNoContexts(t *testing.T) {
 	clitest.IsolateConfig(t)
 	t.Setenv("XDG_CONFIG_HOME", "")
@@ -383,7 +379,7 @@ func stubServer(t *testing.T, handler http.HandlerFunc) *httptest.Server {
 	return s
 }
 
-func TestDatabaseURLRefusesABadPort(t *testing.T) {
+func TestDatabaseURLRejectsABadPort(t *testing.T) {
 	for _, port := range []string{"many", "0", "-1", "65536", "5432x", "5432 5433"} {
 		clitest.ClearDatabaseEnv(t)
 		t.Setenv("PG_PORT", port)

@@ -11,20 +11,20 @@ func newDevCmd() *cobra.Command {
 	var dataDir, binDir string
 	cmd := &cobra.Command{
 		Use:   "dev",
-		Short: "Run everything here: a private PostgreSQL, the schema and the HTTP API",
-		Long: `Dev starts a private PostgreSQL, brings its schema to this version and serves the
-HTTP API. Messages are durable: fsync is on, and neither kill -9 of Regent nor of
-PostgreSQL loses one that was acknowledged.
+		Short: "Run the server with a private PostgreSQL",
+		Long: `Dev starts a private PostgreSQL, migrates it and serves the HTTP API. Messages
+are durable: fsync is on, and a confirmed push survives kill -9 of Regent or
+PostgreSQL.
 
-Everything it keeps lies in the data folder: the database cluster, its log, the
-generated password, and the file dsn with the connection string (mode 0600).
-Delete the folder to start anew. PostgreSQL listens on a free port of 127.0.0.1
-and on a socket in that folder; as root it runs under another user.
+The data directory contains the cluster, its log, the generated password and the
+file dsn with the connection string (mode 0600). Delete the directory to start
+over. PostgreSQL listens on a free port of 127.0.0.1 and on a socket in that
+directory. When started as root, it runs as another user.
 
-It uses the PostgreSQL programs of --pg-bin, PG_BINDIR, PATH, pg_config or the
-usual folders of packages. When there are none and it is root on Debian or
-Ubuntu, it installs the package postgresql with apt-get, without Debian's default
-cluster, and says so; otherwise it prints the command to run and stops.
+Dev looks for PostgreSQL in --pg-bin, PG_BINDIR, PATH, pg_config and the usual
+package directories. If it finds none and runs as root on Debian or Ubuntu, it
+installs the postgresql package with apt-get, without the default cluster.
+Otherwise it prints the install command and exits.
 
 ` + accessHelp + "\n\n" + spoolHelp,
 		Args: cobra.NoArgs,
@@ -37,7 +37,7 @@ cluster, and says so; otherwise it prints the command to run and stops.
 		},
 	}
 	listen.addFlags(cmd)
-	cmd.Flags().StringVar(&dataDir, "data-dir", daemon.DefaultDataDir, "folder for the database and all that belongs to it")
-	cmd.Flags().StringVar(&binDir, "pg-bin", "", "folder of the programs postgres and initdb (default: PG_BINDIR, else where they are found)")
+	cmd.Flags().StringVar(&dataDir, "data-dir", daemon.DefaultDataDir, "directory for the database and its files")
+	cmd.Flags().StringVar(&binDir, "pg-bin", "", "directory that contains postgres and initdb (default: PG_BINDIR, else detected)")
 	return cmd
 }

@@ -13,7 +13,7 @@ import (
 )
 
 func newDLQCmd() *cobra.Command {
-	return parentCmd("dlq", "Look at dead letters, move them back, or delete them",
+	return parentCmd("dlq", "List, replay and delete dead letters",
 		newDLQListCmd(), newDLQReplayCmd(), newDLQRedriveCmd(), newDLQDeleteCmd())
 }
 
@@ -28,7 +28,7 @@ func newDLQListCmd() *cobra.Command {
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if limit < 1 || limit > client.MaxPage || offset < 0 {
-				return fmt.Errorf("--limit must be 1 to %d, --offset not negative", client.MaxPage)
+				return fmt.Errorf("--limit must be 1 to %d, and --offset must not be negative", client.MaxPage)
 			}
 			f.Queue = firstOf(args)
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -48,9 +48,9 @@ func newDLQListCmd() *cobra.Command {
 	}
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
-	cmd.Flags().StringVar(&f.Group, "group", "", "only those of this consumer group")
-	cmd.Flags().IntVar(&limit, "limit", 100, "length of the page, in dead letters")
-	cmd.Flags().IntVar(&offset, "offset", 0, "how many dead letters to pass over")
+	cmd.Flags().StringVar(&f.Group, "group", "", "filter by consumer group")
+	cmd.Flags().IntVar(&limit, "limit", 100, "maximum number of dead letters")
+	cmd.Flags().IntVar(&offset, "offset", 0, "number of dead letters to skip")
 	return cmd
 }
 
@@ -83,10 +83,10 @@ func newDLQReplayCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "replay ID",
 		Short: "Move one dead letter back to its queue",
-		Long: `Replay stores the message anew at the end of its partition, with the
-transactionId dlq:ID, and deletes the dead letter: both or neither. Every group
-sees the new message. --to-queue and --to-partition send it elsewhere; what is
-missing is created.`,
+		Long: `Replay atomically appends the message to its partition, with transactionId
+dlq:ID, and deletes the dead letter. Every group receives the new message.
+--to-queue and --to-partition select another destination, which is created if
+needed.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -109,8 +109,8 @@ missing is created.`,
 	}
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
-	cmd.Flags().StringVar(&queue, "to-queue", "", "another queue than its own")
-	cmd.Flags().StringVar(&partition, "to-partition", "", "another partition than its own")
+	cmd.Flags().StringVar(&queue, "to-queue", "", "destination queue (default: the original)")
+	cmd.Flags().StringVar(&partition, "to-partition", "", "destination partition (default: the original)")
 	return cmd
 }
 
@@ -122,8 +122,8 @@ func newDLQDeleteCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "delete QUEUE",
 		Short: "Delete the dead letters of a queue",
-		Long: `Delete removes the dead letters of a queue, or of one of its groups. It cannot be
-undone. --dry-run shows how many would go; --yes is needed to do it.`,
+		Long: `Delete permanently removes the dead letters of a queue, or of one of its groups.
+Requires --yes; --dry-run counts them.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f.Queue = args[0]
@@ -137,13 +137,13 @@ undone. --dry-run shows how many would go; --yes is needed to do it.`,
 	}
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
-	cmd.Flags().StringVar(&f.Group, "group", "", "only those of this consumer group")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show how many would go and change nothing")
-	cmd.Flags().BoolVar(&yes, "yes", false, "really delete")
+	cmd.Flags().StringVar(&f.Group, "group", "", "filter by consumer group")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "count the dead letters and change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the deletion")
 	return cmd
 }
 
-// noSuchLetter is the outcome of a delete that found nothing.
+// noSuchLetter returns the error for a delete that matched nothing.
 func noSuchLetter(ctx context.Context, c client.Client, queue string) error {
 	if err := client.MissingQueue(ctx, c, queue); err != nil {
 		return err
@@ -151,7 +151,7 @@ func noSuchLetter(ctx context.Context, c client.Client, queue string) error {
 	return term.NothingToDo("queue %q has no such dead letter", queue)
 }
 
-// dlqDeletion is what a delete takes away.
+// dlqDeletion is the output of dlq delete.
 type dlqDeletion struct {
 	Queue         string `json:"queue"`
 	ConsumerGroup string `json:"consumerGroup,omitempty"`
@@ -172,7 +172,7 @@ func deleteLetters(cmd *cobra.Command, c client.Client, format term.Format, f cl
 			return noSuchLetter(cmd.Context(), c, f.Queue)
 		}
 		if !dryRun {
-			return fmt.Errorf("would delete %s of queue %s; --yes does it", term.Count(int64(b.Matching), "dead letter"), f.Queue)
+			return fmt.Errorf("would delete %s of queue %s; use --yes to confirm", term.Count(int64(b.Matching), "dead letter"), f.Queue)
 		}
 		return format.Print(cmd, b, func() term.Table {
 			return term.Lines(fmt.Sprintf("would delete %s of queue %s", term.Count(int64(b.Matching), "dead letter"), f.Queue))

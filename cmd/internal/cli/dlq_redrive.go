@@ -16,7 +16,7 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
-// redriveStep is how many dead letters go between two looks at the clock.
+// redriveStep is the number of dead letters moved between rate checks.
 const redriveStep = 100
 
 type redriveFlags struct {
@@ -26,7 +26,7 @@ type redriveFlags struct {
 	since, until      string
 	all, dryRun, yes  bool
 	rate, step        int
-	began, lastReport time.Time // the first step's end, the last line about progress
+	began, lastReport time.Time // end of the first step; time of the last progress line
 }
 
 func newDLQRedriveCmd() *cobra.Command {
@@ -34,27 +34,24 @@ func newDLQRedriveCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "redrive [QUEUE]",
 		Short: "Move many dead letters back to their queues",
-		Long: `Redrive moves the dead letters of a queue, or of all with --all, that the filter
-leaves: oldest first, each back to the end of its own partition, as replay does.
-Only what had failed when it starts is moved, so that a message that fails again
-is not moved again by the same run.
+		Long: `Redrive replays the matching dead letters of a queue, or of all queues with
+--all, oldest first, each to the end of its original partition. It moves only
+messages that failed before it started.
 
-It prints one outcome a dead letter: moved; gone (somebody else moved or deleted
-it); or failed, duplicate or busy with the reason, and then it is kept. How far it
-is stands on standard error every few seconds. A run that was cut off is started
-anew: what was moved is no dead letter any more.
+It prints one result per dead letter: moved, gone (already moved or deleted), or
+failed, duplicate or busy, in which case the dead letter is kept. Progress is
+written to standard error. After an interruption, run it again to move the rest.
 
-Over --url up to eight partitions are served at a time, each in its order; over
---dsn the database does it in steps, which is faster.
+With --url, up to eight partitions are replayed concurrently, each in order.
+With --dsn, the database moves dead letters in batches, which is faster.
 
---dry-run shows what would be moved; --yes is needed to do it. It ends with exit
-code 1 when any dead letter was kept, and with 4 when there was none.
+Requires --yes. Exits with code 1 if any dead letter was kept and 4 if none
+matched.
 
-A dry run cannot know which will be a duplicate. Over --url it goes by the list of
-dead letters, which does not tell whether a payload was lost or is damaged, nor
-whether the server has the key for a queue that was encrypted since then: it says
-movable, and the redrive keeps them. Over --dsn it says failed; so does a redrive
-there of plaintext for an encrypted queue, which only a server with a key can seal.`,
+--dry-run lists what would be moved, but cannot predict duplicates. With --url
+it also cannot detect lost or damaged payloads or a missing encryption key, and
+reports them as movable. With --dsn they are reported as failed, as is plaintext
+for an encrypted queue, which only a server can encrypt.`,
 		Example: `  regent dlq redrive orders --group billing --error 'timeout' --dry-run
   regent dlq redrive orders --group billing --error 'timeout' --rate 50 --yes
   regent dlq redrive --all --since '2h ago' --yes -o ndjson`,
@@ -64,19 +61,19 @@ there of plaintext for an encrypted queue, which only a server with a key can se
 	f.target.AddFlags(cmd, tailRetryFor)
 	f.format.AddFlag(cmd)
 	fl := cmd.Flags()
-	fl.BoolVar(&f.all, "all", false, "the dead letters of every queue")
-	fl.StringVar(&f.filter.Group, "group", "", "only those of this consumer group")
-	fl.StringVar(&f.filter.Partition, "partition", "", "only those of this partition")
-	fl.StringVar(&f.filter.Reason, "error", "", "only those whose reason contains this text")
-	fl.StringVar(&f.since, "since", "", "only those that failed at or after this time: RFC 3339, now, or \"15m ago\" (default: the oldest)")
-	fl.StringVar(&f.until, "until", "", "only those that failed before this time, written likewise (default: now)")
-	fl.IntVar(&f.rate, "rate", 0, "at most this many a second (0: as fast as it goes)")
+	fl.BoolVar(&f.all, "all", false, "include every queue")
+	fl.StringVar(&f.filter.Group, "group", "", "filter by consumer group")
+	fl.StringVar(&f.filter.Partition, "partition", "", "filter by partition")
+	fl.StringVar(&f.filter.Reason, "error", "", "filter by text in the failure reason")
+	fl.StringVar(&f.since, "since", "", "earliest failure time, such as 2026-12-01 (UTC), RFC 3339 or \"15m ago\"")
+	fl.StringVar(&f.until, "until", "", "include only failures before this time (default: now)")
+	fl.IntVar(&f.rate, "rate", 0, "maximum dead letters per second (0: unlimited)")
 	fl.BoolVar(&f.dryRun, "dry-run", false, "show what would be moved and change nothing")
-	fl.BoolVar(&f.yes, "yes", false, "really move them")
+	fl.BoolVar(&f.yes, "yes", false, "confirm the redrive")
 	return cmd
 }
 
-// prepare judges the flags and fills in the filter.
+// prepare validates the flags and builds the filter.
 func (f *redriveFlags) prepare(args []string, now time.Time) error {
 	f.filter.Queue = firstOf(args)
 	f.step, f.lastReport = redriveStep, now
@@ -144,21 +141,21 @@ func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {
 	}
 	switch {
 	case term.Interrupted(cmd.Context(), err):
-		return errors.New("redrive stopped: interrupted; the same command goes on with what is left")
+		return errors.New("redrive stopped: interrupted; run the command again to continue")
 	case err != nil:
 		return err
 	case sum.total == 0:
 		if err := client.MissingQueue(cmd.Context(), c, f.filter.Queue); err != nil {
 			return err
 		}
-		return term.NothingToDo("no dead letter is left by this filter")
+		return term.NothingToDo("no dead letter matches the filter")
 	case !f.dryRun && !f.yes:
-		return errors.New("nothing was moved; --yes does it")
+		return errors.New("nothing was moved; use --yes to confirm")
 	}
 	return sum.err()
 }
 
-// reportProgress says now and then how far it is.
+// reportProgress prints a progress line at most once per progressEvery.
 func (f *redriveFlags) reportProgress(out io.Writer, sum *tally) {
 	if sum.total > 0 && time.Since(f.lastReport) > progressEvery {
 		f.lastReport = time.Now()
@@ -170,8 +167,7 @@ func (f *redriveFlags) reportProgress(out io.Writer, sum *tally) {
 	}
 }
 
-// pace waits until as many as were done may have been done. The time that it took to
-// find them does not count.
+// pace sleeps to enforce --rate. The time spent listing dead letters does not count.
 func (f *redriveFlags) pace(cmd *cobra.Command, done int) error {
 	if f.rate == 0 || f.dryRun {
 		return nil
@@ -186,15 +182,15 @@ func (f *redriveFlags) pace(cmd *cobra.Command, done int) error {
 	return nil
 }
 
-// tally counts outcomes.
+// tally counts results.
 type tally struct {
 	total  int
-	of     int // all that there will be; 0: not known
+	of     int // expected total; 0 if unknown
 	counts map[string]int
 	reason string
 }
 
-// results are the words for an outcome, in the order shown.
+// results returns the result names in display order.
 func results() []string { return []string{"moved", "movable", "gone", "duplicate", "failed", "busy"} }
 
 func (t *tally) add(done []client.ReplayResult) *tally {

@@ -58,7 +58,7 @@ func TestDeadLetterCommands(t *testing.T) {
 			require.Empty(t, letters(t, backend, queue, "--group", "other"))
 			require.Contains(t, clitest.Call(t, "", clitest.With(backend, "dlq", "list", queue, "-o", "table")...).Out, "no "+queue)
 
-			// One, to its own place and elsewhere.
+			// Replay to the original and to another queue.
 			got := clitest.Call(t, "", clitest.With(backend, "dlq", "replay", listed[3].ID)...)
 			require.Equal(t, 0, got.Code, got.Err)
 			require.Contains(t, got.Out, `"result": "moved"`)
@@ -68,7 +68,7 @@ func TestDeadLetterCommands(t *testing.T) {
 			require.Equal(t, 0, got.Code, got.Err)
 			require.Contains(t, got.Out, queue+"-repair")
 
-			// Many: shown first, then done, then nothing left.
+			// Redrive: preview, apply, then nothing remains.
 			require.Equal(t, term.ExitUser, clitest.Call(t, "", clitest.With(backend, "dlq", "redrive")...).Code, "every queue only with --all")
 			require.Equal(t, term.ExitUser, clitest.Call(t, "", clitest.With(backend, "dlq", "redrive", queue, "--all")...).Code)
 			dry := clitest.Call(t, "", clitest.With(backend, "dlq", "redrive", queue, "--dry-run", "-o", "ndjson")...)
@@ -120,7 +120,7 @@ func compacted(t *testing.T, text json.RawMessage) string {
 	return string(out)
 }
 
-// fakeRedriver answers a redrive from memory; what it was asked for is kept.
+// fakeRedriver redrives from memory and records the step sizes.
 type fakeRedriver struct {
 	client.Client
 	pending []client.ReplayResult
@@ -140,7 +140,7 @@ func (p *fakeRedriver) Redrive(_ context.Context, _ client.DeadLetterFilter, ste
 	return nil
 }
 
-func TestRedriveKeepsToItsRate(t *testing.T) {
+func TestRedriveRateLimit(t *testing.T) {
 	t.Parallel()
 	f := redriveFlags{rate: 200}
 	require.NoError(t, f.prepare([]string{"q"}, time.Now()))
@@ -170,7 +170,7 @@ func TestRedriveKeepsToItsRate(t *testing.T) {
 	require.Equal(t, "1 moved, 1 gone so far\n1 moved so far, of 1,250\n", reported.String())
 }
 
-func TestTallyJudgesWhatWasKept(t *testing.T) {
+func TestTallyFailsForKeptDeadLetters(t *testing.T) {
 	t.Parallel()
 	var sum tally
 	require.NoError(t, sum.add([]client.ReplayResult{{Result: "moved"}, {Result: "gone"}}).err())
@@ -180,7 +180,7 @@ func TestTallyJudgesWhatWasKept(t *testing.T) {
 	require.Equal(t, "1 moved, 1 gone, 1 failed, 1 busy", sum.String())
 }
 
-// dlqServer is a server with dead letters, which answers a replay once it may.
+// dlqServer serves dead letters and blocks replays until released.
 type dlqServer struct {
 	mu      sync.Mutex
 	letters []client.DeadLetter
@@ -192,7 +192,7 @@ type dlqServer struct {
 	may     <-chan struct{} // closed: replays are answered
 }
 
-// newDLQServer has n letters, two in turn of each of so many partitions, the oldest first.
+// newDLQServer creates n dead letters, oldest first, assigned to partitions in pairs.
 func newDLQServer(n, partitions int, may <-chan struct{}) *dlqServer {
 	p := &dlqServer{running: map[string]int{}, arrived: make(chan struct{}, n), may: may}
 	for i := range n {
@@ -246,7 +246,7 @@ func (p *dlqServer) end(part string) {
 	p.running[part]--
 }
 
-// redrive runs one against p, and returns what was told.
+// redrive runs a redrive against p and returns the reported IDs.
 func (p *dlqServer) redrive(ctx context.Context, t *testing.T) (reported []string, err error) {
 	t.Helper()
 	c, err := client.NewHTTP(stubServer(t, p.ServeHTTP).URL, "", client.Retrier{})
@@ -264,13 +264,12 @@ func (p *dlqServer) redrive(ctx context.Context, t *testing.T) (reported []strin
 	return reported, err
 }
 
-// Over HTTP several partitions go side by side, each in its order, and the outcomes
-// are told in the order of the failures.
-func TestARedriveOverHTTPHasSeveralInFlight(t *testing.T) {
+// Partitions are replayed concurrently, each in order, and results are reported in failure order.
+func TestRedriveOverHTTPIsConcurrent(t *testing.T) {
 	t.Parallel()
 	may := make(chan struct{})
 	p := newDLQServer(250, client.RedriveInFlight+4, may)
-	go func() { // nobody is answered before so many ask at a time
+	go func() { // respond only once the concurrency limit is reached
 		for range client.RedriveInFlight {
 			<-p.arrived
 		}
@@ -289,8 +288,7 @@ func TestARedriveOverHTTPHasSeveralInFlight(t *testing.T) {
 	}
 }
 
-// What the server moved is told, whatever ends the redrive.
-func TestARedriveThatIsEndedTellsWhatItMoved(t *testing.T) {
+func TestStoppedRedriveReportsMoves(t *testing.T) {
 	t.Parallel()
 	open := make(chan struct{})
 	close(open)
@@ -320,8 +318,7 @@ func TestARedriveThatIsEndedTellsWhatItMoved(t *testing.T) {
 	require.Len(t, reported, client.RedriveInFlight)
 }
 
-// An interrupt is no fault of the server's: a redrive tells what it moved and how to
-// go on, a pop that waits just ends.
+// An interrupted redrive reports its progress; a waiting pop exits cleanly.
 func TestInterruptsOfRedriveAndPop(t *testing.T) {
 	t.Parallel()
 	signal := errors.New("interrupt signal received")
@@ -339,7 +336,7 @@ func TestInterruptsOfRedriveAndPop(t *testing.T) {
 	code := Run(ctx, []string{"dlq", "redrive", "q", "--yes", "-o", "ndjson", "--url", stubServer(t, p.ServeHTTP).URL}, nil, &out, &errOut)
 	require.Equal(t, term.ExitUser, code)
 	require.Len(t, replayResults(t, out.String()), client.RedriveInFlight)
-	require.True(t, strings.HasSuffix(errOut.String(), "8 moved\nregent: redrive stopped: interrupted; the same command goes on with what is left\n"), errOut.String())
+	require.True(t, strings.HasSuffix(errOut.String(), "8 moved\nregent: redrive stopped: interrupted; run the command again to continue\n"), errOut.String())
 
 	arrived := make(chan struct{})
 	waiting := stubServer(t, func(_ http.ResponseWriter, r *http.Request) {
@@ -367,8 +364,7 @@ func TestInterruptsOfRedriveAndPop(t *testing.T) {
 	}
 }
 
-// What an answer does not tell is left out, or a dash.
-func TestOutcomesLeaveOutWhatIsNotKnown(t *testing.T) {
+func TestReplayOmitsUnknownFields(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		status            int
@@ -392,9 +388,9 @@ func TestOutcomesLeaveOutWhatIsNotKnown(t *testing.T) {
 	}
 }
 
-// A redrive that is killed in the middle and started anew moves each dead letter
-// once, in its order, and leaves at most one step untold.
-func TestARedriveThatIsKilledIsStartedAnew(t *testing.T) {
+// A killed and restarted redrive moves each dead letter once, in order, with at most one step
+// unreported.
+func TestRedriveRestartsAfterKill(t *testing.T) {
 	t.Parallel()
 	s := clitest.Shared(t)
 	conn, err := pgx.Connect(t.Context(), s.DSN(t))
@@ -436,7 +432,7 @@ func TestARedriveThatIsKilledIsStartedAnew(t *testing.T) {
 	}
 }
 
-// killedRedrive kills a redrive when it has told so many outcomes, and returns them.
+// killedRedrive kills a redrive after the given number of lines and returns its output.
 func killedRedrive(t *testing.T, args []string, lines int) string {
 	t.Helper()
 	cmd := clitest.Program(t, args...)

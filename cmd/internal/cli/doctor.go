@@ -19,14 +19,13 @@ import (
 )
 
 const (
-	// defaultWarnSize is the size of a queue that the doctor warns of.
+	// defaultWarnSize is the projected queue size that causes a warning.
 	defaultWarnSize = 100 << 30
-	// maxSkew is how far two clocks may differ; what a call took is no difference.
+	// maxSkew is the tolerated clock difference, excluding the round trip.
 	maxSkew = time.Second
 )
 
-// finding is one thing that the doctor saw. Statement is empty when nothing that
-// can be run mends it.
+// finding is one diagnosed problem. Statement is its fix, if there is one.
 type finding struct {
 	Check     string `json:"check"`
 	Severity  string `json:"severity"` // error, warning or note
@@ -50,16 +49,14 @@ func newDoctorCmd() *cobra.Command {
 	size := term.SizeFlag(defaultWarnSize)
 	cmd := &cobra.Command{
 		Use:   "doctor",
-		Short: "Say what is wrong with an installation, and what mends it",
-		Long: `Doctor looks at a database and says what is wrong: grants, functions that are not
-those of this program, autovacuum and bloat, transactions that hold back vacuum,
-maintenance that does not run, groups that keep retention from deleting, clocks,
-growth. It changes nothing. Each finding comes with the statements that mend it;
-read them before you run them, for some end sessions or delete messages.
+		Short: "Diagnose an installation and suggest fixes",
+		Long: `Doctor checks grants, function versions, autovacuum and bloat, transactions that
+block vacuum, stalled maintenance, groups that block retention, clocks and
+growth. It changes nothing. Findings include statements that fix them. Review
+these first: some terminate sessions or delete messages.
 
-It needs no superuser. What it may not see it says in a note.
-
-Exit code 5 means that there is an error or a warning.`,
+It does not need a superuser; checks that the role may not run are reported as
+notes. Exits with code 5 on any error or warning.`,
 		Example: `  regent doctor
   regent doctor --size 20GiB -o json`,
 		Args: cobra.NoArgs,
@@ -77,7 +74,7 @@ Exit code 5 means that there is an error or a warning.`,
 	}
 	dsnFlag(cmd, &dsn)
 	format.AddFlag(cmd)
-	cmd.Flags().Var(&size, "size", "warn when a queue that nothing bounds will reach this size within 30 days")
+	cmd.Flags().Var(&size, "size", "warn if a queue without limits will reach this size within 30 days")
 	return cmd
 }
 
@@ -107,7 +104,7 @@ func printDiagnosis(cmd *cobra.Command, format term.Format, found []finding) err
 
 func diagnosisTable(d diagnosis) term.Table {
 	if len(d.Findings) == 0 {
-		return term.Lines("nothing is wrong")
+		return term.Lines("no problems found")
 	}
 	var lines []string
 	for _, f := range d.Findings {
@@ -129,13 +126,13 @@ func openOperator(ctx context.Context, cmd *cobra.Command, dsn string) (*client.
 	return client.OpenPool(ctx, cfg, client.NewRetrier(queryRetryFor, cmd))
 }
 
-// examine asks the database, and adds what only a program beside it can tell.
+// examine combines the database's findings with the version and clock checks.
 func examine(ctx context.Context, cmd *cobra.Command, dsn string, size int64) ([]finding, error) {
 	st, err := migrate.Report(ctx, dsn)
 	found := schemaFindings(st)
 	switch {
 	case term.IsDenied(err):
-		found = []finding{{"functions", "note", "schema queen", "this role may not read which version the functions are of", ""}}
+		found = []finding{{"functions", "note", "schema queen", "this role may not read which version is installed", ""}}
 	case err != nil:
 		return nil, daemon.MigrationError(err)
 	case st.Release == 0:
@@ -169,20 +166,19 @@ func examine(ctx context.Context, cmd *cobra.Command, dsn string, size int64) ([
 	return found, nil
 }
 
-// explainCall says what to do when a function of these commands is not there, or
-// not for this role.
+// explainCall adds advice to errors about missing functions or privileges.
 func explainCall(err error) error {
 	switch {
 	case client.IsNotInstalled(err):
 		return term.WithCode(term.ExitUser, errors.New(client.NotInstalledMessage))
 	case term.IsDenied(err):
-		return term.WithCode(term.ExitAuth, errors.New("this role may not do that: it needs the owner of schema queen, queen_server or queen_admin"))
+		return term.WithCode(term.ExitAuth, errors.New("permission denied: requires the owner of schema queen, queen_server or queen_admin"))
 	}
 	return err
 }
 
-// schemaFindings compare the schema with this program. A function that was
-// changed by hand the database reports itself.
+// schemaFindings compares the installed schema with this binary. The database itself reports
+// edited functions.
 func schemaFindings(st migrate.Status) []finding {
 	fix := "regent migrate up"
 	if st.Extension {
@@ -197,7 +193,7 @@ func schemaFindings(st migrate.Status) []finding {
 	case len(st.Pending) > 0:
 		return []finding{{"functions", "error", "schema queen", term.Count(int64(len(st.Pending)), "pending migration"), fix}}
 	case !st.FunctionsCurrent && !st.FunctionsEdited:
-		return []finding{{"functions", "error", fmt.Sprintf("release %d", st.Release), "the functions are those of another build than this program", fix}}
+		return []finding{{"functions", "error", fmt.Sprintf("release %d", st.Release), "the functions were installed by another build", fix}}
 	}
 	return nil
 }
@@ -223,6 +219,6 @@ func clockFinding(ctx context.Context, c *client.SQL, now func() time.Time) ([]f
 		word = "behind"
 	}
 	return []finding{{"clock", "warning", "this machine",
-		fmt.Sprintf("the clock of the database is %s %s that of this machine: times in logs, tokens and messages do not agree", skew.Abs().Round(time.Millisecond), word),
+		fmt.Sprintf("the database clock is %s %s that of this machine: times in logs, tokens and messages will disagree", skew.Abs().Round(time.Millisecond), word),
 		"timedatectl set-ntp true"}}, nil
 }

@@ -39,7 +39,7 @@ func newGroupListCmd() *cobra.Command {
 	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List consumer groups, once for each queue, with how far they are behind",
+		Short: "List consumer groups and their lag on each queue",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -91,18 +91,17 @@ type groupOnQueue struct {
 	Partitions []partitionLag `json:"partitions"`
 }
 
-// partitionLag is a group on a partition.
+// partitionLag is a group's position on one partition.
 type partitionLag struct {
 	Partition      string `json:"partition"`
 	TotalConsumed  int64  `json:"totalConsumed"`
 	OffsetLag      int64  `json:"offsetLag"`
 	TimeLagSeconds int64  `json:"timeLagSeconds"`
 	LeaseActive    bool   `json:"leaseActive"`
-	notStarted     bool   // it owes all of it, and has no cursor there
+	notStarted     bool   // the group has no cursor on it yet
 }
 
-// addUnstarted adds the partitions that the group owes and has no cursor on: it is
-// registered on their queue, and has not come to them yet.
+// addUnstarted adds the partitions on which the group has pending messages but no cursor.
 func (d groupDetail) addUnstarted(text json.RawMessage, group string) error {
 	var all []struct {
 		Group     string `json:"consumer_group"`
@@ -136,10 +135,10 @@ func newGroupShowCmd() *cobra.Command {
 	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "show GROUP",
-		Short: "Show where a group stands on every partition",
-		Long: `Show prints where a group stands on each partition that it has a cursor on. The
-table also has those that it owes and has not started yet; the other formats are
-the API's document, which has not.`,
+		Short: "Show a group's lag on each partition",
+		Long: `Show prints a group's lag on each partition where it has a cursor. The table
+also lists partitions that the group has not started; other formats print the
+API response, which omits them.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -200,12 +199,12 @@ func newGroupSeekCmd() *cobra.Command {
 	var dryRun, yes bool
 	cmd := &cobra.Command{
 		Use:   "seek GROUP QUEUE",
-		Short: "Move a group on a queue, to the end or to a time",
-		Long: `Seek moves the group's cursors, forwards or back: behind the last message, or
-before the first messages stored at or after a time. Leases end; what was in
-flight may come again. A group that is not known yet gets cursors there, so mind
-its spelling. --dry-run shows where the group stands, and refuses what --yes would
-refuse; --yes is needed to move it.`,
+		Short: "Move a group's position in a queue",
+		Long: `Seek moves the group's cursors forward or back: past the last message, or to the
+first message stored at or after a time. Active leases end, so messages in
+flight may be redelivered. An unknown group is created, so check its spelling.
+
+Requires --yes; --dry-run validates the request and shows the current position.`,
 		Example: `  regent group seek billing orders --to "1h ago" --yes
   regent group seek billing orders --to end --partition customer-7 --yes`,
 		Args: cobra.ExactArgs(2),
@@ -238,8 +237,8 @@ refuse; --yes is needed to move it.`,
 	format.AddFlag(cmd)
 	cmd.Flags().StringVar(&to, "to", "", "end, or a time: RFC 3339, now, 15m ago")
 	cmd.Flags().StringVar(&s.Partition, "partition", "", "this partition only")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show where the group stands and change nothing")
-	cmd.Flags().BoolVar(&yes, "yes", false, "really move it")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the current position and change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the seek")
 	return cmd
 }
 
@@ -249,10 +248,10 @@ func newGroupDeleteCmd() *cobra.Command {
 	var dryRun, yes, keep bool
 	cmd := &cobra.Command{
 		Use:   "delete GROUP [QUEUE]",
-		Short: "Forget a group, on one queue or on all",
-		Long: `Delete removes the group's cursors and its subscription. No message goes. If the
-group pops again it begins as a new one, or, with --keep-subscription, where its
-subscription says. --dry-run shows what would go; --yes is needed to do it.`,
+		Short: "Delete a group from one queue or from all",
+		Long: `Delete removes the group's cursors and subscription, but no messages. If the
+group pops again it starts as a new group or, with --keep-subscription, from its
+original starting point. Requires --yes; --dry-run previews the change.`,
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -261,7 +260,7 @@ subscription says. --dry-run shows what would go; --yes is needed to do it.`,
 			}
 			defer c.Close()
 			queue := firstOf(args[1:])
-			if _, overHTTP := c.(*client.HTTP); overHTTP { // before anything is asked
+			if _, overHTTP := c.(*client.HTTP); overHTTP { // fail before the first request
 				if err := client.CheckPathNames(append(client.NonEmpty(queue), args[0])...); err != nil {
 					return err
 				}
@@ -273,13 +272,13 @@ subscription says. --dry-run shows what would go; --yes is needed to do it.`,
 	}
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
-	cmd.Flags().BoolVar(&keep, "keep-subscription", false, "forget the cursors only")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would go and change nothing")
-	cmd.Flags().BoolVar(&yes, "yes", false, "really delete")
+	cmd.Flags().BoolVar(&keep, "keep-subscription", false, "delete only the cursors")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would be deleted and change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the deletion")
 	return cmd
 }
 
-// changeGroup shows where a group stands, or does what was confirmed.
+// changeGroup previews a seek or delete, or performs it if confirmed.
 func changeGroup(cmd *cobra.Command, c client.Client, format term.Format, group, queue string, dryRun, yes bool, verb string, do func() (json.RawMessage, error)) error {
 	var own []json.RawMessage
 	var err error
@@ -309,7 +308,7 @@ func changeGroup(cmd *cobra.Command, c client.Client, format term.Format, group,
 		fmt.Fprintln(cmd.ErrOrStderr(), "regent:", created)
 	}
 	if !dryRun {
-		return fmt.Errorf("this would %s group %q on %s; --yes does it", verb, group, term.Count(int64(len(own)), "queue"))
+		return fmt.Errorf("this would %s group %q on %s; use --yes to confirm", verb, group, term.Count(int64(len(own)), "queue"))
 	}
 	items := make([]any, len(own))
 	for i, one := range own {
@@ -318,7 +317,7 @@ func changeGroup(cmd *cobra.Command, c client.Client, format term.Format, group,
 	return format.PrintList(cmd, items, items, func() term.Table { return groupTable(own) })
 }
 
-// seekable refuses what a seek would refuse, in its words.
+// seekable returns the error that the seek would return.
 func seekable(ctx context.Context, c client.Client, s client.SeekTarget) error {
 	if _, overHTTP := c.(*client.HTTP); overHTTP {
 		if err := client.CheckPathNames(append(client.NonEmpty(s.Partition), s.Group, s.Queue)...); err != nil {
@@ -341,7 +340,7 @@ func seekable(ctx context.Context, c client.Client, s client.SeekTarget) error {
 	return nil
 }
 
-// entriesOf finds the entries of a group, one a queue, in the list of groups.
+// entriesOf returns a group's list entries, one per queue.
 func entriesOf(cmd *cobra.Command, c client.Client, group, queue string) (own []json.RawMessage, err error) {
 	text, err := c.Groups(cmd.Context())
 	if err != nil {
@@ -360,7 +359,7 @@ func entriesOf(cmd *cobra.Command, c client.Client, group, queue string) (own []
 	return own, nil
 }
 
-// describeChange says what a seek or a delete did, in partitions.
+// describeChange summarizes the response to a seek or delete.
 func describeChange(text json.RawMessage, verb, group, queue string) string {
 	n := partitionsOf(text)
 	if n < 0 {
@@ -369,7 +368,7 @@ func describeChange(text json.RawMessage, verb, group, queue string) string {
 	return fmt.Sprintf("%sd group %s%s: %s", verb, group, onQueue(queue), term.Count(n, "partition"))
 }
 
-// partitionsOf counts those that a seek or a delete changed; -1 when it does not say.
+// partitionsOf returns the number of changed partitions, or -1 if unknown.
 func partitionsOf(text json.RawMessage) int64 {
 	var did struct {
 		Moved     int64 `json:"partitionsUpdated"`

@@ -37,7 +37,7 @@ func TestGroupCommands(t *testing.T) {
 			require.Contains(t, run(0, "group", "show", group, "-o", "table"), "CONSUMED")
 
 			pop(4)
-			require.Contains(t, run(1, "group", "seek", group, queue, "--to", "1h ago"), "--yes does it")
+			require.Contains(t, run(1, "group", "seek", group, queue, "--to", "1h ago"), "use --yes to confirm")
 			require.Contains(t, run(0, "group", "seek", group, queue, "--to", "1h ago", "--dry-run", "-o", "table"), queue)
 			pop(4)
 			require.Contains(t, run(0, "group", "seek", group, queue, "--to", "1h ago", "--yes"), "partitionsUpdated")
@@ -62,7 +62,7 @@ func TestGroupCommands(t *testing.T) {
 				require.Equal(t, refused, run(1, seek...))
 			}
 
-			require.Contains(t, run(1, "group", "delete", group), "on 1 queue; --yes does it")
+			require.Contains(t, run(1, "group", "delete", group), "on 1 queue; use --yes to confirm")
 			pop(4)
 			require.Contains(t, run(0, "group", "delete", group, queue, "--keep-subscription", "--yes"), "deletedPartitions")
 			pop(0)

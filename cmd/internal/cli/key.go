@@ -19,13 +19,13 @@ import (
 )
 
 func newKeyCmd() *cobra.Command {
-	return parentCmd("key", "Create, list and revoke the API keys that servers take",
+	return parentCmd("key", "Create, list and revoke API keys",
 		newKeyCreateCmd(), newKeyListCmd(), newKeyRevokeCmd())
 }
 
 var keyRoles = []string{"admin", "read-write", "read-only", "write-only"}
 
-// keyFlags say which database, and whose keys.
+// keyFlags select the database and the tenant.
 type keyFlags struct {
 	dsn, tenant string
 	format      term.Format
@@ -33,7 +33,7 @@ type keyFlags struct {
 
 func (f *keyFlags) addFlags(cmd *cobra.Command) {
 	dsnFlag(cmd, &f.dsn)
-	cmd.Flags().StringVar(&f.tenant, "tenant", "", "id of the tenant whose key it is (default: that of the database role)")
+	cmd.Flags().StringVar(&f.tenant, "tenant", "", "tenant ID (default: the database role's tenant)")
 	f.format.AddFlag(cmd)
 }
 
@@ -43,7 +43,7 @@ func (f *keyFlags) with(cmd *cobra.Command, do func(ctx context.Context, q *db.Q
 	if f.tenant != "" {
 		id, err := uuid.Parse(f.tenant)
 		if err != nil {
-			return fmt.Errorf("--tenant %q is no UUID", f.tenant)
+			return fmt.Errorf("--tenant %q is not a UUID", f.tenant)
 		}
 		tenant = &id
 	}
@@ -73,7 +73,7 @@ type apiKey struct {
 	Created  time.Time  `json:"createdAt"`
 	LastUsed *time.Time `json:"lastUsedAt"`
 	Revoked  *time.Time `json:"revokedAt"`
-	Key      string     `json:"key,omitempty"` // once, when it is made
+	Key      string     `json:"key,omitempty"` // set only on creation
 }
 
 func keyOf(r db.APIKeyRow) apiKey {
@@ -93,17 +93,18 @@ func newKeyCreateCmd() *cobra.Command {
 	var role string
 	cmd := &cobra.Command{
 		Use:   "create NAME --role ROLE",
-		Short: "Create an API key and show it, once",
-		Long: `Create makes an API key and prints it. It is shown this once: the database keeps
-its SHA-256 only. Clients send it as "Authorization: Bearer KEY".
+		Short: "Create an API key",
+		Long: `Create generates an API key and prints it once; the database stores only its
+SHA-256. Clients send it as "Authorization: Bearer KEY". A key belongs to one
+tenant.
 
-Roles: read-only looks, write-only pushes, read-write does both and consumes and
-configures, admin also deletes and switches. A key works for one tenant.`,
+Roles: read-only can inspect; write-only can push; read-write can do both,
+consume and configure; admin can also delete and pause.`,
 		Example: `  regent key create shop --role write-only`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !slices.Contains(keyRoles, role) {
-				return fmt.Errorf("--role %q is none of %s", role, strings.Join(keyRoles, ", "))
+				return fmt.Errorf("--role %q is not one of %s", role, strings.Join(keyRoles, ", "))
 			}
 			key, hash, err := api.NewKey()
 			if err != nil {
@@ -182,8 +183,8 @@ func newKeyRevokeCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "revoke NAME|ID",
 		Short: "Revoke an API key",
-		Long: `Revoke ends an API key for good. Servers take it for up to ten more seconds.
---dry-run shows which key it would be; --yes is needed to do it.`,
+		Long: `Revoke permanently disables an API key. Servers may accept it for up to ten more
+seconds. Requires --yes; --dry-run shows the key.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var gone apiKey
@@ -200,14 +201,14 @@ func newKeyRevokeCmd() *cobra.Command {
 			case err != nil:
 				return err
 			case !yes && !dryRun:
-				return fmt.Errorf("this would revoke key %q; --yes does it", gone.Name)
+				return fmt.Errorf("this would revoke key %q; use --yes to confirm", gone.Name)
 			}
 			return flags.format.Print(cmd, gone, func() term.Table { return keyTable([]apiKey{gone}) })
 		},
 	}
 	flags.addFlags(cmd)
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the key and change nothing")
-	cmd.Flags().BoolVar(&yes, "yes", false, "really revoke")
+	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the revocation")
 	return cmd
 }
 

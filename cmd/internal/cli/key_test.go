@@ -41,7 +41,7 @@ func TestKeyCommands(t *testing.T) {
 	require.NotContains(t, listed.Out, "rgk_", "shown once")
 	require.NotContains(t, listed.Out, "b0000000", "of one tenant")
 
-	require.Contains(t, key("revoke", "shop").Err, `this would revoke key "shop"; --yes does it`)
+	require.Contains(t, key("revoke", "shop").Err, `this would revoke key "shop"; use --yes to confirm`)
 	require.Contains(t, key("revoke", "shop", "--dry-run", "--yes").Out, k.ID.String())
 	require.Contains(t, key("list").Out, `"revokedAt": null`)
 	gone := key("revoke", k.ID.String(), "--yes")
@@ -52,8 +52,8 @@ func TestKeyCommands(t *testing.T) {
 	require.Equal(t, term.ExitUser, key("revoke", "shop", "--dry-run").Code)
 }
 
-// A server with keys, and one that will not listen beyond the machine without.
-func TestServersAskForKeys(t *testing.T) {
+// A non-loopback address requires authentication.
+func TestServerRequiresKeys(t *testing.T) {
 	t.Parallel()
 	dsn := clitest.Shared(t).DSN(t)
 	for _, bind := range []string{"0.0.0.0", "", "::"} {

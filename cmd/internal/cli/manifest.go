@@ -20,13 +20,13 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
-// manifestQueue is one queue of a manifest, and where it stands there.
+// manifestQueue is one queue of a manifest and its line number.
 type manifestQueue struct {
 	line int
 	req  client.ConfigureRequest
 }
 
-// manifestReader collects the queues of a manifest, and all that is wrong in it.
+// manifestReader collects a manifest's queues and errors.
 type manifestReader struct {
 	name   string // of the file, for errors
 	queues []manifestQueue
@@ -36,7 +36,7 @@ type manifestReader struct {
 
 // readManifest reads YAML documents, or JSON: each is a queue or a list of queues.
 func readManifest(name string, text []byte) ([]manifestQueue, error) {
-	if json.Valid(text) { // where a tab is white space, which YAML refuses
+	if json.Valid(text) { // JSON allows tabs as whitespace; YAML does not
 		text = bytes.ReplaceAll(text, []byte("\t"), []byte(" "))
 	}
 	r := &manifestReader{name: name, seen: map[string]int{}}
@@ -57,7 +57,7 @@ func readManifest(name string, text []byte) ([]manifestQueue, error) {
 	return r.queues, errors.Join(r.errs...)
 }
 
-// addError notes what is wrong at a line.
+// addError records an error at a line.
 func (r *manifestReader) addError(line int, format string, args ...any) {
 	r.errs = append(r.errs, fmt.Errorf("%s:%d: %w", r.name, line, fmt.Errorf(format, args...)))
 }
@@ -73,7 +73,7 @@ func (r *manifestReader) document(n *yaml.Node) {
 	}
 }
 
-// queue reads the body of configure, of which mode can only be replace.
+// queue reads one configure request. Its mode must be replace.
 func (r *manifestReader) queue(n *yaml.Node) {
 	fields, ok := r.fields(n, "a queue")
 	if !ok {
@@ -96,27 +96,26 @@ func (r *manifestReader) queue(n *yaml.Node) {
 			}
 		case "namespace", "task":
 			if q.req.Options[name] != nil {
-				r.addError(value.Line, "%s: it stands in options, too", name)
+				r.addError(value.Line, "%s: also set in options", name)
 			}
 			r.option(name, name, &value, q.req.Options)
 		case "options":
 		default:
-			r.addError(value.Line, "%s: there is no such field; there are queue, namespace, task, options and mode", name)
+			r.addError(value.Line, "%s: unknown field; expected one of queue, namespace, task, options and mode", name)
 		}
 	}
 	if _, ok := fields["queue"]; !ok {
 		r.addError(n.Line, "queue: the name is missing")
 	}
 	if first, twice := r.seen[q.req.Queue]; named && twice {
-		r.addError(n.Line, "queue: %q stands at line %d already", q.req.Queue, first)
+		r.addError(n.Line, "queue: %q is already defined at line %d", q.req.Queue, first)
 	} else if named {
 		r.seen[q.req.Queue] = n.Line
 	}
 	r.queues = append(r.queues, q)
 }
 
-// fields are those of a mapping; the library resolves aliases and merge keys, and
-// refuses a key that is there twice.
+// fields decodes a mapping, resolving aliases and merge keys and rejecting duplicate keys.
 func (r *manifestReader) fields(n *yaml.Node, what string) (map[string]yaml.Node, bool) {
 	var fields map[string]yaml.Node
 	if n.Kind == yaml.AliasNode {
@@ -127,7 +126,7 @@ func (r *manifestReader) fields(n *yaml.Node, what string) (map[string]yaml.Node
 		return nil, false
 	}
 	if err := n.Decode(&fields); err != nil {
-		var twice *yaml.TypeError // its texts begin with the line
+		var twice *yaml.TypeError // each message starts with the line number
 		if !errors.As(err, &twice) {
 			r.addError(n.Line, "%w", err)
 			return nil, false
@@ -154,16 +153,15 @@ func (r *manifestReader) text(n *yaml.Node, field string, into *string) bool {
 	return true
 }
 
-// queueName checks the name of a queue as the functions do, for the database itself cannot
-// take every text.
+// queueName validates a name locally, because PostgreSQL cannot receive a NUL.
 func (r *manifestReader) queueName(n *yaml.Node, field, name string) bool {
 	switch {
 	case name == "":
 		r.addError(n.Line, "%s: the name is missing", field)
 	case utf8.RuneCountInString(name) > 255:
-		r.addError(n.Line, "%s: it is longer than 255 characters", field)
+		r.addError(n.Line, "%s: longer than 255 characters", field)
 	case strings.ContainsFunc(name, term.IsControl):
-		r.addError(n.Line, "%s: it holds a control character", field)
+		r.addError(n.Line, "%s: contains a control character", field)
 	default:
 		return true
 	}
@@ -185,7 +183,7 @@ func (r *manifestReader) options(n *yaml.Node, into map[string]json.RawMessage) 
 	}
 }
 
-// option takes a value of the type that the option has; null is its default.
+// option reads a value of the option's type. Null selects the default.
 func (r *manifestReader) option(name, field string, n *yaml.Node, into map[string]json.RawMessage) {
 	var err error
 	var number int64
@@ -205,7 +203,7 @@ func (r *manifestReader) option(name, field string, n *yaml.Node, into map[strin
 		err = n.Decode(&text)
 		into[name] = client.JSONText(text)
 		if strings.ContainsFunc(text, term.IsControl) {
-			r.addError(n.Line, "%s: it holds a control character", field)
+			r.addError(n.Line, "%s: contains a control character", field)
 		}
 	case (want == reflect.Int32 || want == reflect.Int64) && tag == "!!int":
 		err = n.Decode(&number)
@@ -234,7 +232,7 @@ func optionType(name string) reflect.Type {
 	return reflect.TypeFor[string]()
 }
 
-// kindOf says what somebody wrote.
+// kindOf describes a node for an error message.
 func kindOf(n *yaml.Node) string {
 	switch n.Kind {
 	case yaml.MappingNode:

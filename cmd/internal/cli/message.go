@@ -12,7 +12,7 @@ import (
 )
 
 func newMessageCmd() *cobra.Command {
-	return parentCmd("message", "Look at single messages, and at what became of them",
+	return parentCmd("message", "Inspect individual messages",
 		newMessageListCmd(), newMessageShowCmd(), newMessageRetryCmd(), newMessageDeleteCmd())
 }
 
@@ -24,18 +24,18 @@ func newMessageListCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "list [QUEUE]",
 		Short: "List messages with their state, newest first",
-		Long: `List looks at the messages of the last hour, or since --from, and takes none. A
-state is that of the consumers without a group; a message that any group gave up on
-is dead_letter. "regent tail" shows messages in their order.
+		Long: `List shows the messages of the last hour, or since --from, without consuming
+them. The state refers to consumers without a group; a message that any group
+dead-lettered is dead_letter. Use "regent tail" to see messages in log order.
 
-With --dsn the payloads of an encrypted queue come as the envelopes they are
-stored as: only a server has the key.`,
+With --dsn, encrypted payloads are shown as stored, because only a server has
+the key.`,
 		Example: `  regent message list orders --status pending
   regent message list orders --from '3h ago' --limit 1000 -o ndjson`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if r.Limit < 1 || r.Limit > client.MaxPage || r.Offset < 0 {
-				return fmt.Errorf("--limit must be 1 to %d, --offset not negative", client.MaxPage)
+				return fmt.Errorf("--limit must be 1 to %d, and --offset must not be negative", client.MaxPage)
 			}
 			r.Queue = firstOf(args)
 			if r.From, err = timeOf("from", from); err != nil {
@@ -62,12 +62,12 @@ stored as: only a server has the key.`,
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
 	fl := cmd.Flags()
-	fl.StringVar(&r.Partition, "partition", "", "only those of this partition")
-	fl.StringVar(&r.Status, "status", "", "only pending, processing, completed or dead_letter ones (default: all)")
-	fl.StringVar(&from, "from", "", `stored at or after this time: RFC 3339, now, or "15m ago" (default: an hour ago)`)
-	fl.StringVar(&to, "to", "", "stored before the end of the minute of this time, written likewise (default: now)")
-	fl.IntVar(&r.Limit, "limit", 100, "length of the page, in messages")
-	fl.IntVar(&r.Offset, "offset", 0, "how many messages to pass over")
+	fl.StringVar(&r.Partition, "partition", "", "filter by partition")
+	fl.StringVar(&r.Status, "status", "", "filter by state: pending, processing, completed or dead_letter")
+	fl.StringVar(&from, "from", "", `start time, such as 2026-12-01 (UTC), RFC 3339 or "15m ago" (default: an hour ago)`)
+	fl.StringVar(&to, "to", "", "end time, rounded up to the end of its minute (default: now)")
+	fl.IntVar(&r.Limit, "limit", 100, "maximum number of messages")
+	fl.IntVar(&r.Offset, "offset", 0, "number of messages to skip")
 	return cmd
 }
 
@@ -106,9 +106,10 @@ func newMessageShowCmd() *cobra.Command {
 	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "show PARTITION-ID TRANSACTION-ID",
-		Short: "Show one message, and where each group stands with it",
-		Long: `Show looks at the newest message with a transactionId, or at its dead letter when
-the log does not have it any more. ` + messageAddressText,
+		Short: "Show a message and its state in each group",
+		Long: `Show prints the newest message with a transactionId, or its dead letter if the
+message is no longer in the log.
+` + messageAddressText,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -134,7 +135,7 @@ func newMessageRetryCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "retry PARTITION-ID TRANSACTION-ID",
 		Short: "Move the newest dead letter of a message back to its queue",
-		Long: `Retry does with the newest dead letter of a message what "regent dlq replay" does.
+		Long: `Retry replays the newest dead letter of a message, like "regent dlq replay".
 ` + messageAddressText,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -168,9 +169,8 @@ func newMessageDeleteCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "delete PARTITION-ID TRANSACTION-ID",
 		Short: "Delete the dead letters of a message",
-		Long: `Delete removes the dead letters of a message, those of every group. The log itself
-is never changed: a message that is no dead letter stays. It cannot be undone.
---dry-run shows how many would go; --yes is needed to do it.
+		Long: `Delete permanently removes a message's dead letters in all groups. It never
+removes the message from the log. Requires --yes; --dry-run counts them.
 ` + messageAddressText,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -184,12 +184,12 @@ is never changed: a message that is no dead letter stays. It cannot be undone.
 	}
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show how many would go and change nothing")
-	cmd.Flags().BoolVar(&yes, "yes", false, "really delete")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "count the dead letters and change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the deletion")
 	return cmd
 }
 
-// messageDeletion is what deleting a message takes away.
+// messageDeletion is the output of message delete.
 type messageDeletion struct {
 	PartitionID   string `json:"partitionId"`
 	TransactionID string `json:"transactionId"`
@@ -215,7 +215,7 @@ func deleteMessage(cmd *cobra.Command, c client.Client, format term.Format, a cl
 	case u.Matching == 0:
 		return term.NothingToDo("message %q has no dead letter in partition %q", a.TransactionID, a.PartitionID)
 	case !dryRun && !yes:
-		return fmt.Errorf("%s; --yes does it", output)
+		return fmt.Errorf("%s; use --yes to confirm", output)
 	}
 	return format.Print(cmd, u, func() term.Table { return term.Lines(output) })
 }

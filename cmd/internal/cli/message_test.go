@@ -46,7 +46,7 @@ func TestMessageCommands(t *testing.T) {
 		require.Contains(t, shown, `"consumerGroups": [`)
 		require.Contains(t, run(0, "show", dead.PartitionID, *dead.TransactionID).Out, `"errorMessage": "`)
 
-		// What is not there says so, whatever the address looks like.
+		// Unknown and malformed addresses are reported as not found.
 		for _, id := range []string{pending.PartitionID, "00000000-0000-4000-8000-000000000009", "x", ".."} {
 			require.Contains(t, run(term.ExitUser, "show", id, "none").Err, `has no message "none"`)
 			run(term.ExitNothing, "retry", id, "none")

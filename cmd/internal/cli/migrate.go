@@ -18,12 +18,12 @@ func newMigrateCmd() *cobra.Command {
 		newMigrateUpCmd(), newMigrateStatusCmd(), newMigratePrintCmd())
 	var dsn string
 	var roles bool
-	cmd.Long = `Create or upgrade the schema in a database.
+	cmd.Long = `Migrate creates or upgrades the schema in a database.
 
---roles makes the database roles queen_reader, queen_writer, queen_admin and
-queen_server, as far as they are missing, and grants them their functions. Grant
-them to your own login roles: GRANT queen_server TO app. Whoever runs it needs
-CREATEROLE and owns the schema, or is a superuser. It may be repeated.`
+--roles creates the roles queen_reader, queen_writer, queen_admin and
+queen_server if they are missing, and grants them their functions. Grant them to
+your login roles: GRANT queen_server TO app. It requires a superuser, or the
+schema owner with CREATEROLE, and is safe to repeat.`
 	cmd.Example = `  regent migrate up
   regent migrate --roles`
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -36,13 +36,12 @@ CREATEROLE and owns the schema, or is a superuser. It may be repeated.`
 		}
 		return daemon.MigrationError(migrate.Roles(cmd.Context(), url, slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), nil))))
 	}
-	cmd.Flags().BoolVar(&roles, "roles", false, "create the database roles and grant to them")
+	cmd.Flags().BoolVar(&roles, "roles", false, "create the database roles and their grants")
 	dsnFlag(cmd, &dsn)
 	return cmd
 }
 
-// dsnFlag is the --dsn of a command that talks to PostgreSQL itself, with the
-// --context that may stand for it.
+// dsnFlag adds --dsn and --context to a command that needs a database connection.
 func dsnFlag(cmd *cobra.Command, dsn *string) {
 	cmd.Flags().StringVar(dsn, "dsn", "", "PostgreSQL connection string (default: DATABASE_URL, else PG_HOST, PG_PORT, ..., else the context)")
 	target.ContextFlag(cmd)
@@ -53,16 +52,16 @@ func newMigrateUpCmd() *cobra.Command {
 	var dsn string
 	cmd := &cobra.Command{
 		Use:   "up",
-		Short: "Bring the tables and functions to this version",
-		Long: `Bring the tables and functions of a database to this version.
+		Short: "Upgrade the tables and functions to this version",
+		Long: `Up upgrades the tables and functions of a database to this version.
 
-Safe to run from many places at once: one works, the others wait, at most five
-minutes. A database that a newer version has migrated is left alone, and so is
-one that holds the extension regent: ALTER EXTENSION regent UPDATE is for that.
-The role needs no superuser, only CREATE on the database the first time; the
-connection must not go through a transaction pooler.
+Concurrent runs are safe: one migrates and the others wait for up to five
+minutes. It does not change a database that a newer version has migrated, or one
+that uses the regent extension (run ALTER EXTENSION regent UPDATE there). The
+role needs only CREATE on the database, the first time. Do not connect through a
+transaction pooler.
 
-Exit code 4 means that there was nothing to do.`,
+Exits with code 4 if the schema is already current.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return migrateUp(cmd, dsn) },
 	}
@@ -136,16 +135,16 @@ func functionsState(st migrate.Status) string {
 	case st.FunctionsCurrent:
 		return fmt.Sprintf("release %d, current", st.Release)
 	}
-	return fmt.Sprintf("release %d, this version brings other ones (release %d)", st.Release, st.BinaryRelease)
+	return fmt.Sprintf("release %d, differs from this binary (release %d)", st.Release, st.BinaryRelease)
 }
 
 func newMigratePrintCmd() *cobra.Command {
 	return &cobra.Command{
 		Use:   "print",
 		Short: "Print the whole schema as one SQL file for psql",
-		Long: `Print the whole schema as one SQL file, for a database that this program
-cannot reach. Its header says what it needs. Run it on a database without
-Regent:
+		Long: `Print writes the whole schema as one SQL file, for a database that regent cannot
+reach. The header lists the requirements. Run it on a database that does not
+have Regent yet:
 
     regent migrate print > regent.sql
     psql --single-transaction -v ON_ERROR_STOP=1 -f regent.sql`,

@@ -28,12 +28,12 @@ func newOpenAPICmd() *cobra.Command {
 			return term.WriteAll(cmd.OutOrStdout(), append(bytes.TrimRight(text, "\n"), '\n'))
 		},
 	}
-	cmd.Flags().StringVar(&edition, "openapi", "3.1", "edition of OpenAPI: 3.1 or 3.0")
+	cmd.Flags().StringVar(&edition, "openapi", "3.1", "OpenAPI version: 3.1 or 3.0")
 	cmd.Flags().StringVarP(&format, "output", "o", "yaml", "yaml or json")
 	return cmd
 }
 
-// openAPIPath is where the server offers the document that the flags describe.
+// openAPIPath returns the server path of the selected document.
 func openAPIPath(edition, format string) (string, error) {
 	paths := map[[2]string]string{
 		{"3.1", "yaml"}: "/openapi.yaml", {"3.1", "json"}: "/openapi.json",

@@ -50,11 +50,10 @@ func execAll(t *testing.T, conn *pgx.Conn, statements ...string) {
 	}
 }
 
-// What the command adds to the function: the binary against the database, exit
-// codes, and what is set for the whole server, for which it runs alone.
+// Not parallel, because it changes server-wide settings.
 func TestDoctorCommand(t *testing.T) {
 	dsn, conn := ownDatabase(t, "doctor_command")
-	// A slow machine may need longer than a minute from one look to the next.
+	// Maintenance counts as stalled after a minute, which a slow machine may exceed.
 	maintained := func() { execAll(t, conn, `CALL queen.run_maintenance_v1()`) }
 	doctor := func(code int, check string) *finding {
 		t.Helper()
@@ -87,7 +86,7 @@ func TestDoctorCommand(t *testing.T) {
 	execAll(t, conn, doctor(5, "settler").Statement)
 	require.Nil(t, doctor(0, ""))
 	maintained()
-	require.Equal(t, "nothing is wrong\n", clitest.Call(t, "", "doctor", "--dsn", dsn, "-o", "table").Out)
+	require.Equal(t, "no problems found\n", clitest.Call(t, "", "doctor", "--dsn", dsn, "-o", "table").Out)
 
 	for name, sql := range map[string]string{
 		"another build": `UPDATE queen.schema_functions SET hash = 'x'`,
@@ -166,7 +165,7 @@ func TestDoctorComparesClocks(t *testing.T) {
 	}
 }
 
-// A role without the right is told so, with exit code 3.
+// A missing privilege gives advice and exit code 3.
 func TestOperatorCommandsOfPlainRole(t *testing.T) {
 	t.Parallel()
 	dsn, conn := ownDatabase(t, "plain_role")
@@ -193,7 +192,7 @@ func TestOperatorCommandsOfPlainRole(t *testing.T) {
 	require.Contains(t, got.Out, "may not read which version")
 	got = clitest.Call(t, "", "verify", "--dsn", u.String(), "-o", "json")
 	require.Equal(t, 0, got.Code, got.Err)
-	require.Contains(t, got.Out, `"skipped": "rows that belong to no partition were not looked for`)
+	require.Contains(t, got.Out, `"skipped": "orphaned rows were not checked`)
 }
 
 func TestVerifyCommand(t *testing.T) {
@@ -213,19 +212,19 @@ func TestVerifyCommand(t *testing.T) {
 	execAll(t, conn, `SELECT queen.push_v1('q', to_json(n), 'p' || n % 3) FROM generate_series(1, 30) n`)
 	v, _ = verify(0)
 	require.Equal(t, verifyReport{Sound: true, Complete: true, Partitions: 3, Offsets: 30, Breaches: []violation{}}, v)
-	require.Equal(t, "all is well: 3 partitions with 30 offsets read\n", clitest.Call(t, "", "verify", "--dsn", dsn, "-o", "table").Out)
+	require.Equal(t, "no problems found: 3 partitions with 30 offsets read\n", clitest.Call(t, "", "verify", "--dsn", dsn, "-o", "table").Out)
 
 	const ofP1 = `(SELECT id FROM queen.log_partitions WHERE name = 'p1')`
 	execAll(t, conn, `UPDATE queen.log_txns SET hashes = '{7}' WHERE base_offset IN (0, 5, 9) AND partition_id = `+ofP1,
 		`UPDATE queen.log_partitions SET removed_frames = 1 WHERE name = 'p2'`,
 		`INSERT INTO queen.log_txns SELECT gen_random_uuid(), 0, 0, now(), '{1}', 'a', 'a', 'a'`)
 	v, text := verify(5)
-	require.Contains(t, text, "5 breaches")
+	require.Contains(t, text, "5 violations")
 	table := clitest.Call(t, "", "verify", "--dsn", dsn, "-o", "table").Out
 	require.Contains(t, table, "hash rows of a partition that does not exist")
-	require.Contains(t, table, "5 breaches: 3 partitions with 30 offsets read")
+	require.Contains(t, table, "5 violations: 3 partitions with 30 offsets read")
 
-	// In pieces of any size the same is found, each breach once.
+	// Every window size finds the same violations.
 	for window := int64(1); window < 12; window += 3 {
 		c, err := openOperator(t.Context(), &cobra.Command{}, dsn)
 		require.NoError(t, err)
@@ -237,10 +236,9 @@ func TestVerifyCommand(t *testing.T) {
 	execAll(t, conn, `UPDATE queen.log_txns SET hashes = '{7}'`, `INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id)
 		SELECT id, 'g', 99, gen_random_uuid(), n::text FROM queen.log_partitions, generate_series(1, 400) n`)
 	v, _ = verify(5)
-	require.False(t, v.Complete, "a database with so many breaches is read no further")
+	require.False(t, v.Complete, "a database with so many violations is read no further")
 }
 
-// Pushes, pops and retention go on while everything is read again and again.
 func TestVerifyWhileOthersWrite(t *testing.T) {
 	t.Parallel()
 	dsn, conn := ownDatabase(t, "verify_live")
@@ -322,7 +320,6 @@ func TestTop(t *testing.T) {
 	}
 }
 
-// It looks again and again, and an interrupt ends it well.
 func TestTopUntilInterrupted(t *testing.T) {
 	t.Parallel()
 	cmd := clitest.Program(t, "top", "--interval", "100ms", "--url", clitest.Shared(t).URL)
@@ -365,7 +362,7 @@ func TestTopFrame(t *testing.T) {
 	require.InDelta(t, 6, *now.Groups[1].Done, 0.01, "10 came, and it is 2 less behind")
 	require.Nil(t, now.Groups[0].Done, "a new group has no rate")
 	require.Zero(t, *now.Groups[2].Done, "messages that retention took are no progress backwards")
-	require.Zero(t, *now.Queues[2].In, "S-24: never negative")
+	require.Zero(t, *now.Queues[2].In, "never negative")
 	for n := range 50 {
 		now.Queues = append(now.Queues, topQueue{Queue: strings.Repeat("q", n)})
 		now.Groups = append(now.Groups, topGroup{Group: strings.Repeat("g", n)})

@@ -12,8 +12,8 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
-// popRetryFor bounds the repetition of pops that the server refused or that
-// never reached it. A pop whose answer was lost is not repeated.
+// popRetryFor limits retries of pops that were rejected or never sent. A pop whose response was
+// lost is not retried.
 const popRetryFor = 10 * time.Second
 
 type popFlags struct {
@@ -30,23 +30,20 @@ func newPopCmd() *cobra.Command {
 	var f popFlags
 	cmd := &cobra.Command{
 		Use:   "pop QUEUE",
-		Short: "Take messages and lease them",
-		Long: `Pop claims the next messages of a queue, oldest first inside each partition. They
-stay leased until they are acknowledged or the lease ends; then they come again.
-The output has everything that "regent ack" needs.
+		Short: "Lease the next messages of a queue",
+		Long: `Pop leases the next messages of a queue, oldest first within each partition.
+They are redelivered unless acknowledged before the lease expires. The output
+can be piped to "regent ack".
 
-Without --group the queue itself is the consumer. A group that is new begins
-where --from says; later calls ignore it.
+Consumers without --group share one cursor. --from sets the starting point of a
+new group and is ignored afterwards. With --wait, a missing queue is created, so
+that the group subscribes before the first message.
 
-With --wait the queue need not exist yet: it is made, empty, so that the group is
-subscribed before the first message. In a pipe each message is one line, its
-payload as it was pushed; only line breaks between the parts of a payload become
-spaces.
+In a pipe, each message is one line. Payloads are unchanged, except that line
+breaks between JSON tokens become spaces. With --dsn, encrypted payloads are
+shown as stored, because only a server has the key.
 
-With --dsn the payloads of an encrypted queue come as the envelopes they are
-stored as: only a server has the key.
-
-Exit code 4 means that there was nothing to take. Ending it while it waits is no
+Exits with code 4 if no message is available. Interrupting a wait is not an
 error.`,
 		Example: `  regent pop orders --group billing --batch 10 --wait 30s
   regent pop orders --group billing -o ndjson | regent ack --group billing -`,
@@ -62,11 +59,11 @@ error.`,
 	f.target.AddFlags(cmd, popRetryFor)
 	f.format.AddLineFlag(cmd)
 	fl := cmd.Flags()
-	fl.StringVar(&f.partition, "partition", "", "take from this partition only")
-	fl.StringVar(&f.group, "group", "", "consumer group (default: none, the queue itself is the consumer)")
-	fl.IntVar(&f.batch, "batch", 1, "messages, at most")
-	fl.IntVar(&f.parts, "partitions", 1, "partitions to take from, at most; 0 means any number")
-	fl.Var(&f.wait, "wait", "how long to wait for a message (default: not at all)")
+	fl.StringVar(&f.partition, "partition", "", "pop from this partition only")
+	fl.StringVar(&f.group, "group", "", "consumer group (default: none)")
+	fl.IntVar(&f.batch, "batch", 1, "maximum number of messages")
+	fl.IntVar(&f.parts, "partitions", 1, "maximum number of partitions (0: unlimited)")
+	fl.Var(&f.wait, "wait", "how long to wait for a message (default: do not wait)")
 	fl.Var(&f.lease, "lease", "how long the messages stay leased (default: the queue's lease time)")
 	fl.BoolVar(&f.autoAck, "auto-ack", false, "acknowledge on delivery: at most once, no lease")
 	fl.StringVar(&f.from, "from", "", `where a new group begins: all, new, RFC 3339 or "15m ago" (default: the server's choice, new)`)
@@ -78,7 +75,7 @@ func (f *popFlags) request(queue string, now time.Time) (client.PopRequest, erro
 		return client.PopRequest{}, fmt.Errorf("--batch must be at least 1")
 	}
 	if f.partition != "" && f.parts != 1 {
-		return client.PopRequest{}, fmt.Errorf("--partitions does not go with --partition")
+		return client.PopRequest{}, fmt.Errorf("--partitions cannot be used with --partition")
 	}
 	req := client.PopRequest{Queue: queue, Partition: f.partition, Group: f.group, Batch: f.batch, Partitions: f.parts,
 		Wait: time.Duration(f.wait), Lease: time.Duration(f.lease), AutoAck: f.autoAck}
@@ -106,7 +103,7 @@ func runPop(cmd *cobra.Command, f *popFlags, queue string) error {
 		return err
 	}
 	defer c.Close()
-	if req.Wait == 0 { // who waits may be there before the first message, and subscribes by that
+	if req.Wait == 0 { // a waiting pop may subscribe before the queue exists
 		if _, err := c.Queue(cmd.Context(), queue); err != nil {
 			return err
 		}
@@ -116,12 +113,12 @@ func runPop(cmd *cobra.Command, f *popFlags, queue string) error {
 		return err
 	}
 	if len(messages) == 0 {
-		return term.NothingToDo("queue %q has nothing to take", queue)
+		return term.NothingToDo("queue %q has no available messages", queue)
 	}
 	return printMessages(cmd, f.format, messages)
 }
 
-// printMessages writes one message a line in a pipe.
+// printMessages prints messages, as NDJSON in a pipe.
 func printMessages(cmd *cobra.Command, format term.Format, messages []client.Message) error {
 	format = format.Resolve(cmd.OutOrStdout(), "ndjson")
 	items := make([]any, len(messages))

@@ -16,7 +16,6 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
-// Keys of messages, and the options of queues that use them, each by its flag.
 func TestPushWithKeys(t *testing.T) {
 	t.Parallel()
 	s := clitest.Shared(t)
@@ -38,7 +37,7 @@ func TestPushWithKeys(t *testing.T) {
 		require.Contains(t, got.Out, `"key":"a<b"`, name)
 		require.Contains(t, got.Out, `"key":"7"`, name)
 		for line, want := range map[string]string{`{"n":1}`: "nothing at", `{"id":""}`: "the key is empty", fmt.Sprintf(`{"id":%q}`, strings.Repeat("x", 1025)): "longer than 1024 bytes", `{"id":[]}`: "not a string",
-			`{"id":"a\u0001b"}`: "holds a control character"} {
+			`{"id":"a\u0001b"}`: "contains a control character"} {
 			got = clitest.Call(t, line+"\n", clitest.With(backend, "push", queue, "--key", "id")...)
 			require.Equal(t, term.ExitUser, got.Code)
 			require.Contains(t, got.Err, want)
@@ -46,8 +45,7 @@ func TestPushWithKeys(t *testing.T) {
 	}
 }
 
-// An interrupted push from standard input ends although no line comes, and counts
-// what was under way.
+// An interrupt ends a push that is blocked on input, and requests in flight are counted.
 func TestPushOfStandardInputIsInterrupted(t *testing.T) {
 	t.Parallel()
 	for name, answeredFirst := range map[string]bool{"no line comes": true, "an answer is due": false} {

@@ -22,7 +22,7 @@ func newQueueCmd() *cobra.Command {
 		newQueueListCmd(), newQueueShowCmd(), newQueueConfigureCmd(), newQueueApplyCmd(), newQueueDeleteCmd(), newQueuePreviewCmd())
 }
 
-// queueCounts are the numbers of a queue or a partition. Null means unknown.
+// queueCounts are the message counts of a queue or partition. Nil means unknown.
 type queueCounts struct {
 	Total, Pending, Processing, Completed, DeadLetter *int64
 }
@@ -56,7 +56,7 @@ func number(n *int64) string {
 	return humanize.Comma(*n)
 }
 
-// countedOrNot is a number that may be unknown, with its noun.
+// countedOrNot is term.Count for a number that may be unknown.
 func countedOrNot(n *int64, noun string) string {
 	if n == nil {
 		return "- " + noun + "s"
@@ -117,7 +117,7 @@ func newQueueShowCmd() *cobra.Command {
 	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "show NAME",
-		Short: "Show a queue's options, partitions and numbers",
+		Short: "Show a queue's options, partitions and message counts",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -186,10 +186,10 @@ func newQueueConfigureCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "configure NAME",
 		Short: "Create a queue or change its options",
-		Long: `Configure creates the queue when it does not exist. Options that are not named
-keep their value (--mode merge) or go back to their default (--mode replace);
-the value null means the default. When the next sweep would then delete more than
-before, --yes is needed; --dry-run shows what.`,
+		Long: `Configure creates the queue if it does not exist. Omitted options keep their
+value (--mode merge) or are reset (--mode replace). The value null resets one
+option. A change that makes retention delete more messages requires --yes;
+--dry-run previews it.`,
 		Example: `  regent queue configure orders --lease-time 30s --set retentionEnabled=true
   regent queue configure orders --mode replace --retention 7d --retention-enabled`,
 		Args: cobra.ExactArgs(1),
@@ -211,8 +211,8 @@ before, --yes is needed; --dry-run shows what.`,
 	format.AddFlag(cmd)
 	cmd.Flags().StringArrayVar(&sets, "set", nil, "option NAME=VALUE by its name in the API; may be repeated")
 	cmd.Flags().StringVar(&mode, "mode", "merge", "merge or replace")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "change nothing; show what the queue would be, and what retention would then delete")
-	cmd.Flags().BoolVar(&yes, "yes", false, "also when the next sweep will then delete messages")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the resulting options and what retention would delete; change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "confirm a change that makes retention delete messages")
 	for _, o := range optionFlags() {
 		flag := cmd.Flags().VarPF(optionValue{o, options}, o.flag, "", o.help())
 		if o.kind == optBool {
@@ -257,7 +257,7 @@ func configureQueue(cmd *cobra.Command, remote *target.Flags, format term.Format
 	})
 }
 
-// deletion is what a delete takes away.
+// deletion is the output of queue delete.
 type deletion struct {
 	Queue       string `json:"queue"`
 	Deleted     bool   `json:"deleted"`
@@ -284,8 +284,8 @@ func newQueueDeleteCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "delete NAME",
 		Short: "Delete a queue with everything in it",
-		Long: `Delete removes the queue, its partitions, messages, cursors and dead letters. It
-cannot be undone. --dry-run shows what would go; --yes is needed to do it.`,
+		Long: `Delete permanently removes the queue with its partitions, messages, cursors and
+dead letters. Requires --yes; --dry-run previews the change.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -298,8 +298,8 @@ cannot be undone. --dry-run shows what would go; --yes is needed to do it.`,
 	}
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would go and change nothing")
-	cmd.Flags().BoolVar(&yes, "yes", false, "really delete")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would be deleted and change nothing")
+	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the deletion")
 	return cmd
 }
 
@@ -315,7 +315,7 @@ func deleteQueue(cmd *cobra.Command, c client.Client, format term.Format, name s
 	d := deletion{Queue: name, DryRun: dryRun, Partitions: len(parts), Messages: value(q.Totals.Total),
 		DeadLetters: value(q.Totals.DeadLetter), Bytes: q.RetainedBytes}
 	if !dryRun && !yes {
-		return fmt.Errorf("%s; --yes does it", d)
+		return fmt.Errorf("%s; use --yes to confirm", d)
 	}
 	if !dryRun {
 		if _, err := c.DeleteQueue(cmd.Context(), name); err != nil {

@@ -22,7 +22,7 @@ import (
 // noQueueID is the id of a queue that a dry run would create.
 const noQueueID = "00000000-0000-0000-0000-000000000000"
 
-// applied is what became, or would become, of one queue of a manifest.
+// applied is the planned or actual result for one queue of a manifest.
 type applied struct {
 	Queue   string         `json:"queue"`
 	Result  string         `json:"result"` // created, changed or unchanged
@@ -30,7 +30,7 @@ type applied struct {
 	Changes []optionChange `json:"changes"`
 	// What the next sweep would delete under the manifest's options; in a dry run only.
 	Retention *api.RetentionPreview `json:"retention,omitempty"`
-	more      int64                 // messages that it would delete beyond those it deletes anyway
+	more      int64                 // additional messages that the change would delete
 	from      manifestQueue
 }
 
@@ -51,11 +51,11 @@ func newQueueApplyCmd() *cobra.Command {
 	var f applyFlags
 	cmd := &cobra.Command{
 		Use:   "apply -f FILE",
-		Short: "Make queues be configured as a manifest says",
-		Long: `Apply reads YAML or JSON and makes each queue in it be what it says there: queues
-that do not exist are created, and options that are not named go back to their
-default, as with "regent queue configure --mode replace". Queues that the manifest
-does not name are left alone. The options have the names and units of the API:
+		Short: "Configure queues from a manifest",
+		Long: `Apply reads a YAML or JSON manifest and configures each queue in it. Missing
+queues are created and omitted options are reset, as with "regent queue
+configure --mode replace". Other queues are not changed. Options use the API's
+names and units:
 
     queue: orders
     namespace: shop
@@ -67,17 +67,14 @@ does not name are left alone. The options have the names and units of the API:
     queue: prices
     options: {cleanupPolicy: compact}
 
-More queues are more documents, or a list.
+Use several documents or a list for several queues.
 
-Before anything is changed the whole manifest is read, and the server is asked
-about each queue: a fault in one of them changes none. Each queue is then changed
-at once; when that fails for one of them, those before it stay changed, which the
-message says, and the same command goes on from there.
+The whole manifest is validated, also by the server, before anything changes.
+Each queue is then updated atomically. If one fails, earlier updates remain and
+the error lists them; run the command again to continue.
 
---dry-run shows what would change, and what the next sweep would then delete.
-When that is more than it would delete anyway, --yes is needed to do it.
-
-Exit code 4 means that every queue is as the manifest says already.`,
+A change that makes retention delete more messages requires --yes; --dry-run
+previews it. Exits with code 4 if every queue already matches the manifest.`,
 		Example: `  regent queue apply -f queues.yaml --dry-run
   generate-queues | regent queue apply -f -`,
 		Args: cobra.NoArgs,
@@ -87,14 +84,14 @@ Exit code 4 means that every queue is as the manifest says already.`,
 	f.format.AddFlag(cmd)
 	cmd.Flags().VarP((*onceFlag)(&f.file), "file", "f", "the manifest; - is standard input")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what would change and change nothing")
-	cmd.Flags().BoolVar(&f.yes, "yes", false, "change queues although the next sweep will then delete messages")
+	cmd.Flags().BoolVar(&f.yes, "yes", false, "confirm changes that make retention delete messages")
 	if err := cmd.MarkFlagRequired("file"); err != nil {
 		panic(err)
 	}
 	return cmd
 }
 
-// onceFlag is text that is given once: of two, the first would be dropped.
+// onceFlag is a string flag that rejects a second value.
 type onceFlag string
 
 func (v *onceFlag) String() string { return string(*v) }
@@ -102,7 +99,7 @@ func (v *onceFlag) Type() string   { return "string" }
 
 func (v *onceFlag) Set(text string) error {
 	if *v != "" {
-		return errors.New("it is given twice, and takes one file")
+		return errors.New("only one file is accepted")
 	}
 	*v = onceFlag(text)
 	return nil
@@ -143,7 +140,7 @@ func readFile(cmd *cobra.Command, file string) (name string, text []byte, err er
 	return file, text, nil
 }
 
-// configured is the part of configure's answer that a plan compares.
+// configured is the part of configure's response that a plan compares.
 type configured struct {
 	QueueID   string                     `json:"queueId"`
 	Namespace string                     `json:"namespace"`
@@ -152,7 +149,7 @@ type configured struct {
 	Retention *api.RetentionPreview      `json:"retention"`
 }
 
-// tryQueue asks what a configure would do. Without options it is what there is.
+// tryQueue runs configure as a dry run. Without options it returns the current configuration.
 func tryQueue(cmd *cobra.Command, c client.Client, req client.ConfigureRequest) (configured, error) {
 	req.DryRun = true
 	text, err := c.Configure(cmd.Context(), req)
@@ -164,14 +161,14 @@ func tryQueue(cmd *cobra.Command, c client.Client, req client.ConfigureRequest) 
 		return configured{}, fmt.Errorf("configure %q: %w", req.Queue, err)
 	}
 	if response.Options == nil || response.Retention == nil {
-		return configured{}, term.WithCode(term.ExitServer, fmt.Errorf("configure %q: the server does not know dry runs", req.Queue))
+		return configured{}, term.WithCode(term.ExitServer, fmt.Errorf("configure %q: the server does not support dry runs", req.Queue))
 	}
 	response.Options["namespace"], response.Options["task"] = client.JSONText(response.Namespace), client.JSONText(response.Task)
 	return response, nil
 }
 
-// planQueue compares what is with what would be. What is comes second, so that
-// what grows old between the two counts as there before.
+// planQueue compares the requested configuration with the current one. It reads the current one
+// last, so that messages expiring between the two calls are not attributed to the change.
 func planQueue(cmd *cobra.Command, c client.Client, q manifestQueue, dryRun bool) (applied, error) {
 	after, err := tryQueue(cmd, c, q.req)
 	if err != nil {
@@ -195,13 +192,12 @@ func planQueue(cmd *cobra.Command, c client.Client, q manifestQueue, dryRun bool
 	return a, nil
 }
 
-// checkDataLoss is why a plan is not carried out without --yes, if the next sweep would
-// delete more by it.
+// checkDataLoss returns an error if the change makes the next sweep delete more messages.
 func (a applied) checkDataLoss() error {
 	if a.more <= 0 {
 		return nil
 	}
-	return fmt.Errorf("the next sweep would then delete %s more of queue %q: --dry-run shows which, --yes does it; nothing was changed",
+	return fmt.Errorf("the next sweep would then delete %s more of queue %q: --dry-run shows which, use --yes to confirm; nothing was changed",
 		term.Count(a.more, "message"), a.Queue)
 }
 
@@ -231,7 +227,7 @@ func orNull(value json.RawMessage) json.RawMessage {
 
 // apply does what was planned, or shows it.
 func (f *applyFlags) apply(cmd *cobra.Command, c client.Client, name string, plan []applied) error {
-	var work []int // of the plan
+	var work []int // indexes into plan
 	for i, a := range plan {
 		if a.Result == "unchanged" {
 			continue
@@ -252,12 +248,12 @@ func (f *applyFlags) apply(cmd *cobra.Command, c client.Client, name string, pla
 		return err
 	}
 	if len(work) == 0 {
-		return term.NothingToDo("nothing to do: %s as %s says", map[bool]string{true: "the queue is", false: "all queues are"}[len(plan) == 1], name)
+		return term.NothingToDo("nothing to do: %s up to date with %s", map[bool]string{true: "the queue is", false: "all queues are"}[len(plan) == 1], name)
 	}
 	return nil
 }
 
-// partialApplyNote says how far an apply came that failed at the n-th queue to be changed.
+// partialApplyNote lists the queues changed and skipped when change n failed.
 func partialApplyNote(plan []applied, work []int, n int) string {
 	names := func(part []int) string {
 		quoted := make([]string, len(part))
@@ -269,7 +265,7 @@ func partialApplyNote(plan []applied, work []int, n int) string {
 		}
 		return strings.Join(quoted, ", ")
 	}
-	return fmt.Sprintf("; changed before that: %s; not tried: %s; the same command goes on from there", names(work[:n]), names(work[n+1:]))
+	return fmt.Sprintf("; changed before that: %s; not tried: %s; run the command again to continue", names(work[:n]), names(work[n+1:]))
 }
 
 func (f *applyFlags) show(cmd *cobra.Command, plan []applied) error {

@@ -39,7 +39,7 @@ func TestManifestIsRead(t *testing.T) {
 	}
 }
 
-func TestManifestFaultsAreNamed(t *testing.T) {
+func TestManifestErrors(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"":                                                "m names no queue",
@@ -50,18 +50,18 @@ func TestManifestFaultsAreNamed(t *testing.T) {
 		"options: {}":                                     "m:1: queue: the name is missing",
 		"queue: 7":                                        "m:1: queue: want text, not the number 7",
 		"options: {}\nqueue: ''":                          "m:2: queue: the name is missing",
-		"- namespace: a\n  queue: \"x\\0y\"":              "m:2: queue: it holds a control character",
-		"{\"queue\":\n\"x\\u0000y\"}":                     "m:2: queue: it holds a control character",
-		"queue: a\nnamespace: \"x\\0\"":                   "m:2: namespace: it holds a control character",
-		"queue: a\noptions:\n  task: \"\\n\"":             "m:3: options.task: it holds a control character",
-		"queue: " + strings.Repeat("é", 256):              "m:1: queue: it is longer than 255 characters",
+		"- namespace: a\n  queue: \"x\\0y\"":              "m:2: queue: contains a control character",
+		"{\"queue\":\n\"x\\u0000y\"}":                     "m:2: queue: contains a control character",
+		"queue: a\nnamespace: \"x\\0\"":                   "m:2: namespace: contains a control character",
+		"queue: a\noptions:\n  task: \"\\n\"":             "m:3: options.task: contains a control character",
+		"queue: " + strings.Repeat("é", 256):              "m:1: queue: longer than 255 characters",
 		"queue: a\nqueue: b":                              `m:2: mapping key "queue" already defined at line 1`,
 		"queue: ~":                                        "m:1: queue: want text, not nothing",
-		"queue: a\nnamspace: x":                           "m:2: namspace: there is no such field; there are queue, namespace, task, options and mode",
+		"queue: a\nnamspace: x":                           "m:2: namspace: unknown field; expected one of queue, namespace, task, options and mode",
 		"queue: a\nmode: merge":                           "m:2: mode: a manifest is the whole configuration of its queues: want replace, not \"merge\"",
-		"queue: a\ntask: 1\noptions: {task: b}":           "m:2: task: it stands in options, too",
+		"queue: a\ntask: 1\noptions: {task: b}":           "m:2: task: also set in options",
 		"queue: a\noptions: []":                           "m:2: want the fields of options, not a list",
-		"queue: a\noptions:\n  leasTime: 1":               "m:3: options.leasTime: there is no such option; did you mean leaseTime?",
+		"queue: a\noptions:\n  leasTime: 1":               "m:3: options.leasTime: unknown option; did you mean leaseTime?",
 		"queue: a\noptions:\n  leaseTime: 30s":            `m:3: options.leaseTime: want a whole number, not the text "30s"`,
 		"queue: a\noptions:\n  leaseTime: 1.5":            "m:3: options.leaseTime: want a whole number, not the number 1.5",
 		`{"queue":"a","options":{"ttl":"1"}}`:             `m:1: options.ttl: want a whole number, not the text "1"`,
@@ -70,8 +70,8 @@ func TestManifestFaultsAreNamed(t *testing.T) {
 		"queue: a\noptions:\n  task: {a: 1}":              "m:3: options.task: want text, not fields",
 		"queue: a\noptions:\n  ttl: 99999999999999999999": "m:3: options.ttl: want a whole number, not the number 99999999999999999999",
 		"queue: a\noptions:\n  ttl: 1\n  ttl: 2":          `m:4: mapping key "ttl" already defined at line 3`,
-		"queue: a\n---\nqueue: b\n---\nqueue: a":          `m:5: queue: "a" stands at line 1 already`,
-		"queue: a\noptions: {ttl: x}\nbogus: 1\n---\nqueue: 1": "m:2: options.ttl: want a whole number, not the text \"x\"; m:3: bogus: there is no such field; there are queue, namespace, task, options and mode; m:5: queue: want text, not the number 1",
+		"queue: a\n---\nqueue: b\n---\nqueue: a":          `m:5: queue: "a" is already defined at line 1`,
+		"queue: a\noptions: {ttl: x}\nbogus: 1\n---\nqueue: 1": "m:2: options.ttl: want a whole number, not the text \"x\"; m:3: bogus: unknown field; expected one of queue, namespace, task, options and mode; m:5: queue: want text, not the number 1",
 	} {
 		_, err := readManifest("m", []byte(text))
 		require.Error(t, err, text)
@@ -80,15 +80,14 @@ func TestManifestFaultsAreNamed(t *testing.T) {
 	}
 }
 
-// Of two manifests none is dropped.
 func TestQueueApplyTakesOneManifest(t *testing.T) {
 	t.Parallel()
 	got := clitest.Call(t, "", "queue", "apply", "-f", "a", "-f", "b")
 	require.Equal(t, term.ExitUser, got.Code)
-	require.Contains(t, got.Err, "it is given twice")
+	require.Contains(t, got.Err, "only one file is accepted")
 }
 
-// What apply says is the same on both faces, byte for byte, but for the clock.
+// The output is identical over HTTP and SQL.
 func TestQueueApply(t *testing.T) {
 	t.Parallel()
 	s := clitest.Shared(t)
@@ -129,7 +128,7 @@ func TestQueueApply(t *testing.T) {
 		require.Contains(t, got.Out, "unchanged")
 		apply(term.ExitNothing, two, "--dry-run")
 
-		// One fault, wherever, and nothing is changed: what the manifest's reader knows, and what the server knows.
+		// An error found locally or by the server changes no queue.
 		apply(term.ExitUser, "queue: qa\n---\nqueue: qb\noptions: {leasetime: 1}")
 		got = apply(term.ExitUser, "queue: qa\n---\nqueue: qc\n---\nqueue: qb\noptions: {groupIdleSeconds: 10}")
 		require.Contains(t, got.Err, file+":5: configure ")
@@ -138,7 +137,7 @@ func TestQueueApply(t *testing.T) {
 		require.Equal(t, `30 3  "shop"`, options(a))
 		require.Equal(t, term.ExitUser, clitest.Call(t, "", clitest.With(backend, "queue", "show", c)...).Code)
 
-		// What would delete more than goes anyway needs --yes.
+		// Additional deletions require --yes.
 		for range 2 { // a segment each
 			require.Equal(t, 0, clitest.Call(t, `{"n":1}`, clitest.With(backend, "push", b)...).Code)
 		}
@@ -162,7 +161,7 @@ func TestQueueApply(t *testing.T) {
 	require.Equal(t, term.ExitUser, clitest.Call(t, "", "queue", "apply", "-f", "no-such-file").Code)
 }
 
-// When a queue fails that was fine before, the message says what is changed.
+// A partial failure lists the queues that changed.
 func TestQueueApplyThatFailsHalfway(t *testing.T) {
 	t.Parallel()
 	dsn, conn := ownDatabase(t, "apply_halfway")
@@ -176,7 +175,7 @@ func TestQueueApplyThatFailsHalfway(t *testing.T) {
 	require.Equal(t, term.ExitServer, got.Code, got.Err)
 	require.Empty(t, got.Out)
 	require.Contains(t, got.Err, "standard input:3: configure \"b\": ")
-	require.Contains(t, got.Err, `; changed before that: "a"; not tried: "c"; the same command goes on from there`)
+	require.Contains(t, got.Err, `; changed before that: "a"; not tried: "c"; run the command again to continue`)
 	execAll(t, conn, `DROP TRIGGER fail ON queen.queues`)
 	got = clitest.Call(t, manifest, "queue", "apply", "-f", "-", "--dsn", dsn, "-o", "ndjson")
 	require.Equal(t, 0, got.Code, got.Err)

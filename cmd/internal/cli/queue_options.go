@@ -30,10 +30,10 @@ const (
 type optionFlag struct {
 	flag, option, usage string
 	kind                optionKind
-	initial             string // as a person writes it; empty: none
+	initial             string // the default, in flag syntax
 }
 
-// optionFlags are the options that have a flag of their own; --set reaches all.
+// optionFlags returns the options that have their own flag. --set accepts all options.
 func optionFlags() []optionFlag {
 	return []optionFlag{
 		{"namespace", "namespace", "namespace for discovery", optText, ""},
@@ -41,27 +41,27 @@ func optionFlags() []optionFlag {
 		{"lease-time", "leaseTime", "how long a popped message stays leased", optSeconds, "5m"},
 		{"retry-limit", "retryLimit", "redeliveries of a failed message before it is dead-lettered", optInt, "3"},
 		{"dead-letter-queue", "deadLetterQueue", "keep messages that failed too often", optBool, "true"},
-		{"dlq-after-max-retries", "dlqAfterMaxRetries", "--dead-letter-queue by its other name: both must be false to turn it off", optBool, "true"},
-		{"delayed-processing", "delayedProcessing", "age a message must have to be delivered", optSeconds, "0s"},
-		{"window-buffer", "windowBuffer", "wait until nothing was pushed for so long, at most so long after the first unread", optSeconds, "0s"},
-		{"min-pop-wait-time", "minPopWaitTime", "how long a waiting pop may hold an under-full batch", optMillis, "0s"},
+		{"dlq-after-max-retries", "dlqAfterMaxRetries", "alias of --dead-letter-queue; both must be false to disable it", optBool, "true"},
+		{"delayed-processing", "delayedProcessing", "minimum age of a message before delivery", optSeconds, "0s"},
+		{"window-buffer", "windowBuffer", "delay delivery until pushes pause for this long, or the oldest unread message is this old", optSeconds, "0s"},
+		{"min-pop-wait-time", "minPopWaitTime", "how long a waiting pop may wait to fill its batch", optMillis, "0s"},
 		{"dedup-window", "dedupWindowSeconds", "how long a transactionId is remembered; 0s turns deduplication off", optSeconds, "1h"},
 		{"retention-enabled", "retentionEnabled", "delete old messages", optBool, "false"},
-		{"retention", "retentionSeconds", "age at which a message goes; 0s: at no age", optSeconds, "0s"},
-		{"completed-retention", "completedRetentionSeconds", "age at which a message goes that every group has consumed; 0s: at no age", optSeconds, "0s"},
-		{"max-wait-time", "maxWaitTimeSeconds", "age at which an unconsumed message goes; 0s: at no age", optSeconds, "0s"},
-		{"dead-letter-retention", "deadLetterRetentionSeconds", "age at which a dead letter goes; 0s keeps them", optSeconds, "0s"},
-		{"retention-bytes", "retentionBytes", "bytes that a partition may keep, as sent; 0B: any number", optSize, "0B"},
-		{"retention-messages", "retentionMessages", "messages that a partition may keep; 0: any number", optInt, "0"},
-		{"cleanup-policy", "cleanupPolicy", "delete, compact, or compact,delete: what makes room", optText, "delete"},
+		{"retention", "retentionSeconds", "delete messages at this age; 0s: never", optSeconds, "0s"},
+		{"completed-retention", "completedRetentionSeconds", "delete messages that every group has consumed at this age; 0s: never", optSeconds, "0s"},
+		{"max-wait-time", "maxWaitTimeSeconds", "delete unconsumed messages at this age; 0s: never", optSeconds, "0s"},
+		{"dead-letter-retention", "deadLetterRetentionSeconds", "delete dead letters at this age; 0s: never", optSeconds, "0s"},
+		{"retention-bytes", "retentionBytes", "maximum uncompressed bytes per partition; 0B: unlimited", optSize, "0B"},
+		{"retention-messages", "retentionMessages", "maximum messages per partition; 0: unlimited", optInt, "0"},
+		{"cleanup-policy", "cleanupPolicy", "delete, compact or compact,delete", optText, "delete"},
 		{"delete-retention", "deleteRetentionSeconds", "how long compaction keeps a tombstone", optSeconds, "1d"},
-		{"min-compaction-lag", "minCompactionLagSeconds", "age a message must have to be compacted", optSeconds, "0s"},
-		{"group-idle", "groupIdleSeconds", "idleness after which a group no longer holds completed retention back; 0s never, else 5m at least", optSeconds, "0s"},
+		{"min-compaction-lag", "minCompactionLagSeconds", "minimum age of a message before compaction", optSeconds, "0s"},
+		{"group-idle", "groupIdleSeconds", "idle time after which a group stops blocking completed retention; 0s: never, otherwise at least 5m", optSeconds, "0s"},
 		{"encryption-enabled", "encryptionEnabled", "store payloads encrypted", optBool, "false"},
 	}
 }
 
-// value returns the JSON of what the user wrote.
+// value converts a flag value to JSON.
 func (o optionFlag) value(text string) (json.RawMessage, error) {
 	if text == "null" {
 		return json.RawMessage("null"), nil
@@ -95,7 +95,7 @@ func (o optionFlag) value(text string) (json.RawMessage, error) {
 	return client.JSONText(text), nil
 }
 
-// help says what an option is, and what it is when nobody sets it.
+// help returns the usage text with the default.
 func (o optionFlag) help() string {
 	if o.initial == "" {
 		return o.usage + " (new queue: none)"
@@ -131,7 +131,7 @@ func isTextOption(name string) bool {
 	return slices.Contains([]string{"namespace", "task", "retentionSinkHold", "cleanupPolicy"}, name)
 }
 
-// checkOption refuses a name that no option has: the server would ignore it.
+// checkOption rejects a name that no option has: the server would ignore it.
 func checkOption(name string) error {
 	var names []string
 	fields := reflect.TypeFor[api.ConfigureOptions]()
@@ -143,9 +143,9 @@ func checkOption(name string) error {
 		names = append(names, known)
 	}
 	if near := term.NearWords(name, 3, names); len(near) > 0 {
-		return fmt.Errorf("there is no such option; did you mean %s?", strings.Join(near, " or "))
+		return fmt.Errorf("unknown option; did you mean %s?", strings.Join(near, " or "))
 	}
-	return fmt.Errorf("there is no such option; there are %s", strings.Join(names, ", "))
+	return fmt.Errorf("unknown option; expected one of %s", strings.Join(names, ", "))
 }
 
 // parseSet reads name=value, value being JSON or else text.

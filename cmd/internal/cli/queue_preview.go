@@ -19,7 +19,7 @@ func newQueuePreviewCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "retention-preview NAME",
 		Short: "Show what the next sweep would delete, and by which rule",
-		Long: `Retention-preview deletes nothing. To see what other options would bring, ask
+		Long: `Retention-preview deletes nothing. To preview other options, run
 "regent queue configure NAME ... --dry-run".`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -44,7 +44,7 @@ func newQueuePreviewCmd() *cobra.Command {
 	return cmd
 }
 
-// dryRunTable begins the answer to a configure that changed nothing.
+// dryRunTable returns the heading of a configure dry run.
 func dryRunTable(queue string, text json.RawMessage) term.Table {
 	t := term.Lines("nothing was changed; queue " + queue + " would be:")
 	var response struct{ Retention *api.RetentionPreview }
@@ -55,8 +55,7 @@ func dryRunTable(queue string, text json.RawMessage) term.Table {
 	return t
 }
 
-// previewTable is a line for each rule that would delete something, and one for
-// each partition.
+// previewTable returns a summary and one row per affected partition.
 func previewTable(p api.RetentionPreview) term.Table {
 	if p.Totals.Segments == 0 && p.Hashes.Rows == 0 {
 		return term.Lines("the next sweep would delete nothing from queue " + p.Queue)
@@ -64,7 +63,7 @@ func previewTable(p api.RetentionPreview) term.Table {
 	t := term.Lines(fmt.Sprintf("the next sweep would delete %s (%s unread, %s) in %s from queue %s, and forget %s of old transaction ids",
 		term.Count(p.Totals.Messages, "message"), humanize.Comma(p.Totals.Unread), term.FormatSize(p.Totals.Bytes), term.Count(p.Totals.Segments, "segment"), p.Queue, term.Count(p.Hashes.Rows, "row")))
 	if !p.Complete {
-		t.Rows = append(t.Rows, []string{"and more than this: the preview did not look at everything"})
+		t.Rows = append(t.Rows, []string{"the preview is incomplete: more may be deleted"})
 	}
 	if len(p.Partitions) == 0 {
 		return t

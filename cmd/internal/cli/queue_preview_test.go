@@ -29,7 +29,6 @@ func TestOptionsOfANewQueue(t *testing.T) {
 	require.Equal(t, options("born-bare"), options("born-told", all...))
 }
 
-// The preview and a configure that changes nothing, over both faces.
 func TestQueueRetentionPreview(t *testing.T) {
 	t.Parallel()
 	for name, backend := range clitest.Backends(t, clitest.Shared(t)) {

@@ -51,16 +51,16 @@ func newRootCmd() *cobra.Command {
 		Short: "A message log inside PostgreSQL",
 		Long: `Regent is a message log inside PostgreSQL, with a REST API.
 
-Start it with "regent dev" (brings its own private PostgreSQL) or with
-"regent serve" (next to a PostgreSQL that you name).
+Start it with "regent dev" (runs a private PostgreSQL) or "regent serve" (uses
+an existing database).
 
-Exit codes: 0 ok, 1 user error, 2 server or network, 3 not authorised,
-4 nothing to do, 5 check failed.`,
+Exit codes: 0 success, 1 user error, 2 server or network error, 3 not
+authorized, 4 nothing to do, 5 check failed.`,
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		Args:          unknownCommand,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-		// Of the root only: no other command may have one, which would take its place.
+		// Subcommands must not set this hook: Cobra runs only the innermost one.
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return target.RejectEmptyAddress(cmd) },
 		Version:           strings.TrimPrefix(build().String(), "regent "),
 	}
@@ -79,7 +79,7 @@ Exit codes: 0 ok, 1 user error, 2 server or network, 3 not authorised,
 	return root
 }
 
-// plainFlagError says what a flag wants where the library names its parser.
+// plainFlagError replaces strconv's error text with the expected type.
 func plainFlagError(err error) error {
 	var value *pflag.InvalidValueError
 	var number *strconv.NumError
@@ -90,7 +90,7 @@ func plainFlagError(err error) error {
 	return fmt.Errorf("invalid argument %q for %q flag: want %s", value.GetValue(), "--"+value.GetFlag().Name, cmp.Or(want, "a whole number"))
 }
 
-// rejectUnknownTopics makes "regent help" refuse a command that is not there.
+// rejectUnknownTopics makes "regent help" fail for an unknown command.
 func rejectUnknownTopics(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	for _, help := range root.Commands() {
@@ -108,8 +108,8 @@ func rejectUnknownTopics(root *cobra.Command) {
 	}
 }
 
-// explainArguments makes the commands below say in a sentence how they are used
-// when they are given too many or too few arguments, and refuse an empty one.
+// explainArguments makes all commands print their usage for a wrong argument count and reject
+// empty arguments.
 func explainArguments(cmd *cobra.Command) {
 	for _, child := range cmd.Commands() {
 		explainArguments(child)
@@ -130,8 +130,8 @@ func explainArguments(cmd *cobra.Command) {
 	}
 }
 
-// rejectEmptyArgument refuses an argument that is given and empty, as by a variable
-// that is not set: nothing has an empty name, and for some commands none means all.
+// rejectEmptyArgument rejects an empty argument, typically an unset shell variable. Some commands
+// would read it as "all".
 func rejectEmptyArgument(cmd *cobra.Command, args []string) error {
 	names := strings.Fields(cmd.Use)[1:]
 	for i, arg := range args {
@@ -140,14 +140,14 @@ func rejectEmptyArgument(cmd *cobra.Command, args []string) error {
 		}
 		name, optional := strings.CutPrefix(names[i], "[")
 		if optional {
-			return fmt.Errorf("%s is empty; to name none, leave it out", strings.TrimSuffix(name, "]"))
+			return fmt.Errorf("%s is empty; give a value or omit it", strings.TrimSuffix(name, "]"))
 		}
 		return fmt.Errorf("%s is empty", name)
 	}
 	return nil
 }
 
-// unknownCommand refuses what cobra would otherwise take as an argument.
+// unknownCommand rejects what cobra would otherwise take as an argument.
 func unknownCommand(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil

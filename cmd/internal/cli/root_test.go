@@ -10,7 +10,7 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
-func TestCommandLinesThatAreRefused(t *testing.T) {
+func TestInvalidCommandLines(t *testing.T) {
 	t.Parallel()
 	for _, args := range [][]string{
 		{"bogus"}, {"queue", "bogus"}, {"push"}, {"push", "q", "--bogus"}, {"push", "q", "--batch", "0"},
@@ -35,30 +35,29 @@ func TestCommandLinesThatAreRefused(t *testing.T) {
 	}
 }
 
-// What is refused says in a sentence what to do instead.
-func TestRefusalsSayWhatToDo(t *testing.T) {
+func TestUsageErrorMessages(t *testing.T) {
 	t.Parallel()
 	for want, args := range map[string][]string{
-		"no argument is given, but the usage is: regent pop QUEUE [flags]":                    {"pop"},
-		"2 arguments are given, but the usage is: regent tail QUEUE [flags]":                  {"tail", "a", "b"},
-		"no argument is given, but the usage is: regent push QUEUE [FILE] [flags]":            {"push"},
-		"one argument is given, but the usage is: regent serve [flags]":                       {"serve", "now"},
-		"--port must be between 0 and 65535, got -5":                                          {"serve", "--port", "-5"},
-		"no argument is given, but the usage is: regent queue configure NAME [flags]":         {"queue", "configure"},
-		`see "regent queue delete --help"`:                                                    {"queue", "delete"},
-		"--set leaseTimme: there is no such option; did you mean leaseTime?":                  {"queue", "configure", "q", "--set", "leaseTimme=5"},
-		"--set leasetime: there is no such option; did you mean leaseTime?":                   {"queue", "configure", "q", "--set", "leasetime=5"},
-		"--set retention: there is no such option; did you mean":                              {"queue", "configure", "q", "--set", "retention=5"},
-		"--set foo: there is no such option; there are namespace":                             {"queue", "configure", "q", "--set", "foo=1"},
-		"--set tll: there is no such option; did you mean ttl?":                               {"queue", "configure", "q", "--set", "tll=1"},
-		"--set quux: there is no such option; there are namespace, task, priority, leaseTime": {"queue", "configure", "q", "--set", "quux=5"},
-		`--from "yesterday": want all, new, now, RFC 3339 or "15m ago"`:                       {"pop", "q", "--from", "yesterday"},
-		`invalid argument "x" for "--batch" flag: want a whole number (see`:                   {"pop", "q", "--batch", "x"},
-		`invalid argument "x" for "--dry-run" flag: want true or false (see`:                  {"queue", "configure", "q", "--dry-run=x"},
-		`unknown command "nothing" for "regent" (see "regent --help")`:                        {"help", "nothing"},
-		`unknown command "lst" for "regent queue" (see "regent queue --help")`:                {"help", "queue", "lst"},
-		`--role "admn" is none of admin, read-write, read-only, write-only`:                   {"key", "create", "k", "--role", "admn"},
-		`--from "new": want all, now, RFC 3339 or "15m ago"`:                                  {"tail", "q", "--from", "new"},
+		"no argument is given, but the usage is: regent pop QUEUE [flags]":                 {"pop"},
+		"2 arguments are given, but the usage is: regent tail QUEUE [flags]":               {"tail", "a", "b"},
+		"no argument is given, but the usage is: regent push QUEUE [FILE] [flags]":         {"push"},
+		"one argument is given, but the usage is: regent serve [flags]":                    {"serve", "now"},
+		"--port must be between 0 and 65535, got -5":                                       {"serve", "--port", "-5"},
+		"no argument is given, but the usage is: regent queue configure NAME [flags]":      {"queue", "configure"},
+		`see "regent queue delete --help"`:                                                 {"queue", "delete"},
+		"--set leaseTimme: unknown option; did you mean leaseTime?":                        {"queue", "configure", "q", "--set", "leaseTimme=5"},
+		"--set leasetime: unknown option; did you mean leaseTime?":                         {"queue", "configure", "q", "--set", "leasetime=5"},
+		"--set retention: unknown option; did you mean":                                    {"queue", "configure", "q", "--set", "retention=5"},
+		"--set foo: unknown option; expected one of namespace":                             {"queue", "configure", "q", "--set", "foo=1"},
+		"--set tll: unknown option; did you mean ttl?":                                     {"queue", "configure", "q", "--set", "tll=1"},
+		"--set quux: unknown option; expected one of namespace, task, priority, leaseTime": {"queue", "configure", "q", "--set", "quux=5"},
+		`--from "yesterday": want all, new, now, RFC 3339 or "15m ago"`:                    {"pop", "q", "--from", "yesterday"},
+		`invalid argument "x" for "--batch" flag: want a whole number (see`:                {"pop", "q", "--batch", "x"},
+		`invalid argument "x" for "--dry-run" flag: want true or false (see`:               {"queue", "configure", "q", "--dry-run=x"},
+		`unknown command "nothing" for "regent" (see "regent --help")`:                     {"help", "nothing"},
+		`unknown command "lst" for "regent queue" (see "regent queue --help")`:             {"help", "queue", "lst"},
+		`--role "admn" is not one of admin, read-write, read-only, write-only`:             {"key", "create", "k", "--role", "admn"},
+		`--from "new": want all, now, RFC 3339 or "15m ago"`:                               {"tail", "q", "--from", "new"},
 	} {
 		got := clitest.Call(t, "", args...)
 		require.Equal(t, term.ExitUser, got.Code, args)
@@ -67,15 +66,14 @@ func TestRefusalsSayWhatToDo(t *testing.T) {
 	}
 }
 
-// Where nobody listens, the message says how to name or start somebody.
-func TestRefusedConnectionsSayWhatToDo(t *testing.T) {
+func TestConnectionErrorMessages(t *testing.T) {
 	t.Parallel()
 	for want, args := range map[string][]string{
-		`cannot connect to http://` + clitest.ClosedAddr + ` (--url): nobody listens there; start a server with "regent dev"`: {"queue", "list", "--url", "http://" + clitest.ClosedAddr, "--retry-for", "1ms"},
-		"cannot connect to postgres://me@" + clitest.ClosedAddr + "/x (--dsn): nobody listens there; name another database":   {"queue", "list", "--dsn", "postgres://me:s3cret@" + clitest.ClosedAddr + "/x", "--retry-for", "1ms"},
-		"cannot connect to postgres://me@" + clitest.ClosedAddr + "/y (--dsn): nobody listens there; name another database":   {"doctor", "--dsn", "postgres://me:s3cret@" + clitest.ClosedAddr + "/y"},
-		"cannot connect to http://nowhere.invalid (--url): ":                                                                  {"queue", "list", "--url", "http://nowhere.invalid", "--retry-for", "1ms"},
-		"cannot connect to postgres://me@nowhere.invalid:5432/x (--dsn): ":                                                    {"queue", "list", "--dsn", "postgres://me:s3cret@nowhere.invalid/x", "--retry-for", "1ms"},
+		`cannot connect to http://` + clitest.ClosedAddr + ` (--url): connection refused; start a server with "regent dev"`:  {"queue", "list", "--url", "http://" + clitest.ClosedAddr, "--retry-for", "1ms"},
+		"cannot connect to postgres://me@" + clitest.ClosedAddr + "/x (--dsn): connection refused; specify another database": {"queue", "list", "--dsn", "postgres://me:s3cret@" + clitest.ClosedAddr + "/x", "--retry-for", "1ms"},
+		"cannot connect to postgres://me@" + clitest.ClosedAddr + "/y (--dsn): connection refused; specify another database": {"doctor", "--dsn", "postgres://me:s3cret@" + clitest.ClosedAddr + "/y"},
+		"cannot connect to http://nowhere.invalid (--url): ":                                                                 {"queue", "list", "--url", "http://nowhere.invalid", "--retry-for", "1ms"},
+		"cannot connect to postgres://me@nowhere.invalid:5432/x (--dsn): ":                                                   {"queue", "list", "--dsn", "postgres://me:s3cret@nowhere.invalid/x", "--retry-for", "1ms"},
 	} {
 		got := clitest.Call(t, "", args...)
 		require.Equal(t, term.ExitServer, got.Code, args)
@@ -84,16 +82,15 @@ func TestRefusedConnectionsSayWhatToDo(t *testing.T) {
 	}
 }
 
-// A name from a variable that is not set is empty: it must not mean all, or another
-// route.
-func TestEmptyArgumentsAreRefused(t *testing.T) {
+// An unset shell variable must not select all queues or another route.
+func TestEmptyArgumentsAreRejected(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
 		"queue show %": "NAME is empty", "queue configure %": "NAME is empty", "queue delete % --yes": "NAME is empty", "queue retention-preview %": "NAME is empty",
-		"push %": "QUEUE is empty", "push q %": "FILE is empty; to name none, leave it out", "pop %": "QUEUE is empty", "tail %": "QUEUE is empty",
-		"dlq list %": "QUEUE is empty; to name none, leave it out", "dlq redrive % --all --yes": "QUEUE is empty; to name none, leave it out", "dlq delete % --yes": "QUEUE is empty",
-		"dlq replay %": "ID is empty", "group show %": "GROUP is empty", "group seek g % --to end": "QUEUE is empty", "group delete g % --yes": "QUEUE is empty; to name none, leave it out",
-		"message list %": "QUEUE is empty; to name none, leave it out", "message show % t": "PARTITION-ID is empty", "key create % --role admin": "NAME is empty",
+		"push %": "QUEUE is empty", "push q %": "FILE is empty; give a value or omit it", "pop %": "QUEUE is empty", "tail %": "QUEUE is empty",
+		"dlq list %": "QUEUE is empty; give a value or omit it", "dlq redrive % --all --yes": "QUEUE is empty; give a value or omit it", "dlq delete % --yes": "QUEUE is empty",
+		"dlq replay %": "ID is empty", "group show %": "GROUP is empty", "group seek g % --to end": "QUEUE is empty", "group delete g % --yes": "QUEUE is empty; give a value or omit it",
+		"message list %": "QUEUE is empty; give a value or omit it", "message show % t": "PARTITION-ID is empty", "key create % --role admin": "NAME is empty",
 	} {
 		args := strings.Fields(line)
 		for i := range args {
@@ -127,7 +124,7 @@ func TestOpenAPIPrintsEveryForm(t *testing.T) {
 }
 
 // A name that a URL resolves away would lead to another route.
-func TestNamesWithoutAnAddressAreRefused(t *testing.T) {
+func TestDotNamesAreRejectedOverHTTP(t *testing.T) {
 	t.Parallel()
 	for _, args := range [][]string{
 		{"queue", "show", ".."}, {"queue", "delete", ".", "--yes"}, {"queue", "retention-preview", "."}, {"pop", ".."}, {"pop", "q", "--partition", ".", "--wait", "1s"},
@@ -136,11 +133,11 @@ func TestNamesWithoutAnAddressAreRefused(t *testing.T) {
 	} {
 		got := clitest.Call(t, "", append(args, "--url", "http://"+clitest.ClosedAddr)...)
 		require.Equal(t, term.ExitUser, got.Code, args)
-		require.Contains(t, got.Err, "has no address over HTTP; use --dsn", args)
+		require.Contains(t, got.Err, "cannot be used in a URL path; use --dsn", args)
 	}
 	got := clitest.Call(t, "", "group", "delete", "g", "", "--yes", "--url", "http://"+clitest.ClosedAddr)
 	require.Equal(t, term.ExitUser, got.Code)
-	require.Equal(t, "regent: QUEUE is empty; to name none, leave it out\n", got.Err)
+	require.Equal(t, "regent: QUEUE is empty; give a value or omit it\n", got.Err)
 }
 
 func TestMain(m *testing.M) { clitest.Main(m, Run) }

@@ -13,10 +13,10 @@ import (
 	"regent.local/regent/cmd/internal/target"
 )
 
-// stopTimeout bounds a graceful stop unless REGENT_STOP_TIMEOUT_MS does.
+// stopTimeout is the default limit for a graceful shutdown.
 const stopTimeout = 10 * time.Second
 
-// listenFlags say where the API listens.
+// listenFlags configure the HTTP listener.
 type listenFlags struct {
 	port     int
 	bind     string
@@ -28,14 +28,13 @@ type listenFlags struct {
 func (f *listenFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().IntVar(&f.port, "port", 0, "HTTP port; 0 takes a free one (default: PORT, else 6632)")
 	cmd.Flags().StringVar(&f.bind, "bind", "", "address to listen on (default: QUEEN_BIND_ADDR, else 127.0.0.1)")
-	cmd.Flags().StringVar(&f.cert, "tls-cert", "", "PEM file of a certificate: speak TLS only (default: REGENT_TLS_CERT)")
-	cmd.Flags().StringVar(&f.key, "tls-key", "", "PEM file of its key (default: REGENT_TLS_KEY)")
-	cmd.Flags().BoolVar(&f.insecure, "insecure", false, "listen beyond this machine although nobody has to log in")
+	cmd.Flags().StringVar(&f.cert, "tls-cert", "", "PEM certificate file; enables TLS (default: REGENT_TLS_CERT)")
+	cmd.Flags().StringVar(&f.key, "tls-key", "", "PEM private key file (default: REGENT_TLS_KEY)")
+	cmd.Flags().BoolVar(&f.insecure, "insecure", false, "allow a non-loopback address without authentication")
 }
 
-// lookupFor reads the environment. Where the port of PostgreSQL is no matter, for
-// --dsn names one or "dev" brings its own, PG_PORT may be anything: an orchestrator
-// sets it for a service of that name.
+// lookupFor returns an environment lookup that hides PG_PORT when it is unused (with --dsn, or in
+// dev). Orchestrators set it to a URL for a service named "pg".
 func lookupFor(cmd *cobra.Command) func(name string) (string, bool) {
 	dsn := cmd.Flags().Lookup("dsn")
 	return func(name string) (string, bool) {
@@ -75,25 +74,29 @@ func (f *listenFlags) config(cmd *cobra.Command) (api.Config, error) {
 	return cfg, cfg.CheckExposure()
 }
 
-// accessHelp explains who may call.
-const accessHelp = `Nobody has to log in as long as it listens on this machine alone. To listen
-elsewhere, ask for API keys ("regent key create") or JSON web tokens, or say
---insecure:
-  REGENT_API_KEYS       true: every call needs a key or a token
+// accessHelp documents authentication.
+const accessHelp = `Authentication is optional on a loopback address. Any other address requires API
+keys ("regent key create"), JSON Web Tokens or --insecure:
+
+  REGENT_API_KEYS       true: every request needs a key or a token
   JWT_ENABLED           true: the same, with JWT_ALGORITHM (HS256) and
                         JWT_SECRET, JWT_PUBLIC_KEY or JWT_JWKS_URL
-  QUEEN_TENANCY_HEADER  true: a trusted proxy names the tenant of each call in
+  QUEEN_TENANCY_HEADER  true: a trusted proxy sends the tenant in
                         x-queen-tenant; needs QUEEN_KV_TRUSTED_PROXY=true`
 
 // spoolHelp explains the variables of the spool.
-const spoolHelp = `With a spool, pushes are kept on disk and answered "buffered" while the database
-is away or pushes are paused, and stored exactly once afterwards:
-  FILE_BUFFER_DIR               folder of the spool, of this server alone (none: no spool)
-  REGENT_FILE_BUFFER_MAX_BYTES  its size, 0 for no limit (1073741824); full is a 503
-  FILE_BUFFER_FLUSH_MS          pause between looks for something to replay (100)
-  FILE_BUFFER_MAX_BATCH         messages a replaying call (100)
-  FILE_BUFFER_EVENTS_PER_FILE   messages after which the next file is begun (10000)
-What the database refuses for good is kept in its folder "failed".`
+const spoolHelp = `With a spool, pushes are written to disk and return "buffered" while the
+database is unavailable or pushes are paused. They are stored exactly once
+afterwards:
+
+  FILE_BUFFER_DIR               spool directory, one per server (unset: no spool)
+  REGENT_FILE_BUFFER_MAX_BYTES  size limit, 0 for none (1073741824); 503 when full
+  FILE_BUFFER_FLUSH_MS          interval between replay checks (100)
+  FILE_BUFFER_MAX_BATCH         messages per replay call (100)
+  FILE_BUFFER_EVENTS_PER_FILE   messages per spool file (10000)
+
+Messages that the database permanently rejects move to the subdirectory
+"failed".`
 
 func newServeCmd() *cobra.Command {
 	var listen listenFlags
@@ -101,14 +104,14 @@ func newServeCmd() *cobra.Command {
 	var apply bool
 	cmd := &cobra.Command{
 		Use:   "serve",
-		Short: "Serve the HTTP API on a PostgreSQL that you name",
-		Long: `Serve runs the HTTP API and the maintenance loops next to an existing PostgreSQL
-15 or newer. Any number of servers may share one database.
+		Short: "Run the server on an existing PostgreSQL",
+		Long: `Serve runs the HTTP API and the maintenance workers on PostgreSQL 15 or newer.
+Any number of servers can share a database.
 
-The schema must fit this version: --migrate (or QUEEN_APPLY_SCHEMA=true) brings
-it there, otherwise serve checks and stops. It listens on 127.0.0.1 unless told
-otherwise. SIGINT and SIGTERM stop it: no new calls, waiting pops are answered,
-running calls finish.
+It exits if the schema is out of date, unless --migrate or
+QUEEN_APPLY_SCHEMA=true is set. It listens on 127.0.0.1 by default. On SIGINT or
+SIGTERM it stops accepting requests, ends waiting pops and finishes running
+requests.
 
 ` + accessHelp + "\n\n" + spoolHelp,
 		Example: `  regent serve --dsn postgres://app@db.example/app --migrate`,
@@ -126,6 +129,6 @@ running calls finish.
 	}
 	listen.addFlags(cmd)
 	cmd.Flags().StringVar(&dsn, "dsn", "", "PostgreSQL connection string (default: DATABASE_URL, else PG_HOST, PG_PORT, ...)")
-	cmd.Flags().BoolVar(&apply, "migrate", false, "bring the schema to this version first (default: QUEEN_APPLY_SCHEMA)")
+	cmd.Flags().BoolVar(&apply, "migrate", false, "upgrade the schema before starting (default: QUEEN_APPLY_SCHEMA)")
 	return cmd
 }

@@ -40,14 +40,14 @@ func newTailCmd() *cobra.Command {
 	var f tailFlags
 	cmd := &cobra.Command{
 		Use:   "tail QUEUE",
-		Short: "Look at messages without taking them",
-		Long: `Tail prints messages and leaves everything as it is: it takes no lease, moves no
-cursor and writes nothing. Messages of one partition come in order. In a pipe each
-is one line, its payload as it was pushed; only line breaks between the parts of a
-payload become spaces.
+		Short: "Print messages without consuming them",
+		Long: `Tail prints messages without leasing them or moving a cursor. Each partition is
+printed in order. In a pipe, each message is one line. Payloads are unchanged,
+except that line breaks between JSON tokens become spaces.
 
-It reads through SQL: from --dsn, else DATABASE_URL, else the context's database,
-else the "regent dev" whose data folder is --data-dir. So it shows the envelopes of an encrypted queue.`,
+It connects to the database given by --dsn, DATABASE_URL, the context or the
+--data-dir of "regent dev", in that order. Encrypted payloads are shown as
+stored.`,
 		Example: `  regent tail orders -f
   regent tail orders --partition eu --from '15m ago'`,
 		Args: cobra.ExactArgs(1),
@@ -57,11 +57,11 @@ else the "regent dev" whose data folder is --data-dir. So it shows the envelopes
 	f.format.AddLineFlag(cmd)
 	f.target.RetryFor = term.DurationFlag(tailRetryFor)
 	fl.StringVar(&f.target.DSN, "dsn", "", "PostgreSQL connection string (default: DATABASE_URL, else the context, else that of --data-dir)")
-	fl.Var(&f.target.RetryFor, "retry-for", "how long reading is tried again while the database is away")
-	fl.StringVar(&f.dataDir, "data-dir", daemon.DefaultDataDir, `data folder of a "regent dev"`)
-	fl.StringVar(&f.partition, "partition", "", "look at this partition only (default: all)")
-	fl.BoolVarP(&f.follow, "follow", "f", false, "go on with what comes")
-	fl.IntVarP(&f.last, "lines", "n", 10, "begin with this many of the last messages")
+	fl.Var(&f.target.RetryFor, "retry-for", "how long to retry while the database is unavailable")
+	fl.StringVar(&f.dataDir, "data-dir", daemon.DefaultDataDir, `data directory of "regent dev"`)
+	fl.StringVar(&f.partition, "partition", "", "read this partition only (default: all)")
+	fl.BoolVarP(&f.follow, "follow", "f", false, "keep printing new messages")
+	fl.IntVarP(&f.last, "lines", "n", 10, "number of recent messages to print")
 	fl.StringVar(&f.from, "from", "", `begin elsewhere: all, now, RFC 3339 or "15m ago" (default: --lines back)`)
 	target.ContextFlag(cmd)
 	cmd.MarkFlagsMutuallyExclusive("dsn", "context", "data-dir")
@@ -139,7 +139,7 @@ func runTail(cmd *cobra.Command, f *tailFlags, queue string) error {
 
 // tailStart says where to start in every partition.
 type tailStart struct {
-	last  int // so many of the last messages, unless since is set
+	last  int // number of recent messages, unless since is set
 	all   bool
 	since *time.Time
 }
@@ -185,7 +185,7 @@ func (t *tailer) run(ctx context.Context, begin tailStart) error {
 	return nil
 }
 
-// list looks which partitions there are to read.
+// list refreshes the partition names.
 func (t *tailer) list(ctx context.Context) error {
 	text, err := t.client.Queue(ctx, t.queue)
 	if err != nil {
@@ -204,7 +204,7 @@ func (t *tailer) list(ctx context.Context) error {
 	return nil
 }
 
-// first prints what is there already.
+// first prints the existing messages.
 func (t *tailer) first(ctx context.Context, begin tailStart) error {
 	if begin.all || begin.since != nil {
 		return t.drainAll(ctx)
@@ -262,7 +262,7 @@ func (t *tailer) advance(name string, got []client.Message) {
 	}
 }
 
-// poll prints what has come since the last look.
+// poll prints the messages added since the last read.
 func (t *tailer) poll(ctx context.Context) error {
 	if time.Since(t.listed) > relistEvery {
 		if err := t.list(ctx); err != nil {

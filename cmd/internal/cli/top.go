@@ -24,7 +24,7 @@ import (
 	"regent.local/regent/db"
 )
 
-// The other screen of a terminal, without a cursor, and back.
+// Escape sequences that enter and leave the alternate screen and hide the cursor.
 const (
 	enterScreen = "\x1b[?1049h\x1b[?25l"
 	leaveScreen = "\x1b[?25h\x1b[?1049l"
@@ -44,8 +44,7 @@ type topQueue struct {
 	Pending    int64  `json:"pending"` // processing included
 	Processing int64  `json:"processing"`
 	Bytes      int64  `json:"retainedBytes"`
-	// How fast messages have grown since the frame before; never negative, null in
-	// the first frame.
+	// Message growth since the previous snapshot: never negative, null in the first one.
 	In *float64 `json:"ingestedPerSecond"`
 }
 
@@ -56,8 +55,8 @@ type topGroup struct {
 	Behind     int64  `json:"behind"`
 	LagSeconds int64  `json:"lagSeconds"`
 	Partitions int64  `json:"partitionsBehind"`
-	// How fast it got through the queue since the frame before: what came less
-	// what it is further behind; never negative, null in the first frame.
+	// Queue growth minus lag growth since the previous snapshot: never negative, null in the first
+	// one.
 	Done *float64 `json:"processedPerSecond"`
 }
 
@@ -73,13 +72,13 @@ func newTopCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "top",
 		Short: "Watch queues and consumer groups",
-		Long: `Top shows the queues with the most pending messages and the groups that are
-furthest behind, and shows them again and again until it is interrupted. IN/S is
-how fast the messages kept have grown since the last look, DONE/S how fast a group
-got through them. Over HTTP the pending and processing messages of a queue are
-those of the server's last count (STATS_INTERVAL_MS); all else is of the moment.
+		Long: `Top shows the queues with the most pending messages and the groups with the most
+lag, and refreshes until interrupted. IN/S is the growth of stored messages and
+DONE/S a group's processing rate. Over HTTP, pending and processing counts come
+from the server's last statistics refresh (STATS_INTERVAL_MS); other values are
+live.
 
-Where the output is no terminal, every look is one JSON document on one line.`,
+In a pipe, each refresh is one line of JSON.`,
 		Example: `  regent top --interval 5s
   regent top --once -o json`,
 		Args: cobra.NoArgs,
@@ -100,8 +99,8 @@ Where the output is no terminal, every look is one JSON document on one line.`,
 	}
 	f.target.AddFlags(cmd, queryRetryFor)
 	f.format.AddLineFlag(cmd)
-	cmd.Flags().Var(&f.interval, "interval", "time between two looks")
-	cmd.Flags().BoolVar(&f.once, "once", false, "look once and end")
+	cmd.Flags().Var(&f.interval, "interval", "refresh interval")
+	cmd.Flags().BoolVar(&f.once, "once", false, "print once and exit")
 	return cmd
 }
 
@@ -114,8 +113,7 @@ func (f *topFlags) one(cmd *cobra.Command, c client.Client) error {
 	return format.Print(cmd, now, func() term.Table { return now.table(len(now.Queues), len(now.Groups)) })
 }
 
-// watch shows frames until the command is interrupted, which is no error. On a
-// terminal it waits for a server that is away.
+// watch prints snapshots until interrupted. On a terminal it keeps retrying an unavailable server.
 func (f *topFlags) watch(cmd *cobra.Command, c client.Client) error {
 	ctx, out := cmd.Context(), cmd.OutOrStdout()
 	format := f.format.Resolve(out, "ndjson")
@@ -149,7 +147,7 @@ func (f *topFlags) watch(cmd *cobra.Command, c client.Client) error {
 	}
 }
 
-// takeSnapshot asks for both lists. Rates need the frame before.
+// takeSnapshot reads queues and groups and computes rates relative to last.
 func takeSnapshot(ctx context.Context, c client.Client, last *snapshot) (*snapshot, error) {
 	now := &snapshot{At: time.Now().UTC(), Queues: []topQueue{}, Groups: []topGroup{}}
 	var err error
@@ -173,8 +171,7 @@ func takeSnapshot(ctx context.Context, c client.Client, last *snapshot) (*snapsh
 	return now, nil
 }
 
-// queueRows are the queues with their numbers: live by SQL, by HTTP with what the
-// server counted last.
+// queueRows returns queue counts: live over SQL, cached over HTTP.
 func queueRows(ctx context.Context, c client.Client) ([]topQueue, error) {
 	rows := []topQueue{}
 	if own, ok := c.(*client.SQL); ok {
@@ -249,7 +246,7 @@ func (f *snapshot) sort() {
 	})
 }
 
-// show writes the frame: over the last one on a terminal, else behind it.
+// show redraws the screen on a terminal and appends otherwise.
 func (f *snapshot) show(out io.Writer, format term.Format, live bool) error {
 	switch {
 	case live:
@@ -270,8 +267,7 @@ func (f *snapshot) show(out io.Writer, format term.Format, live bool) error {
 	return term.WriteJSON(out, f, "  ")
 }
 
-// draw fits the frame into the screen: at least half of it is for queues, and
-// what they leave is for groups.
+// draw fits the snapshot to the screen. Queues may use at least half of it.
 func (f *snapshot) draw(out io.Writer) error {
 	width, height := 120, 40
 	if file, ok := out.(*os.File); ok {
@@ -302,7 +298,7 @@ func drawLines(out io.Writer, lines []string, width, height int) error {
 }
 
 func drawError(out io.Writer, text string) error {
-	return term.WriteAll(out, []byte("\x1b[H"+term.OneLine("no answer: "+text, 100)+"\x1b[K"))
+	return term.WriteAll(out, []byte("\x1b[H"+term.OneLine("no response: "+text, 100)+"\x1b[K"))
 }
 
 func (f *snapshot) table(queues, groups int) term.Table {

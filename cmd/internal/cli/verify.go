@@ -23,7 +23,7 @@ const (
 	verifyOffsets = 100_000
 	// verifyPartitions is how many partitions one statement reads at most.
 	verifyPartitions = 200
-	// maxViolations ends a run: a database with so many is read no further.
+	// maxViolations is the number of violations after which verify stops.
 	maxViolations = 1000
 	progressEvery = 5 * time.Second
 )
@@ -44,7 +44,7 @@ type verifyReport struct {
 	Partitions int64       `json:"partitions"`
 	Offsets    int64       `json:"offsets"` // of the range from log start to head, over all partitions
 	Complete   bool        `json:"complete"`
-	Skipped    string      `json:"skipped,omitempty"` // what this role may not look at
+	Skipped    string      `json:"skipped,omitempty"` // checks that this role may not run
 	Breaches   []violation `json:"breaches"`
 }
 
@@ -53,16 +53,15 @@ func newVerifyCmd() *cobra.Command {
 	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "verify",
-		Short: "Check everything that is stored against its invariants",
-		Long: `Verify reads all messages of a live or restored database and checks that they are
-whole: segments without a hole, stamps and ids in order, the hash of every id,
-sizes and sums against a recount, cursors, and rows that belong to nothing. It
-changes nothing and locks nothing; pushes and deletions may go on, since each
-statement reads a snapshot of its own. Memory stays small whatever is stored.
+		Short: "Check the integrity of stored data",
+		Long: `Verify reads all messages of a live or restored database. It checks that
+segments have no gaps, timestamps and IDs are ordered, hashes, sizes and totals
+match, cursors are valid and no rows are orphaned. It changes nothing, does not
+block pushes or deletions, and uses constant memory.
 
 In psql: SELECT * FROM queen.verify_v1();
 
-Exit code 5 means that something is wrong.`,
+Exits with code 5 if it finds a violation.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			url, err := target.ResolveDatabase(cmd, dsn)
@@ -101,17 +100,17 @@ func (v verifyReport) report(cmd *cobra.Command, format term.Format) error {
 }
 
 func (v verifyReport) count() string {
-	return term.Count(int64(len(v.Breaches)), "breach")
+	return term.Count(int64(len(v.Breaches)), "violation")
 }
 
 func (v verifyReport) table() term.Table {
-	word := "all is well"
+	word := "no problems found"
 	if !v.Sound {
 		word = v.count()
 	}
 	last := fmt.Sprintf("%s: %s with %s read", word, term.Count(v.Partitions, "partition"), term.Count(v.Offsets, "offset"))
 	if !v.Complete {
-		last += ", the rest was not"
+		last += ", stopped early"
 	}
 	if v.Skipped != "" {
 		last += "; " + v.Skipped
@@ -142,11 +141,11 @@ type verifier struct {
 	lastReport time.Time
 	result     verifyReport
 	small      []uuid.UUID // partitions that go into one statement
-	span       int64       // the offsets of those
+	span       int64       // total offsets in small
 }
 
-// errTooManyViolations ends a run with too many breaches.
-var errTooManyViolations = errors.New("too many breaches")
+// errTooManyViolations stops a run at maxViolations.
+var errTooManyViolations = errors.New("too many violations")
 
 func (v *verifier) run(ctx context.Context) error {
 	err := v.all(ctx)
@@ -158,8 +157,7 @@ func (v *verifier) run(ctx context.Context) error {
 	return nil
 }
 
-// all goes through the partitions in the order of their ids. One that is made
-// meanwhile may be left out.
+// all verifies partitions in ID order. It may miss those created during the run.
 func (v *verifier) all(ctx context.Context) error {
 	var after *uuid.UUID
 	for {
@@ -236,7 +234,7 @@ func (v *verifier) read(ctx context.Context, ids []uuid.UUID, from, to int64) er
 func (v *verifier) orphans(ctx context.Context) error {
 	err := v.collect(ctx, func() ([]db.VerifyRow, error) { return v.client.Queries.VerifyOrphans(ctx) })
 	if term.IsDenied(err) {
-		v.result.Skipped = "rows that belong to no partition were not looked for: only the owner and queen_server may"
+		v.result.Skipped = "orphaned rows were not checked: requires the schema owner or queen_server"
 		return nil
 	}
 	return err

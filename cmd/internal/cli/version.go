@@ -21,7 +21,7 @@ type buildInfo struct {
 	Platform string `json:"platform"`
 }
 
-// build returns what the linker said, else what the Go toolchain recorded.
+// build returns the linker's values, or else those recorded by the Go toolchain.
 func build() buildInfo {
 	b := buildInfo{Version: Version, Commit: Commit, Go: runtime.Version(), Platform: runtime.GOOS + "/" + runtime.GOARCH}
 	if info, ok := debug.ReadBuildInfo(); ok {

@@ -18,10 +18,10 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
-// Client is what the commands need of Regent. The HTTP client and the SQL
-// client both answer in the words of the HTTP API.
+// Client is the set of operations that commands use. Both implementations return the HTTP API's
+// types.
 type Client interface {
-	// Push stores items in order. The verdicts have the order of the items.
+	// Push stores items in order and returns one result per item.
 	Push(ctx context.Context, items []PushItem) ([]PushResult, error)
 	// Pop claims messages; none is not an error.
 	Pop(ctx context.Context, req PopRequest) ([]Message, error)
@@ -31,36 +31,36 @@ type Client interface {
 	Configure(ctx context.Context, req ConfigureRequest) (json.RawMessage, error)
 	RetentionPreview(ctx context.Context, name string) (json.RawMessage, error)
 	DeleteQueue(ctx context.Context, name string) (json.RawMessage, error)
-	// Groups are all consumer groups, once for each queue.
+	// Groups lists consumer groups, with one entry per queue.
 	Groups(ctx context.Context) (json.RawMessage, error)
-	// Group is one of them in detail, by queue; empty without a cursor.
+	// Group returns a group's cursors by queue.
 	Group(ctx context.Context, name string) (json.RawMessage, error)
-	// Lagging are the partitions on which a group owes something, with a cursor or not,
-	// of all groups.
+	// Lagging lists the partitions with pending messages, for all groups.
 	Lagging(ctx context.Context) (json.RawMessage, error)
 	Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error)
-	// DeleteGroup forgets a group, on all queues when none is named.
+	// DeleteGroup deletes a group from one queue, or from all if queue is empty.
 	DeleteGroup(ctx context.Context, name, queue string, keep bool) (json.RawMessage, error)
-	// Messages are a page of messages, newest first.
+	// Messages returns a page of messages, newest first.
 	Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, error)
-	// Message is one in detail.
+	// Message returns one message in detail.
 	Message(ctx context.Context, a MessageAddress) (BrowsedMessage, error)
 	// DeleteMessage deletes the dead letters of a message and counts them.
 	DeleteMessage(ctx context.Context, a MessageAddress) (int, error)
 	// RetryMessage replays the newest dead letter of a message.
 	RetryMessage(ctx context.Context, a MessageAddress) (ReplayResult, error)
-	// DeadLetters are a page of dead letters, newest first, by queue and group.
+	// DeadLetters returns a page of dead letters, newest first, filtered by queue and group.
 	DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int) ([]DeadLetter, error)
 	// DeleteDeadLetters deletes those of a queue, or of one of its groups.
 	DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (int, error)
-	// Replay moves one dead letter; an empty queue or partition is its own.
+	// Replay moves one dead letter. An empty queue or partition means the original.
 	Replay(ctx context.Context, id, queue, partition string) (ReplayResult, error)
-	// Redrive moves all that the filter chooses, oldest first, at most step between two calls of each,
-	// which is told of how many; 0 means that this is not known.
+	// Redrive replays all matching dead letters, oldest first. It calls each after at most step of
+	// them, with the expected total, or 0 if unknown.
 	Redrive(ctx context.Context, f DeadLetterFilter, step int, dryRun bool, each func(done []ReplayResult, of int) error) error
 	Close()
 }
 
+// PushItem is one message to push.
 type PushItem struct {
 	Queue         string
 	Partition     string
@@ -69,12 +69,14 @@ type PushItem struct {
 	Payload       []byte // JSON text, sent byte for byte
 }
 
+// PushResult is the result for one PushItem.
 type PushResult struct {
 	Status        string `json:"status"` // queued, duplicate, buffered, failed or error
 	TransactionID string `json:"transaction_id"`
 	Error         string `json:"error"`
 }
 
+// PopRequest holds the parameters of a pop.
 type PopRequest struct {
 	Queue      string
 	Partition  string // empty: any
@@ -82,7 +84,7 @@ type PopRequest struct {
 	Batch      int
 	Partitions int
 	Wait       time.Duration // 0: do not wait
-	Lease      time.Duration // 0: the queue's own
+	Lease      time.Duration // 0: the queue's lease time
 	AutoAck    bool
 	Mode       string // subscriptionMode: new, all, or empty for the server's default
 	From       string // subscriptionFrom: "now", RFC 3339, or empty
@@ -107,15 +109,15 @@ type Message struct {
 	Data            json.RawMessage `json:"data"`
 }
 
+// Line encodes the message as one NDJSON line, preserving the payload's bytes.
 func (m Message) Line() ([]byte, error) {
 	data := m.Data
 	m.Data = nil
 	return lineWith(m, data)
 }
 
-// lineWith is a message on one line. The payload is what was pushed, byte for byte,
-// but for line breaks, which JSON has between its parts only: they become spaces.
-// It takes the place of the null that stands last in the message without it.
+// lineWith encodes without, whose last field must be null, and splices data in for that null. The
+// payload is unchanged except that line breaks become spaces.
 func lineWith(without any, data json.RawMessage) ([]byte, error) {
 	var text bytes.Buffer
 	if err := term.WriteJSON(&text, without, ""); err != nil {
@@ -128,6 +130,7 @@ func lineWith(without any, data json.RawMessage) ([]byte, error) {
 	return slices.Concat(head, []byte(strings.NewReplacer("\n", " ", "\r", " ").Replace(string(data))), []byte("}\n")), nil
 }
 
+// AckItem acknowledges one message.
 type AckItem struct {
 	TransactionID string  `json:"transactionId"`
 	PartitionID   string  `json:"partitionId"`
@@ -136,6 +139,7 @@ type AckItem struct {
 	Error         *string `json:"error,omitempty"`
 }
 
+// AckResult is the result for one AckItem.
 type AckResult struct {
 	TransactionID string  `json:"transactionId"`
 	Success       bool    `json:"success"`
@@ -145,6 +149,7 @@ type AckResult struct {
 	Noop          bool    `json:"noop"`
 }
 
+// ConfigureRequest creates a queue or changes its options.
 type ConfigureRequest struct {
 	Queue   string                     `json:"queue"`
 	Mode    string                     `json:"mode,omitempty"`
@@ -155,15 +160,14 @@ type ConfigureRequest struct {
 // ErrNoQueue is the cause of every error about a queue that does not exist.
 var ErrNoQueue = errors.New("queue not found")
 
-// noQueueError is the error about one. That is the user's to cure.
+// noQueueError names a queue that does not exist.
 type noQueueError string
 
 func (e noQueueError) Error() string { return fmt.Sprintf("queue %q does not exist", string(e)) }
 func (e noQueueError) Unwrap() error { return ErrNoQueue }
 func (e noQueueError) ExitCode() int { return term.ExitUser }
 
-// MissingQueue says that a queue does not exist, when that is known. It is asked
-// where nothing was found.
+// MissingQueue returns an error if the queue is known not to exist. It explains an empty result.
 func MissingQueue(ctx context.Context, c Client, queue string) error {
 	if queue == "" {
 		return nil
@@ -187,10 +191,10 @@ func Open(ctx context.Context, cmd *cobra.Command, t *target.Flags) (Client, err
 	return NewHTTP(to.URL, to.Token, retry)
 }
 
-// CheckResultCount fails when an answer does not match the question.
+// CheckResultCount fails unless the server returned one result per item.
 func CheckResultCount(asked, answered int) error {
 	if asked == answered {
 		return nil
 	}
-	return term.WithCode(term.ExitServer, fmt.Errorf("server answered %d verdicts for %d items", answered, asked))
+	return term.WithCode(term.ExitServer, fmt.Errorf("server returned %d results for %d items", answered, asked))
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// DeadLetter is one dead letter in the words of the HTTP API.
+// DeadLetter is a dead letter as the HTTP API returns it.
 type DeadLetter struct {
 	ID            string          `json:"id"`
 	TransactionID string          `json:"transactionId"`
@@ -22,15 +22,14 @@ type DeadLetter struct {
 	Data          json.RawMessage `json:"data"`
 }
 
-// DeadLetterFilter chooses dead letters; an empty field chooses all.
+// DeadLetterFilter selects dead letters. Empty fields match all.
 type DeadLetterFilter struct {
 	Queue, Group, Partition, Reason string
 	Since, Until                    *time.Time
 }
 
-// ReplayResult is what became of one dead letter: moved, movable (in a dry run),
-// duplicate, failed or busy (it is kept), or gone. What an answer over HTTP does
-// not tell is left out.
+// ReplayResult is the result for one dead letter: moved, movable (dry run), gone, or duplicate,
+// failed or busy, which keep it. Unknown fields are omitted.
 type ReplayResult struct {
 	DlqID         string    `json:"dlqId"`
 	Result        string    `json:"result"`
@@ -43,10 +42,10 @@ type ReplayResult struct {
 	Error         string    `json:"error,omitempty"`
 }
 
-// MaxPage is the longest page that the API answers.
+// MaxPage is the API's maximum page size.
 const MaxPage = 1000
 
-// explained adds a reason where the API's answer has only the result.
+// explained adds a reason where the API's response has only the result.
 func (o ReplayResult) explained() ReplayResult {
 	if o.Result == "duplicate" && o.Error == "" {
 		o.Error = "the partition already has a message with this transactionId; the dead letter is kept"
@@ -54,24 +53,23 @@ func (o ReplayResult) explained() ReplayResult {
 	return o
 }
 
-// movable is the outcome of a dry run. The list shows a payload that was lost as
-// null; whether it is one, a replay finds out.
+// movable returns the dry-run result. The list cannot distinguish a lost payload from null.
 func (l DeadLetter) movable() ReplayResult {
 	o := ReplayResult{DlqID: l.ID, Result: "movable"}.of(l)
 	if string(l.Data) == "null" {
-		o.Error = "its payload is null, or was lost before it failed: then it will be kept"
+		o.Error = "the payload is null or lost; if lost, the dead letter will be kept"
 	}
 	return o
 }
 
-// of fills in what only the list knows.
+// of copies the fields that only the list returns.
 func (o ReplayResult) of(l DeadLetter) ReplayResult {
 	o.Queue, o.Partition, o.ConsumerGroup, o.TransactionID, o.FailedAt = l.Queue, l.Partition, l.ConsumerGroup, l.TransactionID, l.FailedAt
 	return o
 }
 
-// AllDeadLetters are the dead letters that a filter chooses, oldest first, without
-// their payloads but for null. What is filed or moved meanwhile may be missed: ask again.
+// AllDeadLetters returns the matching dead letters, oldest first, without non-null payloads. It
+// may miss some if dead letters change concurrently.
 func AllDeadLetters(ctx context.Context, c Client, f DeadLetterFilter) (all []DeadLetter, err error) {
 	known := map[string]bool{}
 	for offset := 0; ; offset += MaxPage {
@@ -95,7 +93,7 @@ func AllDeadLetters(ctx context.Context, c Client, f DeadLetterFilter) (all []De
 	}
 }
 
-// matches judges what the API's list does not.
+// matches applies the filters that the list route lacks.
 func (f DeadLetterFilter) matches(l DeadLetter) bool {
 	return (f.Partition == "" || l.Partition == f.Partition) && strings.Contains(Deref(l.ErrorMessage), f.Reason) &&
 		(f.Since == nil || !l.FailedAt.Before(*f.Since)) && (f.Until == nil || l.FailedAt.Before(*f.Until))

@@ -4,7 +4,7 @@ import (
 	"time"
 )
 
-// SeekTarget is what a seek moves, and where to.
+// SeekTarget holds the parameters of a seek.
 type SeekTarget struct {
 	Group, Queue, Partition string     // an empty partition is all of them
 	To                      *time.Time // nil is the end

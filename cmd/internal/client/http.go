@@ -21,15 +21,16 @@ import (
 )
 
 const (
+	// CallTimeout limits one request.
 	CallTimeout = 60 * time.Second
-	// PollMargin is how much later than asked a long poll may be answered.
+	// PollMargin is the time allowed for a long poll beyond its wait.
 	PollMargin = 15 * time.Second
-	JSONType   = "application/json"
+	// JSONType is the content type of requests.
+	JSONType = "application/json"
 )
 
-// HTTP talks to the HTTP API through the generated client, of which it takes
-// the bare answers: what a server says is printed as it is, and payloads keep
-// their bytes. It alone decides what is repeated.
+// HTTP implements Client over the HTTP API. It reads the generated client's raw responses, so that
+// payloads are unchanged, and does its own retries.
 type HTTP struct {
 	*regent.Client
 	base  *url.URL
@@ -37,6 +38,7 @@ type HTTP struct {
 	retry Retrier
 }
 
+// NewHTTP returns a client for the API at base. It sends no request.
 func NewHTTP(base, token string, retry Retrier) (*HTTP, error) {
 	u, err := url.Parse(base)
 	if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
@@ -59,24 +61,25 @@ func NewHTTP(base, token string, retry Retrier) (*HTTP, error) {
 	return &HTTP{Client: sdk, base: u, http: plain, retry: retry}, nil
 }
 
-// StatusError is an answer that is not a success.
+// StatusError is a non-2xx response.
 type StatusError struct {
 	Status     int
-	code       string // QN400 and its like
+	code       string // for example QN400
 	text       string
-	result     string // of a replay that was refused
+	result     string // of a replay that was rejected
 	retryAfter time.Duration
 }
 
-// Error is the text of a refusal as the functions word it, which is the same by
-// --dsn; what is not theirs says that it is the server's.
+// Error returns a stored function's message unchanged, as over SQL. Other errors include the
+// status.
 func (e *StatusError) Error() string {
 	if e.Status < 500 && strings.HasPrefix(e.code, "QN4") {
 		return e.text
 	}
-	return fmt.Sprintf("server answered %d: %s", e.Status, e.text)
+	return fmt.Sprintf("server returned %d: %s", e.Status, e.text)
 }
 
+// ExitCode returns the exit code for the error.
 func (e *StatusError) ExitCode() int {
 	switch {
 	case e.Status == http.StatusUnauthorized, e.Status == http.StatusForbidden:
@@ -95,14 +98,19 @@ func (e *StatusError) retry() (later, unsent bool) {
 
 func (e *StatusError) retryAfterHint() time.Duration { return e.retryAfter }
 
-// NetworkError is a call without an answer.
+// NetworkError is a call without a response.
 type NetworkError struct {
 	Err     error
-	address string // that could not be connected to; empty: it could
+	address string // set if the connection could not be established
 }
 
-func (e *NetworkError) Error() string                 { return e.Err.Error() }
-func (e *NetworkError) Unwrap() error                 { return e.Err }
+// Error implements error.
+func (e *NetworkError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the cause.
+func (e *NetworkError) Unwrap() error { return e.Err }
+
+// ExitCode returns the exit code for the error.
 func (e *NetworkError) ExitCode() int                 { return term.ExitServer }
 func (e *NetworkError) retryAfterHint() time.Duration { return 0 }
 
@@ -114,14 +122,14 @@ func (e *NetworkError) retry() (later, unsent bool) {
 // send makes one request with the generated client.
 type send func(ctx context.Context) (*http.Response, error)
 
-// Call returns the body of a 2xx answer, empty for 204.
-func (c *HTTP) Call(ctx context.Context, may RetryPolicy, send send) ([]byte, error) {
-	return c.callFor(ctx, CallTimeout, may, send)
+// Call returns the body of a 2xx response, empty for 204.
+func (c *HTTP) Call(ctx context.Context, policy RetryPolicy, send send) ([]byte, error) {
+	return c.callFor(ctx, CallTimeout, policy, send)
 }
 
-// callFor is call for answers that may take longer than others.
-func (c *HTTP) callFor(ctx context.Context, timeout time.Duration, may RetryPolicy, send send) (body []byte, err error) {
-	err = c.retry.do(ctx, may, func() error {
+// callFor is Call with a custom timeout.
+func (c *HTTP) callFor(ctx context.Context, timeout time.Duration, policy RetryPolicy, send send) (body []byte, err error) {
+	err = c.retry.do(ctx, policy, func() error {
 		body, err = c.once(ctx, timeout, send)
 		return err
 	})
@@ -138,7 +146,7 @@ func (c *HTTP) once(ctx context.Context, timeout time.Duration, send send) ([]by
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
 	if err != nil {
-		return nil, &NetworkError{Err: fmt.Errorf("read answer: %w", err)}
+		return nil, &NetworkError{Err: fmt.Errorf("read response: %w", err)}
 	}
 	if resp.StatusCode >= 300 {
 		return nil, NewStatusError(resp.StatusCode, resp.Header.Get("Retry-After"), body)
@@ -146,7 +154,7 @@ func (c *HTTP) once(ctx context.Context, timeout time.Duration, send send) ([]by
 	return body, nil
 }
 
-// NonEmpty is a name, if there is one.
+// NonEmpty returns a slice containing name, or nil if name is empty.
 func NonEmpty(name string) []string {
 	if name == "" {
 		return nil
@@ -154,18 +162,17 @@ func NonEmpty(name string) []string {
 	return []string{name}
 }
 
-// CheckPathNames refuses names that no path of a URL can hold: a segment that is
-// empty or made of dots would lead to another route.
+// CheckPathNames rejects empty and dot names, which would resolve to another route.
 func CheckPathNames(names ...string) error {
 	for _, name := range names {
 		if name == "" || name == "." || name == ".." {
-			return fmt.Errorf("the name %q has no address over HTTP; use --dsn", name)
+			return fmt.Errorf("the name %q cannot be used in a URL path; use --dsn", name)
 		}
 	}
 	return nil
 }
 
-// wrapNetworkError notes the address when there was no way to it.
+// wrapNetworkError wraps err and records the address if dialing failed.
 func (c *HTTP) wrapNetworkError(err error) error {
 	failed := &NetworkError{Err: err}
 	if _, unsent := failed.retry(); unsent {
@@ -174,6 +181,7 @@ func (c *HTTP) wrapNetworkError(err error) error {
 	return failed
 }
 
+// NewStatusError parses an error response.
 func NewStatusError(status int, retryAfter string, body []byte) *StatusError {
 	e := &StatusError{Status: status, text: http.StatusText(status)}
 	var output struct {
@@ -192,23 +200,23 @@ func NewStatusError(status int, retryAfter string, body []byte) *StatusError {
 	return e
 }
 
-// Decode reads an answer of the server, whose fault a bad one is.
+// Decode parses a response. Invalid JSON is a server error.
 func Decode(body []byte, into any) error {
 	if err := json.Unmarshal(body, into); err != nil {
-		return term.WithCode(term.ExitServer, fmt.Errorf("read answer: %w", err))
+		return term.WithCode(term.ExitServer, fmt.Errorf("read response: %w", err))
 	}
 	return nil
 }
 
-// push does not leave the body to the generated client, which would encode it
-// with encoding/json: that compacts payloads and escapes characters in them.
-func (c *HTTP) push(ctx context.Context, may RetryPolicy, items []PushItem) ([]byte, error) {
+// push encodes the body itself, because the generated client would compact and escape payloads.
+func (c *HTTP) push(ctx context.Context, policy RetryPolicy, items []PushItem) ([]byte, error) {
 	text := PushBody(items)
-	return c.Call(ctx, may, func(ctx context.Context) (*http.Response, error) {
+	return c.Call(ctx, policy, func(ctx context.Context) (*http.Response, error) {
 		return c.PushWithBody(withGrace(ctx, responseGrace), JSONType, bytes.NewReader(text))
 	})
 }
 
+// Push implements Client.
 func (c *HTTP) Push(ctx context.Context, items []PushItem) ([]PushResult, error) {
 	body, err := c.push(ctx, pushRetryPolicy(items), items)
 	if err != nil {
@@ -221,8 +229,7 @@ func (c *HTTP) Push(ctx context.Context, items []PushItem) ([]PushResult, error)
 	return results, CheckResultCount(len(items), len(results))
 }
 
-// pushRetryPolicy allows a lost answer to be repeated only when ids tell the server
-// what it has already.
+// pushRetryPolicy allows a retry after a lost response only if every item has an ID.
 func pushRetryPolicy(items []PushItem) RetryPolicy {
 	for _, it := range items {
 		if it.TransactionID == "" {
@@ -232,7 +239,7 @@ func pushRetryPolicy(items []PushItem) RetryPolicy {
 	return RetryIdempotent
 }
 
-// PushBody splices payloads in as they are.
+// PushBody encodes a push request without changing the payloads.
 func PushBody(items []PushItem) []byte {
 	var b bytes.Buffer
 	b.WriteString(`{"items":[`)
@@ -260,11 +267,13 @@ func PushBody(items []PushItem) []byte {
 	return b.Bytes()
 }
 
+// JSONText encodes s as a JSON string.
 func JSONText(s string) []byte {
 	text, _ := json.Marshal(s) // a string always has a JSON form
 	return text
 }
 
+// Pop implements Client.
 func (c *HTTP) Pop(ctx context.Context, req PopRequest) ([]Message, error) {
 	if err := CheckPathNames(append(NonEmpty(req.Partition), req.Queue)...); err != nil {
 		return nil, err
@@ -320,6 +329,7 @@ func seconds(d time.Duration) int {
 	return int((d + time.Second - 1) / time.Second)
 }
 
+// Ack implements Client.
 func (c *HTTP) Ack(ctx context.Context, group string, items []AckItem) ([]AckResult, error) {
 	request := rest.AckBatchRequest{ConsumerGroup: Optional(group), Acknowledgments: make([]rest.AckItem, len(items))}
 	for i, it := range items {
@@ -337,8 +347,8 @@ func (c *HTTP) Ack(ctx context.Context, group string, items []AckItem) ([]AckRes
 	return results, CheckResultCount(len(items), len(results))
 }
 
-// ackRetryPolicy: a completed message acked twice is a noop, a failed one could be
-// charged twice.
+// ackRetryPolicy allows a retry after a lost response only for completions. A failure could be
+// counted twice.
 func ackRetryPolicy(items []AckItem) RetryPolicy {
 	for _, it := range items {
 		if it.Status != "completed" {
@@ -348,6 +358,7 @@ func ackRetryPolicy(items []AckItem) RetryPolicy {
 	return RetryIdempotent
 }
 
+// Optional returns a pointer to s, or nil if s is empty.
 func Optional(s string) *string {
 	if s == "" {
 		return nil
@@ -355,6 +366,7 @@ func Optional(s string) *string {
 	return &s
 }
 
+// Queues implements Client.
 func (c *HTTP) Queues(ctx context.Context) (json.RawMessage, error) {
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListQueues(ctx, &rest.ListQueuesParams{}) })
 	if err != nil {
@@ -363,15 +375,17 @@ func (c *HTTP) Queues(ctx context.Context) (json.RawMessage, error) {
 	return body, nil
 }
 
+// Queue implements Client.
 func (c *HTTP) Queue(ctx context.Context, name string) (json.RawMessage, error) {
 	return c.ofQueue(ctx, "show", name, func(ctx context.Context) (*http.Response, error) { return c.GetQueue(ctx, name) })
 }
 
+// RetentionPreview implements Client.
 func (c *HTTP) RetentionPreview(ctx context.Context, name string) (json.RawMessage, error) {
 	return c.ofQueue(ctx, "preview", name, func(ctx context.Context) (*http.Response, error) { return c.GetRetentionPreview(ctx, name) })
 }
 
-// ofQueue asks about a queue, of which a 404 says that there is none.
+// ofQueue sends a request about a queue and maps 404 to ErrNoQueue.
 func (c *HTTP) ofQueue(ctx context.Context, verb, name string, send send) (json.RawMessage, error) {
 	if err := CheckPathNames(name); err != nil {
 		return nil, err
@@ -387,8 +401,8 @@ func (c *HTTP) ofQueue(ctx context.Context, verb, name string, send send) (json.
 	return body, nil
 }
 
-// Configure does not leave the body to the generated client, whose types cannot
-// say null: for an option that means its default.
+// Configure encodes the body itself, because the generated types cannot send the null that resets
+// an option.
 func (c *HTTP) Configure(ctx context.Context, req ConfigureRequest) (json.RawMessage, error) {
 	payload, err := json.Marshal(req)
 	if err != nil {
@@ -403,6 +417,7 @@ func (c *HTTP) Configure(ctx context.Context, req ConfigureRequest) (json.RawMes
 	return body, nil
 }
 
+// DeleteQueue implements Client.
 func (c *HTTP) DeleteQueue(ctx context.Context, name string) (json.RawMessage, error) {
 	if err := CheckPathNames(name); err != nil {
 		return nil, err
@@ -414,4 +429,5 @@ func (c *HTTP) DeleteQueue(ctx context.Context, name string) (json.RawMessage, e
 	return body, nil
 }
 
+// Close implements Client.
 func (c *HTTP) Close() { c.http.CloseIdleConnections() }

@@ -12,6 +12,7 @@ import (
 	"regent.local/regent/api/sdk/go/rest"
 )
 
+// DeadLetters implements Client.
 func (c *HTTP) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int) ([]DeadLetter, error) {
 	rows, skip := int32(limit), int32(offset)
 	params := &rest.ListDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Limit: &rows, Offset: &skip}
@@ -25,6 +26,7 @@ func (c *HTTP) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offse
 	return list.Messages, Decode(body, &list)
 }
 
+// DeleteDeadLetters implements Client.
 func (c *HTTP) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (int, error) {
 	params := &rest.DeleteDeadLettersParams{Queue: &f.Queue, ConsumerGroup: Optional(f.Group)}
 	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) { return c.Client.DeleteDeadLetters(ctx, params) })
@@ -37,8 +39,7 @@ func (c *HTTP) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (int, 
 	return response.Deleted, Decode(body, &response)
 }
 
-// Replay is not repeated when the answer was lost: the second would say gone of
-// what the first moved.
+// Replay does not retry after a lost response: a moved dead letter would be reported as gone.
 func (c *HTTP) Replay(ctx context.Context, id, queue, partition string) (ReplayResult, error) {
 	if err := CheckPathNames(id); err != nil {
 		return ReplayResult{DlqID: id, Result: "gone"}, nil
@@ -50,7 +51,7 @@ func (c *HTTP) Replay(ctx context.Context, id, queue, partition string) (ReplayR
 	return parseReplay(id, "replay "+id, body, err)
 }
 
-// parseReplay reads the answer to a replay of a dead letter.
+// parseReplay reads the response to a replay of a dead letter.
 func parseReplay(id, verb string, body []byte, err error) (ReplayResult, error) {
 	var status *StatusError
 	switch {
@@ -73,8 +74,7 @@ func parseReplay(id, verb string, body []byte, err error) (ReplayResult, error) 
 	return response.explained(), err
 }
 
-// Redrive lists all that the filter chooses, then replays each by a call of its own,
-// oldest first: the API has no other way.
+// Redrive lists the matching dead letters and replays each one, because the API has no bulk route.
 func (c *HTTP) Redrive(ctx context.Context, f DeadLetterFilter, step int, dryRun bool, each func(done []ReplayResult, of int) error) error {
 	letters, err := AllDeadLetters(ctx, c, f)
 	if err != nil {
@@ -89,13 +89,11 @@ func (c *HTTP) Redrive(ctx context.Context, f DeadLetterFilter, step int, dryRun
 	return nil
 }
 
-// RedriveInFlight is how many replays may wait for their answers at a time.
+// RedriveInFlight is the maximum number of concurrent replays.
 const RedriveInFlight = 8
 
-// replayAll replays dead letters of several partitions side by side, those of one
-// partition one after the other, which keeps their order. The outcomes come in the
-// order of the letters. After a failure nothing is begun any more; what was under
-// way is waited for, and told.
+// replayAll replays partitions concurrently, each in order, and returns results in the order of
+// letters. After a failure it starts no more replays but reports those in flight.
 func (c *HTTP) replayAll(ctx context.Context, letters []DeadLetter, dryRun bool) ([]ReplayResult, error) {
 	outcomes := make([]ReplayResult, len(letters))
 	byPartition := map[string][]int{}
@@ -119,7 +117,7 @@ func (c *HTTP) replayAll(ctx context.Context, letters []DeadLetter, dryRun bool)
 	return slices.DeleteFunc(outcomes, func(o ReplayResult) bool { return o.Result == "" }), err
 }
 
-// replayPartition replays the letters of one partition as long as the others go on.
+// replayPartition replays one partition's dead letters until groupCtx ends.
 func (c *HTTP) replayPartition(ctx, groupCtx context.Context, letters []DeadLetter, indexes []int, outcomes []ReplayResult) error {
 	for _, i := range indexes {
 		if groupCtx.Err() != nil {

@@ -10,6 +10,7 @@ import (
 	"regent.local/regent/api/sdk/go/rest"
 )
 
+// Groups implements Client.
 func (c *HTTP) Groups(ctx context.Context) (json.RawMessage, error) {
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListConsumerGroups(ctx) })
 	if err != nil {
@@ -18,6 +19,7 @@ func (c *HTTP) Groups(ctx context.Context) (json.RawMessage, error) {
 	return body, nil
 }
 
+// Group implements Client.
 func (c *HTTP) Group(ctx context.Context, name string) (json.RawMessage, error) {
 	if err := CheckPathNames(name); err != nil {
 		return nil, err
@@ -29,6 +31,7 @@ func (c *HTTP) Group(ctx context.Context, name string) (json.RawMessage, error) 
 	return body, nil
 }
 
+// Lagging implements Client.
 func (c *HTTP) Lagging(ctx context.Context) (json.RawMessage, error) {
 	all := "0"
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
@@ -40,6 +43,7 @@ func (c *HTTP) Lagging(ctx context.Context) (json.RawMessage, error) {
 	return body, nil
 }
 
+// Seek implements Client.
 func (c *HTTP) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) {
 	if err := CheckPathNames(append(NonEmpty(s.Partition), s.Group, s.Queue)...); err != nil {
 		return nil, err
@@ -58,6 +62,7 @@ func (c *HTTP) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) 
 	return body, nil
 }
 
+// DeleteGroup implements Client.
 func (c *HTTP) DeleteGroup(ctx context.Context, name, queue string, keep bool) (json.RawMessage, error) {
 	if err := CheckPathNames(append(NonEmpty(queue), name)...); err != nil {
 		return nil, err

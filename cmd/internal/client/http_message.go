@@ -12,6 +12,7 @@ import (
 	"regent.local/regent/api/sdk/go/rest"
 )
 
+// Messages implements Client.
 func (c *HTTP) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, error) {
 	limit, offset := int32(r.Limit), int32(r.Offset)
 	params := &rest.ListMessagesParams{Queue: Optional(r.Queue), Partition: Optional(r.Partition), Status: Optional(r.Status),
@@ -35,6 +36,7 @@ func timeText(t *time.Time) *string {
 	return &text
 }
 
+// Message implements Client.
 func (c *HTTP) Message(ctx context.Context, a MessageAddress) (m BrowsedMessage, err error) {
 	if CheckPathNames(a.PartitionID, a.TransactionID) != nil {
 		return m, a.errNoMessage()
@@ -57,6 +59,7 @@ func notFound(err error) bool {
 	return errors.As(err, &status) && status.Status == http.StatusNotFound
 }
 
+// DeleteMessage implements Client.
 func (c *HTTP) DeleteMessage(ctx context.Context, a MessageAddress) (int, error) {
 	if CheckPathNames(a.PartitionID, a.TransactionID) != nil {
 		return 0, nil
@@ -78,6 +81,7 @@ func (c *HTTP) DeleteMessage(ctx context.Context, a MessageAddress) (int, error)
 	return strconv.Atoi(number)
 }
 
+// RetryMessage implements Client.
 func (c *HTTP) RetryMessage(ctx context.Context, a MessageAddress) (ReplayResult, error) {
 	if CheckPathNames(a.PartitionID, a.TransactionID) != nil {
 		return ReplayResult{Result: "gone"}, nil

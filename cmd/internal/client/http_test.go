@@ -58,7 +58,7 @@ func TestNamesAreEscapedInPaths(t *testing.T) {
 
 func TestRetries(t *testing.T) {
 	t.Parallel()
-	drop := func(w http.ResponseWriter) { // the answer is lost after the call was made
+	drop := func(w http.ResponseWriter) { // the response is lost after the call was made
 		conn, _, _ := w.(http.Hijacker).Hijack()
 		_ = conn.Close()
 	}
@@ -81,19 +81,19 @@ func TestRetries(t *testing.T) {
 		calls int32
 		code  int
 	}{
-		"push, refused":                {response(503), push("t"), 2, 0},
-		"push, answer lost":            {drop, push("t"), 2, 0},
-		"push without id, refused":     {response(503), push(""), 2, 0},
-		"push without id, answer lost": {drop, push(""), 1, term.ExitServer},
-		"push, fault":                  {response(500), push("t"), 1, term.ExitServer},
-		"push, bad":                    {response(400), push("t"), 1, term.ExitUser},
-		"push, not allowed":            {response(403), push("t"), 1, term.ExitAuth},
-		"pop, refused":                 {response(503), pop, 2, 0},
-		"pop, answer lost":             {drop, pop, 1, term.ExitServer},
-		"ack, answer lost":             {drop, ack("completed"), 2, 0},
-		"negative ack, answer lost":    {drop, ack("failed"), 1, term.ExitServer},
-		"ack, no token":                {response(401), ack("completed"), 1, term.ExitAuth},
-		"negative ack, over the quota": {response(429), ack("failed"), 2, 0},
+		"push, refused":                  {response(503), push("t"), 2, 0},
+		"push, response lost":            {drop, push("t"), 2, 0},
+		"push without id, refused":       {response(503), push(""), 2, 0},
+		"push without id, response lost": {drop, push(""), 1, term.ExitServer},
+		"push, fault":                    {response(500), push("t"), 1, term.ExitServer},
+		"push, bad":                      {response(400), push("t"), 1, term.ExitUser},
+		"push, not allowed":              {response(403), push("t"), 1, term.ExitAuth},
+		"pop, refused":                   {response(503), pop, 2, 0},
+		"pop, response lost":             {drop, pop, 1, term.ExitServer},
+		"ack, response lost":             {drop, ack("completed"), 2, 0},
+		"negative ack, response lost":    {drop, ack("failed"), 1, term.ExitServer},
+		"ack, no token":                  {response(401), ack("completed"), 1, term.ExitAuth},
+		"negative ack, over the quota":   {response(429), ack("failed"), 2, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -113,7 +113,7 @@ func TestRetries(t *testing.T) {
 	}
 }
 
-func TestServerThatNeverComesBack(t *testing.T) {
+func TestRetriesStopAtLimit(t *testing.T) {
 	t.Parallel()
 	c, err := NewHTTP("http://"+clitest.ClosedAddr, "", Retrier{limit: 300 * time.Millisecond})
 	require.NoError(t, err)

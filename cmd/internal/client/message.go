@@ -11,12 +11,12 @@ import (
 // milliLayout is how the browsing routes write a time.
 const milliLayout = "2006-01-02T15:04:05.000Z"
 
-// BrowsedMessage is a message that was looked at, in the words of the HTTP API.
+// BrowsedMessage is a message returned by the list and show routes.
 type BrowsedMessage struct {
 	Queue          string          `json:"queue"`
 	Partition      string          `json:"partition"`
 	PartitionID    string          `json:"partitionId"`
-	ID             *string         `json:"id"` // null, as transactionId: the payload is lost
+	ID             *string         `json:"id"` // nil, like TransactionID, if the payload is lost
 	TransactionID  *string         `json:"transactionId"`
 	Status         string          `json:"status"`
 	CreatedAt      string          `json:"createdAt"`
@@ -25,11 +25,11 @@ type BrowsedMessage struct {
 	ProducerSub    *string         `json:"producerSub"`
 	ErrorMessage   *string         `json:"errorMessage,omitempty"`
 	RetryCount     int32           `json:"retryCount,omitempty"`
-	ConsumerGroups json.RawMessage `json:"consumerGroups,omitempty"` // where each group stands; of one message only
+	ConsumerGroups json.RawMessage `json:"consumerGroups,omitempty"` // state per group; not set in lists
 	Data           json.RawMessage `json:"data"`
 }
 
-// line keeps the bytes of the payload, as that of a popped message does.
+// Line encodes the message as one NDJSON line, preserving the payload's bytes.
 func (m BrowsedMessage) Line() ([]byte, error) {
 	data := m.Data
 	m.Data = nil
@@ -39,11 +39,12 @@ func (m BrowsedMessage) Line() ([]byte, error) {
 // MessageAddress names one message.
 type MessageAddress struct{ PartitionID, TransactionID string }
 
-// errNoMessage is the answer to an address that no message has.
+// errNoMessage returns the error for an unknown message.
 func (a MessageAddress) errNoMessage() error {
 	return term.WithCode(term.ExitUser, fmt.Errorf("partition %q has no message %q", a.PartitionID, a.TransactionID))
 }
 
+// BrowseRequest selects a page of messages.
 type BrowseRequest struct {
 	Queue, Partition, Status string // empty: any
 	From, To                 *time.Time

@@ -14,23 +14,23 @@ import (
 	"regent.local/regent/cmd/internal/target"
 )
 
-// RetryPolicy says which failures of a call may be repeated.
+// RetryPolicy determines which failures are retried.
 type RetryPolicy int
 
 const (
-	// RetryUnsent: only when the server certainly did nothing.
+	// RetryUnsent retries only if the call certainly had no effect.
 	RetryUnsent RetryPolicy = iota
-	// RetryIdempotent: the call is idempotent, so a lost answer may be repeated, too.
+	// RetryIdempotent also retries after a lost response.
 	RetryIdempotent
 )
 
-// retryable is implemented by errors that know about repetition.
+// retryable is implemented by errors that may be temporary.
 type retryable interface {
 	error
 	// retry reports whether a later call may succeed, and whether the failed
 	// one certainly did nothing.
 	retry() (later, unsent bool)
-	// retryAfterHint is the server's own wish; 0 when it has none.
+	// retryAfterHint returns the server's Retry-After, or 0.
 	retryAfterHint() time.Duration
 }
 
@@ -41,17 +41,18 @@ const (
 	quietAttempts = 3
 )
 
-// noticeInterval bounds how often calls that wait side by side say so.
+// noticeInterval is the minimum time between retry notices.
 const noticeInterval = 10 * time.Second
 
-// Retrier repeats calls while the server is away. The zero value never does.
+// Retrier retries calls while the server is unavailable. The zero value never retries.
 type Retrier struct {
 	limit    time.Duration
-	errOut   io.Writer     // nil: say nothing
-	from     string        // what chose the server
-	notified *atomic.Int64 // when, in unix nanoseconds
+	errOut   io.Writer     // nil disables notices
+	from     string        // the setting that selected the server
+	notified *atomic.Int64 // last notice, in Unix nanoseconds
 }
 
+// NewRetrier returns a Retrier that gives up after limit and writes notices to cmd's standard error.
 func NewRetrier(limit time.Duration, cmd *cobra.Command) Retrier {
 	return Retrier{limit: limit, errOut: cmd.ErrOrStderr(), from: cmd.Annotations[target.SourceAnnotation], notified: new(atomic.Int64)}
 }
@@ -97,6 +98,7 @@ func Backoff() retry.Backoff {
 	return retry.WithCappedDuration(maxBackoff, retry.NewExponential(firstBackoff))
 }
 
+// Sleep waits for d or until ctx ends.
 func Sleep(ctx context.Context, d time.Duration) error {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -108,11 +110,11 @@ func Sleep(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// responseGrace is how long an answer is waited for once the user has ended the
-// command: what was moved or stored is to be told.
+// responseGrace is how long to wait for a response after an interrupt, so that completed work is
+// reported.
 const responseGrace = 10 * time.Second
 
-// withGrace is a context that ends a while after ctx does.
+// withGrace returns a context that ends the given time after ctx.
 func withGrace(ctx context.Context, while time.Duration) context.Context {
 	longer, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	context.AfterFunc(ctx, func() { time.AfterFunc(while, cancel) })

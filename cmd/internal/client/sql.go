@@ -21,25 +21,27 @@ import (
 const (
 	// sqlConnections is enough for the workers of a push.
 	sqlConnections = 16
-	// PollEvery is how often a waiting pop or a following tail looks again:
-	// the functions themselves never wait.
-	PollEvery       = 250 * time.Millisecond
+	// PollEvery is the polling interval of pop --wait and tail -f. The stored functions never wait.
+	PollEvery = 250 * time.Millisecond
+	// TimestampLayout is the API's format for message times.
 	TimestampLayout = "2006-01-02T15:04:05.000000Z"
 )
 
-// SQL calls the stored functions that people use in psql.
+// SQL implements Client with the public stored functions.
 type SQL struct {
 	pool    *pgxpool.Pool
 	Queries *db.Queries
 	retry   Retrier
 }
 
+// OpenSQL returns a client for dsn with default settings.
 func OpenSQL(ctx context.Context, dsn string, retry Retrier) (*SQL, error) {
 	cfg := api.DefaultConfig()
 	cfg.DatabaseURL, cfg.PoolSize = dsn, sqlConnections
 	return OpenPool(ctx, cfg, retry)
 }
 
+// OpenPool returns a client that uses the database settings of cfg.
 func OpenPool(ctx context.Context, cfg api.Config, retry Retrier) (*SQL, error) {
 	config, err := api.PoolConfig(cfg)
 	if err != nil {
@@ -52,14 +54,17 @@ func OpenPool(ctx context.Context, cfg api.Config, retry Retrier) (*SQL, error) 
 	return &SQL{pool: pool, Queries: db.New(pool), retry: retry}, nil
 }
 
+// Close implements Client.
 func (c *SQL) Close() { c.pool.Close() }
 
 // SQLError is a failed call of a stored function.
 type SQLError struct{ Err error }
 
+// Unwrap returns the cause.
 func (e *SQLError) Unwrap() error                 { return e.Err }
 func (e *SQLError) retryAfterHint() time.Duration { return 0 }
 
+// ExitCode returns the exit code for the error.
 func (e *SQLError) ExitCode() int {
 	switch {
 	case IsNotInstalled(e.Err):
@@ -70,15 +75,14 @@ func (e *SQLError) ExitCode() int {
 	return dberr.ExitCode(e.Err)
 }
 
-// Error adds what a server would only log: whoever runs this command may see
-// why the database is not there.
+// Error includes the driver's details, which a server would only log.
 func (e *SQLError) Error() string {
 	known := dberr.From(e.Err)
 	switch {
 	case IsNotInstalled(e.Err):
 		return NotInstalledMessage
 	case known.Code == "42501":
-		return fmt.Sprintf("the database role may not do that, grant it queen_reader, queen_writer or queen_admin (%s)", e.Err)
+		return fmt.Sprintf("permission denied: grant the role queen_reader, queen_writer or queen_admin (%s)", e.Err)
 	case known.Code == "":
 		return known.Message + ": " + e.Err.Error()
 	case !strings.HasPrefix(known.Code, "QN"):
@@ -87,17 +91,16 @@ func (e *SQLError) Error() string {
 	return known.Message
 }
 
-// retry: an error that the database itself reported has undone the call, unless
-// the database was going away.
+// retry treats an error from PostgreSQL as rolled back, except for shutdown and connection errors.
 func (e *SQLError) retry() (later, unsent bool) {
 	var pg *pgconn.PgError
 	reported := errors.As(e.Err, &pg) && !strings.HasPrefix(pg.Code, "57P") && !strings.HasPrefix(pg.Code, "08")
 	return dberr.Retryable(e.Err), reported || pgconn.SafeToRetry(e.Err)
 }
 
-// Run makes one call, and repeats it as far as may allows.
-func (c *SQL) Run(ctx context.Context, may RetryPolicy, call func() error) error {
-	return c.retry.do(ctx, may, func() error {
+// Run executes call and retries it as the policy allows.
+func (c *SQL) Run(ctx context.Context, policy RetryPolicy, call func() error) error {
+	return c.retry.do(ctx, policy, func() error {
 		if err := call(); err != nil {
 			return &SQLError{Err: err}
 		}
@@ -105,6 +108,7 @@ func (c *SQL) Run(ctx context.Context, may RetryPolicy, call func() error) error
 	})
 }
 
+// Push implements Client.
 func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) {
 	arg := db.PushManyParams{Queue: items[0].Queue}
 	for _, it := range items {
@@ -130,6 +134,7 @@ func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) 
 	return results, CheckResultCount(len(items), len(results))
 }
 
+// Pop implements Client.
 func (c *SQL) Pop(ctx context.Context, req PopRequest) ([]Message, error) {
 	arg := db.PopMessagesParams{Queue: req.Queue, Batch: int32(req.Batch), ConsumerGroup: Optional(req.Group),
 		Partition: Optional(req.Partition), AutoAck: req.AutoAck, MaxPartitions: int32(req.Partitions),
@@ -172,8 +177,8 @@ func sqlMessages(queue, group string, rows []db.PoppedMessage) []Message {
 	return messages
 }
 
-// Read returns messages of one partition from an offset or a time on, or the
-// last ones when both are nil. It takes nothing.
+// Read returns a partition's messages from an offset or a time, or the last ones if both are nil,
+// without consuming them.
 func (c *SQL) Read(ctx context.Context, req ReadRequest) ([]Message, error) {
 	arg := db.ReadPartitionParams{Queue: req.Queue, Partition: req.Partition, FromOffset: req.From, MaxRows: int32(req.Limit), Since: req.Since}
 	var rows []db.PoppedMessage
@@ -187,6 +192,7 @@ func (c *SQL) Read(ctx context.Context, req ReadRequest) ([]Message, error) {
 	return sqlMessages(req.Queue, "", rows), nil
 }
 
+// ReadRequest holds the parameters of SQL.Read.
 type ReadRequest struct {
 	Queue, Partition string
 	From             *int64
@@ -194,15 +200,16 @@ type ReadRequest struct {
 	Limit            int
 }
 
-// document runs a call that answers with one JSON document.
-func (c *SQL) document(ctx context.Context, may RetryPolicy, call func() (json.RawMessage, error)) (text json.RawMessage, err error) {
-	err = c.Run(ctx, may, func() (err error) {
+// document runs a call that returns one JSON document.
+func (c *SQL) document(ctx context.Context, policy RetryPolicy, call func() (json.RawMessage, error)) (text json.RawMessage, err error) {
+	err = c.Run(ctx, policy, func() (err error) {
 		text, err = call()
 		return err
 	})
 	return text, err
 }
 
+// Queues implements Client.
 func (c *SQL) Queues(ctx context.Context) (json.RawMessage, error) {
 	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListQueues(ctx, OwnTenant(), false) })
 	if err != nil {
@@ -211,9 +218,10 @@ func (c *SQL) Queues(ctx context.Context) (json.RawMessage, error) {
 	return text, nil
 }
 
-// OwnTenant is what the functions take for the session's own tenant.
+// OwnTenant returns the ID that the functions interpret as the session's tenant.
 func OwnTenant() uuid.UUID { return uuid.MustParse("00000000-0000-0000-0000-000000000001") }
 
+// Queue implements Client.
 func (c *SQL) Queue(ctx context.Context, name string) (json.RawMessage, error) {
 	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetQueue(ctx, name, OwnTenant()) })
 	switch {
@@ -225,6 +233,7 @@ func (c *SQL) Queue(ctx context.Context, name string) (json.RawMessage, error) {
 	return text, nil
 }
 
+// Configure implements Client.
 func (c *SQL) Configure(ctx context.Context, req ConfigureRequest) (json.RawMessage, error) {
 	options, err := json.Marshal(req.Options)
 	if err != nil {
@@ -239,6 +248,7 @@ func (c *SQL) Configure(ctx context.Context, req ConfigureRequest) (json.RawMess
 	return text, nil
 }
 
+// RetentionPreview implements Client.
 func (c *SQL) RetentionPreview(ctx context.Context, name string) (json.RawMessage, error) {
 	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetRetentionPreview(ctx, name, OwnTenant()) })
 	switch {
@@ -250,6 +260,7 @@ func (c *SQL) RetentionPreview(ctx context.Context, name string) (json.RawMessag
 	return text, nil
 }
 
+// DeleteQueue implements Client.
 func (c *SQL) DeleteQueue(ctx context.Context, name string) (json.RawMessage, error) {
 	text, err := c.document(ctx, RetryUnsent, func() (json.RawMessage, error) { return c.Queries.DeleteQueue(ctx, name, OwnTenant()) })
 	if err != nil {

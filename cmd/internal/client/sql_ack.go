@@ -16,7 +16,7 @@ type ackGroup struct {
 	at    []int
 }
 
-// groupAcks splits items, in the order in which each share begins.
+// groupAcks groups items in order of first appearance.
 func groupAcks(items []AckItem) []*ackGroup {
 	type key struct{ partition, lease, status, reason string }
 	var all []*ackGroup
@@ -32,6 +32,7 @@ func groupAcks(items []AckItem) []*ackGroup {
 	return all
 }
 
+// Deref returns *s, or "" if s is nil.
 func Deref(s *string) string {
 	if s == nil {
 		return ""
@@ -39,8 +40,7 @@ func Deref(s *string) string {
 	return *s
 }
 
-// Ack answers a verdict an item. Like the HTTP API it goes on with the other
-// partitions when one of them is refused.
+// Ack returns one result per item. As over HTTP, a rejected partition does not affect the others.
 func (c *SQL) Ack(ctx context.Context, group string, items []AckItem) ([]AckResult, error) {
 	results := make([]AckResult, len(items))
 	for _, acks := range groupAcks(items) {

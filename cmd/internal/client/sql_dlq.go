@@ -11,6 +11,7 @@ import (
 	"regent.local/regent/db"
 )
 
+// DeadLetters implements Client.
 func (c *SQL) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int) ([]DeadLetter, error) {
 	arg := db.ListDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), MaxRows: int32(limit), Skip: int32(offset), TenantID: OwnTenant()}
 	var rows []db.DeadLetterRow
@@ -34,6 +35,7 @@ func (c *SQL) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset
 	return letters, nil
 }
 
+// DeleteDeadLetters implements Client.
 func (c *SQL) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total int, err error) {
 	const step = 10_000
 	for deleted := int32(step); deleted == step; total += int(deleted) {
@@ -48,6 +50,7 @@ func (c *SQL) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total 
 	return total, nil
 }
 
+// Replay implements Client.
 func (c *SQL) Replay(ctx context.Context, id, queue, partition string) (ReplayResult, error) {
 	letter, err := uuid.Parse(id)
 	if err != nil {
@@ -69,8 +72,8 @@ func sqlOutcome(r db.ReplayRow) ReplayResult {
 		TransactionID: r.TransactionID, FailedAt: r.FailedAt.UTC(), Offset: r.Offset, Error: Deref(r.Error)}
 }
 
-// Redrive goes step by step; each is a transaction of its own. What a step found
-// in somebody's hands is replayed alone, which waits.
+// Redrive runs one transaction per step. Dead letters that a step found locked are replayed
+// individually, waiting for the lock.
 func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, step int, dryRun bool, each func(done []ReplayResult, of int) error) error {
 	arg := db.RedriveDeadLettersStepParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition), Error: Optional(f.Reason),
 		Since: f.Since, Until: f.Until, MaxRows: int32(step), DryRun: dryRun, TenantID: OwnTenant()}

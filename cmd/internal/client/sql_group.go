@@ -8,6 +8,7 @@ import (
 	"regent.local/regent/db"
 )
 
+// Groups implements Client.
 func (c *SQL) Groups(ctx context.Context) (json.RawMessage, error) {
 	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListConsumerGroups(ctx, OwnTenant()) })
 	if err != nil {
@@ -16,6 +17,7 @@ func (c *SQL) Groups(ctx context.Context) (json.RawMessage, error) {
 	return text, nil
 }
 
+// Group implements Client.
 func (c *SQL) Group(ctx context.Context, name string) (json.RawMessage, error) {
 	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetConsumerGroup(ctx, name, OwnTenant()) })
 	if err != nil {
@@ -24,6 +26,7 @@ func (c *SQL) Group(ctx context.Context, name string) (json.RawMessage, error) {
 	return text, nil
 }
 
+// Lagging implements Client.
 func (c *SQL) Lagging(ctx context.Context) (json.RawMessage, error) {
 	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListLaggingPartitions(ctx, 0, OwnTenant()) })
 	if err != nil {
@@ -32,6 +35,7 @@ func (c *SQL) Lagging(ctx context.Context) (json.RawMessage, error) {
 	return text, nil
 }
 
+// Seek implements Client.
 func (c *SQL) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) {
 	text, err := c.document(ctx, RetryUnsent, func() (json.RawMessage, error) {
 		return c.Queries.SeekConsumerGroup(ctx, db.SeekConsumerGroupParams{Queue: s.Queue, ConsumerGroup: s.Group, ToEnd: s.To == nil,
@@ -43,6 +47,7 @@ func (c *SQL) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) {
 	return text, nil
 }
 
+// DeleteGroup implements Client.
 func (c *SQL) DeleteGroup(ctx context.Context, name, queue string, keep bool) (json.RawMessage, error) {
 	text, err := c.document(ctx, RetryUnsent, func() (json.RawMessage, error) {
 		return c.Queries.DeleteConsumerGroup(ctx, db.DeleteConsumerGroupParams{ConsumerGroup: name, Queue: Optional(queue), DeleteMetadata: !keep, TenantID: OwnTenant()})

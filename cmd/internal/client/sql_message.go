@@ -10,6 +10,7 @@ import (
 	"regent.local/regent/db"
 )
 
+// Messages implements Client.
 func (c *SQL) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, error) {
 	arg := db.ListMessagesParams{Queue: Optional(r.Queue), Partition: Optional(r.Partition), Status: Optional(r.Status),
 		Since: r.From, Until: r.To, MaxRows: int32(r.Limit), Skip: int32(r.Offset), TenantID: OwnTenant()}
@@ -42,6 +43,7 @@ func sqlBrowsed(r *db.MessageRow) BrowsedMessage {
 	return m
 }
 
+// Message implements Client.
 func (c *SQL) Message(ctx context.Context, a MessageAddress) (BrowsedMessage, error) {
 	partition, err := uuid.Parse(a.PartitionID)
 	if err != nil {
@@ -63,6 +65,7 @@ func (c *SQL) Message(ctx context.Context, a MessageAddress) (BrowsedMessage, er
 	return m, nil
 }
 
+// DeleteMessage implements Client.
 func (c *SQL) DeleteMessage(ctx context.Context, a MessageAddress) (int, error) {
 	partition, err := uuid.Parse(a.PartitionID)
 	if err != nil {
@@ -79,6 +82,7 @@ func (c *SQL) DeleteMessage(ctx context.Context, a MessageAddress) (int, error) 
 	return int(deleted), nil
 }
 
+// RetryMessage implements Client.
 func (c *SQL) RetryMessage(ctx context.Context, a MessageAddress) (ReplayResult, error) {
 	partition, err := uuid.Parse(a.PartitionID)
 	if err != nil {

@@ -19,8 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// ClearDatabaseEnv makes the variables look unset; PG_USER and its like keep an
-// empty value, so they get their defaults.
+// ClearDatabaseEnv resets the database variables to their defaults.
 func ClearDatabaseEnv(t *testing.T) {
 	t.Helper()
 	for _, name := range []string{"DATABASE_URL", "PG_DATABASE", "PG_DB", "PG_PORT", "PG_USE_SSL", "PG_SSL_REJECT_UNAUTHORIZED", "PG_SSL_ROOT_CERT"} {
@@ -31,7 +30,7 @@ func ClearDatabaseEnv(t *testing.T) {
 	}
 }
 
-// IsolateConfig gives the test a folder of contexts of its own.
+// IsolateConfig gives the test its own context file and returns its path.
 func IsolateConfig(t *testing.T) (file string) {
 	t.Helper()
 	dir := t.TempDir()
@@ -59,14 +58,16 @@ func DeadLetterAll(t *testing.T, backend []string, queue, partition string, n in
 	}
 }
 
-// Backends are the two ways to reach a server.
+// Backends returns the flags that reach s over HTTP and over SQL.
 func Backends(t *testing.T, s *Server) map[string][]string {
 	t.Helper()
 	return map[string][]string{"http": {"--url", s.URL}, "sql": {"--dsn", s.DSN(t)}}
 }
 
+// With appends the backend's flags to args.
 func With(backend []string, args ...string) []string { return append(args, backend...) }
 
+// WriteFile writes text to a temporary file and returns its path.
 func WriteFile(t *testing.T, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "events.ndjson")
@@ -74,12 +75,10 @@ func WriteFile(t *testing.T, text string) string {
 	return path
 }
 
-// AsProgram makes this test binary behave as the program itself, so that tests
-// can kill it.
+// AsProgram is the variable that makes the test binary run as regent.
 const AsProgram = "REGENT_TEST_AS_PROGRAM"
 
-// Program is a process of this program. Its environment names no server and no
-// database of the machine.
+// Program returns a regent process without the user's Regent and database variables.
 func Program(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], args...)
@@ -99,7 +98,7 @@ func strippedEnv() []string {
 	return kept
 }
 
-// Result is what a finished command left.
+// Result is the exit code and output of a command.
 type Result struct {
 	Code     int
 	Out, Err string
@@ -113,6 +112,7 @@ func Call(t *testing.T, stdin string, args ...string) Result {
 	return Result{Code: code, Out: out.String(), Err: errOut.String()}
 }
 
+// Numbered returns NDJSON lines with a partition p and a sequence number n.
 func Numbered(lines, partitions int) string {
 	var b strings.Builder
 	for i := range lines {
@@ -144,7 +144,7 @@ func Main(m *testing.M, program RunFunc) {
 	os.Exit(code)
 }
 
-// ClosedPort and ClosedAddr name a loopback port that refuses connections.
+// ClosedPort and ClosedAddr name a loopback port that rejects connections.
 var (
 	ClosedPort = reservePort()
 	ClosedAddr = "127.0.0.1:" + ClosedPort

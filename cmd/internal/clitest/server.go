@@ -18,7 +18,7 @@ import (
 type Server struct {
 	Cmd    *exec.Cmd
 	URL    string
-	Dir    string // data folder; empty for serve
+	Dir    string // data directory; empty for serve
 	ErrOut *SyncBuffer
 	Exited chan struct{}
 	Code   int
@@ -30,12 +30,14 @@ type SyncBuffer struct {
 	buf strings.Builder
 }
 
+// Write appends p.
 func (b *SyncBuffer) Write(p []byte) (int, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.buf.Write(p)
 }
 
+// String returns everything written so far.
 func (b *SyncBuffer) String() string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -48,6 +50,7 @@ func Launch(t *testing.T, args ...string) *Server {
 	return LaunchCmd(t, Program(t, args...))
 }
 
+// LaunchCmd is Launch for a prepared command.
 func LaunchCmd(t *testing.T, cmd *exec.Cmd) *Server {
 	t.Helper()
 	args := cmd.Args[1:]
@@ -74,22 +77,23 @@ func LaunchCmd(t *testing.T, cmd *exec.Cmd) *Server {
 		t.Fatalf("%v ended with %d: %s", args, s.Code, s.ErrOut)
 	case <-time.After(time.Minute):
 		_ = s.Cmd.Process.Kill()
-		t.Fatalf("%v does not get ready: %s", args, s.ErrOut)
+		t.Fatalf("%v did not become ready: %s", args, s.ErrOut)
 	}
 	return s
 }
 
+// Signal sends sig and waits for the server to exit.
 func (s *Server) Signal(t *testing.T, sig os.Signal) {
 	t.Helper()
 	require.NoError(t, s.Cmd.Process.Signal(sig))
 	select {
 	case <-s.Exited:
 	case <-time.After(time.Minute):
-		t.Fatalf("it does not end: %s", s.ErrOut)
+		t.Fatalf("the server did not exit: %s", s.ErrOut)
 	}
 }
 
-// NewDir is a folder that PostgreSQL's user may enter, too.
+// NewDir creates a directory that the PostgreSQL user can access.
 func NewDir() (string, error) {
 	dir, err := os.MkdirTemp("", "regent-cli-")
 	if err != nil {
@@ -98,6 +102,7 @@ func NewDir() (string, error) {
 	return dir, os.Chmod(dir, 0o755)
 }
 
+// LaunchDev starts regent dev in dir on a free port.
 func LaunchDev(t *testing.T, dir string) *Server {
 	t.Helper()
 	s := Launch(t, "dev", "--port", "0", "--data-dir", dir)
@@ -105,6 +110,7 @@ func LaunchDev(t *testing.T, dir string) *Server {
 	return s
 }
 
+// DSN returns a dev server's connection string.
 func (s *Server) DSN(t *testing.T) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(s.Dir, "dsn"))

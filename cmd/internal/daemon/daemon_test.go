@@ -21,7 +21,7 @@ func TestShortCauseLeavesOutTheLog(t *testing.T) {
 	require.Equal(t, killed, shortCause(killed))
 }
 
-func TestPoolerRefusalNamesTheSetting(t *testing.T) {
+func TestPoolerErrorNamesTheSetting(t *testing.T) {
 	t.Parallel()
 	refused := &pgconn.PgError{Severity: "FATAL", Code: "08P01", Message: "unsupported startup parameter: lock_timeout"}
 	err := MigrationError(fmt.Errorf("connect: %w", refused))
@@ -30,8 +30,6 @@ func TestPoolerRefusalNamesTheSetting(t *testing.T) {
 	require.NotContains(t, MigrationError(&pgconn.PgError{Code: "08P01", Message: "no such user"}).Error(), "REGENT")
 }
 
-// A pool of which no second one fits the database is warned of at the start; one
-// of the default size is not (F199).
 func TestLargePoolLogsWarning(t *testing.T) {
 	t.Parallel()
 	cfg := api.DefaultConfig()

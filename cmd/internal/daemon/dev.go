@@ -22,12 +22,13 @@ import (
 )
 
 const (
+	// DefaultDataDir is the default of --data-dir.
 	DefaultDataDir = "./.regent"
-	DSNFile        = "dsn"
+	// DSNFile is the file in the data directory that holds the connection string.
+	DSNFile = "dsn"
 	// databaseStop is how long PostgreSQL may take for its last checkpoint.
 	databaseStop = 30 * time.Second
-	// maxRestartBackoff is the longest pause between two starts of a PostgreSQL that
-	// does not come up again.
+	// maxRestartBackoff is the longest delay between restart attempts.
 	maxRestartBackoff = 10 * time.Second
 )
 
@@ -41,12 +42,13 @@ type database struct {
 	server *embedded.Server
 }
 
+// Dev runs the server on a private PostgreSQL in dataDir until cmd's context ends.
 func Dev(cmd *cobra.Command, cfg api.Config, dataDir, binDir string) error {
 	log, err := newLogger(cmd.ErrOrStderr(), cfg.Ignored)
 	if err != nil {
 		return err
 	}
-	// A taken port is worth knowing before PostgreSQL is installed and started.
+	// Check the port before installing and starting PostgreSQL.
 	probe, err := listenOn(cmd.Context(), cfg)
 	if err != nil {
 		return err
@@ -70,8 +72,7 @@ func Dev(cmd *cobra.Command, cfg api.Config, dataDir, binDir string) error {
 	return errors.Join(err, d.stop())
 }
 
-// startFailed drops the error of a start that was given up because the user
-// ended it, in whatever words a killed initdb puts that.
+// startFailed ignores a start-up error caused by an interrupt.
 func startFailed(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return nil
@@ -133,7 +134,7 @@ func (d *database) current() *embedded.Server {
 	return d.server
 }
 
-// start starts PostgreSQL and writes down how to reach it.
+// start starts PostgreSQL and writes the DSN file.
 func (d *database) start(ctx context.Context) error {
 	server, err := embedded.Start(ctx, d.options)
 	if err != nil {
@@ -156,8 +157,7 @@ func (d *database) stop() error {
 	return nil
 }
 
-// watch starts PostgreSQL again whenever it ends by itself. Calls are answered
-// 503 meanwhile.
+// watch restarts PostgreSQL whenever it exits. Requests return 503 meanwhile.
 func (d *database) watch(ctx context.Context) {
 	for {
 		select {
@@ -165,12 +165,12 @@ func (d *database) watch(ctx context.Context) {
 			return
 		case <-d.current().Done():
 		}
-		d.log.ErrorContext(ctx, "PostgreSQL ended by itself, starting it again", "cause", shortCause(d.current().Err()), "log", d.current().LogPath())
+		d.log.ErrorContext(ctx, "PostgreSQL exited unexpectedly, restarting", "cause", shortCause(d.current().Err()), "log", d.current().LogPath())
 		d.restart(ctx)
 	}
 }
 
-// shortCause is how a server ended, without what its log says of it.
+// shortCause returns the innermost error, without the log excerpt.
 func shortCause(err error) error {
 	for cause := errors.Unwrap(err); cause != nil; cause = errors.Unwrap(cause) {
 		err = cause
@@ -191,7 +191,7 @@ func (d *database) restart(ctx context.Context) {
 	})
 }
 
-// OpenPool opens a pool whose connections follow the server to another port.
+// openPool opens a pool that uses PostgreSQL's current port after a restart.
 func (d *database) openPool(ctx context.Context, cfg api.Config) (*pgxpool.Pool, error) {
 	if cfg.PoolSize == 0 {
 		cfg.PoolSize = poolShare
@@ -211,5 +211,5 @@ func (d *database) openPool(ctx context.Context, cfg api.Config) (*pgxpool.Pool,
 	return pool, nil
 }
 
-// poolShare is half of what the private server allows, as in serve.
+// poolShare is half of the private server's max_connections, as in Serve.
 const poolShare = 50

@@ -45,18 +45,17 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg
 // spoolTimeout bounds one replaying call; the statement timeout comes first.
 const spoolTimeout = 2 * time.Minute
 
-// lastFlushTimeout bounds the flush of a server that stops.
+// lastFlushTimeout limits the metrics flush at shutdown.
 const lastFlushTimeout = 5 * time.Second
 
-// flushLast stores what was counted since the last flush, so that a clean stop
-// loses no number.
+// flushLast stores the remaining metrics at shutdown.
 func flushLast(ctx context.Context, q db.Querier, server *api.Server, log *slog.Logger) {
 	ctx, cancel := context.WithTimeout(ctx, lastFlushTimeout)
 	defer cancel()
 	for {
 		flushed, err := workers.FlushMetrics(ctx, q, server)
 		if err != nil {
-			log.Warn("what was counted since the last flush is lost", "error", err)
+			log.Warn("the final metrics flush failed", "error", err)
 		}
 		if err != nil || flushed.Done {
 			return

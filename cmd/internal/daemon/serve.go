@@ -28,6 +28,7 @@ import (
 	"regent.local/regent/db/session"
 )
 
+// Serve runs the server until cmd's context ends. If apply is set, it migrates first.
 func Serve(cmd *cobra.Command, cfg api.Config, apply bool) error {
 	ctx := cmd.Context()
 	log, err := newLogger(cmd.ErrOrStderr(), cfg.Ignored)
@@ -58,15 +59,14 @@ func Serve(cmd *cobra.Command, cfg api.Config, apply bool) error {
 	})
 }
 
-// warnIfPoolTooLarge says so when no second server of this size fits the connections that
-// the database allows (F199). A pooler in between allows more.
+// warnIfPoolTooLarge warns if two pools of this size would exceed max_connections.
 func warnIfPoolTooLarge(ctx context.Context, pool *pgxpool.Pool, log *slog.Logger) {
 	size := int(pool.Config().MaxConns)
 	limit, err := session.MaxConnections(ctx, pool.Config().ConnConfig)
 	if err != nil || 2*size <= limit {
 		return
 	}
-	log.WarnContext(ctx, "the pool is large for the database: with a second server, calls would fail for want of connections",
+	log.WarnContext(ctx, "the pool is too large for a second server to share the database",
 		"DB_POOL_SIZE", size, "max_connections", limit, "servers_that_fit", limit/size)
 }
 
@@ -104,19 +104,19 @@ func listenOn(ctx context.Context, cfg api.Config) (net.Listener, error) {
 	return listener, nil
 }
 
-// listenError says what to do about an address that cannot be had.
+// listenError adds advice to a failure to listen.
 func listenError(ctx context.Context, address string, err error) error {
 	if !errors.Is(err, syscall.EADDRINUSE) {
 		return fmt.Errorf("listen for the API on %s (--bind, --port): %w", address, err)
 	}
 	holder := ""
 	if IsRegent(ctx, address) {
-		holder = "; a Regent server answers there already"
+		holder = "; a Regent server is already running there"
 	}
 	return fmt.Errorf("%s is taken (address already in use): choose another port with --port or PORT, 0 takes a free one%s", address, holder)
 }
 
-// IsRegent reports whether the server at an address is one of this API.
+// IsRegent reports whether a Regent server responds at address.
 func IsRegent(ctx context.Context, address string) bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
@@ -133,7 +133,7 @@ func IsRegent(ctx context.Context, address string) bool {
 	return json.NewDecoder(io.LimitReader(resp.Body, 1<<16)).Decode(&health) == nil && health.Engine != ""
 }
 
-// apiAddress is what a client on this machine uses.
+// apiAddress returns the URL for local clients.
 func apiAddress(addr net.Addr) string {
 	host, port, err := net.SplitHostPort(addr.String())
 	if err != nil {
@@ -145,8 +145,7 @@ func apiAddress(addr net.Addr) string {
 	return "http://" + net.JoinHostPort(host, port)
 }
 
-// newLogger follows LOG_LEVEL and QUEEN_LOG_JSON, and begins with the values of the
-// environment that are ignored.
+// newLogger builds the logger from LOG_LEVEL and QUEEN_LOG_JSON and logs the ignored variables.
 func newLogger(out io.Writer, ignored []api.Ignored) (*slog.Logger, error) {
 	asJSON, err := target.EnvBool("QUEEN_LOG_JSON", false)
 	if err != nil {
@@ -163,12 +162,12 @@ func newLogger(out io.Writer, ignored []api.Ignored) (*slog.Logger, error) {
 		log = slog.New(slog.NewJSONHandler(out, options))
 	}
 	for _, v := range ignored {
-		log.Warn("a value in the environment makes no sense and is ignored", "variable", v.Name, "value", v.Value, "used", v.Used)
+		log.Warn("ignoring an invalid environment variable", "variable", v.Name, "value", v.Value, "used", v.Used)
 	}
 	return log, nil
 }
 
-// logLevel takes info for a word that it does not know.
+// logLevel parses a level. Unknown names give info.
 func logLevel(name string) (level slog.Level, known bool) {
 	switch strings.ToLower(strings.TrimSpace(name)) {
 	case "trace", "debug":
@@ -183,9 +182,8 @@ func logLevel(name string) (level slog.Level, known bool) {
 	return slog.LevelInfo, false
 }
 
-// MigrationError gives an error of package migrate its exit code: a wrong
-// connection string is the user's, the rest says so itself or is the server's.
-// What a pooler refuses it explains: the pooler's words name no way out.
+// MigrationError assigns an exit code to a migration or connection error and adds advice for a
+// pooler's rejection.
 func MigrationError(err error) error {
 	var parse *pgconn.ParseConfigError
 	if errors.As(err, &parse) {

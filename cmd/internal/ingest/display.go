@@ -19,8 +19,7 @@ const (
 	printEvery = 5 * time.Second
 )
 
-// display shows how far a push is: a bar on a terminal, else a line now and
-// then.
+// display shows progress: a bar on a terminal, periodic lines otherwise.
 type display struct {
 	quit, done chan struct{}
 }
@@ -111,7 +110,7 @@ func (m meter) speed() string {
 	return fmt.Sprintf("%s, %s/s ", term.Count(lines, "line"), humanize.Comma(int64(float64(lines)/max(time.Since(m.started).Seconds(), 1e-3))))
 }
 
-// line is what a log keeps.
+// line formats the progress for a log.
 func (m meter) line() string {
 	at := term.FormatSize(m.position())
 	if m.total > 0 {

@@ -21,12 +21,14 @@ import (
 )
 
 const (
+	// DefaultRetryFor is the default of --retry-for.
 	DefaultRetryFor = time.Minute
 	saveEvery       = 250 * time.Millisecond
 	// defaultDedup is the dedup window of a queue that a push creates.
 	defaultDedup = time.Hour
 )
 
+// Options holds the flags of regent push.
 type Options struct {
 	Target                         target.Flags
 	Format                         term.Format
@@ -49,10 +51,11 @@ type pushRun struct {
 	path  string
 	state progress // as last saved
 	begin Line     // the last line that an earlier run has acknowledged
-	askID bool     // the queue's id is not asked for yet
+	askID bool     // the queue's ID has not been requested yet
 	push  pusher
 }
 
+// Run pushes file, or standard input for "-", to queue and prints a Report.
 func Run(cmd *cobra.Command, f *Options, queue, file string) error {
 	if f.Batch < 1 || f.Concurrency < 1 {
 		return errors.New("--batch and --concurrency must be at least 1")
@@ -115,7 +118,7 @@ func (r *pushRun) openInput(file string) (io.Reader, error) {
 	if file == "-" {
 		r.name = "standard input"
 		r.push.maker.idPrefix = rand.Text()
-		r.notify("standard input keeps no progress: after an interruption a push begins with the first line again")
+		r.notify("a push from standard input cannot be resumed after an interruption")
 		return interruptible(r.cmd.Context(), r.cmd.InOrStdin()), nil
 	}
 	f, err := os.Open(file)
@@ -147,7 +150,7 @@ func (r *pushRun) openFile(f *os.File, file string) error {
 	return r.resume()
 }
 
-// resume moves to the line behind the last acknowledged one.
+// resume moves to the line after the last acknowledged one.
 func (r *pushRun) resume() error {
 	if r.flags.Restart {
 		return nil
@@ -166,18 +169,18 @@ func (r *pushRun) resume() error {
 		return fmt.Errorf("resume: %w", err)
 	}
 	r.state = *old
-	r.notify("resuming %s behind line %s (%s of %s), acknowledged %s ago", r.name, humanize.Comma(old.Line),
+	r.notify("resuming %s after line %s (%s of %s), acknowledged %s ago", r.name, humanize.Comma(old.Line),
 		term.FormatSize(old.Offset), term.FormatSize(old.Input.Size), time.Since(old.Time).Round(time.Second))
 	return nil
 }
 
-// checkQueue compares the queue with the one that the progress is about.
+// checkQueue checks that the queue still exists and can deduplicate a resumed push.
 func (r *pushRun) checkQueue(old *progress) error {
 	id, window, err := r.lookUp(r.cmd.Context())
 	switch {
 	case errors.Is(err, client.ErrNoQueue) && old.Line > 0,
 		err == nil && old.QueueID != "" && old.QueueID != id:
-		return fmt.Errorf("progress file %q is about a queue %q that is gone; --restart pushes the input from its first line", r.path, r.queue)
+		return fmt.Errorf("progress file %q refers to a queue %q that no longer exists; --restart pushes the input from its first line", r.path, r.queue)
 	case errors.Is(err, client.ErrNoQueue):
 		return nil
 	case err != nil && term.ExitCode(err) != term.ExitAuth:
@@ -186,7 +189,7 @@ func (r *pushRun) checkQueue(old *progress) error {
 	gone := time.Since(old.Time)
 	switch {
 	case err != nil:
-		r.notify("may not read the queue: its dedup window is unknown")
+		r.notify("no permission to read the queue: its dedup window is unknown")
 	case window == 0:
 		return r.acceptRepeats("queue %q has deduplication off: lines that were sent but not acknowledged will be stored twice", r.queue)
 	case gone > window:
@@ -202,10 +205,10 @@ func (r *pushRun) acceptRepeats(format string, args ...any) error {
 		r.notify("%s", warning)
 		return nil
 	}
-	if term.Confirm(r.cmd, warning+". Go on?") {
+	if term.Confirm(r.cmd, warning+". Continue?") {
 		return nil
 	}
-	return fmt.Errorf("%s; --yes goes on", warning)
+	return fmt.Errorf("%s; use --yes to continue", warning)
 }
 
 // lookUp returns the queue's id and dedup window.
@@ -246,7 +249,7 @@ func (r *pushRun) execute(source io.Reader) error {
 	return r.conclude(err, saveErr)
 }
 
-// conclude keeps or removes the progress file and words the outcome.
+// conclude removes the progress file on success and explains a failure.
 func (r *pushRun) conclude(err, saveErr error) error {
 	mark, _ := r.push.track.state()
 	var bad *BadLine
@@ -262,7 +265,7 @@ func (r *pushRun) conclude(err, saveErr error) error {
 		}
 		return nil
 	case errors.As(err, &bad):
-		return fmt.Errorf("%s: %w; nothing behind it was sent", r.name, err)
+		return fmt.Errorf("%s: %w; nothing after it was sent", r.name, err)
 	case term.Interrupted(r.cmd.Context(), err):
 		err = errors.New("interrupted")
 	}
@@ -270,9 +273,9 @@ func (r *pushRun) conclude(err, saveErr error) error {
 		return fmt.Errorf("push of %s stopped: %w", r.name, err)
 	}
 	if saveErr != nil {
-		return fmt.Errorf("push of %s stopped behind line %d: %w; progress is not kept: %w", r.name, mark.No, err, saveErr)
+		return fmt.Errorf("push of %s stopped after line %d: %w; progress is not kept: %w", r.name, mark.No, err, saveErr)
 	}
-	return fmt.Errorf("push of %s stopped behind line %d: %w; the same command goes on from there", r.name, mark.No, err)
+	return fmt.Errorf("push of %s stopped after line %d: %w; run the command again to continue", r.name, mark.No, err)
 }
 
 // startSaving writes the progress file while the push runs. The returned
@@ -305,7 +308,7 @@ func (r *pushRun) startSaving() (stop func() error) {
 	}
 }
 
-// save writes the progress file when there is news.
+// save writes the progress file if it has advanced.
 func (r *pushRun) save(ctx context.Context) error {
 	mark, at := r.push.track.state()
 	if mark.No == r.state.Line {
@@ -336,7 +339,7 @@ func (r *pushRun) queueID(ctx context.Context) string {
 	return id
 }
 
-// Report is what scripts read.
+// Report is the output of a push.
 type Report struct {
 	Queue      string  `json:"queue"`
 	Input      string  `json:"input"`

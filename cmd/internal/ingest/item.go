@@ -17,11 +17,12 @@ import (
 )
 
 const (
-	maxLine         = 16 << 20 // bytes
-	maxNameChars    = 255
-	maxIDBytes      = 64<<10 - 1
-	maxKeyBytes     = 1 << 10
-	manyBrackets    = 9000 // fewer cannot be nested too deep for the server
+	maxLine      = 16 << 20 // bytes
+	maxNameChars = 255
+	maxIDBytes   = 64<<10 - 1
+	maxKeyBytes  = 1 << 10
+	manyBrackets = 9000 // fewer cannot exceed the server's nesting limit
+	// DefaultPartName is the partition of messages that name none.
 	DefaultPartName = "Default"
 )
 
@@ -64,15 +65,15 @@ func (m itemMaker) item(l Line) (client.PushItem, error) {
 	} else if err := m.keys(l, &it); err != nil {
 		return client.PushItem{}, err
 	}
-	if why := whyRefused(it); why != "" {
+	if why := whyRejected(it); why != "" {
 		return client.PushItem{}, &BadLine{No: l.No, Reason: why}
 	}
 	return it, nil
 }
 
-// whyRefused finds what Go's reader of JSON lets pass and the server's does not.
-// The server would refuse the whole call, without the number of the line.
-func whyRefused(it client.PushItem) string {
+// whyRejected detects JSON that encoding/json accepts but the server rejects, which would fail the
+// whole batch without a line number.
+func whyRejected(it client.PushItem) string {
 	valid := func(text []byte) bool { return jsontext.Value(text).IsValid(jsontext.AllowDuplicateNames(true)) }
 	if bytes.Contains(it.Payload, []byte(`\u`)) && !valid(it.Payload) {
 		return `not JSON: half of a surrogate pair, as in "\ud83d"`
@@ -83,11 +84,11 @@ func whyRefused(it client.PushItem) string {
 	return ""
 }
 
-// lineID makes the transactionId of a line. The ids of a partition ascend, which
-// the server need not look up: an id above all others is no repeat.
+// lineID returns a generated transactionId. Ascending IDs let the server skip the duplicate
+// lookup.
 func (m itemMaker) lineID(l Line) string { return fmt.Sprintf("%s:%012d", m.idPrefix, l.No) }
 
-// keys fills in what comes from the payload.
+// keys extracts the partition, ID and key from the payload.
 func (m itemMaker) keys(l Line, it *client.PushItem) (err error) {
 	doc, err := decodeLine(l.Data)
 	if err != nil {
@@ -118,36 +119,36 @@ func (m itemMaker) keys(l Line, it *client.PushItem) (err error) {
 	return nil
 }
 
-// checkPartition refuses what the server would refuse for the whole call.
+// checkPartition rejects what the server would reject for the whole call.
 func checkPartition(name string) error {
 	switch {
 	case utf8.RuneCountInString(name) > maxNameChars:
 		return fmt.Errorf("partition name is longer than %d characters", maxNameChars)
 	case strings.ContainsFunc(name, term.IsControl):
-		return fmt.Errorf("partition name %q holds a control character", name)
+		return fmt.Errorf("partition name %q contains a control character", name)
 	}
 	return nil
 }
 
-// checkID refuses what the server would refuse for the whole call.
+// checkID rejects what the server would reject for the whole call.
 func checkID(id string) error {
 	switch {
 	case id == "", len(id) > maxIDBytes:
 		return fmt.Errorf("the transactionId is empty or longer than %d bytes", maxIDBytes)
 	case strings.ContainsFunc(id, term.IsControl):
-		return errors.New("the transactionId holds a control character")
+		return errors.New("the transactionId contains a control character")
 	}
 	return nil
 }
 
-// checkKey refuses what the server would refuse for the whole call, and the empty
+// checkKey rejects what the server would reject for the whole call, and the empty
 // key, which would be none.
 func checkKey(key string) error {
 	switch {
 	case key == "", len(key) > maxKeyBytes:
 		return fmt.Errorf("the key is empty or longer than %d bytes", maxKeyBytes)
 	case strings.ContainsFunc(key, term.IsControl):
-		return errors.New("the key holds a control character")
+		return errors.New("the key contains a control character")
 	}
 	return nil
 }
@@ -164,6 +165,7 @@ func decodeLine(data []byte) (doc any, err error) {
 	return doc, nil
 }
 
+// WhyInvalid describes the JSON syntax error in data.
 func WhyInvalid(data []byte) string {
 	var v json.RawMessage
 	if err := json.Unmarshal(data, &v); err != nil {

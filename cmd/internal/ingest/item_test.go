@@ -101,7 +101,7 @@ func TestBadLines(t *testing.T) {
 		{"a", "", `{"a":"` + strings.Repeat("é", 256) + `"}`, "longer than 255"},
 		{"", "a", `{"a":""}`, "empty or longer"},
 		{"", "a", `{"a":"` + strings.Repeat("x", maxIDBytes+1) + `"}`, "empty or longer"},
-		{"", "a", `{"a":"x\u0000"}`, "transactionId holds a control character"},
+		{"", "a", `{"a":"x\u0000"}`, "transactionId contains a control character"},
 		{"", "", `{"a":"\ud800"}`, "surrogate"},
 		{"a", "", `{"\ud800":1,"a":"p"}`, "surrogate"},
 		{"", "a", `{"a":"\ude00\ud83d"}`, "surrogate"},

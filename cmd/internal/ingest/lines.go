@@ -14,7 +14,7 @@ import (
 // Line is one line of the input.
 type Line struct {
 	No   int64  // from 1
-	end  int64  // offset in the input behind its newline
+	end  int64  // offset in the input after its newline
 	Data []byte // without the newline; empty when it holds only white space
 }
 
@@ -24,15 +24,16 @@ type BadLine struct {
 	Reason string
 }
 
+// Error implements error.
 func (e *BadLine) Error() string { return fmt.Sprintf("line %d: %s", e.No, e.Reason) }
 
-// lineReader splits an input into lines. It may start behind the first lines.
+// lineReader splits an input into lines. It may start after the first lines.
 type lineReader struct {
 	r    *bufio.Reader
 	last Line
 }
 
-// NewLineReader reads r, whose first byte is the one behind the line `after`.
+// NewLineReader reads r, whose first byte is the one after the line `after`.
 func NewLineReader(r io.Reader, after Line) *lineReader {
 	return &lineReader{r: bufio.NewReaderSize(r, 1<<20), last: Line{No: after.No, end: after.end}}
 }
@@ -58,7 +59,7 @@ func (l *lineReader) Next() (Line, error) {
 	return got, nil
 }
 
-// read takes one line off the input, and keeps no more of it than fits.
+// read consumes one line and buffers at most maxLine bytes of it.
 func (l *lineReader) read() (data []byte, length int64, err error) {
 	for {
 		part, err := l.r.ReadSlice('\n')
@@ -72,8 +73,7 @@ func (l *lineReader) read() (data []byte, length int64, err error) {
 	}
 }
 
-// interruptible reads r, and ends with ctx's error once ctx has ended, although r,
-// as a terminal or a pipe, may give nothing for ever. It is read to its end.
+// interruptible returns a reader that fails when ctx ends, even if r is blocked.
 func interruptible(ctx context.Context, r io.Reader) io.Reader {
 	out, in := io.Pipe()
 	stop := context.AfterFunc(ctx, func() { _ = in.CloseWithError(ctx.Err()) })

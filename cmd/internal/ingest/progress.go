@@ -17,20 +17,20 @@ import (
 	"regent.local/regent/cmd/internal/target"
 )
 
+// ProgressSuffix is appended to the input's path to name its progress file.
 const ProgressSuffix = ".regent-progress"
 
 // fileIdentity identifies a file by its content: neither its name nor its time counts.
 type fileIdentity struct {
 	Size   int64  `json:"size"`
-	SHA256 string `json:"sha256"` // empty in progress files of versions that knew inputs by their time
+	SHA256 string `json:"sha256"` // empty in old progress files, which used the modification time
 }
 
 // idPrefix begins the ids of the lines: 128 bits of the hash.
 func (in fileIdentity) idPrefix() string { return in.SHA256[:32] }
 
-// identify reads all of f and leaves it at offset 0. The ids of messages are made
-// from what it finds, so another content must never pass for this one, and this
-// one must never pass for another.
+// identify hashes all of f without moving its offset. Message IDs derive from the hash, so
+// sampling would not be safe.
 func identify(ctx context.Context, f *os.File) (fileIdentity, error) {
 	h := sha256.New()
 	size, err := io.Copy(h, interruptible(ctx, io.NewSectionReader(f, 0, math.MaxInt64)))
@@ -43,14 +43,14 @@ func identify(ctx context.Context, f *os.File) (fileIdentity, error) {
 // progress is the content of the file beside the input.
 type progress struct {
 	Queue        string       `json:"queue"`
-	QueueID      string       `json:"queueId,omitempty"` // tells a queue from a later one of the same name, or on another server
+	QueueID      string       `json:"queueId,omitempty"` // distinguishes queues with the same name
 	Partition    string       `json:"partition,omitempty"`
 	PartitionKey string       `json:"partitionKey,omitempty"`
 	IDKey        string       `json:"idKey,omitempty"`
 	Key          string       `json:"key,omitempty"`
 	Input        fileIdentity `json:"input"`
 	Line         int64        `json:"line"`   // every line up to this one is acknowledged
-	Offset       int64        `json:"offset"` // of the byte behind that line
+	Offset       int64        `json:"offset"` // of the byte after that line
 	Time         time.Time    `json:"time"`   // of the last acknowledgement
 }
 
@@ -74,30 +74,29 @@ func LoadProgress(path string) (*progress, error) {
 func (p *progress) mismatch(want progress) string {
 	switch {
 	case p.Queue != want.Queue:
-		return fmt.Sprintf("is of a push to queue %q", p.Queue)
+		return fmt.Sprintf("belongs to a push to queue %q", p.Queue)
 	case p.Partition != want.Partition, p.PartitionKey != want.PartitionKey, p.IDKey != want.IDKey, p.Key != want.Key:
-		return "is of a push with another --partition, --partition-key, --id-key or --key"
+		return "belongs to a push with another --partition, --partition-key, --id-key or --key"
 	case p.Input.SHA256 == "":
-		return "is of an earlier version, which did not know inputs by their content"
+		return "was written by an earlier version, which did not hash the input"
 	case p.Input != want.Input:
-		return "is of another content of the input, which has changed since"
+		return "does not match the input, which has changed"
 	case p.Offset > want.Input.Size:
-		return "points behind the end of the input"
+		return "points past the end of the input"
 	}
 	return ""
 }
 
-// restarting says what becomes of the lines that p has sent when they are pushed
-// from the first line on as want describes.
+// restarting explains the effect of --restart.
 func (p *progress) restarting(want progress) string {
 	text := "--restart pushes the input from its first line"
 	if p.Input != want.Input {
-		text += " and stores lines again that were sent already, those before the change, too, for their ids are made of the whole content, unless --id-key makes them"
+		text += " and, without --id-key, stores all lines that were sent already a second time"
 	}
 	return text
 }
 
-// Save replaces the file at path in one step.
+// Save replaces the file at path atomically.
 func (p progress) Save(path string) error {
 	text, err := json.MarshalIndent(p, "", "  ")
 	if err != nil {
@@ -109,13 +108,12 @@ func (p progress) Save(path string) error {
 	return nil
 }
 
-// tracker knows up to which line everything is acknowledged. Lines finish in
-// any order.
+// tracker finds the longest acknowledged prefix of the input. Lines finish in any order.
 type tracker struct {
 	mu   sync.Mutex
 	mark Line // the last acknowledged line without a gap before it
 	at   time.Time
-	open []tracked // the lines behind mark, ascending and without gaps
+	open []tracked // the lines after mark, ascending and without gaps
 }
 
 type tracked struct {
@@ -125,14 +123,14 @@ type tracked struct {
 
 func newTracker(from Line) *tracker { return &tracker{mark: Line{No: from.No, end: from.end}} }
 
-// begin takes note of the next line of the input.
+// begin registers the next line.
 func (t *tracker) begin(l Line) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.open = append(t.open, tracked{end: l.end})
 }
 
-// finish says that a line needs no more work.
+// finish marks a line as done.
 func (t *tracker) finish(no int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -75,7 +75,7 @@ func TestProgressFileRoundTrip(t *testing.T) {
 	require.ErrorContains(t, err, "damaged")
 }
 
-func TestProgressOfAnotherPushIsRefused(t *testing.T) {
+func TestProgressOfAnotherPushIsRejected(t *testing.T) {
 	t.Parallel()
 	base := progress{Queue: "q", IDKey: "i", Input: fileIdentity{Size: 9, SHA256: "f"}, Line: 1, Offset: 5}
 	for name, change := range map[string]func(*progress){
@@ -90,8 +90,7 @@ func TestProgressOfAnotherPushIsRefused(t *testing.T) {
 	require.Empty(t, base.mismatch(base))
 }
 
-// The content alone is the identity, all of it: neither the name nor the time.
-func TestAnInputIsItsContent(t *testing.T) {
+func TestFileIdentityIsContent(t *testing.T) {
 	t.Parallel()
 	now, then := time.Now(), time.Unix(1e9, 0)
 	long := strings.Repeat("1\n", 1<<20)
@@ -125,15 +124,14 @@ func TestAnInputIsItsContent(t *testing.T) {
 	}
 }
 
-// A push says why it does not go on, and what --restart would store again.
-func TestProgressSaysWhatARestartRepeats(t *testing.T) {
+func TestProgressMismatchMessages(t *testing.T) {
 	t.Parallel()
 	now := progress{Queue: "q", Input: fileIdentity{Size: 9, SHA256: "f"}}
 	for name, c := range map[string]struct{ file, why, repeats string }{
-		"another content": {`{"queue":"q","input":{"size":9,"sha256":"g"},"line":1,"offset":5}`, "another content", "those before the change, too"},
+		"another content": {`{"queue":"q","input":{"size":9,"sha256":"g"},"line":1,"offset":5}`, "has changed", "a second time"},
 		"another queue":   {`{"queue":"p","input":{"size":9,"sha256":"f"},"line":1,"offset":5}`, `queue "p"`, ""},
 		"an old file": {`{"queue":"q","input":{"size":9,"modTime":"2026-01-01T00:00:00Z","fingerprint":"f"},"line":1,"offset":5}`,
-			"of an earlier version", "sent already"},
+			"by an earlier version", "sent already"},
 	} {
 		path := filepath.Join(t.TempDir(), "x"+ProgressSuffix)
 		require.NoError(t, os.WriteFile(path, []byte(c.file), 0o600))
@@ -141,6 +139,6 @@ func TestProgressSaysWhatARestartRepeats(t *testing.T) {
 		require.NoError(t, err)
 		require.Contains(t, old.mismatch(now), c.why, name)
 		require.Contains(t, old.restarting(now), c.repeats, name)
-		require.Equal(t, c.repeats != "", strings.Contains(old.restarting(now), "unless --id-key"), name)
+		require.Equal(t, c.repeats != "", strings.Contains(old.restarting(now), "without --id-key"), name)
 	}
 }

@@ -18,6 +18,7 @@ import (
 )
 
 const (
+	// DefaultBatchBytes is the default of --batch-bytes.
 	DefaultBatchBytes = 1 << 20
 	// maxBatchBytes keeps a partition's share of a batch inside one call of
 	// the database, so that it is stored in order or not at all.
@@ -26,14 +27,14 @@ const (
 	linger = 20 * time.Millisecond
 	// memoryBytes bounds what is read but not acknowledged.
 	memoryBytes = 64 << 20
-	// failedTries bounds the calls for items that the server answers as failed.
+	// failedTries is the number of attempts for items reported as failed.
 	failedTries = 8
 )
 
-// counts are the verdicts so far.
+// counts are the results so far.
 type counts struct {
 	lines, queued, duplicates, buffered, failed, skipped atomic.Int64
-	// bytes is how far in the input the acknowledged lines reach in sum.
+	// bytes is the input size of the acknowledged lines.
 	bytes atomic.Int64
 }
 
@@ -42,8 +43,8 @@ type counts struct {
 type pusher struct {
 	client      client.Client
 	maker       itemMaker
-	batch       int   // lines a call
-	batchBytes  int64 // payload bytes a call
+	batch       int   // messages per request
+	batchBytes  int64 // payload bytes per request
 	concurrency int
 	skipBad     bool
 	onBad       func(error)
@@ -52,7 +53,7 @@ type pusher struct {
 	memory      *semaphore.Weighted
 }
 
-// job is a message on its way, and the line it came from.
+// job is a message to send and its place in the input.
 type job struct {
 	item   client.PushItem
 	no     int64
@@ -114,8 +115,7 @@ func (p *pusher) read(ctx context.Context, lines *lineReader, queues []chan job)
 	}
 }
 
-// prepare returns nil for a line that is not to be sent: blank, or bad and
-// skipped. err is what reading the line said.
+// prepare returns nil for a blank or skipped line. err is the error from reading it.
 func (p *pusher) prepare(l Line, length int64, err error) (*job, error) {
 	var bad *BadLine
 	if err != nil && !errors.As(err, &bad) {
@@ -140,7 +140,7 @@ func (p *pusher) prepare(l Line, length int64, err error) (*job, error) {
 	return nil, nil
 }
 
-// settle takes a line off the list of open ones.
+// settle records a line as done.
 func (p *pusher) settle(j job) {
 	p.track.finish(j.no)
 	p.counts.lines.Add(1)
@@ -163,7 +163,7 @@ func (p *pusher) work(ctx context.Context, in <-chan job) error {
 	}
 }
 
-// collect waits for a first job and takes what follows soon.
+// collect waits for one job, then fills the batch for up to linger.
 func (p *pusher) collect(ctx context.Context, in <-chan job) (batch []job, open bool) {
 	var size int64
 	var late <-chan time.Time

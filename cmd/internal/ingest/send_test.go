@@ -109,7 +109,7 @@ func TestPushStopsAtABadLine(t *testing.T) {
 	var bad *BadLine
 	require.ErrorAs(t, err, &bad)
 	require.EqualValues(t, 51, bad.No)
-	require.EqualValues(t, 50, p.counts.queued.Load(), "all before it, nothing behind it")
+	require.EqualValues(t, 50, p.counts.queued.Load(), "all before it, nothing after it")
 	mark, _ := p.track.state()
 	require.EqualValues(t, 50, mark.No)
 }
@@ -164,7 +164,7 @@ func TestPushEndsWithTheFirstError(t *testing.T) {
 	require.LessOrEqual(t, mark.No, int64(1), "line 2 is not acknowledged, whatever came behind it")
 }
 
-func TestPushBoundsWhatItHolds(t *testing.T) {
+func TestPushLargerThanMemoryLimit(t *testing.T) {
 	t.Parallel()
 	large := `"` + strings.Repeat("x", 12<<20) + `"` + "\n"
 	f := newFake()

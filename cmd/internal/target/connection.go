@@ -21,8 +21,8 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
-// Connection is a named way to a Regent. An error about one never quotes it: its
-// dsn and its token are secrets.
+// Connection identifies a server or database. DSN and Token are secrets and must not appear in
+// errors.
 type Connection struct {
 	URL   string `yaml:"url,omitempty"`
 	DSN   string `yaml:"dsn,omitempty"`
@@ -40,7 +40,7 @@ type ContextFile struct {
 func LoadContexts() (*ContextFile, error) {
 	f := &ContextFile{Contexts: map[string]Connection{}}
 	folder, err := os.UserConfigDir()
-	if err != nil { // a service without a home folder has no contexts
+	if err != nil { // a service without a home directory has no contexts
 		return f, nil
 	}
 	f.path = filepath.Join(folder, "regent", "config.yaml")
@@ -57,12 +57,12 @@ func LoadContexts() (*ContextFile, error) {
 		return nil, fmt.Errorf("read contexts: %w", err)
 	}
 	if runtime.GOOS != "windows" && st.Mode().Perm()&0o077 != 0 {
-		return nil, fmt.Errorf("%s holds secrets and is open to others: run chmod 600 %s", f.path, f.path)
+		return nil, fmt.Errorf("%s contains secrets and is accessible to other users: run chmod 600 %s", f.path, f.path)
 	}
 	dec := yaml.NewDecoder(file)
 	dec.KnownFields(true)
 	if err := dec.Decode(f); err != nil && !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("%s cannot be read: it should have current, and contexts by name, each with url, dsn and token", f.path)
+		return nil, fmt.Errorf("%s cannot be read: expected the keys current and contexts, and url, dsn or token in each context", f.path)
 	}
 	if f.Contexts == nil {
 		f.Contexts = map[string]Connection{}
@@ -70,7 +70,7 @@ func LoadContexts() (*ContextFile, error) {
 	return f, nil
 }
 
-// Save writes the file, for its user only.
+// Save writes the file with mode 0600.
 func (f *ContextFile) Save() error {
 	if f.path == "" {
 		_, err := os.UserConfigDir()
@@ -89,7 +89,7 @@ func (f *ContextFile) Save() error {
 	return nil
 }
 
-// ReplaceFile puts a file that only its owner reads at path, whole or not at all.
+// ReplaceFile atomically writes a file with mode 0600.
 func ReplaceFile(path string, text []byte) error {
 	if real, err := filepath.EvalSymlinks(path); err == nil {
 		path = real
@@ -120,11 +120,10 @@ func (f *ContextFile) Find(name string) (Connection, error) {
 
 // ContextFlag declares --context, which chooses a context for one command.
 func ContextFlag(cmd *cobra.Command) {
-	cmd.Flags().String("context", "", "use this context (default: REGENT_CONTEXT, else what \"regent context use\" chose)")
+	cmd.Flags().String("context", "", "context to use (default: REGENT_CONTEXT, else the current context)")
 }
 
-// namedContext is the one that --context names, with its name; no name when there
-// is none.
+// namedContext returns the context given by --context. The name is empty if there is none.
 func namedContext(cmd *cobra.Command) (c Connection, name string, err error) {
 	flag := cmd.Flags().Lookup("context")
 	if flag == nil || !flag.Changed {
@@ -135,29 +134,28 @@ func namedContext(cmd *cobra.Command) (c Connection, name string, err error) {
 		return c, "", err
 	}
 	name = flag.Value.String()
-	SetSource(cmd, fmt.Sprintf("context %q of --context", name))
+	SetSource(cmd, fmt.Sprintf("context %q from --context", name))
 	c, err = f.Find(name)
 	return c, name, err
 }
 
-// currentContext is the one in use, by the environment or the file, with its name;
-// no name when there is none.
+// currentContext returns the context in use. The name is empty if there is none.
 func currentContext(cmd *cobra.Command) (c Connection, name string, err error) {
 	f, err := LoadContexts()
 	if err != nil {
 		return c, "", err
 	}
 	if name = f.InUse(); name != "" {
-		SetSource(cmd, fmt.Sprintf("context %q %s", name, map[bool]string{true: "of REGENT_CONTEXT", false: "in use"}[os.Getenv("REGENT_CONTEXT") != ""]))
+		SetSource(cmd, fmt.Sprintf("context %q %s", name, map[bool]string{true: "from REGENT_CONTEXT", false: "in use"}[os.Getenv("REGENT_CONTEXT") != ""]))
 		c, err = f.Find(name)
 	}
 	return c, name, err
 }
 
-// SourceAnnotation is the annotation of a command that says what chose where it goes, for
-// the errors of a connection.
+// SourceAnnotation is the command annotation that records which setting selected the server.
 const SourceAnnotation = "chosenBy"
 
+// SetSource records which setting selected the server, for connection errors.
 func SetSource(cmd *cobra.Command, what string) {
 	if cmd.Annotations == nil {
 		cmd.Annotations = map[string]string{}
@@ -165,10 +163,10 @@ func SetSource(cmd *cobra.Command, what string) {
 	cmd.Annotations[SourceAnnotation] = what
 }
 
-// InUse is the name that the environment or else the file chose.
+// InUse returns REGENT_CONTEXT, or else the file's current context.
 func (f *ContextFile) InUse() string { return cmp.Or(os.Getenv("REGENT_CONTEXT"), f.Current) }
 
-// RejectEmptyAddress refuses a --url or --dsn that is given and empty, as by a
+// RejectEmptyAddress rejects a --url or --dsn that is given and empty, as by a
 // variable that is not set: the command would go elsewhere. For "context set" an
 // empty value takes something away.
 func RejectEmptyAddress(cmd *cobra.Command) error {
@@ -186,9 +184,8 @@ func RejectEmptyAddress(cmd *cobra.Command) error {
 // databaseOfContext is how errors name the database of a context.
 func databaseOfContext(name string) string { return fmt.Sprintf("the database of context %q", name) }
 
-// ResolveDatabase decides which database a command of a person talks to: --dsn, else
-// --context, else the environment, else the current context, else the defaults of
-// the PG_* variables.
+// ResolveDatabase returns the DSN from the first of --dsn, --context, the environment, the current
+// context and the PG_* defaults.
 func ResolveDatabase(cmd *cobra.Command, flag string) (string, error) {
 	dsn, err := NamedDatabase(cmd)
 	if err == nil && dsn == "" && flag == "" && !databaseNamed() {
@@ -200,26 +197,26 @@ func ResolveDatabase(cmd *cobra.Command, flag string) (string, error) {
 	return DatabaseURL(cmd, flag)
 }
 
-// NamedDatabase is that of the context that --context names, if it does.
+// NamedDatabase returns the DSN of the --context context, if given.
 func NamedDatabase(cmd *cobra.Command) (string, error) {
 	c, name, err := namedContext(cmd)
 	return c.database(name, err)
 }
 
-// CurrentDatabase is that of the context in use, if one is.
+// CurrentDatabase returns the DSN of the context in use, if any.
 func CurrentDatabase(cmd *cobra.Command) (string, error) {
 	c, name, err := currentContext(cmd)
 	return c.database(name, err)
 }
 
-// database is the context's, which a command needs that works there alone: to go
-// anywhere else is not what the context says.
+// database returns the context's DSN. A context without one is an error, not a reason to fall
+// back.
 func (c Connection) database(name string, err error) (string, error) {
 	switch {
 	case err != nil || name == "":
 		return "", err
 	case c.DSN == "":
-		return "", fmt.Errorf("this command works in the database, and context %q has none (see \"regent context set --help\")", name)
+		return "", fmt.Errorf("this command needs a database, and context %q has none (see \"regent context set --help\")", name)
 	}
 	return CheckedDSN(databaseOfContext(name), c.DSN)
 }
@@ -234,19 +231,19 @@ func databaseNamed() bool {
 	return false
 }
 
-// RedactDSN is where a connection string leads, without its secrets.
+// RedactDSN returns the address in dsn without secrets.
 func RedactDSN(dsn string) string {
 	if dsn == "" {
 		return ""
 	}
 	config, err := pgconn.ParseConfig(dsn)
 	if err != nil || CheckDSN("", dsn) != nil {
-		return "(no connection string)"
+		return "(invalid connection string)"
 	}
 	return DatabaseAddress(config)
 }
 
-// DatabaseAddress is the address of a database, without secrets.
+// DatabaseAddress formats config as a URL without secrets.
 func DatabaseAddress(config *pgconn.Config) string {
 	u := url.URL{Scheme: "postgres", User: url.User(config.User), Path: "/" + config.Database}
 	port := strconv.Itoa(int(config.Port))
@@ -258,7 +255,7 @@ func DatabaseAddress(config *pgconn.Config) string {
 	return u.String()
 }
 
-// RedactURL is an address without a password.
+// RedactURL hides the password in address.
 func RedactURL(address string) string {
 	u, err := url.Parse(address)
 	if err != nil {
@@ -267,7 +264,7 @@ func RedactURL(address string) string {
 	return u.Redacted()
 }
 
-// Check refuses what no command could use, without quoting it.
+// Check validates the connection without quoting it.
 func (c Connection) Check() error {
 	u, err := url.Parse(c.URL)
 	switch {
@@ -276,7 +273,7 @@ func (c Connection) Check() error {
 	case c.URL != "" && (err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https")):
 		return fmt.Errorf("--url is not an address like %s", DefaultURL)
 	case strings.ContainsFunc(c.Token, term.IsControl):
-		return errors.New("--token holds a control character")
+		return errors.New("--token contains a control character")
 	case c.DSN == "":
 		return nil
 	}

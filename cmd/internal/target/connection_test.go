@@ -13,14 +13,14 @@ import (
 )
 
 // The order is: flags, --context, environment, REGENT_CONTEXT, file, default.
-func TestWhereACommandGoes(t *testing.T) {
+func TestResolutionOrder(t *testing.T) {
 	file := clitest.IsolateConfig(t)
 	require.NoError(t, os.MkdirAll(filepath.Dir(file), 0o700))
 	require.NoError(t, os.WriteFile(file, []byte("current: both\ncontexts:\n  both: {url: 'http://both', dsn: host=d, token: t}\n  bare: {url: 'http://bare'}\n  db: {dsn: host=d}\n"), 0o600))
 	for _, c := range []struct {
 		args, env string
 		want      Connection
-		database  string // "": refused
+		database  string // "": rejected
 		by, dbBy  string // what chose them
 	}{
 		{"", "", Connection{URL: "http://both", Token: "t"}, "host=d", `context "both" in use`, `context "both" in use`},
@@ -31,16 +31,16 @@ func TestWhereACommandGoes(t *testing.T) {
 		{"--dsn host=f", "REGENT_URL=http://e", Connection{DSN: "host=f"}, "host=f", "--dsn", "--dsn"},
 		{"", "REGENT_URL=http://e", Connection{URL: "http://e"}, "host=d", "REGENT_URL", `context "both" in use`},
 		{"--token x", "REGENT_URL=http://e REGENT_TOKEN=e", Connection{URL: "http://e", Token: "x"}, "host=d", "REGENT_URL", `context "both" in use`},
-		{"--context both", "REGENT_URL=http://e REGENT_TOKEN=e DATABASE_URL=host=e", Connection{URL: "http://both", Token: "t"}, "host=d", `context "both" of --context`, `context "both" of --context`},
-		{"--context bare", "REGENT_TOKEN=e", Connection{URL: "http://bare", Token: "e"}, "", `context "bare" of --context`, `context "bare" of --context`},
-		{"--context db", "", Connection{DSN: "host=d"}, "host=d", `context "db" of --context`, `context "db" of --context`},
-		{"", "REGENT_CONTEXT=db", Connection{DSN: "host=d"}, "host=d", `context "db" of REGENT_CONTEXT`, `context "db" of REGENT_CONTEXT`},
+		{"--context both", "REGENT_URL=http://e REGENT_TOKEN=e DATABASE_URL=host=e", Connection{URL: "http://both", Token: "t"}, "host=d", `context "both" from --context`, `context "both" from --context`},
+		{"--context bare", "REGENT_TOKEN=e", Connection{URL: "http://bare", Token: "e"}, "", `context "bare" from --context`, `context "bare" from --context`},
+		{"--context db", "", Connection{DSN: "host=d"}, "host=d", `context "db" from --context`, `context "db" from --context`},
+		{"", "REGENT_CONTEXT=db", Connection{DSN: "host=d"}, "host=d", `context "db" from REGENT_CONTEXT`, `context "db" from REGENT_CONTEXT`},
 		{"", "REGENT_CONTEXT=db REGENT_URL=http://e DATABASE_URL=host=e", Connection{URL: "http://e"}, "host=e", "REGENT_URL", "DATABASE_URL"},
-		{"", "REGENT_CONTEXT=bare PG_HOST=h", Connection{URL: "http://bare"}, "postgres://postgres:postgres@h:5432/postgres?sslmode=disable", `context "bare" of REGENT_CONTEXT`, "the PG_* variables"},
-		{"", "REGENT_CONTEXT=bare", Connection{URL: "http://bare"}, "", `context "bare" of REGENT_CONTEXT`, `context "bare" of REGENT_CONTEXT`},
-		{"", "REGENT_CONTEXT=bare DATABASE_URL=host=e", Connection{URL: "http://bare"}, "host=e", `context "bare" of REGENT_CONTEXT`, "DATABASE_URL"},
+		{"", "REGENT_CONTEXT=bare PG_HOST=h", Connection{URL: "http://bare"}, "postgres://postgres:postgres@h:5432/postgres?sslmode=disable", `context "bare" from REGENT_CONTEXT`, "the PG_* variables"},
+		{"", "REGENT_CONTEXT=bare", Connection{URL: "http://bare"}, "", `context "bare" from REGENT_CONTEXT`, `context "bare" from REGENT_CONTEXT`},
+		{"", "REGENT_CONTEXT=bare DATABASE_URL=host=e", Connection{URL: "http://bare"}, "host=e", `context "bare" from REGENT_CONTEXT`, "DATABASE_URL"},
 		{"--dsn host=f", "REGENT_CONTEXT=bare", Connection{DSN: "host=f"}, "host=f", "--dsn", "--dsn"},
-		{"--context both", "REGENT_CONTEXT=none", Connection{URL: "http://both", Token: "t"}, "host=d", `context "both" of --context`, `context "both" of --context`},
+		{"--context both", "REGENT_CONTEXT=none", Connection{URL: "http://both", Token: "t"}, "host=d", `context "both" from --context`, `context "both" from --context`},
 	} {
 		t.Run(c.args+" "+c.env, func(t *testing.T) {
 			clitest.ClearDatabaseEnv(t)

@@ -15,58 +15,54 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
-// DSNHelp follows the name of where a connection string was given.
-const DSNHelp = "is no connection string: want postgres://USER:PASSWORD@HOST/DATABASE, with special characters percent-encoded, or host=HOST user=USER …"
+// DSNHelp completes an error message that starts with the name of the setting.
+const DSNHelp = "is not a valid connection string: want postgres://USER:PASSWORD@HOST/DATABASE, with special characters percent-encoded, or host=HOST user=USER …"
 
-// dsnKeywords are the words of the driver, which say where a connection string leads
-// and how.
+// dsnKeywords are the driver's connection keywords.
 var dsnKeywords = []string{"host", "port", "user", "password", "dbname", "database", "service", "servicefile", "passfile", "connect_timeout",
 	"sslmode", "sslrootcert", "sslcert", "sslkey", "sslpassword", "sslcertmode", "sslnegotiation", "sslsni", "ssl", "channel_binding",
 	"require_auth", "target_session_attrs", "krbsrvname", "krbspn", "min_protocol_version", "max_protocol_version"}
 
-// dsnSettings are the settings of PostgreSQL that a connection string may make.
-// What is neither one of them nor a keyword of the driver is refused, for the
-// driver takes any other word for a setting, too, so that a mistyped host leads
-// to the database of this machine. Others go through options='-c NAME=VALUE'.
+// dsnSettings are the PostgreSQL settings allowed in a DSN; others go in options='-c NAME=VALUE'.
+// The driver treats any unknown keyword as a setting, so a misspelled "host" would connect to the
+// local database.
 var dsnSettings = []string{"application_name", "client_encoding", "client_min_messages", "datestyle", "default_transaction_isolation",
 	"default_transaction_read_only", "extra_float_digits", "idle_in_transaction_session_timeout", "idle_session_timeout", "intervalstyle",
 	"jit", "lock_timeout", "options", "plan_cache_mode", "role", "search_path", "statement_timeout", "synchronous_commit",
 	"tcp_keepalives_count", "tcp_keepalives_idle", "tcp_keepalives_interval", "tcp_user_timeout", "timezone", "transaction_timeout", "work_mem",
-	// Of the driver's pool.
+	// Driver and pool settings.
 	"default_query_exec_mode", "description_cache_capacity", "pool_health_check_period", "pool_max_conn_idle_time", "pool_max_conn_lifetime",
 	"pool_max_conn_lifetime_jitter", "pool_max_conns", "pool_min_conns", "pool_min_idle_conns", "pool_ping_timeout", "statement_cache_capacity"}
 
 var (
 	dsnWord = regexp.MustCompile(`^[a-z][a-z0-9_]{0,62}$`)
 	dsnOwn  = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*\.[A-Za-z_][A-Za-z0-9_.]*$`) // a setting of an extension
-	// dsnGiven is one keyword with its value, as the driver reads them, and what sticks to
-	// its closing quote.
+	// dsnGiven matches a keyword, its value and any text directly after the closing quote.
 	dsnGiven = regexp.MustCompile(`(?s)([^=\s\v]+)[\s\v]*=([\s\v]*)('(?:[^'\\]|\\.)*'|(?:[^\s\v\\]|\\.)*)([^\s\v]?)`)
-	// dsnPairs begins like a keyword with a value.
+	// dsnPairs matches text that starts with keyword=.
 	dsnPairs = regexp.MustCompile(`^([A-Za-z_][A-Za-z0-9_.]*)=(.*)`)
-	// dsnQuery is the query of a URL without a path, which stands before an @.
+	// dsnQuery matches a query string within the user information.
 	dsnQuery = regexp.MustCompile(`\?[a-z_]+=`)
-	// dsnName is what names a host that is neither an address nor a folder.
+	// dsnName matches a host name.
 	dsnName = regexp.MustCompile(`^[\pL\pN._-]+$`)
 	// dsnHost is one host of a URL, in full.
 	dsnHost = regexp.MustCompile(`^(\[[^\[\]]+\]|[^\[\]:\s]+)(:[^:]+)?$`)
-	// dsnInside is what a whole address looks like where only a name of it should be.
+	// dsnInside matches a URL or credentials where a name is expected.
 	dsnInside = regexp.MustCompile(`(?s)://|:.*@`)
 )
 
-// CheckDSN refuses a connection string that leads elsewhere than it seems to. From
-// says where it was given. It quotes nothing of it, nor what the driver says of it,
-// who redacts as well as it can: any piece may be one of a password.
+// CheckDSN rejects a DSN that is invalid or would connect somewhere unintended. from names the
+// setting. Errors quote neither the DSN nor the driver, because any part may belong to a password.
 func CheckDSN(from, dsn string) error {
 	parts := readDSN(dsn)
 	settings, ok := parseDSN(dsn)
 	switch empty := parts.empty(); {
 	case !ok && parts.has("service", "servicefile", "sslmode", "sslrootcert", "sslcert", "sslkey"):
-		return fmt.Errorf("%s %s; the service and the files that it names must be there, and sslmode one of its words", from, DSNHelp)
+		return fmt.Errorf("%s %s; check the service, the file paths and sslmode", from, DSNHelp)
 	case !ok, parts.textAfterQuote, parts.hasUnescapedPassword():
 		return fmt.Errorf("%s %s", from, DSNHelp)
 	case parts.valueIsKeyword():
-		return fmt.Errorf("%s takes a keyword for the value of the one before: an empty value is written '', one with an = goes into quotes", from)
+		return fmt.Errorf("%s has a keyword where a value is expected: write an empty value as '' and quote values that contain =", from)
 	case empty != "":
 		return fmt.Errorf("%s names an empty %s", from, empty)
 	}
@@ -79,9 +75,8 @@ func CheckDSN(from, dsn string) error {
 	return nil
 }
 
-// parseDSN has the driver read a connection string, and returns the settings that it
-// will ask PostgreSQL for. What has an address inside a name is none: a piece of a
-// password may stand there, which an error of the connection would show.
+// parseDSN returns the runtime settings in dsn. It rejects names that contain a URL, because
+// connection errors would print its password.
 func parseDSN(dsn string) (settings map[string]string, ok bool) {
 	config, err := pgxpool.ParseConfig(dsn)
 	if err != nil {
@@ -94,13 +89,13 @@ func parseDSN(dsn string) (settings map[string]string, ok bool) {
 	return config.ConnConfig.RuntimeParams, allOf(hosts, isHost) && !dsnInside.MatchString(config.ConnConfig.Database) && !dsnInside.MatchString(config.ConnConfig.User)
 }
 
-// isHost tells a host from what a torn connection string leaves in its place.
+// isHost reports whether host is an IP address, a socket directory or a host name.
 func isHost(host string) bool {
 	_, err := netip.ParseAddr(host)
 	return err == nil || filepath.IsAbs(host) || dsnName.MatchString(host)
 }
 
-// checkSettings refuses what neither the driver nor PostgreSQL knows.
+// checkSettings rejects what neither the driver nor PostgreSQL knows.
 func checkSettings(from string, settings map[string]string) error {
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		word, _, own := strings.Cut(strings.ToLower(name), ".")
@@ -116,7 +111,7 @@ func checkSettings(from string, settings map[string]string) error {
 		case len(near) > 0 && len(near) <= 3:
 			return fmt.Errorf("%s has an unknown keyword; did you mean %s?", from, strings.Join(near, " or "))
 		default:
-			return fmt.Errorf("%s has an unknown keyword: a setting of PostgreSQL goes into options='-c NAME=VALUE', a value with a space into quotes", from)
+			return fmt.Errorf("%s has an unknown keyword: put PostgreSQL settings in options='-c NAME=VALUE' and quote values that contain spaces", from)
 		}
 	}
 	return nil
@@ -125,18 +120,17 @@ func checkSettings(from string, settings map[string]string) error {
 // dsnPair is a keyword of a connection string with its value as it is written.
 type dsnPair struct {
 	word, value string
-	afterSpace  bool // without quotes, behind a space
+	afterSpace  bool // unquoted and preceded by a space
 }
 
-// dsnParts is a connection string as it is written: what the driver makes of it does
-// not tell any more which value is empty, and where it was cut.
+// dsnParts is a DSN as written. The driver's parsed form hides empty values and delimiters.
 type dsnParts struct {
-	isURL, hasLogin, textAfterQuote bool   // textAfterQuote: something sticks to a closing quote
+	isURL, hasLogin, textAfterQuote bool
 	login, hosts, database          string // of a URL
 	pairs                           []dsnPair
 }
 
-// readDSN takes a connection string apart as the driver does.
+// readDSN splits a DSN as the driver does.
 func readDSN(dsn string) (p dsnParts) {
 	rest, isURL := strings.CutPrefix(dsn, "postgresql://")
 	if !isURL {
@@ -171,15 +165,15 @@ func (p dsnParts) has(words ...string) bool {
 	return slices.ContainsFunc(p.pairs, func(d dsnPair) bool { return slices.Contains(words, d.word) })
 }
 
-// hasUnescapedPassword reports whether a character of the password cut a URL in two: an @ stands
-// behind the part that should end with it.
+// hasUnescapedPassword reports whether an @ appears after the URL's user information, a sign of an
+// unescaped password.
 func (p dsnParts) hasUnescapedPassword() bool {
 	return p.isURL && (strings.Contains(p.hosts+p.database, "@") || dsnQuery.MatchString(p.login) ||
 		slices.ContainsFunc(p.pairs, func(d dsnPair) bool { return strings.Contains(d.word+d.value, "@") && !p.mayHoldAt(d) }))
 }
 
-// mayHoldAt tells an @ that belongs where it stands: in the name of a user at a
-// server, and, where no password was given before, in one or in a path.
+// mayHoldAt reports whether an @ is legitimate in d: in a user name or, if the URL has no
+// password, in a password or path.
 func (p dsnParts) mayHoldAt(d dsnPair) bool {
 	switch {
 	case d.word == "user":
@@ -190,8 +184,7 @@ func (p dsnParts) mayHoldAt(d dsnPair) bool {
 	return strings.HasPrefix(d.value, "/") && !strings.Contains(p.login+p.hosts, ":")
 }
 
-// valueIsKeyword reports whether a value is the next keyword, as in "password= host=db":
-// spaces may stand behind an equals sign.
+// valueIsKeyword detects "password= host=db", where the driver reads "host=db" as the password.
 func (p dsnParts) valueIsKeyword() bool {
 	return slices.ContainsFunc(p.pairs, func(d dsnPair) bool {
 		m := dsnPairs.FindStringSubmatch(d.value)
@@ -199,8 +192,8 @@ func (p dsnParts) valueIsKeyword() bool {
 	})
 }
 
-// empty is the word that is given without a value, as by a variable that is not set:
-// it would lead to the database of this machine, or of another name.
+// empty returns the first keyword with an empty value, which the driver would replace with a
+// default.
 func (p dsnParts) empty() string {
 	blank := func(s string) bool { return strings.TrimSpace(s) == "" }
 	for _, d := range p.pairs {
@@ -220,7 +213,7 @@ func allOf(all []string, is func(string) bool) bool {
 	return !slices.ContainsFunc(all, func(s string) bool { return !is(s) })
 }
 
-// CheckedDSN is dsn, if it is one.
+// CheckedDSN returns dsn if it passes CheckDSN.
 func CheckedDSN(from, dsn string) (string, error) {
 	if err := CheckDSN(from, dsn); err != nil {
 		return "", err

@@ -41,7 +41,7 @@ func DatabaseURL(cmd *cobra.Command, flag string) (string, error) {
 		return "", err
 	}
 	host, port := envOr("PG_HOST", "localhost"), strconv.Itoa(number)
-	if strings.HasPrefix(host, "/") { // a socket folder
+	if strings.HasPrefix(host, "/") { // a socket directory
 		query.Set("host", host)
 		query.Set("port", port)
 	} else {
@@ -49,12 +49,12 @@ func DatabaseURL(cmd *cobra.Command, flag string) (string, error) {
 	}
 	u.RawQuery = query.Encode()
 	if _, ok := parseDSN(u.String()); !ok {
-		return "", errors.New("the PG_* variables lead to no database: PG_HOST is a host or the folder of a socket, PG_USER and PG_DATABASE are names, PG_SSL_ROOT_CERT is a file")
+		return "", errors.New("invalid PG_* variables: PG_HOST must be a host or socket directory, PG_USER and PG_DATABASE names, and PG_SSL_ROOT_CERT a file")
 	}
 	return u.String(), nil
 }
 
-// sslQuery turns the three PG_*SSL* variables into libpq's words.
+// sslQuery translates the PG_*SSL* variables to libpq parameters.
 func sslQuery() (url.Values, error) {
 	on, err := EnvBool("PG_USE_SSL", false)
 	if err != nil {
@@ -88,8 +88,8 @@ func envOr(name, unset string) string {
 	return unset
 }
 
-// EnvBool reads a boolean variable; a word that it does not know is an error,
-// since a typo must not turn off what somebody turned on.
+// EnvBool reads a boolean variable. An unknown value is an error, so that a typo cannot disable a
+// feature.
 func EnvBool(name string, unset bool) (bool, error) {
 	switch strings.ToLower(strings.TrimSpace(os.Getenv(name))) {
 	case "":

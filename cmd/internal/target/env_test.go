@@ -43,7 +43,7 @@ func TestDatabaseURL(t *testing.T) {
 	}
 }
 
-func TestDatabaseURLRefusesUnknownSwitch(t *testing.T) {
+func TestDatabaseURLRejectsUnknownSwitch(t *testing.T) {
 	clitest.ClearDatabaseEnv(t)
 	t.Setenv("PG_USE_SSL", "maybe")
 	_, err := DatabaseURL(&cobra.Command{}, "")

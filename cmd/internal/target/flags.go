@@ -13,9 +13,10 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
+// DefaultURL is the address of a local server with default settings.
 const DefaultURL = "http://127.0.0.1:6632"
 
-// Flags say where Regent is.
+// Flags are the connection flags of a command.
 type Flags struct {
 	URL, DSN, Token string
 	RetryFor        term.DurationFlag
@@ -28,14 +29,13 @@ func (t *Flags) AddFlags(cmd *cobra.Command, retryFor time.Duration) {
 	f.StringVar(&t.URL, "url", "", "address of the HTTP API (default: REGENT_URL, else the context, else "+DefaultURL+")")
 	f.StringVar(&t.DSN, "dsn", "", "PostgreSQL connection string: call the SQL functions instead of the HTTP API")
 	f.StringVar(&t.Token, "token", "", "bearer token for the HTTP API (default: REGENT_TOKEN, else the context's)")
-	f.Var(&t.RetryFor, "retry-for", "how long a call that is safe to repeat is repeated while the server is away")
+	f.Var(&t.RetryFor, "retry-for", "how long to retry safe requests while the server is unavailable")
 	ContextFlag(cmd)
 	cmd.MarkFlagsMutuallyExclusive("url", "dsn", "context")
 }
 
-// Resolve decides where to go: the flags, else --context, else the environment,
-// else the current context, else the default. A token that belongs to a context
-// goes to no other address than the context's.
+// Resolve returns the connection from the first of the flags, --context, the environment, the
+// current context and the default. A context's token is sent only to that context's URL.
 func (t *Flags) Resolve(cmd *cobra.Command) (to Connection, err error) {
 	token := os.Getenv("REGENT_TOKEN")
 	if t.DSN != "" {

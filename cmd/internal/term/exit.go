@@ -14,21 +14,26 @@ import (
 
 // Exit codes of every command.
 const (
-	ExitUser    = 1 // wrong arguments, bad input, a refusal that the user can cure
+	ExitUser    = 1 // invalid arguments or input
 	ExitServer  = 2 // server or network
-	ExitAuth    = 3 // not authorised
+	ExitAuth    = 3 // not authorized
 	ExitNothing = 4 // nothing to do
 	ExitCheck   = 5 // a check failed
 )
 
-// CodedError is an error that knows the exit code it leads to.
+// CodedError is an error with an exit code.
 type CodedError struct {
 	code int
 	err  error
 }
 
+// Error implements error.
 func (e *CodedError) Error() string { return e.err.Error() }
+
+// Unwrap returns the cause.
 func (e *CodedError) Unwrap() error { return e.err }
+
+// ExitCode returns the exit code for the error.
 func (e *CodedError) ExitCode() int { return e.code }
 
 // WithCode gives err an exit code; nil stays nil.
@@ -39,19 +44,17 @@ func WithCode(code int, err error) error {
 	return &CodedError{code: code, err: err}
 }
 
-// NothingToDo is the outcome of a command that found nothing to work on.
+// NothingToDo returns an error with exit code ExitNothing.
 func NothingToDo(format string, args ...any) error {
 	return WithCode(ExitNothing, fmt.Errorf(format, args...))
 }
 
-// Interrupted says whether err is how ctx ended, which the user wanted. An answer
-// that is not there any more is told by the cause of that.
+// Interrupted reports whether err was caused by the cancellation of ctx.
 func Interrupted(ctx context.Context, err error) bool {
 	return ctx.Err() != nil && (errors.Is(err, ctx.Err()) || errors.Is(err, context.Cause(ctx)))
 }
 
-// ExitCode maps the error that ends a command. Errors of unknown origin are the
-// user's: flags, files and arguments.
+// ExitCode returns the exit code for err. Unclassified errors are user errors.
 func ExitCode(err error) int {
 	if err == nil {
 		return 0
@@ -64,7 +67,7 @@ func ExitCode(err error) int {
 		return coded.ExitCode()
 	}
 	var db *dberr.Error
-	var network *net.OpError // not net.Error, which every system error is
+	var network *net.OpError // not net.Error, which also matches file errors
 	switch {
 	case errors.As(err, &db):
 		return dberr.ExitCode(err)
@@ -74,15 +77,14 @@ func ExitCode(err error) int {
 	return ExitUser
 }
 
-// badLogin says whether PostgreSQL refused the user: SQLSTATE class 28, as for a
-// wrong password. A server of the HTTP API calls
-// that a database that is away, for its clients cannot cure it.
+// badLogin reports whether PostgreSQL rejected the login (SQLSTATE class 28). dberr classifies
+// that as unavailable, which suits only the server.
 func badLogin(err error) bool {
 	var pg *pgconn.PgError
 	return errors.As(err, &pg) && strings.HasPrefix(pg.Code, "28")
 }
 
-// IsDenied says whether the role lacks the right to what it asked for.
+// IsDenied reports whether err is a missing database privilege.
 func IsDenied(err error) bool {
 	var pg *pgconn.PgError
 	return errors.As(err, &pg) && (pg.Code == "42501" || pg.Code == "QN403")

@@ -19,6 +19,7 @@ import (
 // and JSON in a pipe.
 type Format string
 
+// Set implements pflag.Value.
 func (f *Format) Set(s string) error {
 	switch s {
 	case "table", "json", "ndjson", "yaml":
@@ -28,14 +29,18 @@ func (f *Format) Set(s string) error {
 	return fmt.Errorf("want table, json, ndjson or yaml")
 }
 
+// String implements pflag.Value.
 func (f *Format) String() string { return string(*f) }
-func (f *Format) Type() string   { return "format" }
 
+// Type implements pflag.Value.
+func (f *Format) Type() string { return "format" }
+
+// AddFlag adds -o to cmd.
 func (f *Format) AddFlag(cmd *cobra.Command) {
 	cmd.Flags().VarP(f, "output", "o", "table, json, ndjson or yaml (default: table on a terminal, json in a pipe)")
 }
 
-// AddLineFlag is addFlag for a command that writes line by line in a pipe.
+// AddLineFlag is AddFlag for commands that default to NDJSON in a pipe.
 func (f *Format) AddLineFlag(cmd *cobra.Command) {
 	cmd.Flags().VarP(f, "output", "o", "table, json, ndjson or yaml (default: table on a terminal, ndjson in a pipe)")
 }
@@ -51,12 +56,12 @@ func (f Format) Resolve(out io.Writer, piped Format) Format {
 	return piped
 }
 
-// Print writes doc, whose JSON form is what scripts read, or asTable's result.
+// Print writes doc in the selected format, using asTable for tables.
 func (f Format) Print(cmd *cobra.Command, doc any, asTable func() Table) error {
 	return f.PrintList(cmd, doc, []any{doc}, asTable)
 }
 
-// PrintList is print for a document of which ndjson writes only the items.
+// PrintList is Print, except that NDJSON output is one line per item.
 func (f Format) PrintList(cmd *cobra.Command, doc any, items []any, asTable func() Table) error {
 	out := cmd.OutOrStdout()
 	switch f.Resolve(out, "json") {
@@ -75,7 +80,7 @@ func (f Format) PrintList(cmd *cobra.Command, doc any, items []any, asTable func
 	return WriteJSON(out, doc, "  ")
 }
 
-// writeLine writes one item of ndjson; messages know how, without touching their payload.
+// writeLine writes one NDJSON line, using the item's Line method if it has one.
 func writeLine(out io.Writer, item any) error {
 	own, ok := item.(interface{ Line() ([]byte, error) })
 	if !ok {
@@ -88,8 +93,7 @@ func writeLine(out io.Writer, item any) error {
 	return WriteAll(out, text)
 }
 
-// WriteJSON writes one document and a newline. Payloads keep their text but for
-// white space.
+// WriteJSON writes one document and a newline. Payloads change only in whitespace.
 func WriteJSON(out io.Writer, doc any, indent string) error {
 	var buf bytes.Buffer
 	enc := json.NewEncoder(&buf)
@@ -126,6 +130,7 @@ func blockStyle(n *yaml.Node) {
 	}
 }
 
+// WriteAll writes text to out.
 func WriteAll(out io.Writer, text []byte) error {
 	if _, err := out.Write(text); err != nil {
 		return fmt.Errorf("write output: %w", err)
@@ -133,13 +138,13 @@ func WriteAll(out io.Writer, text []byte) error {
 	return nil
 }
 
-// Table is what a person reads: a header, unless empty, and rows.
+// Table is human-readable output with an optional header.
 type Table struct {
 	Header []string
 	Rows   [][]string
 }
 
-// Lines is a table without columns.
+// Lines returns a table with one column.
 func Lines(lines ...string) Table {
 	var t Table
 	for _, l := range lines {
@@ -148,6 +153,7 @@ func Lines(lines ...string) Table {
 	return t
 }
 
+// Write prints the table with aligned columns.
 func (t Table) Write(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 8, 2, ' ', 0)
 	if len(t.Header) > 0 {
@@ -162,6 +168,7 @@ func (t Table) Write(out io.Writer) error {
 	return nil
 }
 
+// IsTerminal reports whether stream is a terminal.
 func IsTerminal(stream any) bool {
 	f, ok := stream.(*os.File)
 	return ok && xterm.IsTerminal(int(f.Fd()))
@@ -182,7 +189,7 @@ func OneLine(text string, width int) string {
 	return string(runes[:width-1]) + "…"
 }
 
-// Confirm asks on a terminal; without one the answer is no.
+// Confirm asks a yes-or-no question. It returns false without a terminal.
 func Confirm(cmd *cobra.Command, question string) bool {
 	if !IsTerminal(cmd.InOrStdin()) || !IsTerminal(cmd.ErrOrStderr()) {
 		return false

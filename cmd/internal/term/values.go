@@ -14,7 +14,7 @@ import (
 )
 
 // ParseDuration reads Go's duration syntax and whole days (7d). A number
-// without a unit is refused, since nobody can tell seconds from milliseconds.
+// without a unit is rejected, since nobody can tell seconds from milliseconds.
 func ParseDuration(s string) (time.Duration, error) {
 	s = strings.TrimSpace(s)
 	if days, ok := strings.CutSuffix(s, "d"); ok {
@@ -37,6 +37,7 @@ func ParseDuration(s string) (time.Duration, error) {
 // DurationFlag is a flag that takes what ParseDuration takes.
 type DurationFlag time.Duration
 
+// Set implements pflag.Value.
 func (f *DurationFlag) Set(s string) error {
 	d, err := ParseDuration(s)
 	*f = DurationFlag(d)
@@ -54,6 +55,7 @@ func (f *DurationFlag) String() string {
 	return strings.Replace(s, "h0m", "h", 1)
 }
 
+// Type implements pflag.Value.
 func (f *DurationFlag) Type() string { return "duration" }
 
 // sizeUnits are in bytes; longer names come first, since they end in shorter ones.
@@ -65,7 +67,8 @@ var sizeUnits = []struct {
 	{"kb", 1e3}, {"mb", 1e6}, {"gb", 1e9}, {"tb", 1e12}, {"b", 1},
 }
 
-// ParseSize reads bytes: 64KiB, 1.5MB, 100.
+// ParseSize parses a byte count such as 64KiB, 1.5MB or 100. Unlike humanize.ParseBytes, it does
+// not read "1,5MB" as 15 MB or round.
 func ParseSize(s string) (int64, error) {
 	number, unit := strings.ToLower(strings.TrimSpace(s)), int64(1)
 	for _, u := range sizeUnits {
@@ -88,14 +91,18 @@ func ParseSize(s string) (int64, error) {
 // SizeFlag is a flag that takes what ParseSize takes.
 type SizeFlag int64
 
+// Set implements pflag.Value.
 func (f *SizeFlag) Set(s string) error {
 	n, err := ParseSize(s)
 	*f = SizeFlag(n)
 	return err
 }
 
+// String implements pflag.Value.
 func (f *SizeFlag) String() string { return FormatSize(int64(*f)) }
-func (f *SizeFlag) Type() string   { return "size" }
+
+// Type implements pflag.Value.
+func (f *SizeFlag) Type() string { return "size" }
 
 // FormatSize writes bytes with a binary unit: 512B, 64KiB, 1.5GiB.
 func FormatSize(n int64) string {
@@ -131,7 +138,7 @@ func ParseTime(s string, now time.Time) (time.Time, error) {
 	return t, nil
 }
 
-// Count is a number with its noun.
+// Count formats n with the singular or plural of noun.
 func Count(n int64, noun string) string {
 	switch {
 	case n == 1:
@@ -143,6 +150,7 @@ func Count(n int64, noun string) string {
 	return humanize.Comma(n) + " " + noun
 }
 
+// IsControl reports whether r is an ASCII control character, which names may not contain.
 func IsControl(r rune) bool { return r < ' ' || r == 0x7f }
 
 // NearWords are those of the known words that somebody may have meant who typed word:
