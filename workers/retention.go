@@ -74,8 +74,8 @@ func (c RetentionConfig) withDefaults() RetentionConfig {
 	return c
 }
 
-// partitionBackoff is the backoff state of a partition that is due by age but had nothing to delete, for example because a
-// group has not consumed it.
+// partitionBackoff is the backoff state of a due partition that had nothing to delete, because a group has not
+// consumed it. RetentionDue ignores the backoff once an age or size rule applies.
 type partitionBackoff struct {
 	until int // the next sweep that visits the partition
 	pause int

@@ -35,7 +35,8 @@ BEGIN
     ASSERT pg_temp.due() = '1age/p 1done/p 3wait/p', 'got ' || pg_temp.due();
     PERFORM pg_temp.push('age', 'young');
     ASSERT pg_temp.due() = '1age/p 1done/p 3wait/p', 'a young partition of the same queue is not: ' || pg_temp.due();
-    ASSERT pg_temp.due(ARRAY[pg_temp.partition_id('age')]) = '1done/p 3wait/p', 'without those that are skipped';
+    ASSERT pg_temp.due(ARRAY[pg_temp.partition_id('age'), pg_temp.partition_id('done')]) = '1age/p 3wait/p',
+        'only a partition that waits for consumers can be skipped';
     PERFORM pg_temp.age('1 hour');
     ASSERT pg_temp.due() = '1age/p 1age/young 1done/p 2age/p 2age/young 2done/p 2keeps/p 2off/p 2wait/p 3wait/p', 'hashes expire by their own window: ' || pg_temp.due();
     ASSERT pg_temp.due(p_max => 1) ~ '^1\S+ 2\S+ 3wait/p$' AND pg_temp.due(p_max => 1) NOT LIKE '%young%', 'a cap for each phase, oldest first: ' || pg_temp.due(p_max => 1);

@@ -4,7 +4,8 @@
  * maxWaitTimeSeconds. Phases 1 and 2 also include partitions with hidden rows still to delete.
  *
  * Size limits are checked only for partitions written since p_written_since (NULL: all). p_skip lists phase 1
- * partitions where the caller recently found nothing to delete.
+ * partitions where the caller recently found nothing to delete. It applies only to completedRetentionSeconds, which
+ * depends on consumers. Partitions that are due for another reason are never skipped and count first toward the limit.
  *
  * Isolation: READ COMMITTED.
  * Bounds:    p_max_rows (1 to 100000) per phase; one index range scan per queue and phase, so idle partitions are not
@@ -51,7 +52,7 @@ BEGIN
     due AS (
         (SELECT 1 AS phase, u.queue_id, u.id, min(u.oldest) AS oldest
          FROM (
-            SELECT r.queue_id, p.id, p.oldest_live_at AS oldest
+            SELECT r.queue_id, p.id, p.oldest_live_at AS oldest, (p.oldest_live_at < r.age_before) IS TRUE AS certain
             FROM rules r
             CROSS JOIN LATERAL (
                 SELECT l.id, l.oldest_live_at FROM queen.log_partitions l
@@ -61,16 +62,16 @@ BEGIN
             ) p
             WHERE r.age_before IS NOT NULL OR r.completed_before IS NOT NULL
             UNION ALL
-            SELECT r.queue_id, o.id, o.oldest_live_at
+            SELECT r.queue_id, o.id, o.oldest_live_at, true
             FROM rules r
             CROSS JOIN LATERAL queen._over_size(r.queue_id, r.max_bytes, r.max_messages, p_written_since) o
             WHERE r.max_bytes > 0 OR r.max_messages > 0
             UNION ALL
-            SELECT h.queue_id, h.id, 'epoch' FROM hidden h WHERE h.segments
+            SELECT h.queue_id, h.id, 'epoch', true FROM hidden h WHERE h.segments
          ) u
-         WHERE NOT EXISTS (SELECT FROM unnest(p_skip) k (id) WHERE k.id = u.id)
+         WHERE NOT EXISTS (SELECT FROM unnest(p_skip) k (id) WHERE k.id = u.id AND NOT u.certain)
          GROUP BY u.queue_id, u.id
-         ORDER BY min(u.oldest)
+         ORDER BY bool_or(u.certain) DESC, min(u.oldest)
          LIMIT v_max)
         UNION ALL
         (SELECT 2, u.queue_id, u.id, min(u.oldest)
