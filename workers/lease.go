@@ -26,6 +26,7 @@ type Lease struct {
 	Renew time.Duration
 
 	registered bool
+	subtask    *Lease // a task that this task's step claims, registered together with it
 }
 
 // Bounds of the interval at which a task is polled.
@@ -55,13 +56,24 @@ type claim struct {
 	duration time.Duration
 }
 
-// claim tries to acquire the task. It returns nil if the task is not due or is held elsewhere.
-func (l *Lease) claim(ctx context.Context) (*claim, error) {
+// register creates the rows of the task and its subtask, once. It does nothing for a nil lease.
+func (l *Lease) register(ctx context.Context) error {
+	if l == nil {
+		return nil
+	}
 	if !l.registered {
 		if err := l.Queries.RegisterTask(ctx, l.Task, max(l.Period.Milliseconds(), 1)); err != nil {
-			return nil, fmt.Errorf("register task %s: %w", l.Task, err)
+			return fmt.Errorf("register task %s: %w", l.Task, err)
 		}
 		l.registered = true
+	}
+	return l.subtask.register(ctx)
+}
+
+// claim tries to acquire the task. It returns nil if the task is not due or is held elsewhere.
+func (l *Lease) claim(ctx context.Context) (*claim, error) {
+	if err := l.register(ctx); err != nil {
+		return nil, err
 	}
 	rows, err := l.Queries.ClaimTask(ctx, l.Task, l.holder())
 	if err != nil {

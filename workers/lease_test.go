@@ -188,3 +188,21 @@ func TestSingletonEndsWithItsClaim(t *testing.T) {
 		})
 	}
 }
+
+// An operator can pause any task as soon as the server has started, before the task first runs.
+func TestStartRegistersAllTasks(t *testing.T) {
+	t.Parallel()
+	d := dbtest.New(t)
+	q := db.New(d.Pool)
+	loops := []*workers.Loop{
+		workers.Retention(q, workers.RetentionConfig{}, quiet), workers.RetentionWalk(q, 0, quiet),
+		workers.Stats(d.Pool, time.Hour, quiet), workers.RetainedBytes(d.Pool, time.Hour, quiet),
+	}
+	for _, loop := range loops {
+		loop.Jitter = 1000 * time.Hour
+	}
+	stop := workers.Start(t.Context(), loops...)
+	defer stop()
+	poll(t, d, `SELECT array_agg(task ORDER BY task) =
+		'{partition_cleanup,retained_bytes,retention,retention_watermark,stats_refresh}' FROM queen.maintenance_leases`)
+}

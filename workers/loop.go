@@ -70,6 +70,7 @@ const maxBackoff = 30 * time.Second
 // Run runs the loop until ctx ends. It returns when the running step has
 // returned; it never returns an error, since a failed step is retried later.
 func (l *Loop) Run(ctx context.Context) {
+	_ = l.Lease.register(ctx) // on failure, the first claim retries and reports the error
 	for pause := l.jitter(); wait(ctx, pause); pause = l.Every + l.jitter() {
 		failures := 0
 		// Retries are unlimited, so Do fails only when ctx ends.
@@ -160,9 +161,24 @@ func wait(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// Start runs the loops concurrently. The returned function stops them and waits for running steps; it is safe to call
-// twice.
+// registerTimeout limits how long an unavailable database can delay Start.
+const registerTimeout = 2 * time.Second
+
+// registerTasks creates the loops' task rows, so that an operator can pause a task before its first run.
+func registerTasks(ctx context.Context, loops []*Loop) {
+	ctx, cancel := context.WithTimeout(ctx, registerTimeout)
+	defer cancel()
+	for _, loop := range loops {
+		if loop.Lease.register(ctx) != nil {
+			return // each loop retries, and logs the error
+		}
+	}
+}
+
+// Start registers the loops' tasks and runs the loops concurrently. The returned function stops them and waits for
+// running steps; it is safe to call twice.
 func Start(ctx context.Context, loops ...*Loop) (stop func()) {
+	registerTasks(ctx, loops)
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
 	for _, loop := range loops {

@@ -50,7 +50,9 @@ const (
 func Retention(q db.Querier, cfg RetentionConfig, log *slog.Logger) *Loop {
 	s := &sweeper{q: q, cfg: cfg.withDefaults(), log: log, backoffs: map[uuid.UUID]partitionBackoff{}}
 	s.cleanup = Lease{Task: "partition_cleanup", Period: cleanupEvery, Queries: q}
-	return Singleton(q, "retention", s.cfg.Every, &Loop{Name: "retention", Log: log, Step: s.sweep})
+	loop := Singleton(q, "retention", s.cfg.Every, &Loop{Name: "retention", Log: log, Step: s.sweep})
+	loop.Lease.subtask = &s.cleanup
+	return loop
 }
 
 func (c RetentionConfig) withDefaults() RetentionConfig {
