@@ -51,7 +51,7 @@ BEGIN
     v_doc := pg_temp.depth('empty', 'g');
     ASSERT v_doc = '{"queue": "empty", "group": "g", "pending": 0, "processing": 0, "ready": 0, "partitionsPending": 0, "partitionsReady": 0,
         "conflation": false, "effectivePending": 0, "effectiveReady": 0, "partitions": []}', 'depth of an empty queue, got ' || v_doc::text;
-    ASSERT pg_temp.listed('empty') - 'id' - 'createdAt' = '{"name": "empty", "namespace": "", "task": "", "partitions": 0, "retainedBytes": 0,
+    ASSERT pg_temp.listed('empty') - 'id' - 'createdAt' - 'statsAge' = '{"name": "empty", "namespace": "", "task": "", "partitions": 0, "retainedBytes": 0,
         "segments": {"segments": 0, "messages": 0}, "messages": {"total": 0, "pending": 0, "processing": 0}}', 'an empty queue in the list';
 END $$;
 

@@ -24,11 +24,13 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
             'messages', json_build_object(
                 'total', s.total,
                 'pending', s.pending,
-                'processing', s.processing))
+                'processing', s.processing),
+            'statsAge', queen._stats_age(c.last_computed_at))
         ORDER BY s.created_at DESC, s.name), '[]'))
     FROM queen.log_queue_stats_all_v1(p_tenant_id, p_cached) s
+    LEFT JOIN queen.stats c ON c.stat_type = 'queue' AND c.queue_id = s.id
 $$;
 COMMENT ON FUNCTION queen.list_queues_v1(uuid, boolean) IS
-'Returns all queues with their counts as JSON, newest first. pending includes messages being processed. With '
-'p_cached, all counts come from the last statistics refresh.';
+'Returns all queues with their counts as JSON, newest first. pending includes messages being processed. Both '
+'were counted statsAge seconds ago (-1: not counted yet). With p_cached, the totals are from that time too.';
 REVOKE ALL ON FUNCTION queen.list_queues_v1(uuid, boolean) FROM PUBLIC;

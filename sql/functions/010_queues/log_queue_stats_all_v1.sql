@@ -34,7 +34,10 @@ SET jit = off AS $$
     SELECT
         l.id, l.name, l.namespace, l.task, l.created_at,
         coalesce(k.partitions, 0), coalesce(s.retained_bytes, 0), coalesce(s.segment_count, 0),
-        coalesce(k.total, 0), coalesce(k.total, 0), coalesce(s.pending_messages, 0), coalesce(s.processing_messages, 0)
+        coalesce(k.total, 0), coalesce(k.total, 0),
+        -- Retention may have deleted messages since they were counted.
+        least(coalesce(s.pending_messages, 0), coalesce(k.total, 0)),
+        least(coalesce(s.processing_messages, 0), coalesce(k.total, 0))
     FROM live l
     LEFT JOIN kept k ON k.queue_id = l.id
     LEFT JOIN queen.stats s ON s.stat_type = 'queue' AND s.queue_id = l.id
@@ -43,5 +46,5 @@ $$;
 COMMENT ON FUNCTION queen.log_queue_stats_all_v1(uuid, boolean) IS
 'Returns one row of counts per queue, newest first. Partition and message totals are current unless p_cached is set. '
 'pending (for the slowest group) and processing come from the last statistics refresh, and retained_bytes and '
-'segments from the last size measurement.';
+'segments from the last size measurement. No count exceeds total.';
 REVOKE ALL ON FUNCTION queen.log_queue_stats_all_v1(uuid, boolean) FROM PUBLIC;
