@@ -1,7 +1,6 @@
--- Formats a timestamp for the management routes; NULL stays NULL. The result does not depend on the session's time
--- zone, so the function is IMMUTABLE.
+-- Formats a timestamp for the management routes; NULL stays NULL. STABLE like to_char, which allows inlining.
 CREATE OR REPLACE FUNCTION queen._utc_ms(p_at timestamptz) RETURNS text
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT to_char(queen._clamp_time(p_at) AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')
 $$;
 REVOKE ALL ON FUNCTION queen._utc_ms(timestamptz) FROM PUBLIC;

@@ -1,5 +1,5 @@
 /*
- * Returns the backlog of each partition of the given queues for p_group, or for the slowest named group if p_group is
+ * Returns the backlog of each partition of a queue for p_group, or for the slowest named group if p_group is
  * NULL. The queue-mode cursor counts only if no named group has a cursor; otherwise a single pop without a group
  * would inflate the backlog forever.
  *
@@ -8,7 +8,7 @@
  *            partitions.
  */
 CREATE OR REPLACE FUNCTION queen._backlog(
-    p_queue_ids uuid[],
+    p_queue_id uuid,
     p_group text
 ) RETURNS SETOF queen.backlog_row
 LANGUAGE sql STABLE AS $$
@@ -42,16 +42,18 @@ LANGUAGE sql STABLE AS $$
         CROSS JOIN LATERAL (
             SELECT greatest(c.committed, h.log_start - 1) AS done
         ) w
-        WHERE h.queue_id = ANY (p_queue_ids)
+        WHERE h.queue_id = p_queue_id
+        OFFSET 0 -- compute pending once
     ) d
 $$;
-REVOKE ALL ON FUNCTION queen._backlog(uuid[], text) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._backlog(uuid, text) FROM PUBLIC;
 
+-- Returns one row. A table function is inlined into its caller; a scalar one would start an executor for each call.
 CREATE OR REPLACE FUNCTION queen._oldest_pending_at(
     p_partition_id uuid,
     p_log_start bigint,
     p_offset bigint
-) RETURNS timestamptz
+) RETURNS TABLE (at timestamptz)
 LANGUAGE sql STABLE AS $$
     -- Two index lookups: the segment that covers the offset, otherwise the next one. Frames removed by compaction are
     -- skipped.

@@ -11,7 +11,8 @@ CREATE OR REPLACE FUNCTION queen.log_queue_depth_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp AS $$
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off AS $$
 DECLARE
     v_group text := nullif(p_group, '');
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
@@ -35,7 +36,7 @@ BEGIN
                     'pending', b.pending,
                     'processing', b.processing,
                     'ready', b.pending - b.processing) ORDER BY b.name COLLATE "C"), '[]') AS partitions
-            FROM queen._backlog(ARRAY[r_queue.id], v_group) b
+            FROM queen._backlog(r_queue.id, v_group) b
         )
         SELECT json_build_object(
             'queue', r_queue.name,

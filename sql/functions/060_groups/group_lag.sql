@@ -25,7 +25,8 @@ CREATE OR REPLACE FUNCTION queen._group_lag(
 LANGUAGE sql STABLE AS $$
     SELECT q.id, q.name, g.consumer_group, h.id, h.name, g.has_cursor, g.worker_id, g.lease_expires_at,
            g.total_consumed, queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done),
-           CASE WHEN h.head_offset > d.done THEN queen._oldest_pending_at(h.id, h.log_start, d.done + 1) END
+           CASE WHEN h.head_offset > d.done
+               THEN (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o) END
     FROM queen.queues q
     JOIN queen.partition_head h ON h.queue_id = q.id
     CROSS JOIN LATERAL (
@@ -42,6 +43,7 @@ LANGUAGE sql STABLE AS $$
     ) g
     CROSS JOIN LATERAL (SELECT greatest(g.committed, h.log_start - 1) AS done) d
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
+    OFFSET 0 -- look up oldest_at once, however often the caller uses it
 $$;
 REVOKE ALL ON FUNCTION queen._group_lag(uuid, text) FROM PUBLIC;
 

@@ -12,7 +12,8 @@ CREATE OR REPLACE FUNCTION queen.list_dead_letters_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.dead_letter_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp AS $$
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN

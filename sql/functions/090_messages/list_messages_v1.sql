@@ -20,6 +20,7 @@ CREATE OR REPLACE FUNCTION queen.list_messages_v1(
 ) RETURNS SETOF queen.message_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
+SET jit = off
 SET plan_cache_mode = force_custom_plan
 AS $$
 DECLARE
@@ -95,7 +96,10 @@ CREATE OR REPLACE FUNCTION queen._matching_offsets(
     p_to timestamptz,
     p_max_rows bigint
 ) RETURNS TABLE (at bigint, created_at timestamptz)
-LANGUAGE plpgsql STABLE AS $$
+LANGUAGE plpgsql STABLE
+-- Called for each partition, so reuse the plans.
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off AS $$
 DECLARE
     r_head queen.partition_head;
     r_cur queen.log_consumers;

@@ -11,7 +11,8 @@ CREATE OR REPLACE FUNCTION queen.message_mode_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.message_mode_row
 LANGUAGE sql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp AS $$
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off AS $$
     SELECT coalesce(bool_or(c.consumer_group = '__QUEUE_MODE__'), false),
            count(DISTINCT c.consumer_group) FILTER (WHERE c.consumer_group <> '__QUEUE_MODE__')
     FROM queen._matching_partitions(queen._tenant(p_tenant_id), p_queue, p_partition, p_namespace,

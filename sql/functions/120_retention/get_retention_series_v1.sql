@@ -46,15 +46,14 @@ BEGIN
             'series', (
                 SELECT coalesce(json_agg(queen._retention_sums(to_jsonb(g)) ORDER BY g.at), '[]')
                 FROM (
-                    SELECT e.bucket AS at,
-                        to_char(e.bucket AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') AS bucket, s.*
-                    FROM (SELECT DISTINCT x.bucket FROM event x) e
-                    CROSS JOIN LATERAL (
-                        SELECT jsonb_object_agg(r.rule, r.sums) AS by_rule, sum(r.n) AS n
-                        FROM (SELECT x.rule, count(*) AS n,
+                    SELECT r.bucket AS at, to_char(r.bucket AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"') AS bucket,
+                        jsonb_object_agg(r.rule, r.sums) AS by_rule, sum(r.n) AS n
+                    FROM (
+                        SELECT x.bucket, x.rule, count(*) AS n,
                             queen._rule_sums(sum(x.messages), sum(x.unread), sum(x.bytes), sum(x.rows)) AS sums
-                              FROM event x WHERE x.bucket = e.bucket GROUP BY x.rule) r
-                    ) s
+                        FROM event x GROUP BY x.bucket, x.rule
+                    ) r
+                    GROUP BY r.bucket
                 ) g),
             'totals', (
                 SELECT queen._retention_sums(to_jsonb(s))
@@ -68,16 +67,18 @@ BEGIN
                 SELECT coalesce(json_agg(queen._retention_sums(to_jsonb(g)) ORDER BY g.total DESC, g.key COLLATE "C"),
                     '[]')
                 FROM (
-                    SELECT k.key, k.queues, k.total, s.*
-                    FROM (SELECT coalesce(x.key, '') AS key, count(DISTINCT x.queue_id) AS queues,
-                        sum(x.messages) AS total FROM event x GROUP BY 1) k
-                    CROSS JOIN LATERAL (
-                        SELECT jsonb_object_agg(r.rule, r.sums) AS by_rule, sum(r.n) AS n
-                        FROM (SELECT x.rule, count(*) AS n,
+                    -- The row without a rule is the total of its key.
+                    SELECT r.key, max(r.queues) AS queues, max(r.total) AS total, max(r.n) AS n,
+                        jsonb_object_agg(r.rule, r.sums) FILTER (WHERE r.rule IS NOT NULL) AS by_rule
+                    FROM (
+                        SELECT coalesce(x.key, '') AS key, x.rule, count(*) AS n,
+                            count(DISTINCT x.queue_id) AS queues, sum(x.messages) AS total,
                             queen._rule_sums(sum(x.messages), sum(x.unread), sum(x.bytes), sum(x.rows)) AS sums
-                              FROM event x WHERE coalesce(x.key, '') = k.key GROUP BY x.rule) r
-                    ) s
-                    WHERE p_group_by IS NOT NULL
+                        FROM event x
+                        WHERE p_group_by IS NOT NULL
+                        GROUP BY coalesce(x.key, ''), ROLLUP (x.rule)
+                    ) r
+                    GROUP BY r.key
                 ) g))::jsonb - CASE WHEN p_group_by IS NULL THEN 'rows' ELSE '' END);
 END $$;
 COMMENT ON FUNCTION queen.get_retention_series_v1(timestamptz, timestamptz, text, text, uuid) IS

@@ -26,7 +26,7 @@ SET jit = off AS $$
     )
     SELECT q.name, h.name, c.consumer_group, greatest(c.committed + 1, h.log_start),
         queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done),
-        queen._oldest_pending_at(h.id, h.log_start, d.done + 1), a.last_active_at,
+        (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o), a.last_active_at,
         CASE WHEN c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp() THEN c.lease_expires_at END,
         q.completes, h.id, q.id
     FROM queue q

@@ -10,11 +10,11 @@ CREATE OR REPLACE FUNCTION queen._pending_since(
     p_removed bigint,
     p_oldest_live_at timestamptz,
     p_done bigint
-) RETURNS timestamptz
+) RETURNS TABLE (at timestamptz)
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN p_head <= p_done THEN NULL
                 WHEN p_done < p_log_start AND p_removed = 0 AND p_oldest_live_at IS NOT NULL THEN p_oldest_live_at
-                ELSE queen._oldest_pending_at(p_partition_id, p_log_start, p_done + 1) END
+                ELSE (SELECT o.at FROM queen._oldest_pending_at(p_partition_id, p_log_start, p_done + 1) o) END
 $$;
 REVOKE ALL ON FUNCTION queen._pending_since(uuid, bigint, bigint, bigint, timestamptz, bigint) FROM PUBLIC;
 
@@ -35,8 +35,8 @@ LANGUAGE sql STABLE AS $$
             count(*) AS partitions,
             sum(p.last_offset - p.log_start + 1 - p.removed_frames)::bigint AS total,
             sum(queen._owed(p.id, p.log_start, p.last_offset, p.removed_frames, w.done))::bigint AS pending,
-            min(queen._pending_since(p.id, p.log_start, p.last_offset, p.removed_frames, p.oldest_live_at,
-                w.done)) AS oldest
+            min((SELECT o.at FROM queen._pending_since(
+                p.id, p.log_start, p.last_offset, p.removed_frames, p.oldest_live_at, w.done) o)) AS oldest
         FROM queen.log_partitions p
         LEFT JOIN (
             -- Do not filter by lease: a partition whose leases have ended would appear unread.
@@ -59,8 +59,8 @@ LANGUAGE sql STABLE AS $$
             count(*) AS partitions,
             sum(h.head_offset - h.log_start + 1 - h.removed_frames)::bigint AS total,
             sum(queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, w.done))::bigint AS pending,
-            min(queen._pending_since(h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at,
-                w.done)) AS oldest
+            min((SELECT o.at FROM queen._pending_since(
+                h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, w.done) o)) AS oldest
         FROM queen.partition_head h
         CROSS JOIN LATERAL (
             SELECT greatest(coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),

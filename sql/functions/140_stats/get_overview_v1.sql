@@ -9,7 +9,8 @@ CREATE OR REPLACE FUNCTION queen.get_overview_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE sql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp AS $$
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off AS $$
     WITH who AS MATERIALIZED (
         SELECT t.id, t.id = '00000000-0000-0000-0000-000000000001' AS whole
         FROM (SELECT queen._tenant(p_tenant_id) AS id) t
@@ -52,7 +53,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
             max(m.max_lag_ms) FILTER (WHERE m.lag_count > 0) / 1000.0 AS max
         FROM queen.queue_lag_metrics m
         JOIN live l ON l.id = m.queue_id
-        WHERE m.bucket_time > clock_timestamp() - interval '5 minutes'
+        WHERE m.bucket_time > statement_timestamp() - interval '5 minutes'
     )
     SELECT json_build_object(
         'queues', c.queues,

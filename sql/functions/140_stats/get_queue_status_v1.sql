@@ -10,22 +10,18 @@ CREATE OR REPLACE FUNCTION queen.get_queue_status_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp AS $$
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off AS $$
 DECLARE
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
 BEGIN
     RETURN (
         WITH part AS (
-            SELECT
-                b.name, queen._partition_document(b, d.dead) AS doc, d.dead, b.total, b.pending, b.processing,
-                c.consumed, c.active_at
-            FROM queen._backlog(ARRAY[r_queue.id], NULL) b
-            CROSS JOIN LATERAL (
-                SELECT count(*) AS dead FROM queen.log_dlq d WHERE d.partition_id = b.partition_id
-            ) d
+            SELECT b.*, c.consumed, c.active_at
+            FROM queen._partition_details(r_queue.id) b
             CROSS JOIN LATERAL (
                 SELECT coalesce(sum(k.total_consumed), 0) AS consumed, max(k.lease_acquired_at) AS active_at
-                FROM queen.log_consumers k WHERE k.partition_id = b.partition_id
+                FROM queen.log_consumers k WHERE k.partition_id = b.id
             ) c
         )
         SELECT json_build_object(
@@ -44,15 +40,15 @@ BEGIN
                     'maxQueueSize', r_queue.max_queue_size,
                     'deadLetterQueue', coalesce(r_queue.dead_letter_queue, true))),
             'partitions', coalesce(json_agg(json_build_object(
-                'id', p.doc -> 'id',
+                'id', p.id,
                 'name', p.name,
-                'createdAt', p.doc -> 'createdAt',
-                'messages', p.doc -> 'stats',
-                'stats', p.doc -> 'stats',
+                'createdAt', p.created_at,
+                'messages', p.stats,
+                'stats', p.stats,
                 'cursor', json_build_object('totalConsumed', p.consumed, 'batchesConsumed', 0),
                 'lastActivity', queen._utc_ms(p.active_at),
-                'oldestMessage', p.doc -> 'oldestMessage',
-                'newestMessage', p.doc -> 'newestMessage') ORDER BY p.name COLLATE "C"), '[]'),
+                'oldestMessage', p.oldest_message,
+                'newestMessage', p.newest_message) ORDER BY p.name COLLATE "C"), '[]'),
             'totals', json_build_object('messages', json_build_object(
                 'total', coalesce(sum(p.total), 0),
                 'pending', coalesce(sum(p.pending), 0),

@@ -14,6 +14,8 @@ CREATE OR REPLACE FUNCTION queen.get_status_v1(
     p_task text DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+-- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
+SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
 DECLARE

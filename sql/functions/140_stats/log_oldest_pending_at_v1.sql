@@ -9,7 +9,7 @@ CREATE OR REPLACE FUNCTION queen.log_oldest_pending_at_v1(
 ) RETURNS timestamptz
 LANGUAGE sql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
-    SELECT queen._oldest_pending_at(p.id, p.log_start, p_offset)
+    SELECT (SELECT o.at FROM queen._oldest_pending_at(p.id, p.log_start, p_offset) o)
     FROM queen.log_partitions p
     JOIN queen.queues q ON q.id = p.queue_id
     WHERE p.id = p_partition_id AND (q.tenant_id = queen._current_tenant() OR queen._sees_all_tenants())

@@ -9,6 +9,8 @@
  */
 CREATE OR REPLACE FUNCTION queen.log_refresh_retained_bytes_v1() RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+-- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
+SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off
 SET lock_timeout = '5s' AS $$

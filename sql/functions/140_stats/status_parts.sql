@@ -141,7 +141,7 @@ LANGUAGE sql VOLATILE AS $$
             sum(w.push_message_count + w.pop_message_count + w.ack_message_count) AS messages
         FROM queen.worker_metrics w
         WHERE w.flushed_at > clock_timestamp() - interval '2 minutes'
-          AND w.bucket_time > clock_timestamp() - interval '4 minutes'
+          AND w.bucket_time > statement_timestamp() - interval '4 minutes'
         GROUP BY w.hostname, w.worker_id
     ) s
 $$;

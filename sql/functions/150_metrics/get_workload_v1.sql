@@ -3,7 +3,7 @@
  * times with activity on any of the tenant's queues; a row has null for a bucket in which it had none.
  *
  * Isolation: any; one statement.
- * Bounds:    reads one row per queue and minute of the range, and the tenant's cursors; returns at most p_max_rows (1
+ * Bounds:    reads one row per queue and minute of the range, and all cursors; returns at most p_max_rows (1
  *            to 1000) rows x buckets.
  * Raises:    QN400 for an invalid p_group_by; QN403 if the session may not act for the given tenant.
  */
@@ -18,6 +18,8 @@ CREATE OR REPLACE FUNCTION queen.get_workload_v1(
     p_max_rows integer DEFAULT 1000
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
+-- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
+SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
 DECLARE
@@ -37,13 +39,19 @@ BEGIN
                 coalesce(s.pending_messages, 0) AS pending, coalesce(s.processing_messages, 0) AS processing,
                 coalesce(s.dead_letter_messages, 0) AS dead, coalesce(s.retained_bytes, 0) AS bytes,
                 coalesce(s.child_count, 0) AS partitions,
-                (SELECT count(*) FROM (
-                    SELECT x.consumer_group FROM queen.consumer_groups_metadata x
-                    WHERE x.queue_id = q.id AND x.partition_name = '' AND x.namespace = '' AND x.task = ''
-                    UNION
-                    SELECT k.consumer_group FROM queen.log_partitions p
-                    JOIN queen.log_consumers k ON k.partition_id = p.id WHERE p.queue_id = q.id) g) AS groups
+                coalesce(g.groups, 0) AS groups
             FROM queen.queues q
+            LEFT JOIN (
+                SELECT u.queue_id, count(*) AS groups
+                FROM (
+                    SELECT x.queue_id, x.consumer_group FROM queen.consumer_groups_metadata x
+                    WHERE x.partition_name = '' AND x.namespace = '' AND x.task = ''
+                    UNION
+                    SELECT p.queue_id, k.consumer_group
+                    FROM queen.log_partitions p JOIN queen.log_consumers k ON k.partition_id = p.id
+                ) u
+                GROUP BY u.queue_id
+            ) g ON g.queue_id = q.id
             LEFT JOIN queen.stats s ON s.stat_type = 'queue' AND s.stat_key = q.id::text
             WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL
         ), measured AS MATERIALIZED (

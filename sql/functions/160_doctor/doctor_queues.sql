@@ -33,7 +33,7 @@ LANGUAGE sql VOLATILE AS $$
           AND q.retention_enabled AND q.completed_retention_seconds > 0 AND q.cleanup_policy <> 'compact'
           AND h.oldest_live_at < clock_timestamp() - q.completed_retention_seconds * interval '1 s'
           AND c.committed < h.head_offset
-          AND queen._oldest_pending_at(h.id, h.log_start, greatest(c.committed, h.log_start - 1) + 1)
+          AND (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, greatest(c.committed + 1, h.log_start)) o)
               < clock_timestamp() - q.completed_retention_seconds * interval '1 s'
         GROUP BY q.id, q.name, c.consumer_group
     ) g

@@ -10,6 +10,8 @@ CREATE OR REPLACE FUNCTION queen.list_retention_status_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS SETOF queen.retention_status_row
 LANGUAGE sql VOLATILE SECURITY DEFINER
+-- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
+SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
     SELECT
@@ -49,7 +51,7 @@ SET jit = off AS $$
         SELECT h.queue_id, sum(h.messages_deleted)::bigint AS messages, sum(h.bytes_deleted)::bigint AS bytes,
             max(h.executed_at) AS last_at
         FROM queen.retention_history h
-        WHERE h.executed_at > clock_timestamp() - interval '1 day'
+        WHERE h.executed_at > statement_timestamp() - interval '1 day'
         GROUP BY h.queue_id
     ) d ON d.queue_id = q.id
     WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL

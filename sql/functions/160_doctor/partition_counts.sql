@@ -15,18 +15,16 @@ LANGUAGE sql VOLATILE AS $$
         o.oldest_at,
         queen._age_seconds(o.oldest_at),
         CASE WHEN b.head_offset >= b.log_start THEN b.head_stamp END,
-        queen._partition_size(h.id, h.log_start, h.head_cum, h.removed_bytes),
+        (SELECT s.bytes FROM queen._partition_size(h.id, h.log_start, h.head_cum, h.removed_bytes) s),
         h.last_write_at, h.settled, h.created_at, q.id, h.id
-    FROM queen._backlog(ARRAY(
-        SELECT x.id
-        FROM queen.queues x
-        WHERE x.tenant_id = p_tenant_id AND x.deleted_at IS NULL AND (p_queue IS NULL OR x.name = p_queue COLLATE "C")),
-            NULL) b
-    JOIN queen.partition_head h ON h.id = b.partition_id
-    JOIN queen.queues q ON q.id = b.queue_id
+    FROM queen.queues q
+    CROSS JOIN LATERAL queen._backlog(q.id, NULL) b
+    CROSS JOIN LATERAL (SELECT x.* FROM queen.partition_head x WHERE x.id = b.partition_id OFFSET 0) h
     CROSS JOIN LATERAL (SELECT count(*) AS dead FROM queen.log_dlq l WHERE l.partition_id = h.id) d
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN b.pending > 0 THEN queen._oldest_pending_at(h.id, h.log_start, b.next_offset) END AS oldest_at
-    ) o
+        SELECT (SELECT x.at FROM queen._oldest_pending_at(h.id, h.log_start, b.next_offset) x WHERE b.pending > 0)
+        OFFSET 0
+    ) o (oldest_at)
+    WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
 $$;
 REVOKE ALL ON FUNCTION queen._partition_counts(uuid, text) FROM PUBLIC;

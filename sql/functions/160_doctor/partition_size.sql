@@ -8,7 +8,7 @@ CREATE OR REPLACE FUNCTION queen._partition_size(
     p_log_start bigint,
     p_head_cum bigint,
     p_removed_bytes bigint
-) RETURNS bigint
+) RETURNS TABLE (bytes bigint)
 LANGUAGE sql STABLE AS $$
     SELECT coalesce(p_head_cum - p_removed_bytes - (
         SELECT s.cum_bytes - s.orig_bytes

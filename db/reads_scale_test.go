@@ -1,0 +1,143 @@
+package db
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
+)
+
+// administrativeReads are the functions and views whose cost depends on the number of queues or partitions. The
+// refreshes come first, because the others read their results.
+var administrativeReads = []string{
+	"log_refresh_all_stats_v1()",
+	"log_refresh_retained_bytes_v1()",
+	"get_queue_v1('q1')",
+	"get_queue_status_v1('q1')",
+	"log_queue_depth_v1('q1')",
+	"list_queues_v1()",
+	"list_stored_queues_v1()",
+	"list_namespaces_v1()",
+	"list_tasks_v1()",
+	"get_overview_v1()",
+	"get_status_v1()",
+	"get_message_series_v1()",
+	"list_consumer_groups_v1()",
+	"get_consumer_group_v1('g')",
+	"list_lagging_partitions_v1(0)",
+	"list_messages_v1()",
+	"message_mode_v1()",
+	"list_dead_letters_v1()",
+	"get_dead_letter_signatures_v1('q1')",
+	"partitions_changed_v1('q1')",
+	"get_retention_preview_v1('q1')",
+	"get_retention_series_v1(p_group_by => 'queue')",
+	"get_workload_v1(p_group_by => 'queue')",
+	"get_partition_liveness_v1()",
+	"get_queue_lag_v1()",
+	"get_queue_ops_v1()",
+	"get_queue_parked_replicas_v1()",
+	"get_worker_metrics_v1()",
+	"get_cluster_metrics_v1()",
+	"list_lag_v1()",
+	"list_queue_metrics_v1()",
+	"list_retained_bytes_v1()",
+	"queue_status",
+	"group_status",
+	"partition_status",
+	"retention_status",
+	"partition_pins",
+	"doctor_v1()",
+}
+
+// fillQueues creates queues with messages, cursors of group g, dead letters and metrics.
+func fillQueues(t *testing.T, conn *pgx.Conn, queues, partitionsPerQueue int) {
+	t.Helper()
+	script, err := os.ReadFile("../testdata/scale/fill.sql")
+	require.NoError(t, err)
+	_, err = conn.Exec(t.Context(), fmt.Sprintf("%s SELECT pg_temp.fill(%d, %d)", script, queues, partitionsPerQueue))
+	require.NoError(t, err)
+}
+
+// executedPlan is a node of EXPLAIN (ANALYZE, FORMAT JSON).
+type executedPlan struct {
+	Rows         float64 `json:"Actual Rows"`
+	Loops        float64 `json:"Actual Loops"`
+	Filtered     float64 `json:"Rows Removed by Filter"`
+	JoinFiltered float64 `json:"Rows Removed by Join Filter"`
+	Plans        []executedPlan
+}
+
+func (p executedPlan) rowsProcessed() float64 {
+	rows := (p.Rows + p.Filtered + p.JoinFiltered) * p.Loops
+	for _, child := range p.Plans {
+		rows += child.rowsProcessed()
+	}
+	return rows
+}
+
+// rowMeter returns a function that runs a query and counts the rows processed by all plan nodes, including those of
+// nested statements. Unlike table statistics, this includes repeated scans of intermediate results.
+func rowMeter(t *testing.T, dsn string) func(query string) int {
+	t.Helper()
+	config, err := pgx.ParseConfig(dsn)
+	require.NoError(t, err)
+	var rows float64
+	config.OnNotice = func(_ *pgconn.PgConn, notice *pgconn.Notice) {
+		if _, text, ok := strings.Cut(notice.Message, "plan:\n"); ok {
+			var explained struct{ Plan executedPlan }
+			assert.NoError(t, json.Unmarshal([]byte(text), &explained))
+			rows += explained.Plan.rowsProcessed()
+		}
+	}
+	conn, err := pgx.ConnectConfig(t.Context(), config)
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = conn.Close(t.Context()) })
+	_, err = conn.Exec(t.Context(), `LOAD 'auto_explain';
+		SET auto_explain.log_analyze = on; SET auto_explain.log_timing = off; SET auto_explain.log_format = json;
+		SET auto_explain.log_nested_statements = on; SET auto_explain.log_level = notice;
+		SET auto_explain.log_min_duration = 0`)
+	require.NoError(t, err)
+	return func(query string) int {
+		rows = 0
+		_, err := conn.Exec(t.Context(), query)
+		require.NoError(t, err, query)
+		require.Positive(t, rows, query)
+		return int(rows)
+	}
+}
+
+// Each read processes a bounded number of rows per partition, whether or not the planner has current statistics.
+func TestAdministrativeReadsAreLinear(t *testing.T) {
+	t.Parallel()
+	const rowsPerPartition = 150
+	partitions := sized(600, 10_000)
+	for _, queues := range []int{1, partitions} {
+		t.Run(fmt.Sprintf("%d queues", queues), func(t *testing.T) {
+			t.Parallel()
+			d := dbtest.New(t)
+			conn := d.Conn(t)
+			fillQueues(t, conn, queues, partitions/queues)
+			measure := rowMeter(t, d.DSN)
+			check := func(statistics string) {
+				for _, read := range administrativeReads {
+					if rows := measure("SELECT * FROM queen." + read); rows > rowsPerPartition*partitions {
+						t.Errorf("%s processed %d rows per partition %s", read, rows/partitions, statistics)
+					}
+				}
+			}
+			check("before ANALYZE")
+			_, err := conn.Exec(t.Context(), "ANALYZE")
+			require.NoError(t, err)
+			check("after ANALYZE")
+		})
+	}
+}
