@@ -1,0 +1,130 @@
+package doctest
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/cli"
+	"regent.local/regent/cmd/internal/clitest"
+)
+
+const (
+	root       = "../../../"
+	defaultURL = "http://127.0.0.1:6632"
+)
+
+func TestMain(m *testing.M) { clitest.Main(m, cli.Run) }
+
+func read(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	require.NoError(t, err)
+	return string(text)
+}
+
+func pages(t *testing.T) []string {
+	paths, err := filepath.Glob(root + "docs/*.md")
+	require.NoError(t, err)
+	return append(paths, root+"README.md")
+}
+
+// blocks returns the contents of a page's code blocks in the given language.
+func blocks(page, language string) (code string) {
+	for _, m := range regexp.MustCompile("(?s)```"+language+"\n(.*?)```").FindAllStringSubmatch(page, -1) {
+		code += m[1]
+	}
+	return code
+}
+
+// splitExample separates a command, with its continuation lines or here-document, from its expected output.
+func splitExample(example string) (command, output string) {
+	end := regexp.MustCompile(`[^\\]\n`).FindStringIndex(example)[1]
+	if m := regexp.MustCompile(`<<'?(\w+)`).FindStringSubmatch(example[:end]); m != nil {
+		end = strings.Index(example, "\n"+m[1]+"\n") + len(m[1]) + 2
+	}
+	return example[:end], example[end:]
+}
+
+// requireOutput compares output without regard to white space. "..." matches any text.
+func requireOutput(t *testing.T, command, want, got string) {
+	t.Helper()
+	compact := func(s string) string { return strings.Join(strings.Fields(s), "") }
+	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(compact(want)), `\.\.\.`, ".*") + "$"
+	require.Regexp(t, pattern, compact(got), "$ %s%s", command, got)
+}
+
+// shell runs a script as if in the directory where "make run" was started.
+func shell(t *testing.T, script string) string {
+	t.Helper()
+	server, program := clitest.Shared(t), clitest.Program(t)
+	dir := t.TempDir()
+	require.NoError(t, os.Symlink(server.Dir, filepath.Join(dir, ".regent")))
+	require.NoError(t, os.Symlink(program.Path, filepath.Join(dir, "regent")))
+	cmd := exec.Command("bash", "-eo", "pipefail", "-c", strings.ReplaceAll(script, defaultURL, server.URL))
+	var stderr bytes.Buffer
+	cmd.Dir, cmd.Stderr = dir, &stderr
+	cmd.Env = append(program.Env, "PATH="+dir+":"+os.Getenv("PATH"), "REGENT_URL="+server.URL)
+	out, err := cmd.Output()
+	require.NoError(t, err, "%s\n%s", out, &stderr)
+	return string(out)
+}
+
+func TestConsoleExamples(t *testing.T) {
+	for _, program := range []string{"psql", "curl"} {
+		if _, err := exec.LookPath(program); err != nil {
+			t.Skipf("%s is not installed", program)
+		}
+	}
+	for _, path := range pages(t) {
+		examples := regexp.MustCompile(`(?m)^\$ `).Split(blocks(read(t, path), "console"), -1)[1:]
+		if len(examples) == 0 {
+			continue
+		}
+		t.Run(filepath.Base(path), func(t *testing.T) {
+			var script string
+			for _, example := range examples {
+				command, _ := splitExample(example)
+				script += command + `printf '\0'` + "\n"
+			}
+			outputs := strings.Split(shell(t, script), "\x00")
+			for i, example := range examples {
+				command, want := splitExample(example)
+				requireOutput(t, command, want, outputs[i])
+			}
+		})
+	}
+}
+
+func TestReadmeProgram(t *testing.T) {
+	source := strings.ReplaceAll(blocks(read(t, root+"README.md"), "go"), defaultURL, clitest.Shared(t).URL)
+	path := filepath.Join(t.TempDir(), "example.go")
+	require.NoError(t, os.WriteFile(path, []byte(source), 0o600))
+	cmd := exec.Command("go", "run", path)
+	cmd.Stderr = t.Output()
+	out, err := cmd.Output()
+	require.NoError(t, err)
+	require.Equal(t, regexp.MustCompile(`// Output: (.*\n)`).FindStringSubmatch(source)[1], string(out))
+}
+
+func TestLinks(t *testing.T) {
+	for _, path := range pages(t) {
+		for _, link := range regexp.MustCompile(`\]\(([\w./-]*)(?:#([\w-]+))?\)`).FindAllStringSubmatch(read(t, path), -1) {
+			target := path
+			if link[1] != "" {
+				target = filepath.Join(filepath.Dir(path), link[1])
+			}
+			require.FileExists(t, target, "link in %s", path)
+			if link[2] != "" {
+				heading := regexp.MustCompile("(?im)^#+ `?" + strings.ReplaceAll(link[2], "-", `\W+`) + "`?$")
+				require.True(t, heading.MatchString(read(t, target)), "%s: no heading for %s", path, link[0])
+			}
+		}
+	}
+}

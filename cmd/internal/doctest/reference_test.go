@@ -1,0 +1,31 @@
+package doctest
+
+import (
+	"flag"
+	"os"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/db/migrate"
+)
+
+var update = flag.Bool("update", false, "rewrite docs/sql-reference.md")
+
+// TestReference checks that the SQL reference matches the catalog.
+func TestReference(t *testing.T) {
+	const path = root + "docs/sql-reference.md"
+	dsn := clitest.Shared(t).DSN(t)
+	require.NoError(t, migrate.Roles(t.Context(), dsn, nil))
+	conn, err := pgx.Connect(t.Context(), dsn)
+	require.NoError(t, err)
+	defer conn.Close(t.Context())
+	var page string
+	require.NoError(t, conn.QueryRow(t.Context(), read(t, "reference.sql")).Scan(&page))
+	if *update {
+		require.NoError(t, os.WriteFile(path, []byte(page), 0o644))
+	}
+	require.True(t, page == read(t, path), "docs/sql-reference.md is out of date: run make generate")
+}
