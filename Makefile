@@ -100,9 +100,9 @@ lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the rules for functions and
 		npx --yes $(SPECTRAL) lint --ruleset .tools/spectral.yaml --fail-severity warn api/openapi.yaml; \
 	else echo 'spectral is unavailable (npx, npm registry): the OpenAPI document is not linted'; fi
 
-bench: build ## Compare with River, a plain table and bare SQL on a private PostgreSQL; BENCH_TOPICS=messages,upkeep,counters for a part
+bench: build ## Compare with the released version, River and a plain table; BENCH_TOPICS=messages,upkeep,counters for more
 	$(GO) -C cmd/peers build -o $(CURDIR)/bin/peers .
-	bin/peers suite --regent bin/regent
+	dir=$$(GO='$(GO)' .tools/released) && bin/peers suite --regent bin/regent --released "$$dir/bin/regent"
 
 extension: ## Write the PostgreSQL extension regent to bin/extension
 	rm -rf bin/extension

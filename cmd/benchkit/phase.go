@@ -10,12 +10,12 @@ import (
 )
 
 const (
-	// emptyPause is how long a consumer that polls waits after an empty answer.
+	// emptyPause is how long a consumer that polls waits after an empty response.
 	emptyPause = time.Millisecond
-	// drainTime is how long the consumers of an end-to-end cell may go on after
+	// drainTime is how long the consumers of an end-to-end workload may go on after
 	// the producers: peers work through what is in flight in their own time.
 	drainTime = 20 * time.Second
-	// inFlight bounds what an end-to-end cell without a rate has under way, in
+	// inFlight bounds what an end-to-end workload without a rate has under way, in
 	// calls of all producers: a backlog would be all that its latency shows.
 	inFlight = 4
 	// paceBatch is what a consumer asks for when the producers keep to a rate.
@@ -37,28 +37,28 @@ type tally struct {
 type receipts struct {
 	sent, received atomic.Int64
 	last           atomic.Int64  // when the last was received, in nanoseconds since 1970
-	flying         chan struct{} // one a call that is under way, where that is bounded
+	inFlight       chan struct{} // one a call that is under way, where that is bounded
 }
 
 func newReceipts() *receipts { return &receipts{} }
 
-// landed notes messages that were received, and lets a producer go on for each
+// record counts messages that were received, and lets a producer go on for each
 // call of so many that is now complete.
-func (r *receipts) landed(n, call int) {
+func (r *receipts) record(n, call int) {
 	if n > 0 {
 		r.last.Store(time.Now().UnixNano())
 	}
 	now := r.received.Add(int64(n))
 	for range now/int64(call) - (now-int64(n))/int64(call) {
 		select {
-		case <-r.flying:
+		case <-r.inFlight:
 		default: // there is no bound
 		}
 	}
 }
 
-// crew runs workers and adds up what they did.
-type crew struct {
+// workerGroup runs workers and adds up what they did.
+type workerGroup struct {
 	cancel context.CancelCauseFunc
 	group  sync.WaitGroup
 	mu     sync.Mutex
@@ -66,7 +66,7 @@ type crew struct {
 }
 
 // start runs work in a goroutine; its error ends the others.
-func (w *crew) start(work func() (tally, error)) {
+func (w *workerGroup) start(work func() (tally, error)) {
 	w.group.Go(func() {
 		t, err := work()
 		if err != nil {
@@ -85,7 +85,7 @@ func (w *crew) start(work func() (tally, error)) {
 func (c *cell) phase(ctx context.Context, kind Kind, length time.Duration) (tally, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	w := &crew{cancel: cancel}
+	w := &workerGroup{cancel: cancel}
 	begin := time.Now()
 	deadline := begin.Add(length)
 	switch kind {
@@ -189,7 +189,7 @@ func (c *cell) preload(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	w := &crew{cancel: cancel}
+	w := &workerGroup{cancel: cancel}
 	each := (c.Preload + c.Producers - 1) / c.Producers
 	for i := range c.producers {
 		w.start(func() (tally, error) {
@@ -210,11 +210,11 @@ func (c *cell) preload(ctx context.Context) error {
 
 // endToEnd starts producers that note the time of sending and consumers that
 // read it.
-func (c *cell) endToEnd(ctx context.Context, w *crew, deadline time.Time) {
+func (c *cell) endToEnd(ctx context.Context, w *workerGroup, deadline time.Time) {
 	var running atomic.Int64
 	running.Store(int64(len(c.producers)))
 	if c.Rate == 0 {
-		c.receipts.flying = make(chan struct{}, inFlight*c.Producers)
+		c.receipts.inFlight = make(chan struct{}, inFlight*c.Producers)
 	}
 	for i := range c.producers {
 		w.start(func() (tally, error) {
@@ -248,7 +248,7 @@ func (c *cell) send(ctx context.Context, i int, deadline time.Time) error {
 			due = due.Add(every)
 		} else {
 			select { // not a poll, which would take the processor from what is measured
-			case c.receipts.flying <- struct{}{}:
+			case c.receipts.inFlight <- struct{}{}:
 			case <-over.C:
 				return nil
 			case <-ctx.Done():
@@ -281,7 +281,7 @@ func (c *cell) receive(ctx context.Context, i int, deadline time.Time, done func
 	}
 	most := cmp.Or(c.TakeBatch, c.Batch)
 	if c.Rate > 0 && c.TakeBatch == 0 {
-		most = max(c.Batch, paceBatch) // as a consumer would, so that a hiccup does not last
+		most = max(c.Batch, paceBatch) // as a consumer would, so that it catches up after a delay
 	}
 	for !done() {
 		n, err := c.consumers[i].Take(ctx, most, seen)
@@ -290,7 +290,7 @@ func (c *cell) receive(ctx context.Context, i int, deadline time.Time, done func
 		}
 		t.calls++
 		t.messages += int64(n)
-		c.receipts.landed(n, c.Groups*c.Batch)
+		c.receipts.record(n, c.Groups*c.Batch)
 		if time.Now().After(deadline.Add(drainTime)) {
 			return t, errors.New("messages that were pushed did not arrive in time")
 		}

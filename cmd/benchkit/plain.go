@@ -11,8 +11,8 @@ import (
 // consumers that delete what they lock.
 type Plain struct{ dsn string }
 
-// plainLane is the queue of every row, so that the peer stores a name, too.
-const plainLane = "bench"
+// plainQueue is the queue of every row, so that the peer stores a name, too.
+const plainQueue = "bench"
 
 // NewPlain is the Setup of the plain table.
 func NewPlain(ctx context.Context, dsn string, _ Options) (Target, error) {
@@ -55,7 +55,7 @@ func (w *plainWorker) Close() error { return w.conn.Close(context.Background()) 
 
 func (w *plainWorker) Push(ctx context.Context, payloads []string) error {
 	_, err := w.conn.Exec(ctx, `INSERT INTO plain_messages (queue, payload) SELECT $1, p::json FROM unnest($2::text[]) p`,
-		plainLane, payloads)
+		plainQueue, payloads)
 	return err
 }
 

@@ -17,7 +17,7 @@ type Result struct {
 	Size          int      `json:"size"`
 	Producers     int      `json:"producers"`
 	Batch         int      `json:"batch"`
-	Lanes         int      `json:"partitionsPerProducer"`
+	Partitions    int      `json:"partitionsPerProducer"`
 	PayloadBytes  int      `json:"payloadBytes"`
 	Dedup         string   `json:"dedup"`
 	IDs           string   `json:"ids"`
@@ -36,7 +36,7 @@ type Result struct {
 	PostgresCPUus *float64 `json:"postgresCpuMicrosPerMessage"`
 	ServerCPUus   *float64 `json:"serverCpuMicrosPerMessage"`
 	Version       string   `json:"serverVersion"`
-	Bare          *Result  `json:"bare,omitempty"` // the bare form of the same work, or the same calls undisturbed
+	Bare          *Result  `json:"bare,omitempty"` // the baseline of the same work, or the same calls undisturbed
 }
 
 // Line is the result for a person.
@@ -65,7 +65,7 @@ func (r *Result) Line() string {
 }
 
 func newResult(o Options) *Result {
-	return &Result{Target: o.Target, Op: o.Op, Unit: cmp.Or(o.Unit, "message"), Size: o.Size, Producers: o.Producers, Batch: o.Batch, Lanes: o.Lanes, PayloadBytes: o.Payload,
+	return &Result{Target: o.Target, Op: o.Op, Unit: cmp.Or(o.Unit, "message"), Size: o.Size, Producers: o.Producers, Batch: o.Batch, Partitions: o.Partitions, PayloadBytes: o.Payload,
 		Dedup: newChoice(&o.Dedup, "on", "off").String(), IDs: newChoice(&o.ClientIDs, "client", "minted").String(),
 		Ack: newChoice(&o.AckByID, "id", "position").String()}
 }

@@ -12,18 +12,18 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Kind is the course of an operation.
+// Kind selects which workers a workload runs.
 type Kind int
 
 // Push: producers alone. Take: consumers alone, on a preloaded queue. EndToEnd:
-// both at once. Probe: consumers alone, on what the target has set up. Duel: the
-// sides of a Dueller. Disturbed: producers while a Disturber works.
+// both at once. Probe: consumers alone, on what the target has set up. Comparison: the
+// sides of a Comparer. Disturbed: producers while a Disturber works.
 const (
 	Push Kind = iota
 	Take
 	EndToEnd
 	Probe
-	Duel
+	Comparison
 	Disturbed
 )
 
@@ -71,8 +71,8 @@ func RunOn(ctx context.Context, o Options, kind Kind, target Target, m *meter) (
 		result.Version = m.version
 	}
 	switch kind {
-	case Duel:
-		return result, c.duel(ctx, result)
+	case Comparison:
+		return result, c.compare(ctx, result)
 	case Disturbed:
 		return result, c.disturbed(ctx, result)
 	}
@@ -120,7 +120,7 @@ type cell struct {
 // open connects the workers. Take needs producers, too, for its preload.
 func (c *cell) open(ctx context.Context, kind Kind) error {
 	producers := c.Producers
-	if kind == Duel {
+	if kind == Comparison {
 		producers = 0
 	}
 	payloads := NewGenerator(c.Seed, 0, c.Payload)

@@ -1,9 +1,11 @@
 package benchkit
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net/url"
 	"os"
@@ -95,4 +97,16 @@ func withDatabase(dsn, name string) (string, error) {
 	}
 	u.Path = "/" + name
 	return u.String(), nil
+}
+
+// ReadAddress returns the URL that "regent serve" prints when it is ready, and discards later output.
+func ReadAddress(out io.Reader) (string, error) {
+	lines := bufio.NewScanner(out)
+	for lines.Scan() {
+		if address, found := strings.CutPrefix(strings.TrimSpace(lines.Text()), "API"); found {
+			go func() { _, _ = io.Copy(io.Discard, out) }()
+			return strings.TrimSpace(address), nil
+		}
+	}
+	return "", errors.New("the server ended before it was ready")
 }

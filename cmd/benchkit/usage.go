@@ -94,7 +94,7 @@ func (m *meter) read(ctx context.Context) (usage, error) {
 	return u, nil
 }
 
-// ProcessSeconds is the processor time that a process of this machine has used so far.
+// ProcessSeconds is the CPU time that a process of this machine has used so far.
 func ProcessSeconds(pid int) (float64, error) {
 	ticks, _, err := readTicks(pid)
 	return ticks / clockTicks, err

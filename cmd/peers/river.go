@@ -28,7 +28,7 @@ func (j *payloadJob) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// How the workers of an end-to-end cell are tuned: River's defaults are for jobs
+// How the workers of an end-to-end workload are tuned: River's defaults are for jobs
 // that take long, and reach a twentieth.
 const (
 	riverWorkers  = 1000
@@ -85,7 +85,7 @@ func (t *riverTarget) Consumer(ctx context.Context, _ int) (benchkit.Consumer, e
 			return nil, err
 		}
 	}
-	return &riverConsumer{worked: t.worked}, nil
+	return &handledMessages{worked: t.worked}, nil
 }
 
 // work starts the workers.
@@ -110,7 +110,7 @@ func (t *riverTarget) work(ctx context.Context) error {
 	return t.client.Start(context.WithoutCancel(ctx))
 }
 
-// riverWorker does nothing but tell. River finishes the job after it.
+// riverWorker only reports the payload. River finishes the job after it.
 type riverWorker struct {
 	river.WorkerDefaults[payloadJob]
 	worked chan string
@@ -129,9 +129,9 @@ func stampOf(payload string) string {
 	return `{"sent":` + rest[:max(digits, 0)] + "}"
 }
 
-type riverConsumer struct{ worked chan string }
+type handledMessages struct{ worked chan string }
 
-func (c *riverConsumer) Take(ctx context.Context, n int, seen func([]string)) (int, error) {
+func (c *handledMessages) Take(ctx context.Context, n int, seen func([]string)) (int, error) {
 	timer := time.NewTimer(riverWait)
 	defer timer.Stop()
 	var payloads []string

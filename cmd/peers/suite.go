@@ -22,14 +22,15 @@ import (
 
 // suite runs the cells of the rows against one server.
 type suite struct {
-	regent  string // path of the program
-	self    string
-	rounds  int
-	seconds string
-	topics  []string
-	out     io.Writer
-	errOut  io.Writer
-	dsn     string
+	regent   string // path of the program
+	released string // path of the released version
+	self     string
+	rounds   int
+	seconds  string
+	topics   []string
+	out      io.Writer
+	errOut   io.Writer
+	dsn      string
 }
 
 func newSuiteCmd() *cobra.Command {
@@ -47,11 +48,12 @@ It writes nothing but its output.`,
 			return s.run(cmd.Context())
 		},
 	}
-	cmd.Flags().StringVar(&s.regent, "regent", "bin/regent", "the program regent")
+	cmd.Flags().StringVar(&s.regent, "regent", "bin/regent", "binary to measure")
+	cmd.Flags().StringVar(&s.released, "released", "", "binary of the released version, for the topic everyday")
 	cmd.Flags().IntVar(&s.rounds, "rounds", envNumber("BENCH_ROUNDS", 3), "turns of each row (default: BENCH_ROUNDS, else 3)")
-	cmd.Flags().StringSliceVar(&s.topics, "topics", strings.FieldsFunc(os.Getenv("BENCH_TOPICS"), func(r rune) bool { return r == ',' }),
-		"rows of these topics only: "+strings.Join(allTopics, ", ")+" (default: BENCH_TOPICS, else all)")
-	cmd.Flags().StringVar(&s.seconds, "seconds", envOr("BENCH_SECONDS", "3"), "length of a cell (default: BENCH_SECONDS, else 3)")
+	cmd.Flags().StringSliceVar(&s.topics, "topics", strings.FieldsFunc(envOr("BENCH_TOPICS", everydayTopic), func(r rune) bool { return r == ',' }),
+		"rows of these topics only: "+strings.Join(allTopics, ", ")+" (default: BENCH_TOPICS, else everyday)")
+	cmd.Flags().StringVar(&s.seconds, "seconds", envOr("BENCH_SECONDS", "1.5"), "length of a cell (default: BENCH_SECONDS, else 1.5)")
 	return cmd
 }
 
@@ -89,8 +91,12 @@ func (s *suite) run(ctx context.Context) (err error) {
 	s.dsn = dsn
 	begin := time.Now()
 	var lines []line
-	for _, g := range groups {
+	for _, g := range slices.Concat(everydayGroups, groups) {
 		if len(s.topics) > 0 && !slices.Contains(s.topics, cmp.Or(g.topic, messagesTopic)) {
+			continue
+		}
+		if g.topic == everydayTopic && s.released == "" {
+			fmt.Fprintf(s.errOut, "skipped without --released: %s\n", g.rows[0].name)
 			continue
 		}
 		turns, err := s.turns(ctx, g)
@@ -122,7 +128,7 @@ func (s *suite) turns(ctx context.Context, g group) ([]map[string]*benchkit.Resu
 				return nil, err
 			}
 			turn[c.name] = r
-			fmt.Fprintf(s.errOut, "%d/%d  %s\n", n+1, rounds, r.Line())
+			fmt.Fprintf(s.errOut, "%d/%d  %s: %s\n", n+1, rounds, c.name, r.Line())
 		}
 		turns = append(turns, turn)
 	}
@@ -132,7 +138,12 @@ func (s *suite) turns(ctx context.Context, g group) ([]map[string]*benchkit.Resu
 // cell runs one program once.
 func (s *suite) cell(ctx context.Context, c cell) (*benchkit.Result, error) {
 	program, args := s.regent, []string{"bench", "--output", "json"}
-	if c.name == riverCell {
+	switch c.name {
+	case currentCell:
+		program, args = s.self, []string{"application", "--regent", s.regent}
+	case releasedCell:
+		program, args = s.self, []string{"application", "--regent", s.released}
+	case riverCell:
 		program, args = s.self, []string{"river"}
 	}
 	args = append(append(args, "--dsn", s.dsn, "--seconds", s.seconds), c.args...)

@@ -20,7 +20,7 @@ var benchOps = map[string]benchkit.Kind{
 	"push": benchkit.Push, "push-grouped": benchkit.Push, "rest-push": benchkit.Push,
 	"take": benchkit.Take, "e2e": benchkit.EndToEnd, "rest-e2e": benchkit.EndToEnd,
 	"pop-sparse": benchkit.Probe, "rest-rss": benchkit.Push, "rest-cpu": benchkit.Push,
-	"sweep": benchkit.Duel, "cycle": benchkit.Duel, "compact": benchkit.Duel, "refresh": benchkit.Duel, "scrape": benchkit.Duel,
+	"sweep": benchkit.Comparison, "cycle": benchkit.Comparison, "compact": benchkit.Comparison, "refresh": benchkit.Comparison, "scrape": benchkit.Comparison,
 	"push-sweep": benchkit.Disturbed, "push-compact": benchkit.Disturbed,
 }
 
@@ -34,7 +34,7 @@ var benchSetups = map[string]benchkit.Setup{
 	"push-sweep": newSweepTarget, "push-compact": newCompactTarget,
 }
 
-// benchDefaults are the flags that are others for an operation.
+// benchDefaults are the flag defaults that depend on the operation.
 var benchDefaults = map[string]map[string]string{
 	"rest-e2e":   {"rate": "200", "producers": "1", "batch": "1"},
 	"pop-sparse": {"producers": "1", "partitions-per-producer": "100000"},
@@ -45,45 +45,40 @@ var benchDefaults = map[string]map[string]string{
 	"cycle": {"size": "100000"}, "refresh": {"size": "100000"}, "scrape": {"size": "10000"},
 }
 
+// NewCommand returns the bench command.
 func NewCommand() *cobra.Command {
 	o := benchkit.DefaultOptions()
 	var url string
 	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "bench",
-		Short: "Measure one cell: pushes, takes or both, in a database of its own",
-		Long: `Bench measures one cell for a few seconds and prints messages a second, call
-latency, and what PostgreSQL wrote, stored and computed for each message.
+		Short: "Measure one workload in a temporary database",
+		Long: `Runs one workload for a few seconds. Prints the throughput, the call latency,
+and PostgreSQL's WAL, storage and CPU time per message.
 
-  push          push_v1 or, for more, push_many_v1: what an application calls in
-                its own transaction; of many, it asks how many were stored
-  push-grouped  log_push_v1 with messages that are grouped already
-  take          log_pop_v1 and an ack, on a queue that was filled before
-  e2e           push and take at once; latency is from push to receipt
-  rest-push     the same as push, over HTTP
-  rest-e2e      the same as e2e, over HTTP with a waiting consumer, at 200 a second
+  push          push_v1, or push_many_v1 for batches
+  push-grouped  log_push_v1 with messages already grouped by partition
+  take          log_pop_v1 and an ack, on a preloaded queue
+  e2e           push and take concurrently; latency is from push to delivery
+  rest-push     push over HTTP
+  rest-e2e      e2e over HTTP with a waiting consumer, at 200 messages per second
   pop-sparse    a pop while 2 of 100,000 partitions have a message
-  rest-rss      rest-push to a server in a process of its own, whose memory is
-                read in the end, with --parked pops waiting
-  rest-cpu      the same without pops, for the processor time of the server,
-                with --counters on (and flushed every second) or off
-  sweep         retention deletes --size segments of 100 messages, and vacuum
-  push-sweep    push while that is done; before and after for comparison
+  rest-rss      server memory after rest-push, with --parked waiting pops
+  rest-cpu      server CPU time during rest-push, with --counters on or off
+  sweep         retention and vacuum of --size segments of 100 messages
+  push-sweep    push before, during and after a sweep
   compact       compaction of --size messages, half of them obsolete
-  push-compact  push while that is done; before and after for comparison
-  cycle         a retention cycle over --size partitions with nothing to delete
-  refresh       a count of --size partitions with one group each
+  push-compact  push before, during and after a compaction
+  cycle         a retention run over --size partitions with nothing to delete
+  refresh       a statistics refresh of --size partitions with one group
   scrape        GET /metrics/prometheus with --size queues
 
-Sweep, compact and refresh also do the bare form of the work in turns with
-Regent's own: a delete of as many rows, one update, one aggregate.
+sweep, compact and refresh alternate with a minimal SQL baseline.
+--target plain runs push, take and e2e against an ordinary table.
 
---target plain runs push, take and e2e against one ordinary table instead.
-
-It works in a database of its own, which it drops in the end: on the server of
---dsn, else on a private PostgreSQL that it starts with fsync on. A cell over
-HTTP starts its own server there, unless --url names one; it then uses a queue
-of its own. Machines differ: compare cells of one run, never with other numbers.`,
+The temporary database is created on the server given by --dsn, or on a private
+PostgreSQL with fsync on. An HTTP workload starts its own server, or uses a
+temporary queue on the one given by --url. Compare only results of the same run.`,
 		Example: `  regent bench --op push --producers 8 --batch 100
   regent bench --op push --producers 8 --batch 100 --target plain`,
 		Args: cobra.NoArgs,

@@ -63,7 +63,7 @@ func (t *refreshTarget) Sides(ctx context.Context) ([]benchkit.Side, error) {
 	if err != nil {
 		return nil, err
 	}
-	// As the function sets it: a bare form that spills would be no measure.
+	// As the function sets it: a baseline that spills would be no measure.
 	if _, err := other.Exec(ctx, "SET work_mem = '64MB'; SET jit = off; SET max_parallel_workers_per_gather = 0"); err != nil {
 		return nil, err
 	}

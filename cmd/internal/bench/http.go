@@ -49,7 +49,7 @@ func (c *loadClient) request(method, path string) *fasthttp.Request {
 	return r
 }
 
-// send returns the body of a 2xx answer, which is good until the next call. A call
+// send returns the body of a 2xx response, which is good until the next call. A call
 // that is under way does not end with ctx.
 func (c *loadClient) send(ctx context.Context, r *fasthttp.Request, timeout time.Duration) ([]byte, error) {
 	if err := ctx.Err(); err != nil {

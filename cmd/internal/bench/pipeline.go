@@ -10,13 +10,13 @@ import (
 	"regent.local/regent/db"
 )
 
-// errQueued is what a call answers while it is only being collected.
+// errQueued is what a call returns while it is only being collected.
 var errQueued = errors.New("the call is collected and not sent yet")
 
 // pipeline runs calls in one transaction and one round trip, as pgx.Batch does
 // for an application. calls is run twice: to collect what each call sends, and
-// to read the answers. So it must make the same calls in the same order both
-// times, whatever they answer, and stop at no error of the first.
+// to read the responses. So it must make the same calls in the same order both
+// times, whatever they return, and stop at no error of the first.
 func pipeline(ctx context.Context, conn *pgx.Conn, calls func(*db.Queries) error) error {
 	var batch pgx.Batch
 	if err := calls(db.New((*collector)(&batch))); !errors.Is(err, errQueued) {
@@ -51,7 +51,7 @@ type queuedRow struct{ err error }
 
 func (r queuedRow) Scan(...any) error { return r.err }
 
-// replayer reads the answers in the order of the calls.
+// replayer reads the responses in the order of the calls.
 type replayer struct{ results pgx.BatchResults }
 
 func (r replayer) Exec(context.Context, string, ...any) (pgconn.CommandTag, error) {

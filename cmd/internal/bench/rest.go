@@ -24,7 +24,7 @@ import (
 )
 
 const (
-	// restWait is how long a consumer of an end-to-end cell waits in one call.
+	// restWait is how long a consumer of an end-to-end workload waits in one call.
 	restWait = 500 * time.Millisecond
 	// restStop bounds the stop of the server of a cell.
 	restStop = 5 * time.Second
@@ -107,7 +107,7 @@ func (t *restTarget) Producer(_ context.Context, i int) (benchkit.Producer, erro
 	if err != nil {
 		return nil, err
 	}
-	return &restProducer{restWorker: w, request: w.request(http.MethodPost, "api/v1/push"), lanes: benchLanes(i, t.o)}, nil
+	return &restProducer{restWorker: w, request: w.request(http.MethodPost, "api/v1/push"), partitions: benchPartitions(i, t.o)}, nil
 }
 
 func (t *restTarget) Consumer(_ context.Context, i int) (benchkit.Consumer, error) {
@@ -140,12 +140,12 @@ type restWorker struct {
 
 type restProducer struct {
 	*restWorker
-	request *fasthttp.Request
-	lanes   []string
-	at      int // first lane of the next call
+	request    *fasthttp.Request
+	partitions []string
+	at         int // first partition of the next call
 }
 
-// Push looks for the verdicts in the text of the answer: decoding it would
+// Push looks for the statuses in the text of the response: decoding it would
 // measure this client.
 func (p *restProducer) Push(ctx context.Context, payloads []string) error {
 	p.body = p.pushBody(p.body[:0], payloads)
@@ -158,7 +158,7 @@ func (p *restProducer) Push(ctx context.Context, payloads []string) error {
 }
 
 func (p *restProducer) pushBody(out []byte, payloads []string) []byte {
-	byPartition := nextLanes(p.lanes, &p.at, len(payloads))
+	byPartition := nextPartitions(p.partitions, &p.at, len(payloads))
 	out = append(out, `{"items":[`...)
 	for i, payload := range payloads {
 		if i > 0 {
@@ -187,8 +187,8 @@ type restConsumer struct {
 	most     int // messages that pop asks for
 }
 
-// popAnswer is what an acknowledgment needs of a pop.
-type popAnswer struct {
+// popResponse is what an acknowledgment needs of a pop.
+type popResponse struct {
 	Messages []struct {
 		TransactionID string         `json:"transactionId"`
 		PartitionID   string         `json:"partitionId"`
@@ -211,7 +211,7 @@ func (c *restConsumer) Take(ctx context.Context, n int, seen func([]string)) (in
 	if err != nil || len(response) == 0 {
 		return 0, err
 	}
-	var got popAnswer
+	var got popResponse
 	if err := jsonv2.Unmarshal(response, &got, jsontext.AllowDuplicateNames(true)); err != nil {
 		return 0, fmt.Errorf("read what was popped: %w", err)
 	}
@@ -224,7 +224,7 @@ func (c *restConsumer) Take(ctx context.Context, n int, seen func([]string)) (in
 }
 
 // finish acknowledges what was taken.
-func (c *restConsumer) finish(ctx context.Context, got *popAnswer) error {
+func (c *restConsumer) finish(ctx context.Context, got *popResponse) error {
 	out := append(appendMember(c.body[:0], `{"consumerGroup":`, c.group), `,"acknowledgments":[`...)
 	for i := range got.Messages {
 		m := &got.Messages[i]

@@ -1,11 +1,9 @@
 package bench
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -23,21 +21,21 @@ import (
 )
 
 const (
-	// parkedWait is longer than any cell waits for its parked pops.
-	parkedWait = time.Hour
-	// parkedQueues is how many queues the parked pops wait on.
-	parkedQueues = 100
-	// parkedSettle bounds the wait until all of them are parked.
-	parkedSettle = 30 * time.Second
+	// popWait is longer than any cell waits for its waiting pops.
+	popWait = time.Hour
+	// waitingQueues is how many queues the waiting pops wait on.
+	waitingQueues = 100
+	// waitStartTimeout bounds the wait until all of them are waiting.
+	waitStartTimeout = 30 * time.Second
 )
 
 // servedTarget is a server in a process of its own, whose memory can be read,
 // with pops that wait on queues that nobody pushes to.
 type servedTarget struct {
 	*restTarget
-	cmd    *exec.Cmd
-	cancel context.CancelFunc
-	parked sync.WaitGroup
+	cmd     *exec.Cmd
+	cancel  context.CancelFunc
+	waiting sync.WaitGroup
 }
 
 func newServedTarget(ctx context.Context, dsn string, o benchkit.Options) (benchkit.Target, error) {
@@ -58,12 +56,12 @@ func newServedTarget(ctx context.Context, dsn string, o benchkit.Options) (bench
 		return nil, fmt.Errorf("start a server: %w", err)
 	}
 	t.restTarget = &restTarget{queue: benchQueue, o: o, stop: t.end}
-	if t.url, err = readAddress(out); err != nil {
+	if t.url, err = benchkit.ReadAddress(out); err != nil {
 		t.end()
 		return nil, err
 	}
 	ctx, t.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	if err := t.park(ctx, o.Parked); err != nil {
+	if err := t.startWaiting(ctx, o.Parked); err != nil {
 		t.end()
 		return nil, err
 	}
@@ -88,70 +86,58 @@ func newBenchServeCmd() *cobra.Command {
 	return cmd
 }
 
-// readAddress reads what serve prints when it is ready, and the rest.
-func readAddress(out io.Reader) (string, error) {
-	lines := bufio.NewScanner(out)
-	for lines.Scan() {
-		if address, found := strings.CutPrefix(strings.TrimSpace(lines.Text()), "API"); found {
-			go func() { _, _ = io.Copy(io.Discard, out) }()
-			return strings.TrimSpace(address), nil
-		}
-	}
-	return "", errors.New("the server ended before it was ready")
-}
-
-// park opens n waiting pops, each on a connection of its own, and returns when
+// startWaiting opens n waiting pops, each on a connection of its own, and returns when
 // the server holds them.
-func (t *servedTarget) park(ctx context.Context, n int) error {
+func (t *servedTarget) startWaiting(ctx context.Context, n int) error {
 	asked := make(chan error, n)
 	for i := range n {
 		c, err := t.client()
 		if err != nil {
 			return err
 		}
-		t.parked.Go(func() {
+		t.waiting.Go(func() {
 			defer c.Close()
 			// The queue exists after a first call, so that the second waits.
-			req := client.PopRequest{Queue: fmt.Sprintf("parked-%d", i%parkedQueues), Group: fmt.Sprintf("g%d", i/parkedQueues), Batch: 1, Partitions: 1}
+			req := client.PopRequest{Queue: fmt.Sprintf("parked-%d", i%waitingQueues), Group: fmt.Sprintf("g%d", i/waitingQueues), Batch: 1, Partitions: 1}
 			_, err := c.Pop(ctx, req)
 			asked <- err
-			req.Wait = parkedWait
+			req.Wait = popWait
 			_, _ = c.Pop(ctx, req)
 		})
 	}
-	late := time.After(parkedSettle)
+	late := time.After(waitStartTimeout)
 	for range n {
 		select {
 		case err := <-asked:
 			if err != nil {
-				return fmt.Errorf("park a pop: %w", err)
+				return fmt.Errorf("start a waiting pop: %w", err)
 			}
 		case <-late:
-			return errors.New("the pops were not parked in time")
+			return errors.New("the pops were not waiting in time")
 		}
 	}
 	return nil
 }
 
-// end stops the parked pops and the server.
+// end stops the waiting pops and the server.
 func (t *servedTarget) end() {
 	if t.cancel != nil {
 		t.cancel()
 	}
-	t.parked.Wait()
+	t.waiting.Wait()
 	_ = t.cmd.Process.Signal(os.Interrupt)
 	timer := time.AfterFunc(2*restStop, func() { _ = t.cmd.Process.Kill() })
 	defer timer.Stop()
 	_ = t.cmd.Wait()
 }
 
-// ServerSeconds is the processor time that the server has used so far.
+// ServerSeconds is the CPU time that the server has used so far.
 func (t *servedTarget) ServerSeconds() (float64, error) {
 	return benchkit.ProcessSeconds(t.cmd.Process.Pid)
 }
 
 // ResidentBytes is the memory of the server now, after it has shown that it
-// still answers.
+// still responds.
 func (t *servedTarget) ResidentBytes() (int64, error) {
 	c, err := t.client()
 	if err != nil {

@@ -27,7 +27,7 @@ const (
 // sparseTarget is a queue of many partitions that its group has read to the end.
 type sparseTarget struct {
 	*sqlTarget
-	lanes []string
+	partitions []string
 }
 
 func newSparseTarget(ctx context.Context, dsn string, o benchkit.Options) (benchkit.Target, error) {
@@ -35,7 +35,7 @@ func newSparseTarget(ctx context.Context, dsn string, o benchkit.Options) (bench
 	if err != nil {
 		return nil, err
 	}
-	t := &sparseTarget{sqlTarget: made.(*sqlTarget), lanes: benchLanes(0, o)}
+	t := &sparseTarget{sqlTarget: made.(*sqlTarget), partitions: benchPartitions(0, o)}
 	conn, err := pgx.Connect(ctx, dsn)
 	if err != nil {
 		return nil, err
@@ -46,17 +46,17 @@ func newSparseTarget(ctx context.Context, dsn string, o benchkit.Options) (bench
 
 // fill gives each partition a message, which the group takes.
 func (t *sparseTarget) fill(ctx context.Context, q *db.Queries) error {
-	for at := 0; at < len(t.lanes); at += sparseCall {
-		if err := pushSparse(ctx, q, t.lanes[at:min(at+sparseCall, len(t.lanes))]); err != nil {
+	for at := 0; at < len(t.partitions); at += sparseCall {
+		if err := pushSparse(ctx, q, t.partitions[at:min(at+sparseCall, len(t.partitions))]); err != nil {
 			return err
 		}
 	}
-	for taken := 0; taken < len(t.lanes); {
+	for taken := 0; taken < len(t.partitions); {
 		rows, err := popSparse(ctx, q, sparseCall, sparseCall, true)
 		if err != nil {
 			return err
 		} else if len(rows) == 0 {
-			return fmt.Errorf("the group got %d of %d messages", taken, len(t.lanes))
+			return fmt.Errorf("the group got %d of %d messages", taken, len(t.partitions))
 		}
 		taken += frames(rows)
 	}
@@ -93,15 +93,15 @@ func (t *sparseTarget) Consumer(ctx context.Context, i int) (benchkit.Consumer, 
 	if err != nil {
 		return nil, err
 	}
-	return &sparseConsumer{sqlWorker: w, lanes: t.lanes, random: rand.New(rand.NewPCG(t.o.Seed, uint64(i)))}, nil
+	return &sparseConsumer{sqlWorker: w, partitions: t.partitions, random: rand.New(rand.NewPCG(t.o.Seed, uint64(i)))}, nil
 }
 
 // sparseConsumer measures the pop alone: pushes and acks come before it.
 type sparseConsumer struct {
 	*sqlWorker
-	lanes  []string
-	random *rand.Rand
-	taken  []db.PopRow
+	partitions []string
+	random     *rand.Rand
+	taken      []db.PopRow
 }
 
 // Prepare finishes what was taken and makes two partitions pending.
@@ -118,8 +118,8 @@ func (c *sparseConsumer) Prepare(ctx context.Context) error {
 		}
 	}
 	pending := map[string]bool{}
-	for len(pending) < min(sparsePending, len(c.lanes)) {
-		pending[c.lanes[c.random.IntN(len(c.lanes))]] = true
+	for len(pending) < min(sparsePending, len(c.partitions)) {
+		pending[c.partitions[c.random.IntN(len(c.partitions))]] = true
 	}
 	byPartition := make([]string, 0, len(pending))
 	for indexes := range pending {
@@ -132,7 +132,7 @@ func (c *sparseConsumer) Prepare(ctx context.Context) error {
 // the rest to the next, and does where the second changed between two pushes.
 func (c *sparseConsumer) Take(ctx context.Context, n int, _ func([]string)) (int, error) {
 	c.taken = nil
-	for pending := min(sparsePending, len(c.lanes)); len(c.taken) < pending; {
+	for pending := min(sparsePending, len(c.partitions)); len(c.taken) < pending; {
 		rows, err := popSparse(ctx, c.queries, n, sparseAsked, false)
 		if err != nil {
 			return 0, err

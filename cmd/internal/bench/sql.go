@@ -82,12 +82,12 @@ func (t *sqlTarget) worker(ctx context.Context, i int) (*sqlWorker, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect: %w", err)
 	}
-	return &sqlWorker{conn: conn, queries: db.New(conn), o: t.o, lanes: benchLanes(i, t.o)}, nil
+	return &sqlWorker{conn: conn, queries: db.New(conn), o: t.o, partitions: benchPartitions(i, t.o)}, nil
 }
 
-// benchLanes are the partitions of producer i.
-func benchLanes(i int, o benchkit.Options) []string {
-	byPartition := make([]string, o.Lanes)
+// benchPartitions are the partitions of producer i.
+func benchPartitions(i int, o benchkit.Options) []string {
+	byPartition := make([]string, o.Partitions)
 	for k := range byPartition {
 		byPartition[k] = fmt.Sprintf("p%d-%d", i, k)
 	}
@@ -96,15 +96,15 @@ func benchLanes(i int, o benchkit.Options) []string {
 
 // sqlWorker has a connection of its own.
 type sqlWorker struct {
-	conn    *pgx.Conn
-	queries *db.Queries
-	o       benchkit.Options
-	lanes   []string
-	at      int // first lane of the next call
+	conn       *pgx.Conn
+	queries    *db.Queries
+	o          benchkit.Options
+	partitions []string
+	at         int // first partition of the next call
 }
 
-// nextLanes are the lanes of the next call, all of them when there are few.
-func nextLanes(byPartition []string, at *int, messages int) []string {
+// nextPartitions are the partitions of the next call, all of them when there are few.
+func nextPartitions(byPartition []string, at *int, messages int) []string {
 	if messages >= len(byPartition) {
 		return byPartition
 	}
@@ -135,12 +135,12 @@ func (p *manyProducer) Push(ctx context.Context, payloads []string) error {
 	if len(payloads) == 1 && !p.o.ClientIDs {
 		return p.pushOne(ctx, payloads[0])
 	}
-	arg := db.CountPushedParams{Queue: benchQueue, Payloads: make([][]byte, len(payloads)), Partitions: p.lanes}
+	arg := db.CountPushedParams{Queue: benchQueue, Payloads: make([][]byte, len(payloads)), Partitions: p.partitions}
 	for i, payload := range payloads {
 		arg.Payloads[i] = []byte(payload)
 	}
-	if len(p.lanes) > 1 {
-		byPartition := nextLanes(p.lanes, &p.at, len(payloads))
+	if len(p.partitions) > 1 {
+		byPartition := nextPartitions(p.partitions, &p.at, len(payloads))
 		arg.Partitions = make([]string, len(payloads))
 		for i := range payloads {
 			arg.Partitions[i] = byPartition[i%len(byPartition)]
@@ -157,7 +157,7 @@ func (p *manyProducer) Push(ctx context.Context, payloads []string) error {
 }
 
 func (p *manyProducer) pushOne(ctx context.Context, payload string) error {
-	r, err := p.queries.PushMessage(ctx, db.PushMessageParams{Queue: benchQueue, Payload: []byte(payload), Partition: p.lanes[0]})
+	r, err := p.queries.PushMessage(ctx, db.PushMessageParams{Queue: benchQueue, Payload: []byte(payload), Partition: p.partitions[0]})
 	if err != nil {
 		return err
 	}
@@ -172,9 +172,9 @@ type groupedProducer struct{ *sqlWorker }
 
 func (p *groupedProducer) Push(ctx context.Context, payloads []string) error {
 	arg := db.PushParams{Payloads: payloads, TenantID: client.OwnTenant()}
-	byPartition := nextLanes(p.lanes, &p.at, len(payloads))
+	byPartition := nextPartitions(p.partitions, &p.at, len(payloads))
 	for i, indexes := range byPartition {
-		// The first lanes have one message more when the batch does not divide.
+		// The first partitions have one message more when the batch does not divide.
 		count := (len(payloads) + len(byPartition) - 1 - i) / len(byPartition)
 		arg.Queues = append(arg.Queues, benchQueue)
 		arg.Partitions = append(arg.Partitions, indexes)

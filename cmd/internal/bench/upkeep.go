@@ -20,8 +20,8 @@ import (
 const (
 	// upkeepFrames is how many messages a segment of these cells has.
 	upkeepFrames = 100
-	// upkeepLanes is how many partitions a sweep or a compaction has for each side.
-	upkeepLanes = 5
+	// upkeepPartitions is how many partitions a sweep or a compaction has for each side.
+	upkeepPartitions = 5
 	// upkeepRows is how many rows a step deletes, Regent's or a bare one.
 	upkeepRows = 1000
 	// compactFrames is how many frames a step of compaction reads, as in its loop.
@@ -35,7 +35,7 @@ const (
 const fillSegments = `
 	WITH queue AS (
 		SELECT id FROM queen.queues WHERE name = $2
-	), lane AS (
+	), partition AS (
 		INSERT INTO queen.log_partitions (queue_id, name, last_offset, last_stamp, last_cum, oldest_live_at)
 		SELECT q.id, n.name, $3::bigint * 100 - 1, now() - interval '1 day', $3::bigint * m.bytes, now() - interval '1 day'
 		FROM queue q, unnest($1::text[]) n (name), bench_sample m
@@ -45,7 +45,7 @@ const fillSegments = `
 	SELECT l.id, i * 100, i * 100 + 99, now() - interval '1 day', ('01900000-0000-7000-8000-' || lpad(to_hex(i), 7, '0') || '00000')::uuid, 100,
 		m.bytes, m.bytes, (i + 1) * m.bytes, m.payloads,
 		CASE WHEN $4 THEN ARRAY(SELECT 'customer-' || (i * 100 + k) * 7919 % ($3 * 100) / 2 FROM generate_series(0, 99) k) END
-	FROM lane l, bench_sample m, generate_series(0, $3::bigint - 1) i`
+	FROM partition l, bench_sample m, generate_series(0, $3::bigint - 1) i`
 
 // upkeepTarget is a queue with partitions that maintenance has work in.
 type upkeepTarget struct {
@@ -70,7 +70,7 @@ func newUpkeepTarget(ctx context.Context, dsn string, o benchkit.Options, option
 		}
 		names := make([]string, byPartition)
 		for i := range names {
-			names[i] = fmt.Sprintf("lane-%d", i)
+			names[i] = fmt.Sprintf("partition-%d", i)
 		}
 		if _, err := conn.Exec(ctx, fillSegments, names, upkeepQueue, segments, keyed); err != nil {
 			return fmt.Errorf("store segments: %w", err)
@@ -135,8 +135,8 @@ func next(byPartition *[]uuid.UUID) (id uuid.UUID, ok bool) {
 	return id, true
 }
 
-// overLanes is the side that works on one partition after the other.
-func overLanes(ctx context.Context, dsn string, byPartition *[]uuid.UUID, work func(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (int, error)) (benchkit.Side, error) {
+// overPartitions is the side that works on one partition after the other.
+func overPartitions(ctx context.Context, dsn string, byPartition *[]uuid.UUID, work func(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (int, error)) (benchkit.Side, error) {
 	conn, err := pgx.Connect(ctx, dsn)
 	return benchkit.Side{Conn: conn, Do: func(ctx context.Context) (int, error) {
 		indexes, ok := next(byPartition)
@@ -148,11 +148,11 @@ func overLanes(ctx context.Context, dsn string, byPartition *[]uuid.UUID, work f
 }
 
 func (t *upkeepTarget) sides(ctx context.Context, ours, bare func(context.Context, *pgx.Conn, uuid.UUID) (int, error)) ([]benchkit.Side, error) {
-	own, err := overLanes(ctx, t.dsn, &t.ours, ours)
+	own, err := overPartitions(ctx, t.dsn, &t.ours, ours)
 	if err != nil {
 		return nil, err
 	}
-	other, err := overLanes(ctx, t.dsn, &t.bare, bare)
+	other, err := overPartitions(ctx, t.dsn, &t.bare, bare)
 	return []benchkit.Side{own, other}, err
 }
 
@@ -172,19 +172,19 @@ func (t *upkeepTarget) disturb(ctx context.Context, work func(context.Context, *
 type sweepTarget struct{ *upkeepTarget }
 
 func newSweepTarget(ctx context.Context, dsn string, o benchkit.Options) (benchkit.Target, error) {
-	t, err := newUpkeepTarget(ctx, dsn, o, `{"retentionEnabled":true,"retentionSeconds":3600}`, 2*upkeepLanes, o.Size/(2*upkeepLanes), false)
+	t, err := newUpkeepTarget(ctx, dsn, o, `{"retentionEnabled":true,"retentionSeconds":3600}`, 2*upkeepPartitions, o.Size/(2*upkeepPartitions), false)
 	return &sweepTarget{t}, err
 }
 
 func (t *sweepTarget) Sides(ctx context.Context) ([]benchkit.Side, error) {
-	return t.sides(ctx, sweepLane, deleteLane)
+	return t.sides(ctx, sweepPartition, deletePartition)
 }
 
-func (t *sweepTarget) Disturb(ctx context.Context) error { return t.disturb(ctx, sweepLane) }
+func (t *sweepTarget) Disturb(ctx context.Context) error { return t.disturb(ctx, sweepPartition) }
 
-// sweepLane takes the steps of a sweep on one partition, then vacuums as
+// sweepPartition takes the steps of a sweep on one partition, then vacuums as
 // autovacuum would.
-func sweepLane(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (segments int, err error) {
+func sweepPartition(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (segments int, err error) {
 	before := time.Now().Add(-time.Hour)
 	for {
 		step, err := db.New(conn).RetentionStep(ctx, db.RetentionStepParams{PartitionID: indexes, AgeBefore: &before, MaxRows: upkeepRows})
@@ -199,8 +199,8 @@ func sweepLane(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (segments
 	return segments, vacuumSegments(ctx, conn)
 }
 
-// deleteLane is the least that it takes to delete the rows.
-func deleteLane(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (segments int, err error) {
+// deletePartition is the minimum work to delete the rows.
+func deletePartition(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (segments int, err error) {
 	for {
 		tag, err := conn.Exec(ctx, `DELETE FROM queen.log_segments WHERE ctid = ANY (ARRAY(
 			SELECT ctid FROM queen.log_segments WHERE partition_id = $1 ORDER BY base_offset LIMIT $2))`, indexes, upkeepRows)
@@ -224,18 +224,18 @@ func vacuumSegments(ctx context.Context, conn *pgx.Conn) error {
 type compactTarget struct{ *upkeepTarget }
 
 func newCompactTarget(ctx context.Context, dsn string, o benchkit.Options) (benchkit.Target, error) {
-	t, err := newUpkeepTarget(ctx, dsn, o, `{"cleanupPolicy":"compact"}`, 2*upkeepLanes, o.Size/(2*upkeepLanes*upkeepFrames), true)
+	t, err := newUpkeepTarget(ctx, dsn, o, `{"cleanupPolicy":"compact"}`, 2*upkeepPartitions, o.Size/(2*upkeepPartitions*upkeepFrames), true)
 	return &compactTarget{t}, err
 }
 
 func (t *compactTarget) Sides(ctx context.Context) ([]benchkit.Side, error) {
-	return t.sides(ctx, compactLane, rewriteLane)
+	return t.sides(ctx, compactPartition, rewritePartition)
 }
 
-func (t *compactTarget) Disturb(ctx context.Context) error { return t.disturb(ctx, compactLane) }
+func (t *compactTarget) Disturb(ctx context.Context) error { return t.disturb(ctx, compactPartition) }
 
-// compactLane takes the steps of compaction on one partition.
-func compactLane(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (frames int, err error) {
+// compactPartition takes the steps of compaction on one partition.
+func compactPartition(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (frames int, err error) {
 	for {
 		step, err := db.New(conn).CompactStep(ctx, indexes, compactFrames)
 		if err != nil {
@@ -248,9 +248,9 @@ func compactLane(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (frames
 	}
 }
 
-// rewriteLane is the least that it takes to compact a partition: one statement
-// that keeps no map of keys and looks out for nobody.
-func rewriteLane(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (frames int, err error) {
+// rewritePartition is the minimum work to compact a partition: one statement
+// that keeps no map of keys and ignores concurrent sessions.
+func rewritePartition(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (frames int, err error) {
 	err = conn.QueryRow(ctx, `
 		WITH frame AS (
 			SELECT s.base_offset, u.payload, u.key, s.base_offset + u.ord - 1 AS at,
@@ -297,7 +297,7 @@ func fillIdle(ctx context.Context, conn *pgx.Conn, queue string, partitions int)
 	// Rising ids, which the indexes take in much faster.
 	for _, statement := range []string{
 		`INSERT INTO queen.log_partitions (id, queue_id, name, last_offset, last_stamp, last_cum, oldest_live_at, oldest_txn_at)
-			SELECT (left(q.id::text, 24) || lpad(to_hex(i), 12, '0'))::uuid, q.id, 'lane-' || lpad(i::text, 9, '0'), 9, now(), 2560, now(), now()
+			SELECT (left(q.id::text, 24) || lpad(to_hex(i), 12, '0'))::uuid, q.id, 'partition-' || lpad(i::text, 9, '0'), 9, now(), 2560, now(), now()
 			FROM queen.queues q, generate_series(1, $2::integer) i WHERE q.name = $1`,
 		`INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)
 			SELECT (left(q.id::text, 24) || lpad(to_hex(i), 12, '0'))::uuid, 'readers', CASE WHEN i % 2 = 0 THEN 9 ELSE -1 END

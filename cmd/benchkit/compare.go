@@ -13,7 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// leastTurns is how many turns a duel has, however long they take.
+// leastTurns is how many turns a comparison has, however long they take.
 const leastTurns = 3
 
 // Side is one of two ways to do the same work.
@@ -22,14 +22,14 @@ type Side struct {
 	Conn *pgx.Conn
 	// Ready, unless nil, comes before each piece of work and is not measured.
 	Ready func(ctx context.Context) error
-	// Do does a piece of the work and answers how much; 0 means that nothing is left.
+	// Do does a piece of the work and returns how much; 0 means that nothing is left.
 	Do func(ctx context.Context) (done int, err error)
 }
 
-// Dueller is a target that does one kind of work in turns with the least that
+// Comparer is a target that does one kind of work in turns with the least that
 // anybody could do for it.
-type Dueller interface {
-	// Sides are Regent's own way, and the bare form of it where there is one.
+type Comparer interface {
+	// Sides are Regent's own way, and the baseline of it where there is one.
 	Sides(ctx context.Context) ([]Side, error)
 }
 
@@ -47,9 +47,9 @@ type spent struct {
 	wal     []float64 // bytes for each of what was done, by turn: the server has other things to write, too
 }
 
-// duel lets the sides work in turns until the time is over.
-func (c *cell) duel(ctx context.Context, result *Result) error {
-	dueller, ok := c.target.(Dueller)
+// compare lets the sides work in turns until the time is over.
+func (c *cell) compare(ctx context.Context, result *Result) error {
+	dueller, ok := c.target.(Comparer)
 	if !ok {
 		return errors.New("the target has no sides")
 	}
@@ -68,7 +68,7 @@ func (c *cell) duel(ctx context.Context, result *Result) error {
 	sums, over := make([]spent, len(sides)), false
 	for turn, began := -1, time.Now(); !over && (turn < leastTurns || time.Since(began) < c.Duration); turn++ {
 		for i := range sides {
-			n, err := c.strike(ctx, &sides[i], &sums[i])
+			n, err := c.measureStep(ctx, &sides[i], &sums[i])
 			if err != nil {
 				return err
 			}
@@ -87,8 +87,8 @@ func (c *cell) duel(ctx context.Context, result *Result) error {
 	return nil
 }
 
-// strike is one piece of work of a side.
-func (c *cell) strike(ctx context.Context, s *Side, sum *spent) (int, error) {
+// measureStep measures one piece of work of a side.
+func (c *cell) measureStep(ctx context.Context, s *Side, sum *spent) (int, error) {
 	if s.Ready != nil {
 		if err := s.Ready(ctx); err != nil {
 			return 0, err
@@ -129,7 +129,7 @@ func (c *cell) charge(ctx context.Context, conn *pgx.Conn) (cpu, wal float64, ch
 	return cpu, wal, charged, nil
 }
 
-// backendSeconds is the processor time of a backend, exact to microseconds; false
+// backendSeconds is the CPU time of a backend, exact to microseconds; false
 // when it is not a process of this machine.
 func backendSeconds(pid uint32) (float64, bool) {
 	if _, err := processTicks(int32(pid)); err != nil {
@@ -158,7 +158,7 @@ func (r *Result) spend(s spent) {
 	}
 }
 
-// disturbed measures pushes while the target is at work; the bare form is the same pushes
+// disturbed measures pushes while the target is at work; the baseline is the same pushes
 // before and after.
 func (c *cell) disturbed(ctx context.Context, result *Result) error {
 	disturber, ok := c.target.(Disturber)
