@@ -1,0 +1,142 @@
+package records
+
+import (
+	"cmp"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+const notUTF8 = "not UTF-8; save the file as UTF-8 or UTF-16"
+
+// dataField matches numbers and dates, which are unlikely column names.
+var dataField = regexp.MustCompile(`^[-+]?\d[-\d.,:/TZ ]*$`)
+
+// csvReader returns each row as an object of strings, keyed by the header.
+type csvReader struct {
+	in         *recordLimiter
+	csv        *csv.Reader
+	header     []string
+	headerLine int64
+	line       int64 // of the last row
+	guessed    bool  // the delimiter was detected
+}
+
+func newCSVReader(h *lookahead, o Options) (c *csvReader, err error) {
+	declared := declaredDelimiter(h)
+	delimiter := cmp.Or(o.Delimiter, declared)
+	c = &csvReader{guessed: delimiter == 0}
+	if c.guessed {
+		if delimiter, err = detectDelimiter(h); err != nil {
+			return nil, err
+		}
+	}
+	// In a file whose header reads "a, b", the spaces belong to the delimiter.
+	first, d := string(h.line(0)), string(delimiter)
+	spaced := delimiter != '\t' && strings.Contains(first, d) && strings.Count(first, d+" ") == strings.Count(first, d)
+	c.in = &recordLimiter{r: skipBOM(h.rewind())}
+	c.csv = csv.NewReader(c.in)
+	c.csv.Comma, c.csv.FieldsPerRecord, c.csv.TrimLeadingSpace = delimiter, -1, spaced
+	if declared != 0 {
+		_, err = c.row()
+	}
+	for err == nil && blank(c.header) {
+		c.header, err = c.row()
+	}
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	c.headerLine = c.line
+	if reason := c.checkHeader(o.Format == CSV); reason != "" {
+		return nil, &Error{Line: c.line, Reason: reason, Fatal: true}
+	}
+	return c, nil
+}
+
+// checkHeader trims the column names and returns what is wrong with them, if anything.
+func (c *csvReader) checkHeader(confirmed bool) string {
+	seen := map[string]bool{}
+	for i, name := range c.header {
+		name = strings.TrimSpace(name)
+		switch {
+		case !utf8.ValidString(name), strings.Contains(name, "\x00"):
+			return notUTF8
+		case strings.Contains(name, "\r"):
+			return "lines end with CR alone; save the file with LF or CRLF"
+		case name != "" && seen[name]:
+			return fmt.Sprintf("column %.60q appears twice in the header", name)
+		case !confirmed && dataField.MatchString(name):
+			return fmt.Sprintf("%.60q looks like data, not a column name; add a header row or confirm it with --format csv", name)
+		}
+		c.header[i], seen[name] = name, true
+	}
+	return ""
+}
+
+func (c *csvReader) row() ([]string, error) {
+	c.in.used = 0
+	fields, err := c.csv.Read()
+	if parse, ok := errors.AsType[*csv.ParseError](err); ok {
+		return nil, &Error{Line: int64(parse.StartLine), Reason: "not CSV: " + parse.Err.Error(), Fatal: true}
+	}
+	if errors.Is(err, errTooLong) {
+		return nil, &Error{Line: c.line + 1, Reason: tooLong + ", or a quote is not closed", Fatal: true}
+	}
+	if err != nil {
+		return nil, err
+	}
+	line, _ := c.csv.FieldPos(0)
+	c.line = int64(line)
+	return fields, nil
+}
+
+func (c *csvReader) next() (Record, error) {
+	fields, err := c.row()
+	rec := Record{Line: c.line}
+	if err != nil || blank(fields) {
+		return rec, err
+	}
+	if rec.Data, err = c.object(fields); err != nil {
+		return rec, &Error{Line: c.line, Reason: err.Error()}
+	}
+	return rec, nil
+}
+
+// object encodes a row. Columns without a name must be empty and are omitted.
+func (c *csvReader) object(fields []string) (data []byte, err error) {
+	n := min(len(fields), len(c.header))
+	switch {
+	case !blank(fields[n:]), !blank(c.header[n:]):
+		return nil, fmt.Errorf("the number of fields is %d, but the header on line %d has %d", len(fields), c.headerLine, len(c.header))
+	case c.guessed && len(c.header) == 1 && strings.ContainsAny(fields[0], delimiters[1:]):
+		return nil, fmt.Errorf("contains a delimiter that the header on line %d lacks; remove any title row or set --delimiter", c.headerLine)
+	case n > 1 && slices.Equal(fields, c.header):
+		return nil, errors.New("repeats the header")
+	}
+	separator := byte('{')
+	for i, name := range c.header[:n] {
+		if name == "" {
+			if !blank(fields[i : i+1]) {
+				return nil, fmt.Errorf("column %d has no name in the header on line %d", i+1, c.headerLine)
+			}
+			continue
+		}
+		data, _ = jsontext.AppendQuote(append(data, separator), name) // validated by checkHeader
+		if data, err = jsontext.AppendQuote(append(data, ':'), fields[i]); err != nil {
+			return nil, errors.New(notUTF8)
+		}
+		separator = ','
+	}
+	return append(data, '}'), nil
+}
+
+func blank(fields []string) bool {
+	return !slices.ContainsFunc(fields, func(s string) bool { return strings.TrimSpace(s) != "" })
+}

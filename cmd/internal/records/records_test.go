@@ -1,0 +1,129 @@
+package records
+
+import (
+	"compress/gzip"
+	"errors"
+	"io"
+	"reflect"
+	"strings"
+	"testing"
+	"testing/iotest"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding/unicode"
+)
+
+// readAll returns the payloads and errors of a stream, separated by " | ".
+func readAll(in io.Reader, o Options) string {
+	r, err := NewReader(in, o)
+	if err != nil {
+		return err.Error()
+	}
+	var all []string
+	for {
+		rec, err := r.Next()
+		if err != nil && err != io.EOF {
+			all = append(all, err.Error())
+		} else if len(rec.Data) > 0 {
+			all = append(all, string(rec.Data))
+		}
+		if bad, ok := errors.AsType[*Error](err); err != nil && (!ok || bad.Fatal) {
+			return strings.Join(all, " | ")
+		}
+	}
+}
+
+func gzipped(text string) string {
+	var out strings.Builder
+	w := gzip.NewWriter(&out)
+	_, _ = io.WriteString(w, text)
+	_ = w.Close()
+	return out.String()
+}
+
+func TestFormatsInEveryEncoding(t *testing.T) {
+	const a, b = `{"id":"007","name":"Zoë, \"Z\""}`, `{"id":"2","name":"<😀>"}`
+	const table = "id~name\n007~\"Zoë, \"\"Z\"\"\"\n~\n\n2~<😀>"
+	texts := []string{
+		a + "\n\n" + b, "[\n" + a + ",\n" + b + "\n]\n", "[" + a + ",\n" + b + "]", "[\n" + a + "\n]\n[]\n[" + b + "]",
+		"\n{\n  " + a[1:] + "\n" + b, "sep=~\n" + table,
+	}
+	for _, delimiter := range []string{",", ";", "\t", "|", ", "} {
+		texts = append(texts, strings.ReplaceAll(table, "~", delimiter))
+	}
+	for _, text := range texts {
+		variants := []string{text, "\ufeff" + text, strings.ReplaceAll(text, "\n", "\r\n")}
+		for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
+			for _, mark := range []unicode.BOMPolicy{unicode.UseBOM, unicode.IgnoreBOM} {
+				wide, err := unicode.UTF16(order, mark).NewEncoder().String(text)
+				require.NoError(t, err)
+				variants = append(variants, wide)
+			}
+		}
+		for _, v := range variants {
+			require.Equal(t, a+" | "+b, readAll(iotest.OneByteReader(strings.NewReader(v)), Options{}), "%q", v)
+			require.Equal(t, a+" | "+b, readAll(strings.NewReader(gzipped(v)), Options{}), "gzipped %q", v)
+		}
+	}
+}
+
+func TestIrregularInput(t *testing.T) {
+	csv, long := Options{Name: "a.CSV.gz"}, strings.Repeat("1", MaxSize+10_000)
+	for _, c := range []struct {
+		o          Options
+		text, want string
+	}{
+		{Options{}, "7", "7"},
+		{Options{}, "[1, 2]\n[3]", "[1, 2] | [3]"},
+		{Options{}, "{\"cut\":\n1\n2", `{"cut": | 1 | 2`},
+		{Options{}, "[INFO] up\n[INFO] on\n1", "[INFO] up | [INFO] on | 1"},
+		{Options{Noisy: true}, "up, ok\non, ok\n1", "up, ok | on, ok | 1"},
+		{Options{}, "1\n[\n  2\n]", "1 | [ | line 3: part of a multi-line value"},
+		{Options{}, "[\n1.50, 12345678901234567890, \"\\u00e9\"]", `1.50 | 12345678901234567890 | "\u00e9"`},
+		{Options{}, "[\n1,\n{\n\"a\": x}]", "1 | line 4: not JSON"},
+		{Options{}, "[\n1,\n23", "1 | line 3: not JSON: unexpected EOF"},
+		{Options{}, "[\n1,\n{}", "1 | {} | line 3: not JSON: unexpected EOF"},
+		{Options{Format: Array}, "{}", "line 1: not a JSON array"},
+		{Options{Format: JSON}, "[\n1]{}{}", "[1] | {} | {}"},
+		{Options{}, "[" + long + "]\n2", "line 1: longer than 16MiB; --format array reads its elements | 2"},
+		{Options{Format: JSON}, `"` + long + `"`, "line 1: the next value is longer than 16MiB"},
+		{csv, "a,b\n\"" + long, "line 2: longer than 16MiB"},
+		{csv, "a,b,\n\"x\ny\", z,\n1\n", `{"a":"x\ny","b":" z"} | line 4: the number of fields is 1`},
+		{csv, "a,b\n1,\"2\n3,4\n", "line 2: not CSV"},
+		{csv, "a,b\na,b\n1,\xe9", "line 2: repeats the header | line 3: not UTF-8"},
+		{csv, "a,a\n1,2", `line 1: column "a" appears twice`},
+		{csv, "a,b\r1,2\r", "line 1: lines end with CR"},
+		{csv, "Title,\na,b", "line 2: column 2 has no name"},
+		{csv, "Title\na;b", "line 2: contains a delimiter"},
+		{csv, "x,2024\ny,1", `line 1: "2024" looks like data`},
+		{Options{Format: CSV}, "x,2024\ny,1", `{"x":"y","2024":"1"}`},
+		{csv, "a;b,c\n1;2", `{"a":"1","b,c":"2"}`},
+		{csv, "a;b,c\n1;2,5", "the CSV header contains several possible delimiters"},
+		{Options{Delimiter: ';'}, "a;b,c\n1;2,5", `{"a":"1","b,c":"2,5"}`},
+	} {
+		got := readAll(strings.NewReader(c.text), c.o)
+		require.Equal(t, c.want, got[:min(len(got), len(c.want))], "%.60q", c.text)
+	}
+}
+
+func TestTruncatedGzipIsAnError(t *testing.T) {
+	for _, text := range []string{"1\n22\n333\n", "a,b\n1,22\n", "[\n1,\n22]", "{\n}\n{}"} {
+		whole := gzipped(text)
+		for n := 2; n < len(whole); n++ {
+			require.Contains(t, readAll(strings.NewReader(whole[:n]), Options{}), "unexpected EOF", "%q cut at %d", text, n)
+		}
+	}
+}
+
+func TestLineNumbersOffsetsAndLimit(t *testing.T) {
+	longest := strings.Repeat("1", MaxSize)
+	r, err := NewReader(strings.NewReader("\ufeff1\r\n\n  2 \n"+longest+"\n"+longest+"1\n"), Options{})
+	require.NoError(t, err)
+	for _, want := range []Record{{1, 1, 6, []byte("1")}, {2, 2, 7, nil}, {3, 3, 12, []byte("2")}, {4, 4, 13 + MaxSize, []byte(longest)}} {
+		got, err := r.Next()
+		require.NoError(t, err)
+		require.True(t, reflect.DeepEqual(want, got), "line %d", want.Line)
+	}
+	_, err = r.Next()
+	require.EqualError(t, err, "line 5: longer than 16MiB")
+}

@@ -1,0 +1,84 @@
+package records
+
+import (
+	"bufio"
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+
+	"golang.org/x/text/encoding/unicode"
+)
+
+var bom = []byte("\ufeff")
+
+// decode decompresses gzip and converts UTF-16 to UTF-8. It reports whether it did either.
+func decode(in io.Reader) (text io.Reader, transcoded bool, err error) {
+	r := bufio.NewReader(in)
+	magic, err := r.Peek(2)
+	if string(magic) == "\x1f\x8b" {
+		unzipped, zipErr := gzip.NewReader(r)
+		if zipErr != nil {
+			return nil, false, fmt.Errorf("gzip: %w", zipErr)
+		}
+		r, transcoded = bufio.NewReader(unzipped), true
+		magic, err = r.Peek(2)
+	}
+	switch {
+	case errors.Is(err, io.EOF):
+		return bytes.NewReader(magic), transcoded, nil
+	case err != nil:
+		return nil, false, err
+	case string(magic) == "\xff\xfe", magic[0] != 0 && magic[1] == 0:
+		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(r), true, nil
+	case string(magic) == "\xfe\xff", magic[0] == 0 && magic[1] != 0:
+		return unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewDecoder().Reader(r), true, nil
+	}
+	return r, transcoded, nil
+}
+
+// skipBOM drops a leading byte order mark. A read error recurs on the next read.
+func skipBOM(in io.Reader) io.Reader {
+	r := bufio.NewReaderSize(in, 64<<10)
+	if start, _ := r.Peek(len(bom)); bytes.Equal(start, bom) {
+		_, _ = r.Discard(len(bom))
+	}
+	return r
+}
+
+// countingReader counts bytes. It repeats its first error, so that looking ahead cannot hide one.
+type countingReader struct {
+	r   io.Reader
+	n   int64
+	err error
+}
+
+func (c *countingReader) Read(p []byte) (n int, err error) {
+	if c.err == nil {
+		n, c.err = c.r.Read(p)
+		c.n += int64(n)
+	}
+	return n, c.err
+}
+
+var errTooLong = errors.New(tooLong)
+
+// recordLimiter keeps a parser from buffering much more than MaxSize, and counts lines.
+type recordLimiter struct {
+	r     io.Reader
+	used  int // reset before each record
+	lines int64
+}
+
+func (l *recordLimiter) Read(p []byte) (int, error) {
+	if l.used > MaxSize {
+		return 0, errTooLong
+	}
+	n, err := l.r.Read(p[:min(len(p), 4096)])
+	l.used += n
+	l.lines += newlines(p[:n])
+	return n, err
+}
+
+func newlines(text []byte) int64 { return int64(bytes.Count(text, []byte("\n"))) }
