@@ -329,10 +329,10 @@ func TestPushValidatesProgressFile(t *testing.T) {
 
 	whole, err := os.ReadFile(file)
 	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(file, append(whole, "1\n"...), 0o600))
+	require.NoError(t, os.WriteFile(file, append([]byte("1\n"), whole...), 0o600))
 	changed := clitest.Call(t, "", args...)
 	require.Equal(t, term.ExitUser, changed.Code)
-	require.Contains(t, changed.Err, "does not match the input, which has changed; --restart pushes the input from its first line and, without --id-key, stores all lines that were sent already a second time")
+	require.Contains(t, changed.Err, "does not match the input, which has changed in the part that was already pushed; --restart pushes the input from its first line and, without --id-key, stores all lines that were sent already a second time")
 	require.NoError(t, os.WriteFile(file, whole, 0o600))
 	require.NoError(t, os.Chtimes(file, time.Unix(1e9, 0), time.Unix(1e9, 0)))
 	touched := clitest.Call(t, "", append(args, "--restart")...)
@@ -342,7 +342,7 @@ func TestPushValidatesProgressFile(t *testing.T) {
 	require.Equal(t, term.ExitUser, other.Code)
 	require.Contains(t, other.Err, `belongs to a push to queue "`+queue+`"`)
 
-	p.Time = time.Now().Add(-2 * time.Hour)
+	p.Time, p.Prefix = time.Now().Add(-2*time.Hour), "" // as after a crash
 	require.NoError(t, p.Save(file+ingest.ProgressSuffix))
 	late := clitest.Call(t, "", args...)
 	require.Equal(t, term.ExitUser, late.Code)

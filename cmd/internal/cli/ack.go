@@ -1,17 +1,15 @@
 package cli
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"regent.local/regent/cmd/internal/client"
-	"regent.local/regent/cmd/internal/ingest"
+	"regent.local/regent/cmd/internal/records"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
 )
@@ -53,15 +51,12 @@ It prints one result per message and exits with code 1 if any was rejected.`,
 	fl.StringVar(&f.transactionID, "transaction-id", "", "the message's transactionId")
 	fl.StringVar(&f.lease, "lease", "", "the message's leaseId")
 	fl.StringVar(&f.group, "group", "", "consumer group (default with -: the messages' own)")
-	fl.StringVar(&f.status, "status", "completed", "completed, failed, retry or dlq")
+	enumFlag(cmd, &f.status, "status", "completed", "result", "completed", "failed", "retry", "dlq")
 	fl.StringVar(&f.reason, "error", "", "failure reason, stored with a dead letter")
 	return cmd
 }
 
 func runAck(cmd *cobra.Command, f *ackFlags, args []string) error {
-	if !slices.Contains([]string{"completed", "failed", "retry", "dlq"}, f.status) {
-		return fmt.Errorf("--status %q is not one of completed, failed, retry, dlq", f.status)
-	}
 	calls, err := f.calls(cmd.InOrStdin(), args)
 	if err != nil {
 		return err
@@ -113,7 +108,10 @@ func (f *ackFlags) calls(in io.Reader, args []string) ([]ackCall, error) {
 
 // readMessages keeps the order of the input.
 func (f *ackFlags) readMessages(in io.Reader) (calls []ackCall, err error) {
-	lines := ingest.NewLineReader(in, ingest.Line{})
+	lines, err := records.NewReader(in, records.Options{})
+	if err != nil {
+		return nil, fmt.Errorf("standard input: %w", err)
+	}
 	for {
 		l, err := lines.Next()
 		if errors.Is(err, io.EOF) {
@@ -138,14 +136,13 @@ func (f *ackFlags) readMessages(in io.Reader) (calls []ackCall, err error) {
 	}
 }
 
-func (f *ackFlags) itemOf(l ingest.Line) (group string, item client.AckItem, err error) {
+func (f *ackFlags) itemOf(l records.Record) (group string, item client.AckItem, err error) {
 	var m client.Message
-	dec := json.NewDecoder(bytes.NewReader(l.Data))
-	if err := dec.Decode(&m); err != nil {
-		return "", client.AckItem{}, &ingest.BadLine{No: l.No, Reason: ingest.WhyInvalid(l.Data)}
+	if err := json.Unmarshal(l.Data, &m); err != nil {
+		return "", client.AckItem{}, &records.Error{Line: l.Line, Reason: "not a message: " + err.Error()}
 	}
 	if m.PartitionID == "" || m.TransactionID == "" {
-		return "", client.AckItem{}, &ingest.BadLine{No: l.No, Reason: "missing partitionId or transactionId: expected the output of regent pop -o ndjson"}
+		return "", client.AckItem{}, &records.Error{Line: l.Line, Reason: "missing partitionId or transactionId: expected the output of regent pop -o ndjson"}
 	}
 	if group = f.group; group == "" {
 		group = m.ConsumerGroup

@@ -25,13 +25,9 @@ func completeNames(cmd *cobra.Command) {
 	for _, child := range cmd.Commands() {
 		completeNames(child)
 	}
-	flags := map[string]lister{"group": groupNames, "context": contextNamesOf,
-		"mode": fixedWords("merge", "replace"), "status": fixedWords("completed", "failed", "retry", "dlq"), "role": fixedWords(keyRoles...)}
+	flags := map[string]lister{"group": groupNames, "context": contextNamesOf}
 	if cmd.Name() != "openapi" {
 		flags["output"] = fixedWords("table", "json", "ndjson", "yaml")
-	}
-	if cmd.HasParent() && cmd.Parent().Name() == "message" {
-		flags["status"] = fixedWords("pending", "processing", "completed", "dead_letter")
 	}
 	for name, list := range flags {
 		if cmd.Flags().Lookup(name) != nil {

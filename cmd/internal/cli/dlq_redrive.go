@@ -85,23 +85,10 @@ func (f *redriveFlags) prepare(args []string, now time.Time) error {
 	case f.rate > 0:
 		f.step = min(f.step, max(1, f.rate/4))
 	}
-	until := now
-	if f.until != "" {
-		t, err := term.ParseTime(f.until, now)
-		if err != nil {
-			return fmt.Errorf("--until: %w", err)
-		}
-		until = t
-	}
-	f.filter.Until = &until
-	if f.since != "" {
-		t, err := term.ParseTime(f.since, now)
-		if err != nil {
-			return fmt.Errorf("--since: %w", err)
-		}
-		f.filter.Since = &t
-	}
-	return nil
+	var sinceErr, untilErr error
+	f.filter.Since, sinceErr = timeOf("since", f.since, now)
+	f.filter.Until, untilErr = timeOf("until", cmp.Or(f.until, "now"), now)
+	return errors.Join(sinceErr, untilErr)
 }
 
 func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {

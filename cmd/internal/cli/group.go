@@ -67,6 +67,14 @@ func newGroupListCmd() *cobra.Command {
 	return cmd
 }
 
+// stateLabel returns a group's state for tables. The API calls a group that has consumed nothing "Dead".
+func stateLabel(state string) string {
+	if state == "Dead" {
+		return "Idle"
+	}
+	return state
+}
+
 func groupTable(groups []json.RawMessage) term.Table {
 	t := term.Table{Header: []string{"GROUP", "QUEUE", "STATE", "BEHIND", "SECONDS", "PARTITIONS", "WITH LAG", "BEGAN AT"}}
 	for _, text := range groups {
@@ -78,7 +86,7 @@ func groupTable(groups []json.RawMessage) term.Table {
 		if g.SubscriptionMode != nil {
 			began = *g.SubscriptionMode
 		}
-		t.Rows = append(t.Rows, []string{g.Name, g.QueueName, g.State, humanize.Comma(g.TotalLag), humanize.Comma(g.MaxTimeLag),
+		t.Rows = append(t.Rows, []string{g.Name, g.QueueName, stateLabel(g.State), humanize.Comma(g.TotalLag), humanize.Comma(g.MaxTimeLag),
 			humanize.Comma(g.PartitionCursors), humanize.Comma(g.PartitionsWithLag), began})
 	}
 	return t
@@ -210,15 +218,12 @@ Requires --yes; --dry-run validates the request and shows the current position.`
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			s.Group, s.Queue = args[0], args[1]
-			if to == "" {
-				return errors.New("--to must be end or a time")
+			at, err := positionOf("to", to, time.Now())
+			if err != nil {
+				return err
 			}
-			if to != "end" {
-				at, err := term.ParseTime(to, time.Now())
-				if err != nil {
-					return fmt.Errorf("--to: %w", err)
-				}
-				s.To = &at
+			if !at.End {
+				s.To = &at.Time
 			}
 			c, err := client.Open(cmd.Context(), cmd, &remote)
 			if err != nil {
@@ -235,7 +240,7 @@ Requires --yes; --dry-run validates the request and shows the current position.`
 	}
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
-	cmd.Flags().StringVar(&to, "to", "", "end, or a time: RFC 3339, now, 15m ago")
+	cmd.Flags().StringVar(&to, "to", "", `earliest, latest, or a time such as 2026-12-01 (UTC), RFC 3339 or "15m ago"`)
 	cmd.Flags().StringVar(&s.Partition, "partition", "", "this partition only")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the current position and change nothing")
 	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the seek")

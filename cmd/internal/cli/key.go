@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -22,8 +20,6 @@ func newKeyCmd() *cobra.Command {
 	return parentCmd("key", "Create, list and revoke API keys",
 		newKeyCreateCmd(), newKeyListCmd(), newKeyRevokeCmd())
 }
-
-var keyRoles = []string{"admin", "read-write", "read-only", "write-only"}
 
 // keyFlags select the database and the tenant.
 type keyFlags struct {
@@ -103,9 +99,6 @@ consume and configure; admin can also delete and pause.`,
 		Example: `  regent key create shop --role write-only`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if !slices.Contains(keyRoles, role) {
-				return fmt.Errorf("--role %q is not one of %s", role, strings.Join(keyRoles, ", "))
-			}
 			key, hash, err := api.NewKey()
 			if err != nil {
 				return err
@@ -126,7 +119,7 @@ consume and configure; admin can also delete and pause.`,
 		},
 	}
 	flags.addFlags(cmd)
-	cmd.Flags().StringVar(&role, "role", "", "admin, read-write, read-only or write-only")
+	enumFlag(cmd, &role, "role", "", "role of the key", "admin", "read-write", "read-only", "write-only")
 	if err := cmd.MarkFlagRequired("role"); err != nil {
 		panic(err)
 	}

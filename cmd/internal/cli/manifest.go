@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,7 +14,6 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"regent.local/regent/api"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/term"
 )
@@ -91,13 +89,10 @@ func (r *manifestReader) queue(n *yaml.Node) {
 			named = r.text(&value, name, &q.req.Queue) && r.queueName(&value, name, q.req.Queue)
 		case "mode":
 			var mode string
-			if r.text(&value, name, &mode) && mode != "replace" {
+			if r.text(&value, name, &mode) && !strings.EqualFold(mode, "replace") {
 				r.addError(value.Line, "mode: a manifest is the whole configuration of its queues: want replace, not %q", mode)
 			}
 		case "namespace", "task":
-			if q.req.Options[name] != nil {
-				r.addError(value.Line, "%s: also set in options", name)
-			}
 			r.option(name, name, &value, q.req.Options)
 		case "options":
 		default:
@@ -175,61 +170,37 @@ func (r *manifestReader) options(n *yaml.Node, into map[string]json.RawMessage) 
 	fields, _ := r.fields(n, "options")
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		value := fields[name]
-		if err := checkOption(name); err != nil {
-			r.addError(value.Line, "options.%s: %w", name, err)
-			continue
-		}
 		r.option(name, "options."+name, &value, into)
 	}
 }
 
-// option reads a value of the option's type. Null selects the default.
+// option reads a value as --set does, from the text as written: YAML would read 030 as 24.
+// Null selects the default.
 func (r *manifestReader) option(name, field string, n *yaml.Node, into map[string]json.RawMessage) {
-	var err error
-	var number int64
-	var flag bool
-	var text string
 	if n.Kind == yaml.AliasNode {
 		n = n.Alias
 	}
-	tag := n.ShortTag()
-	switch want := optionType(name).Kind(); {
-	case tag == "!!null":
-		into[name] = json.RawMessage("null")
-	case want == reflect.Bool && tag == "!!bool":
-		err = n.Decode(&flag)
-		into[name] = json.RawMessage(strconv.FormatBool(flag))
-	case want == reflect.String && tag == "!!str":
-		err = n.Decode(&text)
-		into[name] = client.JSONText(text)
-		if strings.ContainsFunc(text, term.IsControl) {
-			r.addError(n.Line, "%s: contains a control character", field)
-		}
-	case (want == reflect.Int32 || want == reflect.Int64) && tag == "!!int":
-		err = n.Decode(&number)
-		into[name] = json.RawMessage(strconv.FormatInt(number, 10))
+	var text string
+	o, err := findOption(name)
+	switch {
+	case err != nil:
+	case into[o.option] != nil:
+		err = fmt.Errorf("also set in options, as %s", o.option)
+	case n.ShortTag() == "!!null":
+		into[o.option] = json.RawMessage("null")
+	case o.kind == optText && !r.text(n, field, &text):
+	case n.Kind != yaml.ScalarNode:
+		err = fmt.Errorf("want a single value, not %s", kindOf(n))
+	case strings.ContainsFunc(text, term.IsControl):
+		err = errors.New("contains a control character")
+	case text == "null": // quoted, so it is a name
+		into[o.option] = client.JSONText(text)
 	default:
-		words := map[reflect.Kind]string{reflect.Bool: "true or false", reflect.String: "text"}
-		wanted := words[want]
-		if wanted == "" {
-			wanted = "a whole number"
-		}
-		r.addError(n.Line, "%s: want %s, not %s", field, wanted, kindOf(n))
+		into[o.option], err = o.apiValue(n.Value)
 	}
 	if err != nil {
-		r.addError(n.Line, "%s: %s is out of range", field, term.OneLine(n.Value, 60))
+		r.addError(n.Line, "%s: %w", field, err)
 	}
-}
-
-// optionType is the type of an option's value in the API.
-func optionType(name string) reflect.Type {
-	fields := reflect.TypeFor[api.ConfigureOptions]()
-	for i := range fields.NumField() {
-		if known, _, _ := strings.Cut(fields.Field(i).Tag.Get("json"), ","); known == name {
-			return fields.Field(i).Type.Elem()
-		}
-	}
-	return reflect.TypeFor[string]()
 }
 
 // kindOf describes a node for an error message.

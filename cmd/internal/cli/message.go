@@ -38,10 +38,10 @@ the key.`,
 				return fmt.Errorf("--limit must be 1 to %d, and --offset must not be negative", client.MaxPage)
 			}
 			r.Queue = firstOf(args)
-			if r.From, err = timeOf("from", from); err != nil {
+			if r.From, err = timeOf("from", from, time.Now()); err != nil {
 				return err
 			}
-			if r.To, err = timeOf("to", to); err != nil {
+			if r.To, err = timeOf("to", to, time.Now()); err != nil {
 				return err
 			}
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -63,24 +63,12 @@ the key.`,
 	format.AddFlag(cmd)
 	fl := cmd.Flags()
 	fl.StringVar(&r.Partition, "partition", "", "filter by partition")
-	fl.StringVar(&r.Status, "status", "", "filter by state: pending, processing, completed or dead_letter")
+	enumFlag(cmd, &r.Status, "status", "", "filter by state", "pending", "processing", "completed", "dead_letter")
 	fl.StringVar(&from, "from", "", `start time, such as 2026-12-01 (UTC), RFC 3339 or "15m ago" (default: an hour ago)`)
 	fl.StringVar(&to, "to", "", "end time, rounded up to the end of its minute (default: now)")
 	fl.IntVar(&r.Limit, "limit", 100, "maximum number of messages")
 	fl.IntVar(&r.Offset, "offset", 0, "number of messages to skip")
 	return cmd
-}
-
-// timeOf reads the time of a flag; nil when it is not given.
-func timeOf(flag, text string) (*time.Time, error) {
-	if text == "" {
-		return nil, nil
-	}
-	t, err := term.ParseTime(text, time.Now())
-	if err != nil {
-		return nil, fmt.Errorf("--%s: %w", flag, err)
-	}
-	return &t, nil
 }
 
 func printBrowsed(cmd *cobra.Command, format term.Format, messages []client.BrowsedMessage) error {

@@ -66,7 +66,7 @@ error.`,
 	fl.Var(&f.wait, "wait", "how long to wait for a message (default: do not wait)")
 	fl.Var(&f.lease, "lease", "how long the messages stay leased (default: the queue's lease time)")
 	fl.BoolVar(&f.autoAck, "auto-ack", false, "acknowledge on delivery: at most once, no lease")
-	fl.StringVar(&f.from, "from", "", `where a new group begins: all, new, RFC 3339 or "15m ago" (default: the server's choice, new)`)
+	fl.StringVar(&f.from, "from", "", `where a new group starts: earliest, latest, or a time such as 2026-12-01 (UTC), RFC 3339 or "15m ago" (default: the server's setting, normally latest)`)
 	return cmd
 }
 
@@ -79,18 +79,19 @@ func (f *popFlags) request(queue string, now time.Time) (client.PopRequest, erro
 	}
 	req := client.PopRequest{Queue: queue, Partition: f.partition, Group: f.group, Batch: f.batch, Partitions: f.parts,
 		Wait: time.Duration(f.wait), Lease: time.Duration(f.lease), AutoAck: f.autoAck}
-	switch f.from {
-	case "":
-	case "all", "new":
-		req.Mode = f.from
-	default:
-		t, err := term.ParseTime(f.from, now)
-		if err != nil {
-			return client.PopRequest{}, fmt.Errorf(`--from %q: want all, new, now, RFC 3339 or "15m ago"`, f.from)
-		}
-		req.From = t.UTC().Format(time.RFC3339Nano)
+	if f.from == "" {
+		return req, nil
 	}
-	return req, nil
+	from, err := positionOf("from", f.from, now)
+	switch {
+	case from.Start:
+		req.Mode = "all"
+	case from.End:
+		req.Mode = "new"
+	default:
+		req.From = from.Time.UTC().Format(time.RFC3339Nano)
+	}
+	return req, err
 }
 
 func runPop(cmd *cobra.Command, f *popFlags, queue string) error {

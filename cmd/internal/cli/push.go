@@ -4,30 +4,34 @@ import (
 	"github.com/spf13/cobra"
 
 	"regent.local/regent/cmd/internal/ingest"
+	"regent.local/regent/cmd/internal/records"
 )
 
 func newPushCmd() *cobra.Command {
 	var f ingest.Options
 	cmd := &cobra.Command{
 		Use:   "push QUEUE [FILE]",
-		Short: "Push a file or standard input, one JSON value a line",
-		Long: `Push sends NDJSON: each line of FILE is one JSON value and becomes one message.
-Without FILE, or with -, it reads standard input.
+		Short: "Push messages from a file or standard input",
+		Long: `Push sends each record of FILE as one message. Without FILE, or with -, it reads
+standard input. Messages of one partition keep their order.
 
-Lines of one partition keep their order. While a file is pushed, the last
-acknowledged line is kept beside it in FILE` + ingest.ProgressSuffix + `; after an
-interruption the same command goes on behind that line, and lines that were sent
-but not acknowledged are sent again with the same transactionId, so that they
-are stored once. Standard input has no such file.
+The input may be gzipped, and UTF-8 or UTF-16. Its format is detected, or set
+with --format:
 
-A transactionId is taken from --id-key, else made of the SHA-256 of the whole file
-and the line number, for which the file is read once more before it is pushed.
-Pushing the same content twice within the queue's dedup window stores it once,
-whatever the name and the time of the file; a file that was changed is another one,
-and all its lines are new. Standard input is new each time. JSON paths are those of
-RFC 9535; a.b is short for $.a.b.
+  ndjson  one JSON value per line (also detected for an array on one line)
+  json    JSON values that may span lines
+  array   the elements of a JSON array
+  csv     one object of strings per row, keyed by the header
 
-With --dsn an encrypted queue refuses what is pushed: only a server has the key.`,
+Progress is saved in FILE` + ingest.ProgressSuffix + `. After an interruption, or after you
+correct an invalid record, run the same command to continue.
+
+The transactionId comes from --id-key, or else from the file's SHA-256 and the
+record number. Pushing the same content twice within the queue's dedup window
+therefore stores it once. A changed file and standard input get new IDs. JSON
+paths follow RFC 9535; a.b is short for $.a.b.
+
+With --dsn, an encrypted queue rejects plaintext: only a server has the key.`,
 		Example: `  regent push orders events.ndjson --partition-key customer.id --id-key event_id
   tail -F app.log | regent push logs`,
 		Args: cobra.RangeArgs(1, 2),
@@ -42,6 +46,8 @@ With --dsn an encrypted queue refuses what is pushed: only a server has the key.
 	f.Target.AddFlags(cmd, ingest.DefaultRetryFor)
 	f.Format.AddFlag(cmd)
 	fl := cmd.Flags()
+	enumFlag(cmd, &f.InputFormat, "format", records.Auto, "input format", records.Auto, records.NDJSON, records.JSON, records.Array, records.CSV)
+	fl.StringVar(&f.Delimiter, "delimiter", "", "CSV delimiter: one character or tab (default: detected)")
 	fl.StringVar(&f.Partition, "partition", "", "partition for all messages (default "+ingest.DefaultPartName+")")
 	fl.StringVar(&f.PartitionKey, "partition-key", "", "JSON path of the partition name (default: --partition)")
 	fl.StringVar(&f.IDKey, "id-key", "", "JSON path of the transactionId (default: derived from the file's content and the position)")

@@ -3,10 +3,13 @@ package cli
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -78,4 +81,49 @@ func TestPushOfStandardInputIsInterrupted(t *testing.T) {
 			require.Contains(t, out.String(), `"queued": 1,`)
 		})
 	}
+}
+
+// payloads returns the payloads of a queue with one partition, separated by spaces.
+func payloads(t *testing.T, queue string) string {
+	t.Helper()
+	var all []string
+	for line := range strings.Lines(succeed(t, nil, "", "tail", queue, "--from", "all", "--dsn", clitest.Shared(t).DSN(t)).Out) {
+		var m struct{ Data json.RawMessage }
+		require.NoError(t, json.Unmarshal([]byte(line), &m))
+		all = append(all, string(m.Data))
+	}
+	return strings.Join(all, " ")
+}
+
+func TestPushContinuesAfterCorrection(t *testing.T) {
+	t.Parallel()
+	backend := []string{"--url", clitest.Shared(t).URL}
+	for name, text := range map[string]string{
+		"fix.ndjson": "{\"n\":\"1\"}\n{\"n\":\"2\"}\n{\"n\":\"3\",x}\n{\"n\":\"4\",x}\n",
+		"fix.json":   "[\n{\"n\":\"1\"}, {\"n\":\"2\"},\n{\"n\":\"3\",x},\n{\"n\":\"4\",x}]",
+		"fix.csv":    "n\n1\n2,x\n3,x\n4\n",
+	} {
+		succeed(t, backend, "", "queue", "configure", name, "--dedup-window", "0s")
+		file := filepath.Join(t.TempDir(), name)
+		for fixes, want := range []string{": line 3: ", ": line 4: ", "resuming"} {
+			require.NoError(t, os.WriteFile(file, []byte(strings.Replace(text, ",x", "", fixes)), 0o600))
+			got := clitest.Call(t, "", clitest.With(backend, "push", name, file)...)
+			require.Contains(t, got.Err, want)
+			require.Equal(t, fixes == 2, got.Code == 0, got.Err)
+		}
+		require.Equal(t, `{"n":"1"} {"n":"2"} {"n":"3"} {"n":"4"}`, payloads(t, name))
+	}
+}
+
+func TestPushFormats(t *testing.T) {
+	t.Parallel()
+	backend := []string{"--url", clitest.Shared(t).URL}
+	file := clitest.WriteFile(t, "[1,2,3]\n")
+	require.Contains(t, succeed(t, backend, "", "push", "formats", file).Err, "--format array gives 3 messages")
+	succeed(t, backend, "", "push", "formats", file, "--format", "array")
+	succeed(t, backend, "{\n \"tags\": [\n  \"x\"\n ]\n}", "push", "formats", "--skip-bad")
+	succeed(t, backend, "Order ID;n\na;1\na;2\n", "push", "formats", "--id-key", "Order ID")
+	broken := clitest.Call(t, "[\n4,\noops,\n5\n]", clitest.With(backend, "push", "formats", "--skip-bad")...)
+	require.Equal(t, term.ExitUser, broken.Code)
+	require.Equal(t, `[1,2,3] 1 2 3 {"tags":["x"]} {"Order ID":"a","n":"1"} 4`, payloads(t, "formats"))
 }

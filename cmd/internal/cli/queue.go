@@ -35,6 +35,7 @@ type queueInfo struct {
 	Task          string                     `json:"task"`
 	CreatedAt     string                     `json:"createdAt"`
 	Partitions    json.RawMessage            `json:"partitions"` // a number in the list, an array in the detail
+	StatsAge      *int64                     `json:"statsAge"`   // seconds; -1 if never counted
 	RetainedBytes int64                      `json:"retainedBytes"`
 	Segments      struct{ Segments int64 }   `json:"segments"`
 	Messages      queueCounts                `json:"messages"`
@@ -100,14 +101,23 @@ func newQueueListCmd() *cobra.Command {
 }
 
 func queueTable(queues []json.RawMessage) term.Table {
-	t := term.Table{Header: []string{"QUEUE", "PARTITIONS", "MESSAGES", "PENDING", "PROCESSING", "SIZE", "CREATED"}}
+	t := term.Table{Header: []string{"QUEUE", "PARTITIONS", "MESSAGES", "PENDING", "PROCESSING", "SIZE", "CREATED", "COUNTED"}}
 	for _, text := range queues {
 		var q queueInfo
 		if json.Unmarshal(text, &q) != nil {
 			continue
 		}
+		size, age := term.FormatSize(q.RetainedBytes), "-"
+		if q.Segments.Segments == 0 && value(q.Messages.Total) > 0 {
+			size = "-" // not measured yet
+		}
+		if value(q.StatsAge) < 0 {
+			q.Messages.Pending, q.Messages.Processing = nil, nil
+		} else if q.StatsAge != nil {
+			age = (time.Duration(*q.StatsAge) * time.Second).String() + " ago"
+		}
 		t.Rows = append(t.Rows, []string{q.Name, string(q.Partitions), number(q.Messages.Total), number(q.Messages.Pending),
-			number(q.Messages.Processing), term.FormatSize(q.RetainedBytes), q.CreatedAt})
+			number(q.Messages.Processing), size, q.CreatedAt, age})
 	}
 	return t
 }
@@ -194,9 +204,6 @@ option. A change that makes retention delete more messages requires --yes;
   regent queue configure orders --mode replace --retention 7d --retention-enabled`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if mode != "merge" && mode != "replace" {
-				return fmt.Errorf("--mode %q is neither merge nor replace", mode)
-			}
 			for _, s := range sets {
 				name, value, err := parseSet(s)
 				if err != nil {
@@ -210,7 +217,7 @@ option. A change that makes retention delete more messages requires --yes;
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
 	cmd.Flags().StringArrayVar(&sets, "set", nil, "option NAME=VALUE by its name in the API; may be repeated")
-	cmd.Flags().StringVar(&mode, "mode", "merge", "merge or replace")
+	enumFlag(cmd, &mode, "mode", "merge", "how to treat omitted options", "merge", "replace")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the resulting options and what retention would delete; change nothing")
 	cmd.Flags().BoolVar(&yes, "yes", false, "confirm a change that makes retention delete messages")
 	for _, o := range optionFlags() {

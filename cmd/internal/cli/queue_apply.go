@@ -60,9 +60,9 @@ names and units:
     queue: orders
     namespace: shop
     options:
-      leaseTime: 30            # seconds
+      leaseTime: 30            # seconds, or a duration such as 30s
       retentionEnabled: true
-      retentionSeconds: 604800
+      retentionSeconds: 7d
     ---
     queue: prices
     options: {cleanupPolicy: compact}

@@ -19,9 +19,11 @@ import (
 func TestManifestIsRead(t *testing.T) {
 	t.Parallel()
 	for name, text := range map[string]string{
-		"documents": "# ours\nqueue: a\nnamespace: shop\noptions:\n  leaseTime: 30\n  retentionEnabled: true\n  cleanupPolicy: 'compact,delete'\n  ttl: null\n---\n---\nqueue: b\nmode: replace\n",
-		"a list":    "- &a\n  queue: a\n  options: &o {leaseTime: 30, retentionEnabled: true, cleanupPolicy: 'compact,delete', ttl: ~, namespace: shop}\n- queue: b\n",
-		"aliases":   "- queue: a\n  namespace: &n shop\n  options:\n    <<: {leaseTime: 30, retentionEnabled: true}\n    cleanupPolicy: compact,delete\n    ttl:\n- {queue: b, options: }\n",
+		"documents":    "# ours\nqueue: a\nnamespace: shop\noptions:\n  leaseTime: 30\n  retentionEnabled: true\n  cleanupPolicy: 'compact,delete'\n  ttl: null\n---\n---\nqueue: b\nmode: replace\n",
+		"units":        "queue: a\nnamespace: shop\noptions: {lease_time: 30s, retention-enabled: yes, cleanupPolicy: 'Compact, Delete', TTL: ~}\n---\nqueue: b",
+		"leading zero": "queue: a\nnamespace: shop\noptions: {leaseTime: 030, retentionEnabled: 'true', cleanupPolicy: 'compact,delete', ttl: ~}\n---\nqueue: b",
+		"a list":       "- &a\n  queue: a\n  options: &o {leaseTime: 30, retentionEnabled: true, cleanupPolicy: 'compact,delete', ttl: ~, namespace: shop}\n- queue: b\n",
+		"aliases":      "- queue: a\n  namespace: &n shop\n  options:\n    <<: {leaseTime: 30, retentionEnabled: true}\n    cleanupPolicy: compact,delete\n    ttl:\n- {queue: b, options: }\n",
 		"json": "[{\"queue\":\"a\",\"namespace\":\"shop\",\t\"options\":{\n\t\"leaseTime\":30,\"retentionEnabled\":true,\"cleanupPolicy\":\"compact,delete\",\"ttl\":null}}," +
 			"{\"queue\":\"b\"}]",
 	} {
@@ -42,36 +44,37 @@ func TestManifestIsRead(t *testing.T) {
 func TestManifestErrors(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"":                                                "m names no queue",
-		"---\n":                                           "m names no queue",
-		"a: [":                                            "m: yaml: line 1",
-		"7":                                               "m:1: want the fields of a queue, not the number 7",
-		"- queue: a\n- b":                                 `m:2: want the fields of a queue, not the text "b"`,
-		"options: {}":                                     "m:1: queue: the name is missing",
-		"queue: 7":                                        "m:1: queue: want text, not the number 7",
-		"options: {}\nqueue: ''":                          "m:2: queue: the name is missing",
-		"- namespace: a\n  queue: \"x\\0y\"":              "m:2: queue: contains a control character",
-		"{\"queue\":\n\"x\\u0000y\"}":                     "m:2: queue: contains a control character",
-		"queue: a\nnamespace: \"x\\0\"":                   "m:2: namespace: contains a control character",
-		"queue: a\noptions:\n  task: \"\\n\"":             "m:3: options.task: contains a control character",
-		"queue: " + strings.Repeat("é", 256):              "m:1: queue: longer than 255 characters",
-		"queue: a\nqueue: b":                              `m:2: mapping key "queue" already defined at line 1`,
-		"queue: ~":                                        "m:1: queue: want text, not nothing",
-		"queue: a\nnamspace: x":                           "m:2: namspace: unknown field; expected one of queue, namespace, task, options and mode",
-		"queue: a\nmode: merge":                           "m:2: mode: a manifest is the whole configuration of its queues: want replace, not \"merge\"",
-		"queue: a\ntask: 1\noptions: {task: b}":           "m:2: task: also set in options",
-		"queue: a\noptions: []":                           "m:2: want the fields of options, not a list",
-		"queue: a\noptions:\n  leasTime: 1":               "m:3: options.leasTime: unknown option; did you mean leaseTime?",
-		"queue: a\noptions:\n  leaseTime: 30s":            `m:3: options.leaseTime: want a whole number, not the text "30s"`,
-		"queue: a\noptions:\n  leaseTime: 1.5":            "m:3: options.leaseTime: want a whole number, not the number 1.5",
-		`{"queue":"a","options":{"ttl":"1"}}`:             `m:1: options.ttl: want a whole number, not the text "1"`,
-		"queue: a\noptions:\n  retentionEnabled: yes":     `m:3: options.retentionEnabled: want true or false, not the text "yes"`,
-		"queue: a\noptions:\n  task: 7":                   "m:3: options.task: want text, not the number 7",
-		"queue: a\noptions:\n  task: {a: 1}":              "m:3: options.task: want text, not fields",
-		"queue: a\noptions:\n  ttl: 99999999999999999999": "m:3: options.ttl: want a whole number, not the number 99999999999999999999",
-		"queue: a\noptions:\n  ttl: 1\n  ttl: 2":          `m:4: mapping key "ttl" already defined at line 3`,
-		"queue: a\n---\nqueue: b\n---\nqueue: a":          `m:5: queue: "a" is already defined at line 1`,
-		"queue: a\noptions: {ttl: x}\nbogus: 1\n---\nqueue: 1": "m:2: options.ttl: want a whole number, not the text \"x\"; m:3: bogus: unknown field; expected one of queue, namespace, task, options and mode; m:5: queue: want text, not the number 1",
+		"":                                    "m names no queue",
+		"---\n":                               "m names no queue",
+		"a: [":                                "m: yaml: line 1",
+		"7":                                   "m:1: want the fields of a queue, not the number 7",
+		"- queue: a\n- b":                     `m:2: want the fields of a queue, not the text "b"`,
+		"options: {}":                         "m:1: queue: the name is missing",
+		"queue: 7":                            "m:1: queue: want text, not the number 7",
+		"options: {}\nqueue: ''":              "m:2: queue: the name is missing",
+		"- namespace: a\n  queue: \"x\\0y\"":  "m:2: queue: contains a control character",
+		"{\"queue\":\n\"x\\u0000y\"}":         "m:2: queue: contains a control character",
+		"queue: a\nnamespace: \"x\\0\"":       "m:2: namespace: contains a control character",
+		"queue: a\noptions:\n  task: \"\\n\"": "m:3: options.task: contains a control character",
+		"queue: " + strings.Repeat("é", 256):  "m:1: queue: longer than 255 characters",
+		"queue: a\nqueue: b":                  `m:2: mapping key "queue" already defined at line 1`,
+		"queue: a\noptions: {leaseTime: 1, lease_time: 2}": "options.lease_time: also set in options, as leaseTime",
+		"queue: ~":                                             "m:1: queue: want text, not nothing",
+		"queue: a\nnamspace: x":                                "m:2: namspace: unknown field; expected one of queue, namespace, task, options and mode",
+		"queue: a\nmode: merge":                                "m:2: mode: a manifest is the whole configuration of its queues: want replace, not \"merge\"",
+		"queue: a\ntask: 1\noptions: {task: b}":                "m:2: task: also set in options",
+		"queue: a\noptions: []":                                "m:2: want the fields of options, not a list",
+		"queue: a\noptions:\n  leasTime: 1":                    "m:3: options.leasTime: unknown option; did you mean leaseTime?",
+		"queue: a\noptions:\n  leaseTime: 1 month":             `m:3: options.leaseTime: "1 month" is not a duration`,
+		"queue: a\noptions:\n  leaseTime: 1.5":                 "m:3: options.leaseTime: \"1.5\" is not a duration",
+		`{"queue":"a","options":{"ttl":""}}`:                   `m:1: options.ttl: "" is not a duration`,
+		"queue: a\noptions:\n  retentionEnabled: maybe":        `m:3: options.retentionEnabled: "maybe" is neither true nor false`,
+		"queue: a\noptions:\n  task: 7":                        "m:3: options.task: want text, not the number 7",
+		"queue: a\noptions:\n  task: {a: 1}":                   "m:3: options.task: want text, not fields",
+		"queue: a\noptions:\n  ttl: 99999999999999999999":      "m:3: options.ttl: \"99999999999999999999\" is not a duration",
+		"queue: a\noptions:\n  ttl: 1\n  ttl: 2":               `m:4: mapping key "ttl" already defined at line 3`,
+		"queue: a\n---\nqueue: b\n---\nqueue: a":               `m:5: queue: "a" is already defined at line 1`,
+		"queue: a\noptions: {ttl: x}\nbogus: 1\n---\nqueue: 1": "m:2: options.ttl: \"x\" is not a duration like 30s, 15m or 7d; m:3: bogus: unknown field; expected one of queue, namespace, task, options and mode; m:5: queue: want text, not the number 1",
 	} {
 		_, err := readManifest("m", []byte(text))
 		require.Error(t, err, text)
@@ -129,7 +132,7 @@ func TestQueueApply(t *testing.T) {
 		apply(term.ExitNothing, two, "--dry-run")
 
 		// An error found locally or by the server changes no queue.
-		apply(term.ExitUser, "queue: qa\n---\nqueue: qb\noptions: {leasetime: 1}")
+		apply(term.ExitUser, "queue: qa\n---\nqueue: qb\noptions: {leasetme: 1}")
 		got = apply(term.ExitUser, "queue: qa\n---\nqueue: qc\n---\nqueue: qb\noptions: {groupIdleSeconds: 10}")
 		require.Contains(t, got.Err, file+":5: configure ")
 		require.Contains(t, got.Err, "groupIdleSeconds")

@@ -1,11 +1,9 @@
 package cli
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,6 +11,7 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/input"
 )
 
 // optionKind is how a typed flag becomes an option's JSON value.
@@ -68,7 +67,7 @@ func (o optionFlag) value(text string) (json.RawMessage, error) {
 	}
 	switch o.kind {
 	case optSeconds, optMillis:
-		d, err := term.ParseDuration(text)
+		d, err := input.Duration(text)
 		if err != nil {
 			return nil, err
 		}
@@ -81,16 +80,14 @@ func (o optionFlag) value(text string) (json.RawMessage, error) {
 		n, err := term.ParseSize(text)
 		return json.RawMessage(strconv.FormatInt(n, 10)), err
 	case optInt:
-		if _, err := strconv.ParseInt(text, 10, 64); err != nil {
-			return nil, fmt.Errorf("%q is not a whole number", text)
-		}
-		return json.RawMessage(text), nil
+		n, err := input.Int(text)
+		return json.RawMessage(strconv.FormatInt(n, 10)), err
 	case optBool:
-		b, err := strconv.ParseBool(text)
-		if err != nil {
-			return nil, fmt.Errorf("%q is neither true nor false", text)
-		}
-		return json.RawMessage(strconv.FormatBool(b)), nil
+		b, err := input.Bool(text)
+		return json.RawMessage(strconv.FormatBool(b)), err
+	}
+	if policy, ok := input.Match(text, "delete", "compact", "compact,delete"); ok && o.option == "cleanupPolicy" {
+		text = policy
 	}
 	return client.JSONText(text), nil
 }
@@ -126,42 +123,63 @@ func (v optionValue) String() string   { return "" }
 func (v optionValue) Type() string     { return v.typeName() }
 func (v optionValue) IsBoolFlag() bool { return v.kind == optBool }
 
-// isTextOption tells the options that are never numbers, whatever their value looks like.
-func isTextOption(name string) bool {
-	return slices.Contains([]string{"namespace", "task", "retentionSinkHold", "cleanupPolicy"}, name)
+// apiValue is like value, but also accepts a plain number in the API's unit.
+func (o optionFlag) apiValue(text string) (json.RawMessage, error) {
+	if n, err := input.Int(text); err == nil && o.kind != optText && o.kind != optBool {
+		return json.RawMessage(strconv.FormatInt(n, 10)), nil
+	}
+	return o.value(text)
 }
 
-// checkOption rejects a name that no option has: the server would ignore it.
-func checkOption(name string) error {
+// findOption returns the option with an API name in any spelling that input.Match accepts.
+func findOption(name string) (optionFlag, error) {
 	var names []string
-	fields := reflect.TypeFor[api.ConfigureOptions]()
-	for i := range fields.NumField() {
-		known, _, _ := strings.Cut(fields.Field(i).Tag.Get("json"), ",")
-		if known == name {
-			return nil
+	for field := range reflect.TypeFor[api.ConfigureOptions]().Fields() {
+		known, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		if _, ok := input.Match(name, known); ok {
+			return optionFlag{option: known, kind: kindOfOption(known, field.Type.Elem().Kind())}, nil
 		}
 		names = append(names, known)
 	}
-	if near := term.NearWords(name, 3, names); len(near) > 0 {
-		return fmt.Errorf("unknown option; did you mean %s?", strings.Join(near, " or "))
+	if near := input.Near(name, names...); len(near) > 0 {
+		return optionFlag{}, fmt.Errorf("unknown option; did you mean %s?", strings.Join(near, " or "))
 	}
-	return fmt.Errorf("unknown option; expected one of %s", strings.Join(names, ", "))
+	return optionFlag{}, fmt.Errorf("unknown option; expected one of %s", strings.Join(names, ", "))
 }
 
-// parseSet reads name=value, value being JSON or else text.
+func kindOfOption(name string, goKind reflect.Kind) optionKind {
+	for _, o := range optionFlags() {
+		if o.option == name {
+			return o.kind
+		}
+	}
+	switch {
+	case goKind == reflect.String:
+		return optText
+	case goKind == reflect.Bool:
+		return optBool
+	case name == "ttl", strings.HasSuffix(name, "Seconds"):
+		return optSeconds
+	case name == "retryDelay":
+		return optMillis
+	}
+	return optInt
+}
+
+// parseSet parses NAME=VALUE. A JSON value that apiValue rejects is left to the server.
 func parseSet(text string) (name string, value json.RawMessage, err error) {
 	name, literal, found := strings.Cut(text, "=")
 	if !found || name == "" {
 		return "", nil, fmt.Errorf("--set %q is not NAME=VALUE", text)
 	}
-	if err := checkOption(name); err != nil {
+	o, err := findOption(name)
+	if err == nil {
+		if value, err = o.apiValue(literal); err != nil && json.Valid([]byte(literal)) {
+			value, err = json.RawMessage(literal), nil
+		}
+	}
+	if err != nil {
 		return "", nil, fmt.Errorf("--set %s: %w", name, err)
 	}
-	if literal != "null" && isTextOption(name) {
-		return name, client.JSONText(literal), nil
-	}
-	if json.Valid([]byte(literal)) {
-		return name, bytes.TrimSpace([]byte(literal)), nil
-	}
-	return name, client.JSONText(literal), nil
+	return o.option, value, nil
 }

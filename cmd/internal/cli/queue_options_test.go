@@ -9,6 +9,7 @@ import (
 func TestOptionsFromFlagsAndSets(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
+		"retention_seconds=7d": "604800", "leaseTime=030": "30", "retryDelay=2s": "2000", "retentionBytes=1KiB": "1024", "encryptionEnabled=yes": "true",
 		"leaseTime=30": "30", "retentionEnabled=true": "true", "task=12": `"12"`, "task=null": "null",
 		"retentionSinkHold=a=b": `"a=b"`, "retryLimit=null": "null", "namespace=some text": `"some text"`, "namespace=": `""`,
 		"cleanupPolicy=compact": `"compact"`, "cleanupPolicy=compact,delete": `"compact,delete"`, "retentionBytes=5000000000": "5000000000", "groupIdleSeconds=600": "600",

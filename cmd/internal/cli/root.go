@@ -5,18 +5,15 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os/signal"
-	"strconv"
 	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"regent.local/regent/cmd/internal/bench"
 	"regent.local/regent/cmd/internal/client"
@@ -61,33 +58,23 @@ authorized, 4 nothing to do, 5 check failed.`,
 		Args:          unknownCommand,
 		RunE:          func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 		// Subcommands must not set this hook: Cobra runs only the innermost one.
-		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return target.RejectEmptyAddress(cmd) },
-		Version:           strings.TrimPrefix(build().String(), "regent "),
+		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
+			return errors.Join(target.RejectEmptyAddress(cmd), checkEmptyFlags(cmd))
+		},
+		Version: strings.TrimPrefix(build().String(), "regent "),
 	}
-	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		return fmt.Errorf("%w (see %q)", plainFlagError(err), cmd.CommandPath()+" --help")
-	})
+	root.SetFlagErrorFunc(flagError)
 	root.AddCommand(
 		newDevCmd(), newServeCmd(), newMigrateCmd(),
 		newPushCmd(), newPopCmd(), newAckCmd(), newTailCmd(), newQueueCmd(), newGroupCmd(), newMessageCmd(), newDLQCmd(), newKeyCmd(), newContextCmd(),
 		newTopCmd(), newDoctorCmd(), newVerifyCmd(),
 		bench.NewCommand(), newOpenAPICmd(), newVersionCmd(),
 	)
+	useSharedParsers(root)
 	completeNames(root)
 	explainArguments(root)
 	rejectUnknownTopics(root)
 	return root
-}
-
-// plainFlagError replaces strconv's error text with the expected type.
-func plainFlagError(err error) error {
-	var value *pflag.InvalidValueError
-	var number *strconv.NumError
-	if !errors.As(err, &value) || !errors.As(err, &number) {
-		return err
-	}
-	want := map[string]string{"ParseBool": "true or false", "ParseFloat": "a number"}[number.Func]
-	return fmt.Errorf("invalid argument %q for %q flag: want %s", value.GetValue(), "--"+value.GetFlag().Name, cmp.Or(want, "a whole number"))
 }
 
 // rejectUnknownTopics makes "regent help" fail for an unknown command.

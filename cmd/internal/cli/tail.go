@@ -62,7 +62,7 @@ stored.`,
 	fl.StringVar(&f.partition, "partition", "", "read this partition only (default: all)")
 	fl.BoolVarP(&f.follow, "follow", "f", false, "keep printing new messages")
 	fl.IntVarP(&f.last, "lines", "n", 10, "number of recent messages to print")
-	fl.StringVar(&f.from, "from", "", `begin elsewhere: all, now, RFC 3339 or "15m ago" (default: --lines back)`)
+	fl.StringVar(&f.from, "from", "", `where to start: earliest, latest, or a time such as 2026-12-01 (UTC), RFC 3339 or "15m ago"`)
 	target.ContextFlag(cmd)
 	cmd.MarkFlagsMutuallyExclusive("dsn", "context", "data-dir")
 	cmd.MarkFlagsMutuallyExclusive("lines", "from")
@@ -145,19 +145,14 @@ type tailStart struct {
 }
 
 func (f *tailFlags) begin(now time.Time) (tailStart, error) {
-	switch f.from {
-	case "":
+	if f.from == "" {
 		return tailStart{last: f.last}, nil
-	case "all":
-		return tailStart{all: true}, nil
-	case "now":
-		return tailStart{}, nil
 	}
-	since, err := term.ParseTime(f.from, now)
-	if err != nil {
-		return tailStart{}, fmt.Errorf(`--from %q: want all, now, RFC 3339 or "15m ago"`, f.from)
+	from, err := positionOf("from", f.from, now)
+	if from.Start || from.Time.Equal(now) { // "now" must not depend on the database's clock
+		return tailStart{all: from.Start}, err
 	}
-	return tailStart{since: &since}, nil
+	return tailStart{since: &from.Time}, err
 }
 
 func (t *tailer) run(ctx context.Context, begin tailStart) error {

@@ -318,7 +318,7 @@ func (f *snapshot) table(queues, groups int) term.Table {
 	}
 	t.Rows = append(t.Rows, []string{""}, []string{"GROUP", "QUEUE", "STATE", "BEHIND", "SECONDS", "PARTITIONS", "DONE/S"})
 	for _, g := range f.Groups[:groups] {
-		t.Rows = append(t.Rows, []string{term.OneLine(g.Group, 40), term.OneLine(g.Queue, 40), g.State, humanize.Comma(g.Behind), humanize.Comma(g.LagSeconds), humanize.Comma(g.Partitions), perSecond(g.Done)})
+		t.Rows = append(t.Rows, []string{term.OneLine(g.Group, 40), term.OneLine(g.Queue, 40), stateLabel(g.State), humanize.Comma(g.Behind), humanize.Comma(g.LagSeconds), humanize.Comma(g.Partitions), perSecond(g.Done)})
 	}
 	return t
 }

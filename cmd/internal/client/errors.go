@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/cmd/internal/term"
 )
 
 // NotInstalledMessage is the advice for a database without current functions.
@@ -52,5 +53,5 @@ func ErrorLine(err error, from string) string {
 	for i, l := range lines {
 		lines[i] = strings.TrimSpace(l)
 	}
-	return strings.Join(lines, "; ")
+	return term.Escape(strings.Join(lines, "; "))
 }

@@ -107,7 +107,7 @@ func (m meter) position() int64 { return m.begin + m.counts.bytes.Load() }
 
 func (m meter) speed() string {
 	lines := m.counts.lines.Load()
-	return fmt.Sprintf("%s, %s/s ", term.Count(lines, "line"), humanize.Comma(int64(float64(lines)/max(time.Since(m.started).Seconds(), 1e-3))))
+	return fmt.Sprintf("%s, %s/s ", term.Count(lines, "record"), humanize.Comma(int64(float64(lines)/max(time.Since(m.started).Seconds(), 1e-3))))
 }
 
 // line formats the progress for a log.
@@ -136,13 +136,13 @@ func round2(f float64) float64 { return math.Round(f*100) / 100 }
 
 // String is the report in one sentence.
 func (r Report) String() string {
-	text := fmt.Sprintf("%s in %.1f s (%s/s): %s queued, %s, %s failed", term.Count(r.Lines, "line"), r.Seconds,
+	text := fmt.Sprintf("%s in %.1f s (%s/s): %s queued, %s, %s failed", term.Count(r.Lines, "record"), r.Seconds,
 		humanize.Comma(int64(r.PerSecond)), humanize.Comma(r.Queued), term.Count(r.Duplicates, "duplicate"), humanize.Comma(r.Failed))
 	if r.Buffered > 0 {
 		text += fmt.Sprintf(", %s buffered by the server", humanize.Comma(r.Buffered))
 	}
 	if r.Skipped > 0 {
-		text += fmt.Sprintf(", %s skipped", term.Count(r.Skipped, "bad line"))
+		text += fmt.Sprintf(", %s skipped", term.Count(r.Skipped, "invalid record"))
 	}
 	return text
 }

@@ -13,11 +13,11 @@ import (
 	"github.com/theory/jsonpath"
 
 	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/records"
 	"regent.local/regent/cmd/internal/term"
 )
 
 const (
-	maxLine      = 16 << 20 // bytes
 	maxNameChars = 255
 	maxIDBytes   = 64<<10 - 1
 	maxKeyBytes  = 1 << 10
@@ -26,7 +26,7 @@ const (
 	DefaultPartName = "Default"
 )
 
-// itemMaker turns lines into messages.
+// itemMaker turns records into messages.
 type itemMaker struct {
 	queue, partition    string
 	partitionKey, idKey *jsonpath.Path
@@ -42,7 +42,11 @@ func parsePath(flag, path string) (*jsonpath.Path, error) {
 	case strings.HasPrefix(path, "["):
 		path = "$" + path
 	case !strings.HasPrefix(path, "$"):
-		path = "$." + path
+		if _, err := jsonpath.Parse("$." + path); err != nil && !strings.ContainsAny(path, ".[") {
+			path = "$[" + string(client.JSONText(path)) + "]" // a name such as "Customer ID"
+		} else {
+			path = "$." + path
+		}
 	}
 	p, err := jsonpath.Parse(path)
 	if err != nil {
@@ -51,22 +55,22 @@ func parsePath(flag, path string) (*jsonpath.Path, error) {
 	return p, nil
 }
 
-// item returns the message of a line, or a *BadLine.
-func (m itemMaker) item(l Line) (client.PushItem, error) {
+// item returns the message of a record, or a *records.Error.
+func (m itemMaker) item(l records.Record) (client.PushItem, error) {
 	if !utf8.Valid(l.Data) {
-		return client.PushItem{}, &BadLine{No: l.No, Reason: "not UTF-8"}
+		return client.PushItem{}, &records.Error{Line: l.Line, Reason: "not UTF-8; save the file as UTF-8 or UTF-16"}
 	}
 	it := client.PushItem{Queue: m.queue, Partition: m.partition, Payload: l.Data}
 	if m.partitionKey == nil && m.idKey == nil && m.key == nil {
 		if !json.Valid(l.Data) {
-			return client.PushItem{}, &BadLine{No: l.No, Reason: WhyInvalid(l.Data)}
+			return client.PushItem{}, &records.Error{Line: l.Line, Reason: whyInvalid(l.Data)}
 		}
 		it.TransactionID = m.lineID(l)
 	} else if err := m.keys(l, &it); err != nil {
 		return client.PushItem{}, err
 	}
 	if why := whyRejected(it); why != "" {
-		return client.PushItem{}, &BadLine{No: l.No, Reason: why}
+		return client.PushItem{}, &records.Error{Line: l.Line, Reason: why}
 	}
 	return it, nil
 }
@@ -86,13 +90,13 @@ func whyRejected(it client.PushItem) string {
 
 // lineID returns a generated transactionId. Ascending IDs let the server skip the duplicate
 // lookup.
-func (m itemMaker) lineID(l Line) string { return fmt.Sprintf("%s:%012d", m.idPrefix, l.No) }
+func (m itemMaker) lineID(l records.Record) string { return fmt.Sprintf("%s:%012d", m.idPrefix, l.No) }
 
 // keys extracts the partition, ID and key from the payload.
-func (m itemMaker) keys(l Line, it *client.PushItem) (err error) {
+func (m itemMaker) keys(l records.Record, it *client.PushItem) (err error) {
 	doc, err := decodeLine(l.Data)
 	if err != nil {
-		return &BadLine{No: l.No, Reason: WhyInvalid(l.Data)}
+		return &records.Error{Line: l.Line, Reason: whyInvalid(l.Data)}
 	}
 	it.TransactionID = m.lineID(l)
 	if m.partitionKey != nil {
@@ -114,7 +118,7 @@ func (m itemMaker) keys(l Line, it *client.PushItem) (err error) {
 		}
 	}
 	if err != nil {
-		return &BadLine{No: l.No, Reason: err.Error()}
+		return &records.Error{Line: l.Line, Reason: err.Error()}
 	}
 	return nil
 }
@@ -165,10 +169,13 @@ func decodeLine(data []byte) (doc any, err error) {
 	return doc, nil
 }
 
-// WhyInvalid describes the JSON syntax error in data.
-func WhyInvalid(data []byte) string {
+// whyInvalid describes the JSON syntax error in data.
+func whyInvalid(data []byte) string {
 	var v json.RawMessage
 	if err := json.Unmarshal(data, &v); err != nil {
+		if data[0] != '{' && data[0] != '[' || len(data) == 1 || strings.Contains(err.Error(), "after top-level") {
+			return "not JSON: " + err.Error() + " (--format selects another input format)"
+		}
 		return "not JSON: " + err.Error()
 	}
 	return "not JSON"

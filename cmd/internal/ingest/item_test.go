@@ -1,60 +1,14 @@
 package ingest
 
 import (
-	"errors"
-	"io"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/records"
 )
-
-func readLines(t *testing.T, text string) (lines []Line, bad []error) {
-	t.Helper()
-	r := NewLineReader(strings.NewReader(text), Line{})
-	for {
-		l, err := r.Next()
-		if errors.Is(err, io.EOF) {
-			return lines, bad
-		}
-		if err != nil {
-			bad = append(bad, err)
-		}
-		lines = append(lines, l)
-	}
-}
-
-func TestLinesKeepNumbersAndOffsets(t *testing.T) {
-	t.Parallel()
-	text := "\xef\xbb\xbf1\r\n\n  2 \n3"
-	lines, bad := readLines(t, text)
-	require.Empty(t, bad)
-	var data []string
-	for i, l := range lines {
-		require.EqualValues(t, i+1, l.No)
-		data = append(data, string(l.Data))
-	}
-	require.Equal(t, []string{"1", "", "2", "3"}, data)
-	require.EqualValues(t, len(text), lines[3].end)
-
-	rest := NewLineReader(strings.NewReader(text[lines[1].end:]), lines[1])
-	next, err := rest.Next()
-	require.NoError(t, err)
-	require.Equal(t, lines[2], next, "reading may begin behind any line")
-}
-
-func TestLineLimit(t *testing.T) {
-	t.Parallel()
-	longest := strings.Repeat("1", maxLine)
-	lines, bad := readLines(t, longest+"\n"+longest+"1\n2\n")
-	require.Len(t, lines, 3)
-	require.Len(t, lines[0].Data, maxLine)
-	require.Len(t, bad, 1)
-	require.EqualError(t, bad[0], "line 2: longer than 16MiB")
-	require.Equal(t, "2", string(lines[2].Data))
-}
 
 func maker(t *testing.T, partitionKey, idKey string) itemMaker {
 	t.Helper()
@@ -78,7 +32,7 @@ func TestItemsFromLines(t *testing.T) {
 		{"p", "", `{"p":"\ud83d\ude00","p":"\u0041"}`, "A", "f:000000000007"},
 		{"", "", strings.Repeat("[", 9900) + strings.Repeat("]", 9900), "Default", "f:000000000007"},
 	} {
-		it, err := maker(t, c.partitionKey, c.idKey).item(Line{No: 7, Data: []byte(c.data)})
+		it, err := maker(t, c.partitionKey, c.idKey).item(records.Record{No: 7, Line: 7, Data: []byte(c.data)})
 		require.NoError(t, err, c.data)
 		require.Equal(t, client.PushItem{Queue: "q", Partition: c.partition, TransactionID: c.id, Payload: []byte(c.data)}, it)
 	}
@@ -108,8 +62,8 @@ func TestBadLines(t *testing.T) {
 		{"", "", strings.Repeat("[", 9999) + strings.Repeat("]", 9999), "nested too deep"},
 		{"", "", strings.Repeat("[", 20000) + strings.Repeat("]", 20000), "exceeded max depth"},
 	} {
-		_, err := maker(t, c.partitionKey, c.idKey).item(Line{No: 3, Data: []byte(c.data)})
-		var bad *BadLine
+		_, err := maker(t, c.partitionKey, c.idKey).item(records.Record{No: 3, Line: 3, Data: []byte(c.data)})
+		var bad *records.Error
 		require.ErrorAs(t, err, &bad, c.data)
 		require.ErrorContains(t, err, "line 3: ")
 		require.ErrorContains(t, err, c.reason)

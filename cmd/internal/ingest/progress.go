@@ -20,6 +20,8 @@ import (
 // ProgressSuffix is appended to the input's path to name its progress file.
 const ProgressSuffix = ".regent-progress"
 
+const inputChanged = "does not match the input, which has changed"
+
 // fileIdentity identifies a file by its content: neither its name nor its time counts.
 type fileIdentity struct {
 	Size   int64  `json:"size"`
@@ -52,6 +54,13 @@ type progress struct {
 	Line         int64        `json:"line"`   // every line up to this one is acknowledged
 	Offset       int64        `json:"offset"` // of the byte after that line
 	Time         time.Time    `json:"time"`   // of the last acknowledgement
+	// Format is empty for NDJSON. In other formats, Line counts records.
+	Format string `json:"format,omitempty"`
+	// Skipping records that a run with --skip-bad may have sent records beyond an invalid one.
+	Skipping bool `json:"skipping,omitempty"`
+	// Prefix is the digest of the records up to Line. It is set only if no later
+	// record was sent, so that the rest of the file may be edited.
+	Prefix string `json:"prefix,omitempty"`
 }
 
 // LoadProgress returns nil when there is no file.
@@ -79,9 +88,11 @@ func (p *progress) mismatch(want progress) string {
 		return "belongs to a push with another --partition, --partition-key, --id-key or --key"
 	case p.Input.SHA256 == "":
 		return "was written by an earlier version, which did not hash the input"
-	case p.Input != want.Input:
-		return "does not match the input, which has changed"
-	case p.Offset > want.Input.Size:
+	case p.Input != want.Input && p.Prefix == "":
+		return inputChanged
+	case p.Format != want.Format:
+		return "belongs to a push with another --format or --delimiter"
+	case p.Input == want.Input && p.Offset > want.Input.Size:
 		return "points past the end of the input"
 	}
 	return ""
@@ -90,7 +101,7 @@ func (p *progress) mismatch(want progress) string {
 // restarting explains the effect of --restart.
 func (p *progress) restarting(want progress) string {
 	text := "--restart pushes the input from its first line"
-	if p.Input != want.Input {
+	if p.Input != want.Input || p.Format != want.Format {
 		text += " and, without --id-key, stores all lines that were sent already a second time"
 	}
 	return text
@@ -108,10 +119,13 @@ func (p progress) Save(path string) error {
 	return nil
 }
 
+// position is the end of a record: its number and the input offset after it.
+type position struct{ no, end int64 }
+
 // tracker finds the longest acknowledged prefix of the input. Lines finish in any order.
 type tracker struct {
 	mu   sync.Mutex
-	mark Line // the last acknowledged line without a gap before it
+	mark position // the last acknowledged line without a gap before it
 	at   time.Time
 	open []tracked // the lines after mark, ascending and without gaps
 }
@@ -121,20 +135,20 @@ type tracked struct {
 	done bool
 }
 
-func newTracker(from Line) *tracker { return &tracker{mark: Line{No: from.No, end: from.end}} }
+func newTracker(from position) *tracker { return &tracker{mark: from} }
 
 // begin registers the next line.
-func (t *tracker) begin(l Line) {
+func (t *tracker) begin(end int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.open = append(t.open, tracked{end: l.end})
+	t.open = append(t.open, tracked{end: end})
 }
 
 // finish marks a line as done.
 func (t *tracker) finish(no int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.open[no-t.mark.No-1].done = true
+	t.open[no-t.mark.no-1].done = true
 	n := 0
 	for n < len(t.open) && t.open[n].done {
 		n++
@@ -142,13 +156,13 @@ func (t *tracker) finish(no int64) {
 	if n == 0 {
 		return
 	}
-	t.mark = Line{No: t.mark.No + int64(n), end: t.open[n-1].end}
+	t.mark = position{no: t.mark.no + int64(n), end: t.open[n-1].end}
 	t.at = time.Now()
 	t.open = t.open[n:]
 }
 
 // state returns the last acknowledged line and when that was.
-func (t *tracker) state() (Line, time.Time) {
+func (t *tracker) state() (position, time.Time) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.mark, t.at

@@ -14,29 +14,29 @@ import (
 
 func TestTrackerWaitsForGaps(t *testing.T) {
 	t.Parallel()
-	tr := newTracker(Line{No: 10, end: 100})
+	tr := newTracker(position{no: 10, end: 100})
 	for no := int64(11); no <= 14; no++ {
-		tr.begin(Line{No: no, end: no * 10})
+		tr.begin(no * 10)
 	}
-	mark := func() Line { m, _ := tr.state(); return m }
+	mark := func() position { m, _ := tr.state(); return m }
 	tr.finish(12)
 	tr.finish(14)
-	require.Equal(t, Line{No: 10, end: 100}, mark())
+	require.Equal(t, position{no: 10, end: 100}, mark())
 	tr.finish(11)
-	require.Equal(t, Line{No: 12, end: 120}, mark())
+	require.Equal(t, position{no: 12, end: 120}, mark())
 	tr.finish(13)
-	require.Equal(t, Line{No: 14, end: 140}, mark())
+	require.Equal(t, position{no: 14, end: 140}, mark())
 }
 
 func TestTrackerInAnyOrder(t *testing.T) {
 	t.Parallel()
 	const seed = 1
 	rng := rand.New(rand.NewPCG(seed, 1))
-	tr := newTracker(Line{})
+	tr := newTracker(position{})
 	const lines = 500
 	done := make([]bool, lines+1)
 	for no := int64(1); no <= lines; no++ {
-		tr.begin(Line{No: no, end: 2 * no})
+		tr.begin(2 * no)
 	}
 	for _, i := range rng.Perm(lines) {
 		tr.finish(int64(i + 1))
@@ -46,7 +46,7 @@ func TestTrackerInAnyOrder(t *testing.T) {
 			want++
 		}
 		mark, _ := tr.state()
-		require.Equal(t, Line{No: int64(want), end: int64(2 * want)}, mark, "seed %d", seed)
+		require.Equal(t, position{no: int64(want), end: int64(2 * want)}, mark, "seed %d", seed)
 	}
 }
 

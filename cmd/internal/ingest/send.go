@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/records"
 	"regent.local/regent/cmd/internal/term"
 )
 
@@ -49,21 +50,22 @@ type pusher struct {
 	skipBad     bool
 	onBad       func(error)
 	track       *tracker
+	seen        prefix // of the records passed to track, including those of earlier runs
 	counts      counts
 	memory      *semaphore.Weighted
 }
 
 // job is a message to send and its place in the input.
 type job struct {
-	item   client.PushItem
-	no     int64
-	bytes  int64 // of the input, newline included
-	weight int64 // of the memory budget
+	item     client.PushItem
+	no, line int64
+	bytes    int64 // of the input, newline included
+	weight   int64 // of the memory budget
 }
 
 // run pushes everything that lines has. After a bad line it sends all lines
-// before that one and returns the *BadLine.
-func (p *pusher) run(ctx context.Context, lines *lineReader) error {
+// before that one and returns the *records.Error.
+func (p *pusher) run(ctx context.Context, lines *records.Reader) error {
 	p.memory = semaphore.NewWeighted(memoryBytes)
 	group, ctx := errgroup.WithContext(ctx)
 	queues := make([]chan job, p.concurrency)
@@ -86,16 +88,17 @@ func (p *pusher) run(ctx context.Context, lines *lineReader) error {
 }
 
 // read spreads the lines over the workers.
-func (p *pusher) read(ctx context.Context, lines *lineReader, queues []chan job) error {
+func (p *pusher) read(ctx context.Context, lines *records.Reader, queues []chan job) error {
 	seed := maphash.MakeSeed()
-	before := lines.last.end
+	start, _ := p.track.state()
+	before := start.end
 	for {
 		l, err := lines.Next()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		length := l.end - before
-		before = l.end
+		length := l.End - before
+		before = l.End
 		j, err := p.prepare(l, length, err)
 		if err != nil {
 			return err
@@ -116,19 +119,20 @@ func (p *pusher) read(ctx context.Context, lines *lineReader, queues []chan job)
 }
 
 // prepare returns nil for a blank or skipped line. err is the error from reading it.
-func (p *pusher) prepare(l Line, length int64, err error) (*job, error) {
-	var bad *BadLine
+func (p *pusher) prepare(l records.Record, length int64, err error) (*job, error) {
+	var bad *records.Error
 	if err != nil && !errors.As(err, &bad) {
 		return nil, fmt.Errorf("read input: %w", err)
 	}
-	j := &job{no: l.No, bytes: length, weight: min(int64(len(l.Data))+512, memoryBytes)}
+	j := &job{no: l.No, line: l.Line, bytes: length, weight: min(int64(len(l.Data))+512, memoryBytes)}
 	if err == nil && len(l.Data) > 0 {
 		j.item, err = p.maker.item(l)
 	}
-	if err != nil && !p.skipBad {
+	if err != nil && (!p.skipBad || bad != nil && bad.Fatal) {
 		return nil, err
 	}
-	p.track.begin(l)
+	p.track.begin(l.End)
+	p.seen.add(l)
 	if err == nil && len(l.Data) > 0 {
 		return j, nil
 	}
@@ -196,12 +200,12 @@ func (p *pusher) send(ctx context.Context, batch []job) error {
 	err := retry.Do(ctx, retry.WithMaxRetries(failedTries-1, client.Backoff()), func(ctx context.Context) error {
 		rest, why, err := p.sendOnce(ctx, batch)
 		if err != nil {
-			return fmt.Errorf("lines from %d on: %w", batch[0].no, err)
+			return fmt.Errorf("lines from %d on: %w", batch[0].line, err)
 		}
 		if batch = rest; len(batch) == 0 {
 			return nil
 		}
-		failed = term.WithCode(term.ExitServer, fmt.Errorf("line %d: the server could not store it: %s", batch[0].no, why))
+		failed = term.WithCode(term.ExitServer, fmt.Errorf("line %d: the server could not store it: %s", batch[0].line, why))
 		return retry.RetryableError(failed)
 	})
 	if err != nil && errors.Is(err, failed) {

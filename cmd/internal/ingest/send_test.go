@@ -13,6 +13,7 @@ import (
 
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/cmd/internal/records"
 )
 
 // fakeClient stores in memory and deduplicates like the server.
@@ -75,11 +76,13 @@ func (f *fakeClient) occupy(items []client.PushItem, on bool) {
 
 func pushText(t *testing.T, f *fakeClient, m itemMaker, change func(*pusher), text string) (*pusher, error) {
 	t.Helper()
-	p := &pusher{client: f, maker: m, batch: 7, batchBytes: DefaultBatchBytes, concurrency: 4, onBad: func(error) {}, track: newTracker(Line{})}
+	p := &pusher{client: f, maker: m, batch: 7, batchBytes: DefaultBatchBytes, concurrency: 4, onBad: func(error) {}, track: newTracker(position{})}
 	if change != nil {
 		change(p)
 	}
-	return p, p.run(t.Context(), NewLineReader(strings.NewReader(text), Line{}))
+	in, err := records.NewReader(strings.NewReader(text), records.Options{})
+	require.NoError(t, err)
+	return p, p.run(t.Context(), in)
 }
 
 func TestPushKeepsTheOrderOfEachPartition(t *testing.T) {
@@ -90,7 +93,7 @@ func TestPushKeepsTheOrderOfEachPartition(t *testing.T) {
 	require.False(t, f.clash, "a partition was in two calls at a time")
 	require.EqualValues(t, 2000, p.counts.queued.Load())
 	mark, _ := p.track.state()
-	require.EqualValues(t, 2000, mark.No)
+	require.EqualValues(t, 2000, mark.no)
 	for name, payloads := range f.stored {
 		last := -1
 		for _, text := range payloads {
@@ -106,12 +109,12 @@ func TestPushStopsAtABadLine(t *testing.T) {
 	t.Parallel()
 	f := newFake()
 	p, err := pushText(t, f, maker(t, "p", ""), nil, clitest.Numbered(50, 3)+"nonsense\n"+clitest.Numbered(50, 3))
-	var bad *BadLine
+	var bad *records.Error
 	require.ErrorAs(t, err, &bad)
-	require.EqualValues(t, 51, bad.No)
+	require.EqualValues(t, 51, bad.Line)
 	require.EqualValues(t, 50, p.counts.queued.Load(), "all before it, nothing after it")
 	mark, _ := p.track.state()
-	require.EqualValues(t, 50, mark.No)
+	require.EqualValues(t, 50, mark.no)
 }
 
 func TestPushSkipsBadLines(t *testing.T) {
@@ -126,7 +129,7 @@ func TestPushSkipsBadLines(t *testing.T) {
 	require.EqualValues(t, 2, p.counts.skipped.Load())
 	require.Len(t, output, 2)
 	mark, _ := p.track.state()
-	require.EqualValues(t, 13, mark.No)
+	require.EqualValues(t, 13, mark.no)
 }
 
 func TestPushRepeatsFailedItems(t *testing.T) {
@@ -161,7 +164,7 @@ func TestPushEndsWithTheFirstError(t *testing.T) {
 	p, err := pushText(t, f, maker(t, "p", ""), nil, clitest.Numbered(5000, 2))
 	require.ErrorIs(t, err, broken)
 	mark, _ := p.track.state()
-	require.LessOrEqual(t, mark.No, int64(1), "line 2 is not acknowledged, whatever came behind it")
+	require.LessOrEqual(t, mark.no, int64(1), "line 2 is not acknowledged, whatever came behind it")
 }
 
 func TestPushLargerThanMemoryLimit(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/input"
 )
 
 // DSNHelp completes an error message that starts with the name of the setting.
@@ -103,7 +103,7 @@ func checkSettings(from string, settings map[string]string) error {
 		if own {
 			known = dsnOwn.MatchString(name) && !known && !slices.Contains(dsnKeywords, word)
 		}
-		near := term.NearWords(word, 2, slices.Concat(dsnKeywords, dsnSettings))
+		near := input.Near(word, slices.Concat(dsnKeywords, dsnSettings)...)
 		switch {
 		case known:
 		case !dsnWord.MatchString(word):

@@ -14,6 +14,7 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/input"
 )
 
 // DatabaseURL decides which database a command talks to: the flag, else
@@ -91,13 +92,12 @@ func envOr(name, unset string) string {
 // EnvBool reads a boolean variable. An unknown value is an error, so that a typo cannot disable a
 // feature.
 func EnvBool(name string, unset bool) (bool, error) {
-	switch strings.ToLower(strings.TrimSpace(os.Getenv(name))) {
-	case "":
+	text := strings.TrimSpace(os.Getenv(name))
+	if text == "" {
 		return unset, nil
-	case "true", "1", "yes", "on":
-		return true, nil
-	case "false", "0", "no", "off":
-		return false, nil
+	}
+	if value, err := input.Bool(text); err == nil {
+		return value, nil
 	}
 	return false, term.WithCode(term.ExitUser, fmt.Errorf("%s is neither true nor false", name))
 }

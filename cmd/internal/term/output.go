@@ -9,10 +9,13 @@ import (
 	"os"
 	"strings"
 	"text/tabwriter"
+	"unicode"
 
 	"github.com/spf13/cobra"
 	"go.yaml.in/yaml/v3"
 	xterm "golang.org/x/term"
+
+	"regent.local/regent/db/input"
 )
 
 // Format is the value of -o. The zero value means a table on a terminal
@@ -21,12 +24,9 @@ type Format string
 
 // Set implements pflag.Value.
 func (f *Format) Set(s string) error {
-	switch s {
-	case "table", "json", "ndjson", "yaml":
-		*f = Format(s)
-		return nil
-	}
-	return fmt.Errorf("want table, json, ndjson or yaml")
+	name, err := input.Enum(s, "table", "json", "ndjson", "yaml")
+	*f = Format(name)
+	return err
 }
 
 // String implements pflag.Value.
@@ -90,7 +90,7 @@ func writeLine(out io.Writer, item any) error {
 	if err != nil {
 		return err
 	}
-	return WriteAll(out, text)
+	return writeData(out, text)
 }
 
 // WriteJSON writes one document and a newline. Payloads change only in whitespace.
@@ -102,7 +102,7 @@ func WriteJSON(out io.Writer, doc any, indent string) error {
 	if err := enc.Encode(doc); err != nil {
 		return fmt.Errorf("encode output: %w", err)
 	}
-	return WriteAll(out, buf.Bytes())
+	return writeData(out, buf.Bytes())
 }
 
 // WriteYAML goes through JSON, which keeps the order of keys and the names.
@@ -120,7 +120,7 @@ func WriteYAML(out io.Writer, doc any) error {
 	if err != nil {
 		return fmt.Errorf("encode output: %w", err)
 	}
-	return WriteAll(out, text)
+	return writeData(out, text)
 }
 
 func blockStyle(n *yaml.Node) {
@@ -160,7 +160,7 @@ func (t Table) Write(out io.Writer) error {
 		fmt.Fprintln(w, strings.Join(t.Header, "\t"))
 	}
 	for _, row := range t.Rows {
-		fmt.Fprintln(w, strings.Join(row, "\t"))
+		fmt.Fprintln(w, Escape(strings.Join(row, "\t")))
 	}
 	if err := w.Flush(); err != nil {
 		return fmt.Errorf("write output: %w", err)
@@ -177,11 +177,11 @@ func IsTerminal(stream any) bool {
 // OneLine makes text fit for a table cell of at most width characters.
 func OneLine(text string, width int) string {
 	printable := strings.Map(func(r rune) rune {
-		if r < ' ' || r == 0x7f {
+		if r == '\n' || r == '\t' {
 			return ' '
 		}
 		return r
-	}, text)
+	}, Escape(text))
 	runes := []rune(printable)
 	if len(runes) <= width {
 		return printable
@@ -199,4 +199,26 @@ func Confirm(cmd *cobra.Command, question string) bool {
 	_, _ = fmt.Fscanln(cmd.InOrStdin(), &response)
 	response = strings.ToLower(strings.TrimSpace(response))
 	return response == "y" || response == "yes"
+}
+
+// Escape replaces the characters that could control a terminal or reorder its text
+// with \uXXXX. It keeps tabs and line breaks, and valid JSON keeps its meaning.
+func Escape(text string) string {
+	var out strings.Builder
+	for _, r := range strings.ReplaceAll(text, "\r\n", "\n") {
+		if r != '\n' && r != '\t' && unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp) {
+			fmt.Fprintf(&out, `\u%04x`, r)
+		} else {
+			out.WriteRune(r)
+		}
+	}
+	return out.String()
+}
+
+// writeData writes encoded data, escaped on a terminal and unchanged elsewhere.
+func writeData(out io.Writer, text []byte) error {
+	if IsTerminal(out) {
+		text = []byte(Escape(string(text)))
+	}
+	return WriteAll(out, text)
 }

@@ -1,45 +1,23 @@
 package term
 
 import (
-	"errors"
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
-	"github.com/spf13/cobra"
+
+	"regent.local/regent/db/input"
 )
 
-// ParseDuration reads Go's duration syntax and whole days (7d). A number
-// without a unit is rejected, since nobody can tell seconds from milliseconds.
-func ParseDuration(s string) (time.Duration, error) {
-	s = strings.TrimSpace(s)
-	if days, ok := strings.CutSuffix(s, "d"); ok {
-		n, err := strconv.ParseInt(days, 10, 64)
-		if err != nil || n > math.MaxInt64/int64(24*time.Hour) || n < 0 {
-			return 0, fmt.Errorf("%q is not a duration like 30s, 15m or 7d", s)
-		}
-		return time.Duration(n) * 24 * time.Hour, nil
-	}
-	d, err := time.ParseDuration(s)
-	if err != nil {
-		return 0, fmt.Errorf("%q is not a duration like 30s, 15m or 7d", s)
-	}
-	if d < 0 {
-		return 0, fmt.Errorf("duration %q is negative", s)
-	}
-	return d, nil
-}
-
-// DurationFlag is a flag that takes what ParseDuration takes.
+// DurationFlag is a flag that takes what input.Duration takes.
 type DurationFlag time.Duration
 
 // Set implements pflag.Value.
 func (f *DurationFlag) Set(s string) error {
-	d, err := ParseDuration(s)
+	d, err := input.Duration(s)
 	*f = DurationFlag(d)
 	return err
 }
@@ -64,6 +42,7 @@ var sizeUnits = []struct {
 	bytes int64
 }{
 	{"kib", 1 << 10}, {"mib", 1 << 20}, {"gib", 1 << 30}, {"tib", 1 << 40},
+	{"ki", 1 << 10}, {"mi", 1 << 20}, {"gi", 1 << 30}, {"ti", 1 << 40},
 	{"kb", 1e3}, {"mb", 1e6}, {"gb", 1e9}, {"tb", 1e12}, {"b", 1},
 }
 
@@ -116,28 +95,6 @@ func FormatSize(n int64) string {
 	return strings.TrimSuffix(strconv.FormatFloat(value, 'f', 1, 64), ".0") + unit
 }
 
-var errTime = errors.New(`want RFC 3339, "now" or "15m ago"`)
-
-// ParseTime reads RFC 3339, "now", or a duration followed by "ago".
-func ParseTime(s string, now time.Time) (time.Time, error) {
-	s = strings.TrimSpace(s)
-	if s == "now" {
-		return now, nil
-	}
-	if past, ok := strings.CutSuffix(s, " ago"); ok {
-		d, err := ParseDuration(past)
-		if err != nil {
-			return time.Time{}, fmt.Errorf("time %q: %w", s, errTime)
-		}
-		return now.Add(-d), nil
-	}
-	t, err := time.Parse(time.RFC3339Nano, s)
-	if err != nil {
-		return time.Time{}, fmt.Errorf("time %q: %w", s, errTime)
-	}
-	return t, nil
-}
-
 // Count formats n with the singular or plural of noun.
 func Count(n int64, noun string) string {
 	switch {
@@ -152,20 +109,3 @@ func Count(n int64, noun string) string {
 
 // IsControl reports whether r is an ASCII control character, which names may not contain.
 func IsControl(r rune) bool { return r < ' ' || r == 0x7f }
-
-// NearWords are those of the known words that somebody may have meant who typed word:
-// at most distance letters away and half of it at least unchanged, or with the same beginning.
-func NearWords(word string, distance int, known []string) []string {
-	if slices.Contains(known, word) {
-		return []string{word}
-	}
-	all := &cobra.Command{SuggestionsMinimumDistance: min(distance, max(len(word)/2, 1))}
-	for _, name := range known {
-		cmd := &cobra.Command{Use: name, Run: func(*cobra.Command, []string) {}}
-		if strings.HasPrefix(word, name) {
-			cmd.SuggestFor = []string{word}
-		}
-		all.AddCommand(cmd)
-	}
-	return slices.Compact(all.SuggestionsFor(word))
-}

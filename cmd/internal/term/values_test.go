@@ -7,50 +7,18 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestParseDuration(t *testing.T) {
-	t.Parallel()
-	for text, want := range map[string]time.Duration{
-		"30s": 30 * time.Second, "1m30s": 90 * time.Second, "7d": 168 * time.Hour, "0s": 0, " 5ms ": 5 * time.Millisecond,
-	} {
-		got, err := ParseDuration(text)
-		require.NoError(t, err, text)
-		require.Equal(t, want, got, text)
-	}
-	for _, text := range []string{"", "30", "-1s", "-1d", "1.5d", "99999999999d", "d", "soon"} {
-		_, err := ParseDuration(text)
-		require.Error(t, err, text)
-	}
-}
-
 func TestParseSize(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]int64{
-		"0": 0, "100": 100, "64KiB": 64 << 10, "1.5mib": 3 << 19, "10MB": 10_000_000, "7 B": 7, "0B": 0, "2TiB": 2 << 40,
+		"0": 0, "2Gi": 2 << 30, "100": 100, "64KiB": 64 << 10, "1.5mib": 3 << 19, "10MB": 10_000_000, "7 B": 7, "0B": 0, "2TiB": 2 << 40,
 	} {
 		got, err := ParseSize(text)
 		require.NoError(t, err, text)
 		require.Equal(t, want, got, text)
 	}
-	for _, text := range []string{"", "KiB", "-1", "NaN", "1e30", "10 elephants", "0.5B", "0.1KiB"} {
+	for _, text := range []string{"", "KiB", "1,5MB", "-1", "NaN", "1e30", "10 elephants", "0.5B", "0.1KiB"} {
 		_, err := ParseSize(text)
 		require.Error(t, err, text)
-	}
-}
-
-func TestParseTime(t *testing.T) {
-	t.Parallel()
-	now := time.Date(2026, 5, 4, 3, 2, 1, 0, time.UTC)
-	for text, want := range map[string]time.Time{
-		"now": now, "15m ago": now.Add(-15 * time.Minute), "2d ago": now.Add(-48 * time.Hour),
-		"2026-01-02T03:04:05.5+02:00": time.Date(2026, 1, 2, 1, 4, 5, 5e8, time.UTC),
-	} {
-		got, err := ParseTime(text, now)
-		require.NoError(t, err, text)
-		require.True(t, want.Equal(got), "%s: %s", text, got)
-	}
-	for _, text := range []string{"", "ago", "15 ago", "2026-01-02", "tomorrow"} {
-		_, err := ParseTime(text, now)
-		require.ErrorIs(t, err, errTime, text)
 	}
 }
 
