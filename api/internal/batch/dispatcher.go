@@ -1,0 +1,161 @@
+package batch
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+
+	"regent.local/regent/db/dberr"
+)
+
+// maxHold is how long a push or ack waits for a running call before it gets its own.
+const maxHold = 30 * time.Millisecond
+
+// Retry says how to send a batch again.
+type Retry int
+
+// The ways to retry.
+const (
+	RetryWaiting    Retry = iota + 1 // alone, waiting for locks
+	RetrySeparately                  // one call per entry
+)
+
+// Handler connects a Dispatcher to the database. Send and CanJoin are required.
+type Handler[W any] struct {
+	// Send makes one call. On success every batch has its results, except those returned for a
+	// retry. Unless wait is set, it skips locked rows where it can.
+	Send func(batches []*Batch[W], wait bool) (map[*Batch[W]]Retry, error)
+	// CanJoin reports whether an entry may be added to a batch.
+	CanJoin func(*Batch[W], *Entry[W]) bool
+	// Divert returns the batches to send now. It must Finish or Flush the others.
+	Divert func([]*Batch[W]) []*Batch[W]
+	// Fail handles batches whose call failed. By default their entries get the error.
+	Fail func([]*Batch[W], error)
+	// Finished observes each batch just before its entries complete.
+	Finished func(*Batch[W])
+}
+
+// Dispatcher is a Batcher that isolates failures. A failing batch does not fail the others in its
+// call, and a batch that needs a locked row waits for it separately, in one of a few wait slots.
+type Dispatcher[W any] struct {
+	*Batcher[W]
+	handler   Handler[W]
+	waitSlots *semaphore.Weighted
+}
+
+// NewDispatcher returns a Dispatcher with the default limits.
+func NewDispatcher[W any](cfg Config, handler Handler[W]) *Dispatcher[W] {
+	if handler.Fail == nil {
+		handler.Fail = failAll[W]
+	}
+	d := &Dispatcher[W]{handler: handler, waitSlots: semaphore.NewWeighted(int64(cfg.WaitSlots))}
+	limits := Limits{Keys: MaxKeys, Items: MaxItems, Bytes: MaxBytes, Hold: min(maxHold, cfg.Timeout/2)}
+	d.Batcher = New(cfg, limits, d.Flush, handler.CanJoin)
+	return d
+}
+
+func failAll[W any](batches []*Batch[W], err error) {
+	for _, b := range batches {
+		b.Fail(err)
+	}
+}
+
+// AcquireWaitSlot reserves a slot for a call that may wait for locks. It returns false on timeout.
+func (d *Dispatcher[W]) AcquireWaitSlot() bool {
+	ctx, cancel := context.WithTimeout(context.Background(), d.timeout)
+	defer cancel()
+	return d.waitSlots.Acquire(ctx, 1) == nil
+}
+
+// ReleaseWaitSlot frees a slot of AcquireWaitSlot.
+func (d *Dispatcher[W]) ReleaseWaitSlot() { d.waitSlots.Release(1) }
+
+// Flush sends batches and finishes each of them, now or after a retry.
+func (d *Dispatcher[W]) Flush(batches []*Batch[W]) {
+	if d.handler.Divert != nil {
+		if batches = d.handler.Divert(batches); len(batches) == 0 {
+			return
+		}
+	}
+	retry, err := d.handler.Send(batches, false)
+	switch {
+	case err == nil:
+	case errors.Is(dberr.From(err), dberr.ErrRetry) && len(batches) > 1:
+		retry = map[*Batch[W]]Retry{}
+		for _, b := range batches {
+			retry[b] = RetryWaiting
+		}
+	case isolate(err) && len(batches) > 1:
+		d.Flush(batches[:len(batches)/2])
+		d.Flush(batches[len(batches)/2:])
+		return
+	case isolate(err) && len(batches[0].Entries) > 1:
+		retry = map[*Batch[W]]Retry{batches[0]: RetrySeparately}
+	default:
+		d.handler.Fail(batches, err)
+	}
+	for _, b := range batches {
+		if how := retry[b]; how == 0 {
+			d.Finish(b)
+		} else {
+			d.retryLater(b, how)
+		}
+	}
+}
+
+// Finish completes a batch that has its results.
+func (d *Dispatcher[W]) Finish(b *Batch[W]) {
+	if d.handler.Finished != nil {
+		d.handler.Finished(b)
+	}
+	d.Batcher.Finish(b)
+}
+
+// retryLater retries a batch on its own goroutine.
+func (d *Dispatcher[W]) retryLater(b *Batch[W], how Retry) {
+	d.tasks.Go(func() {
+		defer d.Finish(b)
+		if !d.AcquireWaitSlot() {
+			b.Fail(ErrBusy)
+			return
+		}
+		defer d.ReleaseWaitSlot()
+		if how == RetryWaiting && d.sendWaiting(b) {
+			return
+		}
+		d.sendSeparately(b)
+	})
+}
+
+// sendWaiting sends one batch alone. It returns false if the entries must be sent separately.
+func (d *Dispatcher[W]) sendWaiting(b *Batch[W]) bool {
+	retry, err := d.handler.Send([]*Batch[W]{b}, true)
+	switch {
+	case err == nil:
+		return retry[b] == 0
+	case isolate(err) && len(b.Entries) > 1:
+		return false
+	}
+	d.handler.Fail([]*Batch[W]{b}, err)
+	return true
+}
+
+func (d *Dispatcher[W]) sendSeparately(b *Batch[W]) {
+	for i, entry := range b.Entries {
+		one := &Batch[W]{Key: b.Key, Entries: b.Entries[i : i+1], Items: entry.Items, Bytes: entry.Bytes}
+		retry, err := d.handler.Send([]*Batch[W]{one}, true)
+		if err == nil && retry[one] != 0 { // Send may have corrected an assumption
+			retry, err = d.handler.Send([]*Batch[W]{one}, true)
+		}
+		if err != nil {
+			d.handler.Fail([]*Batch[W]{one}, err)
+		} else if retry[one] != 0 {
+			one.Fail(ErrBusy)
+		}
+	}
+}
+
+// isolate reports whether one batch may have caused the error of the whole call.
+func isolate(err error) bool { return !dberr.Retryable(err) }

@@ -1,0 +1,214 @@
+// Package encryption encrypts payloads at rest and tracks which queues require it. It never
+// logs a key or a payload.
+//
+// The stored functions accept only envelopes for an encrypted queue. A writer asks
+// [Keyring.ShouldEncrypt], passes each payload through [Keyring.Prepare] and sends its assumption
+// as p_sealed. If the assumption is wrong, the database rejects the messages with QN409; the writer
+// then calls [QueueCache.Correct] and retries. A reader passes each payload through [Keyring.Decrypt].
+package encryption
+
+import (
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/wire"
+)
+
+// ErrNoKey rejects a push to an encrypted queue that would otherwise be stored as plaintext.
+var ErrNoKey = wire.NewError(http.StatusServiceUnavailable, "", "the queue is encrypted and this server has no usable encryption key")
+
+var errBadKey = errors.New("is not 64 hexadecimal characters")
+
+// Keyring holds the encryption keys of a server. It is safe for concurrent use.
+type Keyring struct {
+	// Queues caches which queues are encrypted.
+	Queues *QueueCache
+
+	current *cipherKey            // encrypts; nil if there is none
+	keys    map[string]*cipherKey // decrypt, by id
+	log     *slog.Logger
+	warned  atomic.Int64 // time of the last warning, in Unix nanoseconds
+}
+
+// NewKeyring parses the keys. current is 64 hexadecimal characters or empty; others has the form
+// id:hex,id:hex. An invalid current key is logged and ignored. An invalid entry in others is an
+// error, because stored messages would be unreadable.
+func NewKeyring(current, others string, log *slog.Logger) (*Keyring, error) {
+	r := &Keyring{keys: map[string]*cipherKey{}, log: log, Queues: newQueueCache()}
+	names, err := r.addOthers(others)
+	if err != nil || current == "" {
+		return r, err
+	}
+	key, err := parseKey(current)
+	if err != nil {
+		log.Warn("QUEEN_ENCRYPTION_KEY is not usable; pushes to encrypted queues are refused", "error", err)
+		return r, nil
+	}
+	r.current = r.add(names[string(key)], key)
+	return r, nil
+}
+
+// addOthers parses REGENT_ENCRYPTION_KEYS and returns the ids by key.
+func (r *Keyring) addOthers(others string) (map[string]string, error) {
+	names := map[string]string{}
+	for i, entry := range strings.Split(others, ",") {
+		if entry = strings.TrimSpace(entry); entry == "" {
+			continue
+		}
+		id, text, _ := strings.Cut(entry, ":")
+		key, err := parseKey(text)
+		switch id = strings.TrimSpace(id); {
+		case !isKeyID(id):
+			return nil, fmt.Errorf("REGENT_ENCRYPTION_KEYS: entry %d must be id:key with an id of letters, digits, '.', '_' and '-'", i+1)
+		case err != nil:
+			return nil, fmt.Errorf("REGENT_ENCRYPTION_KEYS: the key of entry %d %w", i+1, err)
+		case r.keys[id] != nil:
+			return nil, fmt.Errorf("REGENT_ENCRYPTION_KEYS: entry %d repeats an id", i+1)
+		}
+		r.add(id, key)
+		names[string(key)] = id
+	}
+	return names, nil
+}
+
+func parseKey(text string) ([]byte, error) {
+	key, err := hex.DecodeString(strings.TrimSpace(text))
+	if err != nil || len(key) != keyBytes {
+		return nil, errBadKey
+	}
+	return key, nil
+}
+
+func isKeyID(id string) bool {
+	return id != "" && len(id) <= maxKeyID && strings.Trim(id, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-") == ""
+}
+
+// add registers a key under id and under its fingerprint, which is the default id. A key therefore
+// still decrypts its old envelopes after it is given a name.
+func (r *Keyring) add(id string, key []byte) *cipherKey {
+	block, err := aes.NewCipher(key)
+	if err != nil {
+		panic(err) // the length was checked
+	}
+	aead, err := cipher.NewGCM(block)
+	if err != nil {
+		panic(err)
+	}
+	sum := sha256.Sum256(append([]byte("regent key id\x00"), key...))
+	fingerprint := hex.EncodeToString(sum[:8])
+	if id == "" {
+		id = fingerprint
+	}
+	k := &cipherKey{id: id, aead: aead}
+	r.keys[id] = k
+	if r.keys[fingerprint] == nil {
+		r.keys[fingerprint] = k
+	}
+	return k
+}
+
+// HasKey reports whether there is a current key to encrypt with.
+func (r *Keyring) HasKey() bool { return r.current != nil }
+
+// RequireKey logs a warning and returns ErrNoKey if there is no current key.
+func (r *Keyring) RequireKey() error {
+	if r.current != nil {
+		return nil
+	}
+	r.warn("a push to an encrypted queue was refused; QUEEN_ENCRYPTION_KEY is missing or bad")
+	return ErrNoKey
+}
+
+// MaxSize returns an upper bound for the size of a payload of n bytes after encryption.
+func (r *Keyring) MaxSize(n int) int {
+	if r.current == nil {
+		return n
+	}
+	return n + n/3 + 128 + len(r.current.id)
+}
+
+// ShouldEncrypt reports whether there is a current key and the queue was last seen encrypted.
+func (r *Keyring) ShouldEncrypt(queue ident.QueueKey) bool {
+	return r.HasKey() && r.Queues.IsEncrypted(queue)
+}
+
+// CheckSpool returns an error if payloads of the queue must not be written to disk: there is no
+// current key, and the queue is or may be encrypted.
+func (r *Keyring) CheckSpool(queue ident.QueueKey) error {
+	if r.current != nil {
+		return nil
+	}
+	return r.Queues.checkPlaintext(queue)
+}
+
+// Encrypt returns the envelope of payload. There must be a current key.
+func (r *Keyring) Encrypt(payload string) string { return r.current.encrypt(payload) }
+
+// Prepare returns the payload to store in a queue. A payload that is itself an envelope of a known
+// key is encrypted even for an unencrypted queue, so that Decrypt returns it as it was sent.
+func (r *Keyring) Prepare(payload string, encrypted bool) string {
+	if encrypted {
+		return r.current.encrypt(payload)
+	}
+	if len(r.keys) > 0 {
+		if _, key := r.decrypt(payload); key != nil {
+			return key.encrypt(payload)
+		}
+	}
+	return payload
+}
+
+// Decrypt returns a stored payload as it was sent, regardless of the queue's current setting. An
+// envelope that no key decrypts is returned unchanged.
+func (r *Keyring) Decrypt(payload string) string {
+	if len(r.keys) == 0 {
+		return payload
+	}
+	text, key := r.decrypt(payload)
+	if key == nil && IsEnvelope(payload) {
+		r.warn("a payload that looks encrypted was delivered unchanged; its key may be missing from REGENT_ENCRYPTION_KEYS")
+	}
+	return text
+}
+
+// DecryptAll decrypts payloads in place.
+func (r *Keyring) DecryptAll(payloads []string) {
+	if len(r.keys) == 0 {
+		return
+	}
+	for i := range payloads {
+		payloads[i] = r.Decrypt(payloads[i])
+	}
+}
+
+// Display returns the decrypted payload, or "null" for nil, and whether it is stored encrypted.
+func (r *Keyring) Display(payload *string) (text string, encrypted bool) {
+	if payload == nil {
+		return "null", false
+	}
+	return r.Decrypt(*payload), IsEnvelope(*payload)
+}
+
+// CanDecrypt reports whether payload is an intact envelope of a known key.
+func (r *Keyring) CanDecrypt(payload string) bool {
+	_, key := r.decrypt(payload)
+	return key != nil
+}
+
+// warn logs at most once a minute.
+func (r *Keyring) warn(text string) {
+	now, last := time.Now().UnixNano(), r.warned.Load()
+	if now-last > int64(time.Minute) && r.warned.CompareAndSwap(last, now) {
+		r.log.Warn(text)
+	}
+}

@@ -1,0 +1,121 @@
+package metrics
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"log/slog"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/common/expfmt"
+
+	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+// How long database results are reused, so that many scrapers cost no more than one.
+const (
+	databaseMaxAge = time.Second
+	lagMaxAge      = 15 * time.Second
+)
+
+// ExporterConfig configures an Exporter.
+type ExporterConfig struct {
+	MaxLagSeries        int // limits each family of lag and retained bytes
+	PushPaused          func() bool
+	DatabaseUnavailable func() bool
+	SpoolStats          func() (stats wire.BufferStats, healthy bool)
+	Go                  func(func()) // runs a background reload; if nil, scrapes wait for it
+}
+
+// Exporter renders the Prometheus exposition. It is safe for concurrent use.
+type Exporter struct {
+	cfg       ExporterConfig
+	collector *Collector
+	pool      *pool.Pool
+	log       *slog.Logger
+	registry  *prometheus.Registry
+
+	database cache[[]byte] // all series from the database, including the next two
+	lag      cache[lagSnapshot]
+	activity cache[activity]
+}
+
+// NewExporter returns an exporter of the collector's metrics and those stored in the database.
+func NewExporter(cfg ExporterConfig, collector *Collector, conns *pool.Pool, log *slog.Logger) *Exporter {
+	x := &Exporter{cfg: cfg, collector: collector, pool: conns, log: log, registry: prometheus.NewRegistry()}
+	x.database.maxAge, x.lag.maxAge = databaseMaxAge, lagMaxAge
+	x.lag.background, x.activity.background = cfg.Go, cfg.Go
+	x.registerCounters()
+	x.registerCalls()
+	x.registerGauges()
+	return x
+}
+
+// SetMaxAge changes how long a scrape's database results serve later scrapes.
+func (x *Exporter) SetMaxAge(age time.Duration) {
+	x.database.mu.Lock()
+	defer x.database.mu.Unlock()
+	x.database.maxAge = age
+}
+
+// Scrape returns all series in the text format. While the database is unavailable, it returns only
+// those of the process.
+func (x *Exporter) Scrape(ctx context.Context) []byte {
+	process, err := x.gather()
+	if err != nil {
+		x.log.ErrorContext(ctx, "cannot gather the process metrics", "error", err)
+	}
+	e := &exposition{out: process}
+	writeWaiting(e, x.collector.cfg.Waiting())
+	stored, err := x.database.get(ctx, x.readDatabase)
+	if err != nil && ctx.Err() == nil {
+		x.log.WarnContext(ctx, "cannot read the metrics from the database", "error", wire.Clip(err.Error(), 300))
+	}
+	return append(e.out, stored...)
+}
+
+// gather renders the series of the registry.
+func (x *Exporter) gather() ([]byte, error) {
+	var out bytes.Buffer
+	families, err := x.registry.Gather()
+	for _, family := range families {
+		_, writeErr := expfmt.MetricFamilyToText(&out, family)
+		err = errors.Join(err, writeErr)
+	}
+	return out.Bytes(), err
+}
+
+// readDatabase reads and renders the series that come from the database.
+func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
+	var totals db.ClusterMetricsRow
+	var tasks []db.MaintenanceStatusRow
+	err := x.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		if tasks, err = q.ListMaintenanceStatus(ctx); err != nil {
+			return err
+		}
+		totals, err = q.ClusterMetrics(ctx)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	recent, err := x.activity.getIf(ctx, func(m activity) bool { return m.isFrom(totals.UpdatedAt) },
+		func(ctx context.Context) (activity, error) { return x.readActivity(ctx, totals.UpdatedAt) })
+	if err != nil {
+		return nil, err
+	}
+	lag, err := x.lag.get(ctx, x.readLag)
+	if err != nil {
+		return nil, err
+	}
+	e := &exposition{out: make([]byte, 0, 64<<10+len(recent.text)+len(recent.rows)*100)}
+	writeCluster(e, &totals)
+	writeTasks(e, tasks)
+	e.out = append(e.out, recent.text...)
+	recent.writeAges(e)
+	writeLag(e, lag)
+	return e.out, nil
+}

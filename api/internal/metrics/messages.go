@@ -1,0 +1,95 @@
+package metrics
+
+import (
+	"sync/atomic"
+	"time"
+
+	"regent.local/regent/db"
+)
+
+// AddPushed counts n messages stored in a queue.
+func (c *Counters) AddPushed(key Key, n int) {
+	c.Add(PushMessages, n)
+	c.Queue(key).Add(QueuePushMessages, n)
+}
+
+// AddDelivered counts the messages delivered from one queue, and their age.
+func (c *Counters) AddDelivered(key Key, rows []db.PopRow) {
+	now, n := time.Now(), 0
+	var sum, oldest int64
+	for i := range rows {
+		age := max(0, now.Sub(rows[i].CreatedAt).Microseconds())
+		sum, oldest = sum+age*int64(len(rows[i].Payloads)), max(oldest, age)
+		n += len(rows[i].Payloads)
+	}
+	c.Add(PopMessages, n)
+	c.Add(lagCount, n)
+	c.Add(lagMicros, int(sum))
+	storeMax(&c.maxLag, oldest)
+	q := c.Queue(key)
+	q.Add(QueuePopMessages, n)
+	q.Add(queueLagCount, n)
+	q.Add(queueLagMicros, int(sum))
+	storeMax(&q.maxLag, oldest)
+}
+
+func storeMax(highest *atomic.Int64, n int64) {
+	for old := highest.Load(); n > old; old = highest.Load() {
+		if highest.CompareAndSwap(old, n) {
+			return
+		}
+	}
+}
+
+// AckTotals sums the results of acknowledgments.
+type AckTotals struct{ Success, Failed, Dead, Conflated int }
+
+// Add counts one acknowledgment.
+func (v *AckTotals) Add(completed, dead bool) {
+	if completed {
+		v.Success++
+	} else {
+		v.Failed++
+	}
+	if dead {
+		v.Dead++
+	}
+}
+
+// AddAcks counts acknowledgments of one queue.
+func (c *Counters) AddAcks(key Key, v AckTotals) {
+	c.Add(AckMessages, v.Success+v.Failed)
+	c.Add(AckSuccess, v.Success)
+	c.Add(AckFailed, v.Failed)
+	c.Add(DeadLetters, v.Dead)
+	c.Add(Conflated, v.Conflated)
+	q := c.Queue(key)
+	q.Add(QueueAckSuccess, v.Success)
+	q.Add(QueueAckFailed, v.Failed)
+	q.Add(QueueConflated, v.Conflated)
+}
+
+// Distinct detects new keys in a sequence, so that a request counts once per queue. It does not
+// allocate while all keys are equal.
+type Distinct[K comparable] struct {
+	last K
+	any  bool
+	all  map[K]struct{} // nil until there is a second key
+}
+
+// IsNew reports whether key is seen for the first time.
+func (d *Distinct[K]) IsNew(key K) bool {
+	if d.any && key == d.last {
+		return false
+	}
+	if d.any && d.all == nil {
+		d.all = map[K]struct{}{d.last: {}}
+	}
+	d.last, d.any = key, true
+	if d.all == nil {
+		return true
+	}
+	_, known := d.all[key]
+	d.all[key] = struct{}{}
+	return !known
+}

@@ -1,0 +1,68 @@
+package metrics
+
+import (
+	"context"
+	"math"
+
+	"regent.local/regent/db"
+)
+
+// lagSnapshot holds the queues and groups with the most lag and the most retained bytes.
+type lagSnapshot struct {
+	lags  []db.LagRow
+	bytes []db.RetainedBytesRow
+}
+
+func (x *Exporter) readLag(ctx context.Context) (lag lagSnapshot, err error) {
+	limit := int32(min(x.cfg.MaxLagSeries, math.MaxInt32))
+	err = x.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		if lag.bytes, err = q.ListRetainedBytes(ctx, limit); err != nil {
+			return err
+		}
+		lag.lags, err = q.ListLag(ctx, limit)
+		return err
+	})
+	return lag, err
+}
+
+func writeLag(e *exposition, lag lagSnapshot) {
+	var queues, groups []db.LagRow
+	for _, row := range lag.lags {
+		if row.ConsumerGroup == nil {
+			queues = append(queues, row)
+		} else {
+			groups = append(groups, row)
+		}
+	}
+	queue := func(r *db.LagRow) string { return label("queue", r.Queue) }
+	each(e, series{"queen_dlq_depth_by_queue", gauge, "Dead letters of the queue, as of the last statistics refresh."}, queues,
+		func(r *db.LagRow) (string, float64, bool) { return queue(r), float64(r.DeadLetters), r.DeadLetters > 0 })
+	each(e, series{"queen_queue_lag_messages", gauge, "Messages that the slowest group of the queue has not completed, as of the last statistics refresh."}, queues,
+		func(r *db.LagRow) (string, float64, bool) { return queue(r), float64(r.Pending), true })
+	each(e, series{"queen_queue_lag_seconds", gauge, "Age of the oldest pending message, as of the last statistics refresh."}, queues,
+		func(r *db.LagRow) (string, float64, bool) { return queue(r), float64(r.LagSeconds), true })
+	each(e, series{"queen_group_lag_messages", gauge, "Messages that the group has not completed on the queue."}, groups,
+		func(r *db.LagRow) (string, float64, bool) {
+			return queue(r) + "," + label("group", *r.ConsumerGroup), float64(r.Pending), true
+		})
+	each(e, series{"queen_queue_retained_bytes", gauge, "Bytes of payload that the queue keeps on disk, compressed, as of the last measurement."}, lag.bytes,
+		func(r *db.RetainedBytesRow) (string, float64, bool) {
+			return label("queue", r.Queue), float64(r.RetainedBytes), true
+		})
+	var total int64
+	if len(lag.bytes) > 0 {
+		total = lag.bytes[0].Series
+	}
+	e.family(series{"queen_lag_series_hidden", gauge, "Series omitted because of REGENT_METRICS_LAG_SERIES: the smallest by lag or by retained bytes."})
+	e.sample("queen_lag_series_hidden", label("of", "queue"), hidden(queues))
+	e.sample("queen_lag_series_hidden", label("of", "group"), hidden(groups))
+	e.sample("queen_lag_series_hidden", label("of", "retained_bytes"), float64(total-int64(len(lag.bytes))))
+}
+
+// hidden returns the number of rows that the limit left out.
+func hidden(rows []db.LagRow) float64 {
+	if len(rows) == 0 {
+		return 0
+	}
+	return float64(rows[0].Series - int64(len(rows)))
+}

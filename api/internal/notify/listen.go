@@ -1,0 +1,119 @@
+package notify
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db/session"
+)
+
+// echoTimeout is how long this server's own greeting may take to arrive.
+const echoTimeout = 5 * time.Second
+
+// Handlers receives the events of Listen. All fields are required.
+type Handlers struct {
+	Connected func() // after each connect; earlier notifications are lost
+	Pushed    func(hash string)
+	Deleted   func(hash string)
+	Encrypted func(hash string)
+}
+
+// Listen receives notifications on a dedicated connection until ctx ends. An empty url selects the
+// pool's database. It logs a warning if nothing arrives, as happens behind a pooler.
+func (n *Notifier) Listen(ctx context.Context, url string, on Handlers) {
+	config, err := n.listenConfig(url)
+	if err != nil {
+		n.log.ErrorContext(ctx, "cannot listen for other servers", "error", wire.Clip(err.Error(), 300))
+		return
+	}
+	var checks sync.WaitGroup
+	defer checks.Wait()
+	session.Listener{
+		Config: config,
+		Connected: func(ctx context.Context) {
+			n.log.DebugContext(ctx, "listening for other servers")
+			on.Connected()
+			before := n.Echoes()
+			n.greet()
+			checks.Go(func() {
+				if pool.Sleep(ctx, echoTimeout) && n.Echoes() == before {
+					n.log.WarnContext(ctx, "the listening connection receives nothing; if it goes through a pooler, set REGENT_LISTEN to a direct one; waiting pops are polled every 250 ms")
+				}
+			})
+		},
+		Heard: func(payload string) {
+			switch event, hash := n.receive(payload); event {
+			case eventPush:
+				on.Pushed(hash)
+			case eventDeleted:
+				on.Deleted(hash)
+			case eventEncrypted:
+				on.Encrypted(hash)
+			}
+		},
+		Lost: func(err error) {
+			n.log.WarnContext(ctx, "lost the listening connection", "error", wire.Clip(err.Error(), 300))
+		},
+	}.Run(ctx)
+}
+
+// Echoes returns how many of its own notifications this server has received.
+func (n *Notifier) Echoes() int64 { return n.echoes.Load() }
+
+// receive updates the peers from a notification. It returns the event and hash if the notification
+// is about a queue.
+func (n *Notifier) receive(payload string) (event, hash string) {
+	event, rest, _ := strings.Cut(payload, " ")
+	from, hash, _ := strings.Cut(rest, " ")
+	if from == n.id {
+		n.echoes.Add(1)
+	}
+	if from == n.id || from == "" {
+		return "", ""
+	}
+	if event == eventEncrypted && hash != "" {
+		return event, hash
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	switch event {
+	case eventHello:
+		n.peers[from] = struct{}{}
+		n.events = append(n.events, eventHere+" "+n.id)
+		n.signal()
+	case eventHere:
+		n.peers[from] = struct{}{}
+	case eventBye:
+		delete(n.peers, from)
+	case eventPush, eventDeleted:
+		n.peers[from] = struct{}{}
+		if hash != "" {
+			return event, hash
+		}
+	}
+	return "", ""
+}
+
+func (n *Notifier) listenConfig(url string) (*pgx.ConnConfig, error) {
+	config := n.pool.Pgx().Config().ConnConfig.Copy()
+	if url != "" {
+		direct, err := pgxpool.ParseConfig(url) // removes the pool_* parameters
+		if err != nil {
+			return nil, fmt.Errorf("read REGENT_LISTEN: %w", err)
+		}
+		config = direct.ConnConfig
+		if config.RuntimeParams["application_name"] == "" {
+			config.RuntimeParams["application_name"] = "regent"
+		}
+	}
+	config.RuntimeParams["application_name"] += " listen"
+	return config, nil
+}

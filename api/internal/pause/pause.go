@@ -1,0 +1,138 @@
+// Package pause caches the flags that pause pushes and pops on all servers. It reads them on
+// demand, so an idle server does not query the database.
+package pause
+
+import (
+	"context"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/singleflight"
+
+	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+const (
+	// MaxAge is how old the flags may be when a request uses them.
+	MaxAge = 500 * time.Millisecond
+	// readTimeout limits a read, including its waits for a connection and for locks.
+	readTimeout = 2 * time.Second
+)
+
+// Hooks connects Flags to other components. All fields are required.
+type Hooks struct {
+	BeforeRead          func(context.Context, db.Querier) error // runs on the connection of each read
+	ReadFailed          func(began time.Time)
+	DatabaseUnavailable func() bool // Refresh does nothing while it returns true
+	PopChanged          func()
+}
+
+// Flags holds the pause flags as this server last read them. It is safe for concurrent use.
+type Flags struct {
+	pool  *pool.Pool
+	hooks Hooks
+	log   *slog.Logger
+
+	push, pop atomic.Bool
+	expires   atomic.Int64 // Unix nanoseconds
+	reading   singleflight.Group
+}
+
+// New returns flags that are read on first use.
+func New(hooks Hooks, conns *pool.Pool, log *slog.Logger) *Flags {
+	return &Flags{pool: conns, hooks: hooks, log: log}
+}
+
+// PushPaused reports whether pushes are paused.
+func (f *Flags) PushPaused() bool { return f.push.Load() }
+
+// PopPaused reports whether pops are paused.
+func (f *Flags) PopPaused() bool { return f.pop.Load() }
+
+// ExpireAfter sets how long the cached flags stay valid.
+func (f *Flags) ExpireAfter(d time.Duration) { f.expires.Store(time.Now().Add(d).UnixNano()) }
+
+// Invalidate makes the next Refresh read the flags.
+func (f *Flags) Invalidate() { f.expires.Store(0) }
+
+func (f *Flags) stale() bool { return time.Now().UnixNano() >= f.expires.Load() }
+
+// Set changes the flags for all servers. A nil argument leaves its flag unchanged.
+func (f *Flags) Set(ctx context.Context, push, pop *bool) error {
+	return f.pool.Call(ctx, func(ctx context.Context, q db.Querier) error {
+		row, err := q.SetMaintenance(ctx, push, pop)
+		if err == nil {
+			f.apply(row)
+		}
+		return err
+	})
+}
+
+// Refresh reads the flags if they have expired. They keep their values while the database is
+// unavailable.
+func (f *Flags) Refresh(ctx context.Context) {
+	if !f.stale() || f.hooks.DatabaseUnavailable() {
+		return
+	}
+	_, err, _ := f.reading.Do("", func() (any, error) {
+		if !f.stale() {
+			return nil, nil
+		}
+		err := f.Read(context.WithoutCancel(ctx))
+		f.ExpireAfter(MaxAge)
+		return nil, err
+	})
+	if err != nil {
+		f.log.DebugContext(ctx, "cannot read the pause flags", "error", wire.Clip(err.Error(), 300))
+	}
+}
+
+// RefreshOn reads expired flags on a connection that the caller holds.
+func (f *Flags) RefreshOn(ctx context.Context, q db.Querier) error {
+	if !f.stale() {
+		return nil
+	}
+	return f.readOn(ctx, q)
+}
+
+// Read reads the flags from the database.
+func (f *Flags) Read(ctx context.Context) error {
+	began := time.Now()
+	until := began.Add(readTimeout)
+	ctx, cancel := context.WithDeadline(ctx, until)
+	defer cancel()
+	err := f.pool.Call(ctx, func(running context.Context, q db.Querier) error {
+		running, cancel := context.WithDeadline(running, until)
+		defer cancel()
+		return f.readOn(running, q)
+	})
+	if err != nil {
+		f.hooks.ReadFailed(began)
+	}
+	return err
+}
+
+func (f *Flags) readOn(ctx context.Context, q db.Querier) error {
+	if err := f.hooks.BeforeRead(ctx, q); err != nil {
+		return err
+	}
+	row, err := q.GetMaintenance(ctx)
+	if err == nil {
+		f.apply(row)
+	}
+	return err
+}
+
+func (f *Flags) apply(row db.MaintenanceRow) {
+	f.ExpireAfter(MaxAge)
+	if f.push.Swap(row.PushPaused) != row.PushPaused {
+		f.log.Info("push maintenance changed", "enabled", row.PushPaused)
+	}
+	if f.pop.Swap(row.PopPaused) != row.PopPaused {
+		f.log.Info("pop maintenance changed", "enabled", row.PopPaused)
+		f.hooks.PopChanged()
+	}
+}

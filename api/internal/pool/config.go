@@ -1,0 +1,134 @@
+package pool
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"regent.local/regent/db/session"
+)
+
+// maxAutoSize limits the automatically chosen pool size.
+const maxAutoSize = 160
+
+// Config configures the connections and the calls on them. A zero statement, lock or idle timeout
+// disables that timeout.
+type Config struct {
+	URL              string
+	Size             int    // 0 selects half of max_connections
+	ExecMode         string // cache_statement, or cache_describe behind a transaction pooler
+	AcquireTimeout   time.Duration
+	StatementTimeout time.Duration
+	LockTimeout      time.Duration
+	IdleTxTimeout    time.Duration
+}
+
+// retryWindow returns how long lock conflicts are retried. A call that waited for the whole lock
+// timeout is not retried.
+func (c Config) retryWindow() time.Duration {
+	if c.LockTimeout <= 0 {
+		return 5 * time.Second
+	}
+	return c.LockTimeout * 9 / 10
+}
+
+// ParseExecMode returns the driver mode for a value of REGENT_EXEC_MODE.
+func ParseExecMode(name string) (pgx.QueryExecMode, error) {
+	switch name {
+	case "cache_statement":
+		return pgx.QueryExecModeCacheStatement, nil
+	case "cache_describe":
+		return pgx.QueryExecModeCacheDescribe, nil
+	}
+	return 0, fmt.Errorf("REGENT_EXEC_MODE must be cache_statement or cache_describe, got %q", name)
+}
+
+// Open opens a pool with the settings of PgxConfig. The caller closes it.
+func Open(ctx context.Context, cfg Config) (*pgxpool.Pool, error) {
+	pool, err := PgxConfig(cfg)
+	if err != nil {
+		return nil, err
+	}
+	if cfg.Size == 0 {
+		limit, err := session.MaxConnections(ctx, pool.ConnConfig)
+		if err != nil {
+			return nil, fmt.Errorf("connect to the database: %w", err)
+		}
+		pool.MaxConns = int32(max(2, min(maxAutoSize, limit/2)))
+	}
+	opened, err := pgxpool.NewWithConfig(ctx, pool)
+	if err != nil {
+		return nil, fmt.Errorf("open the connection pool: %w", err)
+	}
+	return opened, nil
+}
+
+// PgxConfig returns the driver configuration. Sessions use READ COMMITTED, UTC and the timeouts of
+// cfg. A transaction pooler rejects unknown startup parameters, so in modes other than
+// cache_statement the isolation level and timeouts must be set on the role.
+func PgxConfig(cfg Config) (*pgxpool.Config, error) {
+	pool, err := pgxpool.ParseConfig(cfg.URL)
+	if err != nil {
+		return nil, fmt.Errorf("read the connection string: %w", err)
+	}
+	mode, err := ParseExecMode(cfg.ExecMode)
+	if err != nil {
+		return nil, err
+	}
+	pool.ConnConfig.DefaultQueryExecMode = mode
+	pool.MaxConns = int32(max(cfg.Size, 2))
+	pool.MaxConnIdleTime = 5 * time.Minute
+	pool.MaxConnLifetime = time.Hour
+	pool.MaxConnLifetimeJitter = 10 * time.Minute
+	if pool.ConnConfig.ConnectTimeout == 0 {
+		pool.ConnConfig.ConnectTimeout = cfg.AcquireTimeout
+	}
+	pool.ShouldPing = func(_ context.Context, p pgxpool.ShouldPingParams) bool {
+		return p.IdleDuration > time.Second || hasPendingRead(p.Conn.PgConn().Conn())
+	}
+	pinSession(pool.ConnConfig.RuntimeParams, cfg, mode == pgx.QueryExecModeCacheStatement)
+	pool.AfterConnect = func(_ context.Context, conn *pgx.Conn) error {
+		keepRawJSON(conn.TypeMap())
+		session.HoldTimes(conn.TypeMap())
+		session.PlainIDs(conn.TypeMap())
+		return nil
+	}
+	return pool, nil
+}
+
+func pinSession(params map[string]string, cfg Config, direct bool) {
+	if params["application_name"] == "" {
+		params["application_name"] = "regent"
+	}
+	params["timezone"] = "UTC"
+	if !direct {
+		return
+	}
+	params["default_transaction_isolation"] = "read committed"
+	for name, limit := range map[string]time.Duration{
+		"statement_timeout":                   cfg.StatementTimeout,
+		"lock_timeout":                        cfg.LockTimeout,
+		"idle_in_transaction_session_timeout": cfg.IdleTxTimeout,
+	} {
+		params[name] = strconv.FormatInt(limit.Milliseconds(), 10)
+	}
+}
+
+// keepRawJSON scans json and jsonb into a json.RawMessage without parsing them.
+func keepRawJSON(types *pgtype.Map) {
+	unmarshal := func(data []byte, into any) error {
+		if raw, ok := into.(*json.RawMessage); ok {
+			*raw = append((*raw)[:0], data...)
+			return nil
+		}
+		return json.Unmarshal(data, into)
+	}
+	types.RegisterType(&pgtype.Type{Name: "json", OID: pgtype.JSONOID, Codec: &pgtype.JSONCodec{Marshal: json.Marshal, Unmarshal: unmarshal}})
+	types.RegisterType(&pgtype.Type{Name: "jsonb", OID: pgtype.JSONBOID, Codec: &pgtype.JSONBCodec{Marshal: json.Marshal, Unmarshal: unmarshal}})
+}

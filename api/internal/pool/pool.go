@@ -1,0 +1,160 @@
+// Package pool opens the server's database connections and runs calls on them, with timeouts and
+// those retries that are known to be safe.
+package pool
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+	"regent.local/regent/db/dberr"
+)
+
+// Pool runs database calls. It is safe for concurrent use.
+type Pool struct {
+	pgx       *pgxpool.Pool
+	cfg       Config
+	observe   func(error)
+	lastReset atomic.Int64 // Unix nanoseconds
+}
+
+// New wraps an open pool. observe receives the final result of every Call, CallConn and Read.
+func New(cfg Config, conns *pgxpool.Pool, observe func(error)) *Pool {
+	return &Pool{pgx: conns, cfg: cfg, observe: observe}
+}
+
+// Pgx returns the underlying pool.
+func (p *Pool) Pgx() *pgxpool.Pool { return p.pgx }
+
+// WaitSlots returns how many connections may wait for locks: a quarter of the pool.
+func (p *Pool) WaitSlots() int {
+	if p.pgx == nil {
+		return 1
+	}
+	return max(1, int(p.pgx.Config().MaxConns)/4)
+}
+
+// Call runs fn on a pooled connection. It retries when nothing was done and a retry can help: lock
+// conflicts within the lock timeout, and once after a stale plan or a connection that died unused.
+// fn must therefore be one statement or transaction and set its result on every run.
+//
+// ctx and the acquire timeout limit the wait for a connection. A running statement is not canceled
+// with ctx, which would cost a connection and leave its outcome unknown. The statement and lock
+// timeouts limit it.
+func (p *Pool) Call(ctx context.Context, fn func(context.Context, db.Querier) error) error {
+	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error { return fn(ctx, db.New(conn)) })
+}
+
+// CallConn is Call for work that needs the connection itself.
+func (p *Pool) CallConn(ctx context.Context, fn func(context.Context, *pgx.Conn) error) error {
+	started := time.Now()
+	for try := 1; ; try++ {
+		err := p.CallOnce(ctx, fn)
+		if err == nil || !p.shouldRetry(err, try, time.Since(started)) {
+			p.observe(err)
+			return err
+		}
+		if !Sleep(ctx, time.Duration(rand.Int64N(int64(5*time.Millisecond)*int64(try)))) {
+			return err
+		}
+	}
+}
+
+// Read is Call with one more attempt after a lost connection. Do not use it for a push, pop or ack,
+// which may have committed.
+func (p *Pool) Read(ctx context.Context, fn func(context.Context, db.Querier) error) error {
+	err := p.Call(ctx, fn)
+	if dberr.CutOff(err) {
+		err = p.Call(ctx, fn)
+	}
+	return err
+}
+
+func (p *Pool) shouldRetry(err error, try int, elapsed time.Duration) bool {
+	switch {
+	case dberr.StalePlan(err), pgconn.SafeToRetry(err):
+		return try == 1
+	case errors.Is(dberr.From(err), dberr.ErrRetry):
+		return try < 8 && elapsed < p.cfg.retryWindow()
+	}
+	return false
+}
+
+// CallOnce is CallConn without retries.
+func (p *Pool) CallOnce(ctx context.Context, fn func(context.Context, *pgx.Conn) error) error {
+	conn, err := p.acquire(ctx)
+	if err != nil {
+		return err
+	}
+	defer conn.Release()
+	running, cancel := p.detached(ctx)
+	defer cancel()
+	err = fn(running, conn.Conn())
+	if err != nil && dberr.From(err).Code == "25006" {
+		p.dropReadOnly(running, conn)
+	}
+	return err
+}
+
+// detached returns a context that ignores the client's cancellation and expires shortly after the
+// statement timeout. PostgreSQL's own timeout should fire first, because it keeps the connection.
+func (p *Pool) detached(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx = context.WithoutCancel(ctx)
+	if p.cfg.StatementTimeout <= 0 {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, p.cfg.StatementTimeout+5*time.Second)
+}
+
+// ErrNoConnection reports that no connection became free within the acquire timeout.
+var ErrNoConnection = fmt.Errorf("no database connection was free in time: %w", dberr.ErrUnavailable)
+
+func (p *Pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
+	waiting, cancel := context.WithTimeout(ctx, p.cfg.AcquireTimeout)
+	defer cancel()
+	conn, err := p.pgx.Acquire(waiting)
+	if err != nil && waiting.Err() != nil && ctx.Err() == nil {
+		return nil, ErrNoConnection
+	}
+	return conn, err
+}
+
+// dropReadOnly closes a connection to a read-only server, and all others at most once a second, so
+// that the pool finds the new primary.
+func (p *Pool) dropReadOnly(ctx context.Context, conn *pgxpool.Conn) {
+	conn.Conn().Close(ctx)
+	now := time.Now().UnixNano()
+	last := p.lastReset.Load()
+	if now-last > int64(time.Second) && p.lastReset.CompareAndSwap(last, now) {
+		p.pgx.Reset()
+	}
+}
+
+// NotCommitted reports whether a call that failed with err certainly changed nothing.
+func NotCommitted(err error) bool {
+	var pg *pgconn.PgError
+	var connecting *pgconn.ConnectError
+	return errors.Is(err, ErrNoConnection) || errors.As(err, &connecting) || pgconn.SafeToRetry(err) || errors.Is(err, pgx.ErrNoRows) ||
+		errors.As(err, &pg) && pg.Code[:2] != "08" && pg.Code[:3] != "57P" || errors.Is(err, context.Canceled) || errors.As(err, new(*wire.Error))
+}
+
+// Sleep waits for d. It returns false if ctx ends first.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}

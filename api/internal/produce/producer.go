@@ -1,0 +1,111 @@
+// Package produce stores messages: batched pushes, transactions and the replay of the spool. It
+// keeps the order within a partition and never stores a push twice, even if a response is lost.
+package produce
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/longpoll"
+	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/api/internal/notify"
+	"regent.local/regent/api/internal/pause"
+	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/internal/spool"
+)
+
+// Config configures a Producer.
+type Config struct {
+	AcquireTimeout  time.Duration // longest wait for a backlog, or to resolve an unknown outcome
+	ReplayBatch     int           // spooled messages per database call
+	BehindPooler    bool          // connections go through a transaction pooler
+	AckRequireLease bool          // acknowledgments in transactions must name their lease
+}
+
+// Deps holds the components that a Producer uses. Only Spool may be nil.
+type Deps struct {
+	Pool     *pool.Pool
+	Batch    batch.Config
+	Keyring  *encryption.Keyring
+	Spool    *spool.Spool
+	Pause    *pause.Flags
+	Waiters  *longpoll.Registry
+	Notifier *notify.Notifier
+	Counters *metrics.Counters
+	Log      *slog.Logger
+	Tasks    *sync.WaitGroup // tracks background goroutines
+	Stopping <-chan struct{} // closed when the server begins to stop
+}
+
+// Producer stores messages. It is safe for concurrent use, except for DrainSpool.
+type Producer struct {
+	cfg      Config
+	pool     *pool.Pool
+	keyring  *encryption.Keyring
+	spool    *spool.Spool
+	pause    *pause.Flags
+	waiters  *longpoll.Registry
+	notifier *notify.Notifier
+	counters *metrics.Counters
+	log      *slog.Logger
+	tasks    *sync.WaitGroup
+	stopping <-chan struct{}
+
+	pushes      *batch.Dispatcher[*pushGroup]
+	unavailable atomic.Bool // pushes go to the spool until DrainSpool reaches the database
+
+	// Used only by DrainSpool.
+	replayFailures int
+	replayAfter    time.Time
+}
+
+// New returns a Producer.
+func New(cfg Config, deps Deps) *Producer {
+	p := &Producer{
+		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, spool: deps.Spool, pause: deps.Pause, waiters: deps.Waiters,
+		notifier: deps.Notifier, counters: deps.Counters, log: deps.Log, tasks: deps.Tasks, stopping: deps.Stopping,
+	}
+	p.pushes = batch.NewDispatcher(deps.Batch, batch.Handler[*pushGroup]{
+		Send: p.sendPush, CanJoin: canJoin, Divert: p.divertPushes, Fail: p.failPushes, Finished: p.countPushed,
+	})
+	if p.spool != nil && !p.keyring.HasKey() {
+		p.keyring.Queues.Track()
+	}
+	return p
+}
+
+// DatabaseUnavailable reports whether pushes are being spooled because of a database outage.
+func (p *Producer) DatabaseUnavailable() bool { return p.unavailable.Load() }
+
+// Waiting returns the number of push groups that wait for a database call.
+func (p *Producer) Waiting() int { return p.pushes.Waiting() }
+
+// ListenerConnected reloads the encrypted queues during an outage, since notifications were missed.
+func (p *Producer) ListenerConnected() {
+	p.keyring.Queues.ResetBackoff()
+	if p.DatabaseUnavailable() {
+		p.tasks.Go(p.refreshEncryptedQueues)
+	}
+}
+
+// QueueEncrypted handles the notification that the queue with this hash became encrypted.
+func (p *Producer) QueueEncrypted(ctx context.Context, hash string) {
+	if !p.keyring.Queues.Tracking() {
+		return
+	}
+	p.keyring.Queues.MarkStale(hash)
+	p.pause.Invalidate()
+	p.tasks.Go(func() { p.pause.Refresh(ctx) })
+}
+
+// wake wakes the pops that wait for a partition, on this server and on others.
+func (p *Producer) wake(queue ident.QueueKey, partition string) {
+	p.waiters.Pushed(queue.Tenant, queue.Queue, partition)
+	p.notifier.Pushed(queue.Tenant, queue.Queue)
+}

@@ -1,0 +1,259 @@
+package produce
+
+import (
+	"crypto/rand"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/db"
+)
+
+// canJoin keeps two requests with the same id for the same partition out of one batch. Within a
+// batch the second would be a duplicate regardless of the queue's deduplication window.
+func canJoin(b *pushBatch, next *pushEntry) bool {
+	if len(next.Work.firstByID) == 0 {
+		return true
+	}
+	for _, entry := range b.Entries {
+		few, many := next.Work.firstByID, entry.Work.firstByID
+		if len(few) > len(many) {
+			few, many = many, few
+		}
+		for id := range few {
+			if _, clash := many[id]; clash {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// sendPush stores the pending items of the batches. If the response is lost, it looks up what was
+// stored and sends only the rest again.
+func (p *Producer) sendPush(batches []*pushBatch, wait bool) (map[*pushBatch]batch.Retry, error) {
+	for try := 1; ; try++ {
+		args, slots, err := p.pushArguments(batches, !wait)
+		if err != nil {
+			return nil, err
+		}
+		began := time.Now()
+		rows, err := p.pushOnce(args)
+		var unknown *unknownCommitError
+		switch {
+		case err == nil:
+			p.counters.ObserveCall(metrics.PushCall, began, len(args.Payloads))
+			retry, err := p.applyRows(batches, slots, args.Sealed, rows)
+			if err == nil {
+				p.wakePushed(batches, rows)
+			}
+			return retry, err
+		case !errors.As(err, &unknown):
+			return nil, err
+		}
+		if failure := p.resolve(batches, slots, unknown); failure != nil {
+			return nil, fmt.Errorf("%w; %v", unknown, failure)
+		}
+		if nothingPending(batches) {
+			return nil, nil
+		}
+		if try == maxPushTries {
+			return nil, fmt.Errorf("it was not stored: %w (%v)", io.ErrUnexpectedEOF, unknown.cause)
+		}
+	}
+}
+
+func nothingPending(batches []*pushBatch) bool {
+	pending := 0
+	for _, b := range batches {
+		for _, entry := range b.Entries {
+			entry.Work.eachPending(func(*pushItem, *result) { pending++ })
+		}
+	}
+	return pending == 0
+}
+
+// wakePushed wakes the pops that wait for the stored messages.
+func (p *Producer) wakePushed(batches []*pushBatch, rows []db.PushRow) {
+	last := int32(-1)
+	for i := range rows {
+		if rows[i].Status == "queued" && rows[i].Grp != last {
+			last = rows[i].Grp
+			key := batches[last].Key
+			if id := rows[i].PartitionID; id != nil {
+				p.waiters.Hint(queueOf(key), "", *id)
+			}
+			p.wake(queueOf(key), key.Name)
+		}
+	}
+}
+
+// pushArguments flattens the pending items into arrays, with one group per batch. It also returns,
+// for each group, where the results of its items belong.
+func (p *Producer) pushArguments(batches []*pushBatch, skipLocked bool) (db.PushParams, [][]*result, error) {
+	items := 0
+	for _, b := range batches {
+		items += b.Items
+	}
+	nonces, err := randomNonces(len(batches))
+	args := db.PushParams{
+		Queues: make([]string, len(batches)), Partitions: make([]string, len(batches)), Counts: make([]int32, len(batches)),
+		Payloads: make([]string, 0, items), Nonces: nonces, Sealed: make([]bool, len(batches)),
+		SkipLocked: skipLocked, TenantID: batches[0].Key.Tenant,
+	}
+	slots, all := make([][]*result, len(batches)), make([]*result, 0, items)
+	for i, b := range batches {
+		args.Sealed[i] = p.keyring.ShouldEncrypt(queueOf(b.Key))
+		from := len(all)
+		for _, entry := range b.Entries {
+			entry.Work.eachPending(func(item *pushItem, v *result) {
+				args.Payloads = append(args.Payloads, p.keyring.Prepare(item.payload, args.Sealed[i]))
+				setOptionalFields(&args, item, entry.Work.request.producer, items)
+				all = append(all, v)
+			})
+		}
+		slots[i] = all[from:len(all):len(all)]
+		args.Queues[i], args.Partitions[i], args.Counts[i] = b.Key.Queue, b.Key.Name, int32(len(slots[i]))
+	}
+	args.TransactionIds, args.Keys = args.TransactionIds[:min(len(args.TransactionIds), len(all))], args.Keys[:min(len(args.Keys), len(all))]
+	args.ProducerSubs = args.ProducerSubs[:min(len(args.ProducerSubs), len(all))]
+	return args, slots, err
+}
+
+// setOptionalFields sets the id, key and producer of the last item. Each array stays nil until an
+// item has a value for it.
+func setOptionalFields(args *db.PushParams, item *pushItem, producer *string, items int) {
+	at := len(args.Payloads) - 1
+	if item.id != nil {
+		if args.TransactionIds == nil {
+			args.TransactionIds = make([]*string, items)
+		}
+		args.TransactionIds[at] = item.id
+	}
+	if item.key != nil {
+		if args.Keys == nil {
+			args.Keys = make([]*string, items)
+		}
+		args.Keys[at] = item.key
+	}
+	if producer != nil {
+		if args.ProducerSubs == nil {
+			args.ProducerSubs = make([]*string, items)
+		}
+		args.ProducerSubs[at] = producer
+	}
+}
+
+// randomNonces returns n values of 42 random bits. A nonce identifies a group in the log after a
+// lost response.
+func randomNonces(n int) ([]int64, error) {
+	raw := make([]byte, 8*n)
+	if _, err := rand.Read(raw); err != nil {
+		return nil, fmt.Errorf("draw random bits: %w", err)
+	}
+	nonces := make([]int64, n)
+	for i := range nonces {
+		nonces[i] = int64(binary.LittleEndian.Uint64(raw[8*i:]) & (1<<42 - 1))
+	}
+	return nonces, nil
+}
+
+var errBadResults = errors.New("the database returned results that do not match the push")
+
+// applyRows gives the batches their results and returns those to retry.
+func (p *Producer) applyRows(batches []*pushBatch, slots [][]*result, encrypted []bool, rows []db.PushRow) (map[*pushBatch]batch.Retry, error) {
+	retry := map[*pushBatch]batch.Retry{}
+	for i := range rows {
+		row := &rows[i]
+		if row.Grp < 0 || int(row.Grp) >= len(batches) {
+			return nil, errBadResults
+		}
+		b := batches[row.Grp]
+		switch {
+		case row.Status == "busy":
+			retry[b] = batch.RetryWaiting
+		case row.Status == "failed" && row.Code != nil && *row.Code == "QN409":
+			if err := p.correctEncryption(b, encrypted[row.Grp]); err != nil {
+				b.Fail(err)
+			} else {
+				retry[b] = batch.RetryWaiting
+			}
+		case row.Status == "failed" && len(b.Entries) > 1:
+			retry[b] = batch.RetrySeparately
+		case row.Status == "failed":
+			b.Fail(rowError(row))
+		case !applyRow(row, slots[row.Grp]):
+			b.Fail(errBadResults)
+		}
+	}
+	for _, b := range batches {
+		if retry[b] == 0 {
+			failPending(b)
+		}
+	}
+	return retry, nil
+}
+
+// correctEncryption records that a batch did not match its queue's encryption setting. It returns
+// nil if the batch can be retried.
+func (p *Producer) correctEncryption(b *pushBatch, encrypted bool) error {
+	p.keyring.Queues.Correct(queueOf(b.Key), encrypted)
+	if encrypted {
+		return nil
+	}
+	return p.keyring.RequireKey()
+}
+
+// rowError returns the error of a rejected group as if the database had raised it.
+func rowError(row *db.PushRow) error {
+	failure := &pgconn.PgError{Code: "QN409", Message: "the group was refused"}
+	if row.Code != nil && row.Error != nil {
+		failure.Code, failure.Message = *row.Code, *row.Error
+	}
+	return failure
+}
+
+// applyRow stores the results of one row and reports whether they match the group.
+func applyRow(row *db.PushRow, into []*result) bool {
+	n, duplicate := int(row.Frames), row.Status == "duplicate"
+	switch {
+	case duplicate:
+		n = len(row.Items)
+		if len(row.ItemIds) != n {
+			return false
+		}
+	case row.Status != "queued" || row.IDBase == nil || row.Items != nil && len(row.Items) != n:
+		return false
+	}
+	for k := range n {
+		at := int(row.FirstItem) + k
+		if row.Items != nil {
+			at = int(row.Items[k])
+		}
+		if at < 0 || at >= len(into) {
+			return false
+		}
+		if duplicate {
+			*into[at] = result{row.ItemIds[k], pushDuplicate}
+		} else {
+			*into[at] = result{ident.FrameID(*row.IDBase, int64(k)), pushQueued}
+		}
+	}
+	return true
+}
+
+// failPending fails every entry with an item for which the database returned no result.
+func failPending(b *pushBatch) {
+	for _, entry := range b.Entries {
+		if entry.Err == nil {
+			entry.Work.eachPending(func(*pushItem, *result) { entry.Err = errBadResults })
+		}
+	}
+}

@@ -1,0 +1,177 @@
+package produce
+
+import (
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/wire"
+)
+
+// PushRequest is a parsed push: its items and their groups.
+type PushRequest struct {
+	items      []pushItem
+	groups     []*pushGroup
+	partitions map[[2]string]*pushGroup // the latest group of each (queue, partition); nil while there is only one
+	producer   *string                  // the authenticated subject
+	size       func(int) int            // the size of a payload in a call, allowing for encryption
+}
+
+// pushItem is one message. Its strings are slices of the request body.
+type pushItem struct {
+	payload string
+	id      *string
+	key     *string
+	group   *pushGroup
+	slot    int32 // position in the group
+	repeat  bool  // the item repeats the id of the item at slot
+}
+
+// pushGroup holds items of one request for one partition, up to the limits of a call.
+type pushGroup struct {
+	queue, partition string
+	items            []int32 // positions in the request
+	bytes            int
+	firstByID        map[string]pushSlot // shared by the groups of a partition
+	results          []result            // one per item; pushFailed until the item has another result
+	failure          *wire.Error         // why the pending items were not stored
+	request          *PushRequest
+}
+
+// pushSlot is the position of an item in a group.
+type pushSlot struct {
+	group *pushGroup
+	slot  int32
+}
+
+// scanPush parses the body of a push. size returns the bytes that a payload takes in a call.
+func scanPush(body []byte, size func(int) int) (*PushRequest, error) {
+	s, request := codec.NewScanner(body), &PushRequest{size: size}
+	seen := false
+	err := s.Document(func(name string) error {
+		if name != "items" {
+			return s.Skip()
+		}
+		if err := s.Once(&seen, "items"); err != nil {
+			return err
+		}
+		return s.Array("items", func(int) error { return request.scanItem(s) })
+	})
+	if err == nil && !seen {
+		err = wire.BadField("items", "is required")
+	}
+	if err != nil {
+		return nil, err
+	}
+	return request, nil
+}
+
+func (r *PushRequest) scanItem(s *codec.Scanner) error {
+	var item pushItem
+	var queue, partition codec.OptionalText
+	var id, key codec.OptionalText
+	var hasPayload bool
+	partition.Text = "Default"
+	err := s.Object(func(name string) (err error) {
+		switch name {
+		case "queue":
+			return queue.Scan(s, name, codec.CheckName)
+		case "partition":
+			return partition.Scan(s, name, codec.CheckName)
+		case "transactionId":
+			return id.Scan(s, name, codec.CheckID)
+		case "key":
+			return key.Scan(s, name, codec.CheckKey)
+		case "payload":
+			if err := s.Once(&hasPayload, name); err != nil {
+				return err
+			}
+			item.payload, err = s.Raw()
+			return err
+		}
+		return s.Skip()
+	})
+	switch {
+	case err != nil:
+		return err
+	case !queue.Present:
+		return s.Missing("queue")
+	case !hasPayload:
+		return s.Missing("payload")
+	}
+	item.id, item.key = id.Pointer(), key.Pointer()
+	r.place(item, queue.Text, partition.Text)
+	return nil
+}
+
+// place adds an item to its group. An item that repeats an id for the same partition is not sent
+// and shares the result of the first.
+func (r *PushRequest) place(item pushItem, queue, partition string) {
+	bytes := r.size(len(item.payload)) + ident.ItemOverhead
+	g := r.group(queue, partition, bytes)
+	if item.id != nil {
+		if g.firstByID == nil {
+			g.firstByID = map[string]pushSlot{}
+		}
+		if first, ok := g.firstByID[*item.id]; ok {
+			item.group, item.slot, item.repeat, item.payload = first.group, first.slot, true, ""
+			r.items = append(r.items, item)
+			return
+		}
+		g.firstByID[*item.id] = pushSlot{g, int32(len(g.items))}
+		g.bytes += len(*item.id)
+	}
+	if item.key != nil {
+		g.bytes += len(*item.key)
+	}
+	item.group, item.slot = g, int32(len(g.items))
+	g.items = append(g.items, int32(len(r.items)))
+	g.bytes += bytes
+	r.items = append(r.items, item)
+}
+
+// group returns the current group of a partition, or a new one if more bytes do not fit.
+func (r *PushRequest) group(queue, partition string, more int) *pushGroup {
+	var g *pushGroup
+	if n := len(r.groups); n > 0 && r.groups[n-1].queue == queue && r.groups[n-1].partition == partition {
+		g = r.groups[n-1]
+	} else if r.partitions != nil {
+		g = r.partitions[[2]string{queue, partition}]
+	} else if n > 0 {
+		r.partitions = map[[2]string]*pushGroup{}
+		for _, known := range r.groups {
+			r.partitions[[2]string{known.queue, known.partition}] = known
+		}
+	}
+	if g != nil && g.bytes+more <= batch.MaxBytes && len(g.items) < batch.MaxItems {
+		return g
+	}
+	next := &pushGroup{queue: queue, partition: partition}
+	if g != nil {
+		next.firstByID = g.firstByID
+	}
+	r.groups = append(r.groups, next)
+	if r.partitions != nil {
+		r.partitions[[2]string{queue, partition}] = next
+	}
+	return next
+}
+
+// entries returns the groups as entries for the batcher, in request order.
+func (r *PushRequest) entries(tenant uuid.UUID) []*pushEntry {
+	done := batch.NewCompletion(len(r.groups))
+	results := make([]result, len(r.items))
+	made := make([]pushEntry, len(r.groups))
+	entries := make([]*pushEntry, len(r.groups))
+	for i, g := range r.groups {
+		made[i] = pushEntry{
+			Key:   ident.PartitionKey{Tenant: tenant, Queue: g.queue, Name: g.partition},
+			Items: len(g.items), Bytes: g.bytes, Work: g, Completion: done,
+		}
+		g.request = r
+		g.results, results = results[:len(g.items):len(g.items)], results[len(g.items):]
+		entries[i] = &made[i]
+	}
+	return entries
+}

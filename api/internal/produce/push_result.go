@@ -1,0 +1,112 @@
+package produce
+
+import (
+	"strconv"
+
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/wire"
+)
+
+// result is the outcome for one item.
+type result struct {
+	id     uuid.UUID
+	status pushStatus
+}
+
+type pushStatus uint8
+
+const (
+	pushFailed pushStatus = iota
+	pushQueued
+	pushDuplicate
+	pushBuffered
+)
+
+func (p pushStatus) String() string {
+	return [...]string{"failed", "queued", "duplicate", "buffered"}[p]
+}
+
+// eachPending calls do for every item that has no result yet, in order.
+func (g *pushGroup) eachPending(do func(*pushItem, *result)) {
+	for k, at := range g.items {
+		if g.results[k].status == pushFailed {
+			do(&g.request.items[at], &g.results[k])
+		}
+	}
+}
+
+// anyAccepted reports whether any item of the group has a result.
+func (g *pushGroup) anyAccepted() bool {
+	for _, v := range g.results {
+		if v.status != pushFailed {
+			return true
+		}
+	}
+	return false
+}
+
+// NotSpooled reports whether nothing reached the database and the spool rejected at least one item.
+func (r *PushRequest) NotSpooled() bool {
+	failed := false
+	for _, g := range r.groups {
+		failed = failed || g.failure == errSpool || g.failure == errPaused
+		for _, v := range g.results {
+			if v.status == pushQueued || v.status == pushDuplicate {
+				return false
+			}
+		}
+	}
+	return failed
+}
+
+// Render returns the response body: one result per item, in request order.
+func (r *PushRequest) Render() []byte {
+	out := make([]byte, 0, 2+len(r.items)*160)
+	out = append(out, '[')
+	for i := range r.items {
+		if i > 0 {
+			out = append(out, ',')
+		}
+		out = r.items[i].render(out, i)
+	}
+	return append(out, ']')
+}
+
+func (item *pushItem) render(out []byte, index int) []byte {
+	v := item.group.results[item.slot]
+	if item.repeat && v.status == pushQueued {
+		v.status = pushDuplicate
+	}
+	out = append(out, `{"index":`...)
+	out = strconv.AppendInt(out, int64(index), 10)
+	out = append(out, `,"message_id":"`...)
+	out = codec.AppendUUID(out, v.id)
+	out = append(out, `","transaction_id":`...)
+	switch {
+	case item.id != nil:
+		out = codec.AppendText(out, *item.id)
+	case v.status == pushFailed:
+		out = append(out, `""`...)
+	default:
+		out = append(codec.AppendUUID(append(out, '"'), v.id), '"')
+	}
+	out = append(out, `,"queueName":`...)
+	out = codec.AppendText(out, item.group.queue)
+	out = append(out, `,"status":"`...)
+	out = append(out, v.status.String()...)
+	out = append(out, '"')
+	if v.status == pushFailed {
+		out = append(out, `,"error":`...)
+		out = codec.AppendText(out, failedText(item.group.failure))
+	}
+	return append(out, '}')
+}
+
+func failedText(failure *wire.Error) string {
+	if failure == nil {
+		return "internal error"
+	}
+	return failure.Text
+}

@@ -1,0 +1,243 @@
+package produce
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"math"
+	"os"
+	"time"
+
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/spool"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+	"regent.local/regent/db/dberr"
+)
+
+const (
+	// maxRejections is how often the database may reject a record before it goes to the failed directory.
+	maxRejections = 5
+	// After failuresBeforeBackoff transient failures in a row, replay tries only every replayBackoff.
+	failuresBeforeBackoff = 10
+	replayBackoff         = 5 * time.Second
+)
+
+// DrainSpool replays the oldest chunk of the spool. It returns the number of records and whether
+// there is nothing more to do for now. An unavailable database is not an error. Calls must not
+// overlap.
+func (p *Producer) DrainSpool(ctx context.Context) (worked int, done bool, err error) {
+	if p.spool == nil || time.Now().Before(p.replayAfter) {
+		return 0, true, nil
+	}
+	c, err := p.spool.Next(spool.Limits{Messages: p.cfg.ReplayBatch, Bytes: batch.MaxBytes, Records: batch.MaxKeys})
+	switch {
+	case err != nil:
+		return 0, true, err
+	case c == nil && !p.unavailable.Load():
+		p.pause.Refresh(ctx) // even an idle server must know the encrypted queues before an outage
+		return 0, true, nil
+	case p.unavailable.Load():
+		if err := p.pause.Read(ctx); err != nil {
+			return 0, true, p.replayFailed(err)
+		}
+		p.unavailable.Store(false)
+	default:
+		p.pause.Refresh(ctx)
+	}
+	switch {
+	case c == nil || p.pause.PushPaused():
+		p.replayFailures = 0
+		return 0, true, nil
+	case len(c.Records) == 0:
+		err := p.finishFile(ctx, c)
+		return 0, err != nil, p.replayFailed(err)
+	}
+	moved, err := p.resumeFile(ctx, c)
+	if err == nil && !moved {
+		err = p.replayChunk(ctx, c)
+	}
+	if err != nil {
+		return 0, true, p.replayFailed(err)
+	}
+	p.replayFailures = 0
+	return len(c.Records), false, nil
+}
+
+// replayFailed counts a transient failure and returns nil for it. It returns other errors
+// unchanged.
+func (p *Producer) replayFailed(err error) error {
+	if err == nil || isFileError(err) || !isTransient(err) {
+		return err
+	}
+	p.replayFailures++
+	if p.replayFailures >= failuresBeforeBackoff {
+		p.replayAfter = time.Now().Add(replayBackoff)
+	}
+	if p.replayFailures == 1 {
+		p.log.Warn("the spool cannot be replayed now", "error", wire.Clip(err.Error(), 300))
+	}
+	return nil
+}
+
+// isFileError reports whether err comes from the spool's files rather than the database.
+func isFileError(err error) bool {
+	var path *fs.PathError
+	var link *os.LinkError
+	return errors.As(err, &path) || errors.As(err, &link)
+}
+
+// isTransient reports whether the same call may succeed later.
+func isTransient(err error) bool {
+	var known *wire.Error
+	return !errors.As(err, &known) && (dberr.Retryable(err) || dberr.Unknown(err))
+}
+
+// finishFile removes a replayed file and its position in the database.
+func (p *Producer) finishFile(ctx context.Context, c *spool.Chunk) error {
+	return p.spool.Finish(c, func(id uuid.UUID, keep []int64) error {
+		return p.pool.Call(ctx, func(ctx context.Context, q db.Querier) error {
+			_, err := q.ForgetSpool(ctx, id, keep)
+			return err
+		})
+	})
+}
+
+// resumeFile reads the position of an earlier process's file from the database, so that a record
+// that is already stored is neither held nor rejected. It reports whether the chunk is outdated.
+func (p *Producer) resumeFile(ctx context.Context, c *spool.Chunk) (moved bool, err error) {
+	if !c.NeedsPosition() {
+		return false, nil
+	}
+	probe := *c
+	probe.From, probe.To = math.MaxInt64-1, math.MaxInt64 // matches no position, so the call only returns the current one
+	row, err := p.replayStep(ctx, &probe, nil)
+	if err != nil {
+		return false, err
+	}
+	return p.spool.Resume(c, row.Position)
+}
+
+// replayChunk stores a chunk. If the database rejects it, the records are retried one at a time to
+// find the cause.
+func (p *Producer) replayChunk(ctx context.Context, c *spool.Chunk) error {
+	if c.Held {
+		return p.storeAndAdvance(ctx, c, nil)
+	}
+	records, err := p.withoutStored(ctx, c.Records)
+	if err == nil {
+		err = p.checkKeys(records)
+	}
+	if err == nil {
+		err = p.storeAndAdvance(ctx, c, records)
+	}
+	switch {
+	case err == nil || isFileError(err) || isTransient(err):
+		return err
+	case len(c.Records) > 1:
+		c.Split()
+		return nil
+	}
+	return p.handleRejection(ctx, c, err)
+}
+
+// storeAndAdvance stores the records and the end position of the chunk in one transaction. If the
+// database has another start position, replay continues from there.
+func (p *Producer) storeAndAdvance(ctx context.Context, c *spool.Chunk, records []*spool.Record) error {
+	row, err := p.replayStep(ctx, c, records)
+	if err != nil {
+		return err
+	}
+	p.countReplayed(records, &row)
+	for _, at := range row.Groups {
+		if int(at) < len(records) {
+			p.wake(records[at].Key().QueueKey, records[at].Partition)
+		}
+	}
+	if !row.Replayed && row.Position < c.From {
+		p.log.Warn("the database has an earlier position for a spool file, replaying from there", "file", c.Path(), "position", row.Position)
+	}
+	return p.spool.Advance(c, row.Position)
+}
+
+func (p *Producer) replayStep(ctx context.Context, c *spool.Chunk, records []*spool.Record) (row db.SpoolStepRow, err error) {
+	args := p.replayArguments(c, records)
+	err = p.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		row, err = q.ReplaySpool(ctx, args)
+		return err
+	})
+	return row, err
+}
+
+// replayArguments flattens the records into arrays, with one group per record.
+func (p *Producer) replayArguments(c *spool.Chunk, records []*spool.Record) db.ReplaySpoolParams {
+	id, number := c.File()
+	args := db.ReplaySpoolParams{
+		SpoolID: id, File: number, FromPosition: c.From, ToPosition: c.To, TenantID: c.Records[0].Tenant,
+		Queues: []string{}, Partitions: []string{}, Counts: []int32{}, Payloads: []string{}, TransactionIds: []*string{}, Sealed: []bool{},
+	}
+	var keys, producers []*string
+	for _, r := range records {
+		args.Queues = append(args.Queues, r.Queue)
+		args.Partitions = append(args.Partitions, r.Partition)
+		args.Counts = append(args.Counts, int32(len(r.Items)))
+		encrypted := p.keyring.ShouldEncrypt(r.Key().QueueKey)
+		args.Sealed = append(args.Sealed, encrypted)
+		for i := range r.Items {
+			item := &r.Items[i]
+			args.Payloads = append(args.Payloads, p.keyring.Prepare(p.plaintext(item), encrypted))
+			args.TransactionIds = append(args.TransactionIds, &item.TransactionID)
+			keys, producers = append(keys, item.Key), append(producers, item.Producer)
+		}
+	}
+	args.Keys, args.ProducerSubs = nilIfAllNil(keys), nilIfAllNil(producers)
+	return args
+}
+
+// plaintext returns a spooled payload as the client sent it.
+func (p *Producer) plaintext(item *spool.Item) string {
+	if item.Encrypted {
+		return p.keyring.Decrypt(item.Payload)
+	}
+	return item.Payload
+}
+
+// withoutStored removes the items that are already in the log from a record with an unknown
+// outcome. Such a record is alone in its chunk.
+func (p *Producer) withoutStored(ctx context.Context, records []*spool.Record) ([]*spool.Record, error) {
+	r := records[0]
+	if r.UnknownCommit == nil {
+		return records, nil
+	}
+	rows, err := p.findStored(ctx, r.Tenant, []sentGroup{{r.Queue, r.Partition, r.UnknownCommit.Nonce}}, r.UnknownCommit.PID, r.UnknownCommit.Started)
+	if err != nil {
+		return nil, err
+	}
+	ids := make([]*string, len(r.Items))
+	for i := range r.Items {
+		if !r.Items[i].GeneratedID {
+			ids[i] = &r.Items[i].TransactionID
+		}
+	}
+	stored, from := map[int]bool{}, 0
+	for i := range rows {
+		for _, item := range matchStored(&rows[i], ids, from) {
+			if item < 0 {
+				return nil, errBadResults
+			}
+			stored[item], from = true, item+1
+		}
+	}
+	rest := &spool.Record{Tenant: r.Tenant, Queue: r.Queue, Partition: r.Partition}
+	for i := range r.Items {
+		if !stored[i] {
+			rest.Items = append(rest.Items, r.Items[i])
+		}
+	}
+	if len(rest.Items) == 0 {
+		return nil, nil
+	}
+	return []*spool.Record{rest}, nil
+}

@@ -1,0 +1,195 @@
+package produce
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/db"
+	"regent.local/regent/db/dberr"
+	"regent.local/regent/db/session"
+)
+
+// unknownCommitError reports that a push got no response and may have committed.
+type unknownCommitError struct {
+	nonces  []int64 // one per group
+	pid     uint32  // the backend, which may still be running the push
+	started time.Time
+	cause   error
+}
+
+func (e *unknownCommitError) Error() string {
+	return "the response to a push was lost: " + e.cause.Error()
+}
+
+// Unwrap classifies the error as a lost connection, whatever the driver reported.
+func (e *unknownCommitError) Unwrap() error { return io.ErrUnexpectedEOF }
+
+// clockLeeway is how far the database clock may jump forward without hiding a push from findStored.
+const clockLeeway = 2 * time.Minute
+
+// maxPushTries limits the attempts of a push whose responses are lost.
+const maxPushTries = 3
+
+// pushOnce makes one call. It returns an unknownCommitError if the response is lost.
+func (p *Producer) pushOnce(args db.PushParams) (rows []db.PushRow, err error) {
+	e := &unknownCommitError{nonces: args.Nonces}
+	sent := false
+	err = p.pool.CallConn(context.Background(), func(ctx context.Context, conn *pgx.Conn) (err error) {
+		e.pid, e.started, sent = conn.PgConn().PID(), time.Now(), true
+		rows, err = db.New(conn).Push(ctx, args)
+		if err != nil && !dberr.Unknown(err) {
+			sent = false
+		}
+		return err
+	})
+	if err != nil && sent {
+		e.cause = err
+		return nil, e
+	}
+	return rows, err
+}
+
+// sentGroup identifies a group of a push with an unknown outcome.
+type sentGroup struct {
+	queue, partition string
+	nonce            int64
+}
+
+// findStored returns the segments that a push with an unknown outcome stored, after making sure
+// that it can no longer commit. Grp in each row is an index into groups.
+func (p *Producer) findStored(ctx context.Context, tenant uuid.UUID, groups []sentGroup, pid uint32, started time.Time) ([]db.FoundPushRow, error) {
+	args := db.FindPushesParams{TenantID: tenant}
+	for _, group := range groups {
+		args.Queues = append(args.Queues, group.queue)
+		args.Partitions = append(args.Partitions, group.partition)
+		args.Nonces = append(args.Nonces, group.nonce)
+	}
+	var rows []db.FoundPushRow
+	err := p.pool.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
+		age := time.Since(started)
+		if err := p.fence(ctx, conn, pid, age); err != nil {
+			return err
+		}
+		args.WithinSeconds = int32(min((age+clockLeeway).Seconds()+1, 1<<31-1))
+		found, err := db.New(conn).FindPushes(ctx, args)
+		rows = found
+		return err
+	})
+	return rows, err
+}
+
+// fence terminates the backend of the push. A pooler hides which backend that is, so behind one it
+// waits for all running pushes.
+func (p *Producer) fence(ctx context.Context, conn *pgx.Conn, pid uint32, age time.Duration) error {
+	if pid == conn.PgConn().PID() {
+		return nil // the same session, or the same made-up pid of a pooler
+	}
+	if p.cfg.BehindPooler {
+		return session.AwaitCalls(ctx, conn, "%log_push_v1(%")
+	}
+	return session.End(ctx, conn, pid, age)
+}
+
+// resolve gives results to the items that a push with an unknown outcome stored. Items that stay
+// pending were not stored and never will be.
+func (p *Producer) resolve(batches []*pushBatch, slots [][]*result, e *unknownCommitError) error {
+	groups := make([]sentGroup, len(batches))
+	for i, b := range batches {
+		groups[i] = sentGroup{b.Key.Queue, b.Key.Name, e.nonces[i]}
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), p.cfg.AcquireTimeout)
+	defer cancel()
+	for {
+		rows, err := p.findStored(ctx, batches[0].Key.Tenant, groups, e.pid, e.started)
+		if err == nil {
+			return p.applyFound(batches, slots, rows)
+		}
+		if p.spool != nil || !pool.Sleep(ctx, 50*time.Millisecond) {
+			return fmt.Errorf("look up the outcome: %w", err)
+		}
+	}
+}
+
+// applyFound marks the items that were found in the log as queued.
+func (p *Producer) applyFound(batches []*pushBatch, slots [][]*result, rows []db.FoundPushRow) error {
+	ids := make([][]*string, len(batches))
+	for i, b := range batches {
+		ids[i] = pendingIDs(b)
+	}
+	at := make([]int, len(batches))
+	for i := range rows {
+		row := &rows[i]
+		if int(row.Grp) >= len(batches) {
+			return errBadResults
+		}
+		into := slots[row.Grp]
+		matched := matchStored(row, ids[row.Grp], at[row.Grp])
+		for k, item := range matched {
+			if item < 0 {
+				return errBadResults
+			}
+			*into[item] = result{ident.FrameID(row.IDBase, int64(k)), pushQueued}
+			at[row.Grp] = item + 1
+		}
+	}
+	for i, b := range batches {
+		if at[i] > 0 {
+			p.wake(queueOf(b.Key), b.Key.Name)
+		}
+	}
+	return nil
+}
+
+// matchStored returns, for each message of a segment, the index of the item it came from, or -1.
+// The search starts at index from. Stored messages are a subsequence of the items, because
+// duplicates are left out, and an item without an id is never a duplicate. A compacted message
+// matches the next item that has an id.
+func matchStored(row *db.FoundPushRow, ids []*string, from int) []int {
+	matched := make([]int, row.Frames)
+	for k := range matched {
+		var stored *string
+		if k < len(row.TransactionIds) {
+			stored = row.TransactionIds[k]
+		}
+		for from < len(ids) && !sameID(ids[from], stored) {
+			from++
+		}
+		if from == len(ids) {
+			matched[k] = -1
+			continue
+		}
+		matched[k] = from
+		from++
+	}
+	return matched
+}
+
+// compactedID replaces an id of which compaction kept only the hash.
+const compactedID = "\x01"
+
+func sameID(sent, stored *string) bool {
+	if stored != nil && *stored == compactedID {
+		return sent != nil
+	}
+	return equalText(sent, stored)
+}
+
+func equalText(a, b *string) bool {
+	return a == nil && b == nil || a != nil && b != nil && *a == *b
+}
+
+// pendingIDs returns the client's ids of the pending items of a batch.
+func pendingIDs(b *pushBatch) []*string {
+	var ids []*string
+	for _, entry := range b.Entries {
+		entry.Work.eachPending(func(item *pushItem, _ *result) { ids = append(ids, item.id) })
+	}
+	return ids
+}

@@ -1,0 +1,25 @@
+package wire
+
+// PushRequest is the body of a push.
+type PushRequest struct {
+	Items []PushItem `json:"items" doc:"Messages for any queues and partitions. Messages for one partition keep their order."`
+}
+
+// PushItem is one message to store.
+type PushItem struct {
+	Queue         string  `json:"queue" maxLength:"255" doc:"Created with defaults on first use." example:"orders"`
+	Partition     *string `json:"partition,omitempty" nullable:"true" maxLength:"255" doc:"Defaults to Default. Order is kept inside a partition." example:"customer-17"`
+	Payload       any     `json:"payload" doc:"Any JSON value, including null. It is delivered byte for byte."`
+	TransactionID *string `json:"transactionId,omitempty" nullable:"true" maxLength:"65535" doc:"The deduplication key. Defaults to the message id." example:"order-4711"`
+	Key           *string `json:"key,omitempty" nullable:"true" maxLength:"1024" doc:"Message key. Compacted queues keep the latest message of each key."`
+}
+
+// PushResult is the result for one item of a push.
+type PushResult struct {
+	Index         int    `json:"index" doc:"Position in the request."`
+	MessageID     string `json:"message_id" format:"uuid" doc:"The message id. For a duplicate, the id of the original, or all zeros if that was deleted. For a buffered message, the generated transaction id, or all zeros if the client sent one."`
+	TransactionID string `json:"transaction_id" doc:"The deduplication key that was used."`
+	QueueName     string `json:"queueName"`
+	Status        string `json:"status" enum:"queued,duplicate,buffered,failed" doc:"queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored."`
+	Error         string `json:"error,omitempty" doc:"Why it failed."`
+}
