@@ -1,5 +1,5 @@
 # Alert rules for Prometheus over the series of GET /metrics/prometheus of every server.
-# Load it with rule_files in prometheus.yml. Thresholds are a beginning: adapt them. Each rule says what to do.
+# Load it with rule_files in prometheus.yml. Adapt the thresholds to your workload. Each rule says what to do.
 groups:
   - name: regent
     rules:
@@ -9,35 +9,35 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: A Regent server does not answer scrapes.
-          action: Look at GET /livez and at the log of the server.
+          action: Check GET /livez and the log of the server.
       - alert: RegentDatabaseBlockMissing
         expr: absent(queen_cluster_push_messages_total)
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: No Regent server reads its database.
-          action: Look at GET /health and at the database; pushes are refused, or buffered where FILE_BUFFER_DIR is set.
+          summary: No Regent server can read its database.
+          action: Check GET /health and the database; pushes are refused, or buffered where FILE_BUFFER_DIR is set.
       - alert: RegentDatabaseErrors
         expr: sum by (instance) (rate(queen_process_db_errors_total[5m])) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Calls of the database fail.
+          summary: Database calls are failing.
           action: The log of the server names the calls; look for lock waits, a full disk, or a failover.
       - alert: RegentSpooling
         expr: queen_file_buffer_pending > 0 and queen_maintenance_mode_enabled == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A server keeps messages on its disk that the database has not taken for minutes.
-          action: Look at GET /api/v1/system/maintenance of that server and at the database. Keep the disk.
+          summary: A server has had messages in its spool for several minutes.
+          action: Check GET /api/v1/system/maintenance of that server and the database. Keep the disk.
       - alert: RegentSpoolRefused
         expr: queen_file_buffer_failed > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: The database refused spooled messages; they are in the folder "failed" of the spool.
-          action: Mend the cause that the log names and push them again by hand.
+          action: Fix the cause that the log names and push them again by hand.
       - alert: RegentPushesPaused
         expr: max(queen_maintenance_mode_enabled) == 1
         for: 30m
@@ -50,14 +50,14 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The oldest message that a group of {{ $labels.queue }} has not completed is older than a quarter of an hour.
-          action: GET /api/v1/consumer-groups/lagging names the groups and partitions. Is the consumer running, does it fail?
+          summary: The oldest message that a group of {{ $labels.queue }} has not completed is older than 15 minutes.
+          action: GET /api/v1/consumer-groups/lagging names the groups and partitions. Check that their consumers are running and succeeding.
       - alert: RegentNobodyConsumes
         expr: max by (queue, group) (queen_group_lag_messages) > 0 and on (queue) max by (queue) (queen_queue_pop_messages_per_minute) == 0 and on (queue) max by (queue) (queen_queue_push_messages_per_minute) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: Messages arrive in {{ $labels.queue }}, group {{ $labels.group }} owes some, and nobody takes any.
+          summary: Messages arrive in {{ $labels.queue }}, group {{ $labels.group }} has pending messages, and none are delivered.
           action: Start its consumer, or delete the group if it is not needed any more; a group that never reads can hold retention back.
       - alert: RegentDeadLetters
         expr: max by (queue) (queen_dlq_depth_by_queue) > 0
@@ -78,7 +78,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A server gets too little processor time.
+          summary: A server gets too little CPU time.
           action: Give it more, or add a server.
       - alert: RegentLagHidden
         expr: max(queen_lag_series_hidden) > 0
@@ -92,8 +92,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The maintenance task {{ $labels.task }} has been due for minutes and nobody runs it.
-          action: regent doctor names the cause; without stats_refresh numbers grow old, without retention nothing is deleted.
+          summary: The maintenance task {{ $labels.task }} has been overdue for several minutes.
+          action: regent doctor names the cause; without stats_refresh statistics become stale, without retention nothing is deleted.
       - alert: RegentTaskPaused
         expr: min by (task) (queen_task_enabled) == 0
         for: 1h
