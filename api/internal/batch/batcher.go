@@ -121,14 +121,30 @@ func (c *Batcher[W]) Withdraw(entry *Entry[W]) {
 	}
 }
 
-// Waiting returns the number of entries that are not in a call yet.
-func (c *Batcher[W]) Waiting() (n int) {
+// Waiting returns the work of the entries that are not in a call yet.
+func (c *Batcher[W]) Waiting() (work []W) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, q := range c.queues {
-		n += len(q.waiting)
+		for _, entry := range q.waiting {
+			work = append(work, entry.Work)
+		}
 	}
-	return n
+	return work
+}
+
+// Suspend starts no call until resume is called. It lets tests build a batch.
+func (c *Batcher[W]) Suspend() (resume func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	flushers := c.flushers
+	c.flushers = 0
+	return func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.flushers = flushers
+		c.launch()
+	}
 }
 
 // launch starts a flusher if one is free and there is work.
@@ -175,7 +191,7 @@ func (c *Batcher[W]) run() {
 		batches, expired := c.take()
 		for _, entry := range expired {
 			entry.Err = ErrBusy
-			entry.Completion.finishOne()
+			entry.Completion.FinishOne()
 		}
 		switch {
 		case len(batches) > 0:
@@ -207,7 +223,7 @@ func (c *Batcher[W]) gather() {
 func (c *Batcher[W]) take() (batches []*Batch[W], expired []*Entry[W]) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.active > 1 && c.holdsBack() {
+	if c.active > c.flushers || c.active > 1 && c.holdsBack() {
 		c.active--
 		return nil, nil
 	}
@@ -281,6 +297,6 @@ func (c *Batcher[W]) Finish(b *Batch[W]) {
 	}
 	c.mu.Unlock()
 	for _, entry := range b.Entries {
-		entry.Completion.finishOne()
+		entry.Completion.FinishOne()
 	}
 }

@@ -33,7 +33,11 @@ func NewCompletion(entries int) *Completion {
 	return c
 }
 
-func (c *Completion) finishOne() {
+// Done is closed when every entry is finished.
+func (c *Completion) Done() <-chan struct{} { return c.done }
+
+// FinishOne completes one entry. Call it only for an entry that was removed from its Batch.
+func (c *Completion) FinishOne() {
 	if c.open.Add(-1) == 0 {
 		close(c.done)
 	}

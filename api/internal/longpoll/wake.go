@@ -87,7 +87,7 @@ func (q *waitQueue) end() {
 	for e := q.waiters.Front(); e != nil; e = e.Next() {
 		w := e.Value.(*Waiter)
 		w.deleted = true
-		w.notify()
+		w.Notify()
 	}
 }
 
@@ -104,15 +104,15 @@ func (q *waitQueue) wake() {
 	if first == nil {
 		return
 	}
-	if first.Value.(*Waiter).notify() {
+	if first.Value.(*Waiter).Notify() {
 		q.waiters.MoveToBack(first)
 	} else {
 		q.pending = min(q.pending+1, q.waiters.Len())
 	}
 }
 
-// notify signals the waiter and reports false if it already had a signal.
-func (w *Waiter) notify() bool {
+// Notify signals the waiter and reports false if it already had a signal.
+func (w *Waiter) Notify() bool {
 	select {
 	case w.signal <- struct{}{}:
 		return true

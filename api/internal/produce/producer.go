@@ -84,7 +84,7 @@ func New(cfg Config, deps Deps) *Producer {
 func (p *Producer) DatabaseUnavailable() bool { return p.unavailable.Load() }
 
 // Waiting returns the number of push groups that wait for a database call.
-func (p *Producer) Waiting() int { return p.pushes.Waiting() }
+func (p *Producer) Waiting() int { return len(p.pushes.Waiting()) }
 
 // ListenerConnected reloads the encrypted queues during an outage, since notifications were missed.
 func (p *Producer) ListenerConnected() {

@@ -1,0 +1,186 @@
+package consume
+
+import (
+	"strconv"
+
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+// AckRequest is a parsed ack: its items and their groups.
+type AckRequest struct {
+	group  string
+	items  []ackItem
+	groups []*ackGroup
+	open   map[ackKey]*ackGroup
+}
+
+type ackKey struct {
+	partition uuid.UUID
+	lease     string
+}
+
+// ackItem is one acknowledgment.
+type ackItem struct {
+	id     string
+	status string
+	reason *string
+	group  *ackGroup // nil if the partition id is invalid
+	slot   int
+}
+
+// ackGroup holds the items of one request for one partition and lease.
+type ackGroup struct {
+	ackKey
+	request *AckRequest
+	items   []int32
+	bytes   int
+	rows    []db.AckRow // one per item
+	failure string      // why no item was applied
+}
+
+// ParseAck parses the body of a single ack.
+func ParseAck(body []byte) (*AckRequest, error) {
+	s := codec.NewScanner(body)
+	r := &AckRequest{group: ident.QueueMode}
+	var item codec.AckFields
+	var group codec.OptionalText
+	err := s.Document(func(name string) error {
+		if name == "consumerGroup" {
+			return group.Scan(s, name, codec.CheckName)
+		}
+		return item.Scan(s, name)
+	})
+	if err != nil {
+		return nil, err
+	}
+	r.setGroup(group)
+	r.place(&item)
+	return r, nil
+}
+
+// ParseAckBatch parses the body of a batch ack. It ignores a consumerGroup inside an item.
+func ParseAckBatch(body []byte) (*AckRequest, error) {
+	s := codec.NewScanner(body)
+	r := &AckRequest{group: ident.QueueMode}
+	var group codec.OptionalText
+	seen := false
+	err := s.Document(func(name string) error {
+		switch name {
+		case "consumerGroup":
+			return group.Scan(s, name, codec.CheckName)
+		case "acknowledgments":
+			if err := s.Once(&seen, name); err != nil {
+				return err
+			}
+			return s.Array(name, func(int) error {
+				var item codec.AckFields
+				err := s.Object(func(name string) error { return item.Scan(s, name) })
+				if err == nil {
+					r.place(&item)
+				}
+				return err
+			})
+		}
+		return s.Skip()
+	})
+	if err == nil && !seen {
+		err = wire.BadField("acknowledgments", "is required")
+	}
+	if err != nil {
+		return nil, err
+	}
+	r.setGroup(group)
+	return r, nil
+}
+
+func (r *AckRequest) setGroup(group codec.OptionalText) {
+	if group.Text != "" {
+		r.group = group.Text
+	}
+}
+
+// place adds an acknowledgment to its group.
+func (r *AckRequest) place(f *codec.AckFields) {
+	item := ackItem{id: f.ID.Text, status: f.Status(), reason: f.Reason()}
+	if partition, err := uuid.Parse(f.Partition.Text); err == nil {
+		key := ackKey{partition, f.Lease.Text}
+		g := r.open[key]
+		if g == nil {
+			g = &ackGroup{ackKey: key, request: r}
+			if r.open == nil {
+				r.open = map[ackKey]*ackGroup{}
+			}
+			r.open[key] = g
+			r.groups = append(r.groups, g)
+		}
+		item.group, item.slot = g, len(g.items)
+		g.items = append(g.items, int32(len(r.items)))
+		g.bytes += len(item.id) + len(codec.Deref(item.reason)) + ident.ItemOverhead
+	}
+	r.items = append(r.items, item)
+}
+
+// entries returns the groups as entries for the batcher.
+func (r *AckRequest) entries(tenant uuid.UUID) []*ackEntry {
+	done := batch.NewCompletion(len(r.groups))
+	entries := make([]*ackEntry, len(r.groups))
+	for i, g := range r.groups {
+		entries[i] = &ackEntry{
+			Key:   ident.PartitionKey{Tenant: tenant, Partition: g.partition, Name: r.group},
+			Items: len(g.items), Bytes: g.bytes, Work: g, Completion: done,
+		}
+	}
+	return entries
+}
+
+// Render returns the response body: one result per item, in request order.
+func (r *AckRequest) Render() []byte {
+	out := append(make([]byte, 0, 2+len(r.items)*180), '[')
+	for i := range r.items {
+		if i > 0 {
+			out = append(out, ',')
+		}
+		out = r.items[i].render(out, i)
+	}
+	return append(out, ']')
+}
+
+func (item *ackItem) render(out []byte, index int) []byte {
+	row := item.result()
+	out = append(out, `{"index":`...)
+	out = strconv.AppendInt(out, int64(index), 10)
+	out = append(out, `,"transactionId":`...)
+	out = codec.AppendText(out, item.id)
+	out = append(out, `,"success":`...)
+	out = strconv.AppendBool(out, row.Success)
+	out = append(out, `,"error":`...)
+	out = codec.AppendOptional(out, row.Error)
+	out = append(out, `,"leaseReleased":`...)
+	out = strconv.AppendBool(out, row.LeaseReleased)
+	out = append(out, `,"dlq":`...)
+	out = strconv.AppendBool(out, row.Dlq)
+	out = append(out, `,"noop":`...)
+	out = strconv.AppendBool(out, row.Noop)
+	if row.Conflated != nil {
+		out = strconv.AppendInt(append(out, `,"conflated":`...), *row.Conflated, 10)
+	}
+	return append(out, '}')
+}
+
+// result returns the database's result, or the reason why there is none.
+func (item *ackItem) result() db.AckRow {
+	failure := "partitionId is not a UUID"
+	if item.group != nil {
+		if item.group.failure == "" {
+			return item.group.rows[item.slot]
+		}
+		failure = item.group.failure
+	}
+	return db.AckRow{Error: &failure}
+}

@@ -1,0 +1,82 @@
+// Package consume delivers and acknowledges messages. It lets equal pops share a database call,
+// batches acks, and releases the messages of a client that has disconnected.
+package consume
+
+import (
+	"log/slog"
+	"math"
+	"sync/atomic"
+	"time"
+
+	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/longpoll"
+	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/api/internal/pause"
+	"regent.local/regent/api/internal/pool"
+)
+
+// Config configures a Consumer.
+type Config struct {
+	AcquireTimeout  time.Duration // longest wait for a shared call, unless the pop has its own timeout
+	AckRequireLease bool          // acknowledgments must name their lease
+}
+
+// Deps holds the components that a Consumer uses.
+type Deps struct {
+	Pool     *pool.Pool
+	Batch    batch.Config
+	Keyring  *encryption.Keyring
+	Pause    *pause.Flags
+	Waiters  *longpoll.Registry
+	Counters *metrics.Counters
+	Log      *slog.Logger
+	Stopping <-chan struct{} // closing it ends the waiting pops
+}
+
+// Consumer runs pops and acks. It is safe for concurrent use.
+type Consumer struct {
+	cfg      Config
+	pool     *pool.Pool
+	keyring  *encryption.Keyring
+	pause    *pause.Flags
+	waiters  *longpoll.Registry
+	counters *metrics.Counters
+	log      *slog.Logger
+	stopping <-chan struct{}
+
+	acks    *batch.Dispatcher[*ackGroup]
+	pops    *batch.Batcher[*claim]
+	popTurn atomic.Uint32
+}
+
+// New returns a Consumer.
+func New(cfg Config, deps Deps) *Consumer {
+	c := &Consumer{
+		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, pause: deps.Pause, waiters: deps.Waiters,
+		counters: deps.Counters, log: deps.Log, stopping: deps.Stopping,
+	}
+	c.acks = batch.NewDispatcher(deps.Batch, batch.Handler[*ackGroup]{Send: c.sendAck, CanJoin: always[*ackGroup], Finished: c.countAcked})
+	// Pops may use the whole pool, and each enforces its own timeout.
+	pops := deps.Batch
+	pops.Flushers, pops.Timeout = 4*pops.WaitSlots, math.MaxInt64
+	c.pops = batch.New(pops, batch.Limits{Keys: 1, Items: maxShared, Bytes: maxShared}, c.popTogether, always[*claim])
+	return c
+}
+
+func always[W any](*batch.Batch[W], *batch.Entry[W]) bool { return true }
+
+// QueuedPops returns the number of pops that are queued for a shared call, and how many of them
+// still have a client.
+func (c *Consumer) QueuedPops() (queued, open int) {
+	for _, cl := range c.pops.Waiting() {
+		queued++
+		if cl.state.Load() == claimOpen {
+			open++
+		}
+	}
+	return queued, open
+}
+
+// SuspendPops starts no shared call until resume is called. It lets tests build a batch.
+func (c *Consumer) SuspendPops() (resume func()) { return c.pops.Suspend() }

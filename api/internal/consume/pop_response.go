@@ -1,0 +1,103 @@
+package consume
+
+import (
+	"strconv"
+
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/db"
+)
+
+// Deliver decrypts and counts the messages of a pop, and returns the response body.
+func (c *Consumer) Deliver(r *PopRequest, rows []db.PopRow) []byte {
+	for i := range rows {
+		c.keyring.DecryptAll(rows[i].Payloads)
+	}
+	c.eachQueue(r, rows, c.counters.AddDelivered)
+	return renderPop(r, rows)
+}
+
+// renderPop builds the response body. It copies payloads unchanged.
+func renderPop(r *PopRequest, rows []db.PopRow) []byte {
+	group := codec.AppendText(nil, r.group())
+	size := 512
+	for i := range rows {
+		size += 64 * len(rows[i].Payloads)
+		for _, payload := range rows[i].Payloads {
+			size += len(payload) + 320 + len(group)
+		}
+	}
+	first := &db.PopRow{}
+	if len(rows) > 0 {
+		first = &rows[0]
+	}
+	out := append(make([]byte, 0, size), `{"success":true,"queue":`...)
+	if r.Args.Queue == ident.DiscoveryQueue {
+		out = append(out, `""`...)
+	} else {
+		out = codec.AppendText(out, r.Args.Queue)
+	}
+	out = append(out, `,"partition":`...)
+	out = codec.AppendText(out, first.Partition)
+	out = append(out, `,"partitionId":"`...)
+	if len(rows) > 0 {
+		out = codec.AppendUUID(out, first.PartitionID)
+	}
+	out = append(out, `","leaseId":`...)
+	out = codec.AppendText(out, first.LeaseID)
+	out = append(out, `,"consumerGroup":`...)
+	out = append(out, group...)
+	out = append(out, `,"messages":[`...)
+	claimed := 0
+	for i := range rows {
+		if i == 0 || rows[i].PartitionID != rows[i-1].PartitionID {
+			claimed++
+		}
+		out = appendSlice(out, &rows[i], group, i > 0)
+	}
+	out = append(out, `],"partitionsClaimed":`...)
+	out = strconv.AppendInt(out, int64(claimed), 10)
+	if r.conflation {
+		out = append(out, `,"conflation":true`...)
+	}
+	if r.conflict {
+		out = append(out, `,"conflationConflict":true`...)
+	}
+	return append(out, '}')
+}
+
+// appendSlice appends the messages of one row, which share their last members.
+func appendSlice(out []byte, row *db.PopRow, group []byte, comma bool) []byte {
+	created := row.CreatedAt.UTC().AppendFormat(nil, codec.TimeLayout)
+	tail := append([]byte(`,"createdAt":"`), created...)
+	tail = append(tail, `","partitionId":"`...)
+	tail = codec.AppendUUID(tail, row.PartitionID)
+	tail = append(tail, `","partition":`...)
+	tail = codec.AppendText(tail, row.Partition)
+	tail = append(tail, `,"leaseId":`...)
+	tail = codec.AppendText(tail, row.LeaseID)
+	tail = append(tail, `,"consumerGroup":`...)
+	tail = append(tail, group...)
+	tail = append(tail, `,"deliveryAttempt":`...)
+	tail = append(strconv.AppendInt(tail, int64(row.DeliveryAttempt), 10), '}')
+	for i, payload := range row.Payloads {
+		if comma || i > 0 {
+			out = append(out, ',')
+		}
+		id := messageID(row, i)
+		out = append(out, `{"id":"`...)
+		out = codec.AppendUUID(out, id)
+		out = append(out, `","transactionId":`...)
+		if given := codec.At(row.TransactionIds, i); given != nil {
+			out = codec.AppendText(out, *given)
+		} else {
+			out = append(codec.AppendUUID(append(out, '"'), id), '"')
+		}
+		out = codec.AppendOptional(append(out, `,"traceId":`...), codec.At(row.TraceIds, i))
+		out = codec.AppendData(append(out, `,"data":`...), payload)
+		out = codec.AppendOptional(append(out, `,"producerSub":`...), codec.At(row.ProducerSubs, i))
+		out = codec.AppendKey(out, codec.At(row.Keys, i))
+		out = append(out, tail...)
+	}
+	return out
+}
