@@ -21,6 +21,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/db/dbtest"
 )
 
@@ -74,6 +75,24 @@ func newTestServerOn(t testing.TB, db *dbtest.Database, change ...func(*Config))
 	ts := startTestServer(t, cfg, pool)
 	ts.db = db
 	return ts
+}
+
+// newLoggedServer is newTestServer with its log written to out.
+func newLoggedServer(t testing.TB, out io.Writer, change func(*Config)) *testServer {
+	t.Helper()
+	database, cfg := dbtest.New(t), DefaultConfig()
+	cfg.DatabaseURL, cfg.PoolSize = database.DSN, 8
+	change(&cfg)
+	pool, err := OpenPool(context.Background(), cfg)
+	require.NoError(t, err)
+	ts := startLoggingServer(t, cfg, pool, slog.New(slog.NewTextHandler(out, nil)))
+	ts.db = database
+	return ts
+}
+
+// queueKey identifies a queue of the default tenant.
+func queueKey(name string) ident.QueueKey {
+	return ident.QueueKey{Tenant: ident.DefaultTenant, Queue: name}
 }
 
 func startTestServer(t testing.TB, cfg Config, pool *pgxpool.Pool) *testServer {

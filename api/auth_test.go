@@ -1,7 +1,6 @@
 package api
 
 import (
-	"bytes"
 	"context"
 	"crypto"
 	"crypto/ed25519"
@@ -13,18 +12,15 @@ import (
 	"encoding/pem"
 	"fmt"
 	"log/slog"
-	"math/big"
 	"net/http"
-	"net/http/httptest"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/db"
+	"regent.local/regent/api/internal/httpapi"
 	"regent.local/regent/db/dbtest"
 )
 
@@ -93,10 +89,12 @@ func TestEveryRouteAsksForItsLevel_F161(t *testing.T) {
 		}
 		return (r.Status == 401 || r.Status == 403) && string(r.Body) == want
 	}
-	for path, item := range ts.api.OpenAPI().Paths {
-		for _, op := range operations(item) {
+	rules, err := httpapi.AccessRules(ts.openAPI)
+	require.NoError(t, err)
+	for path, item := range ts.openAPI.Paths {
+		for _, op := range httpapi.Operations(item) {
 			name := op.Extensions["x-access-level"].(string)
-			require.Equal(t, levels[op.Method+" "+path].level.name, name)
+			require.Equal(t, rules[op.Method+" "+path].Name(), name)
 			require.Equal(t, name == "public", len(op.Security) == 0, path)
 			for who, caller := range callers {
 				r := caller.send(op.Method, filled(path), "{")
@@ -192,118 +190,10 @@ func TestRefusedTokens(t *testing.T) {
 	require.Equal(t, 401, two.get("/api/v1/messages").Status, "two headers: which one counted would be a guess")
 }
 
-// keySet is a server of public keys that can be changed and counts its fetches.
-type keySet struct {
-	keys    atomic.Pointer[[]map[string]string]
-	fetches atomic.Int64
-	web     *httptest.Server
-}
-
-func newKeySet(t *testing.T, keys ...map[string]string) *keySet {
-	k := &keySet{}
-	k.keys.Store(&keys)
-	k.web = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		k.fetches.Add(1)
-		_ = json.NewEncoder(w).Encode(map[string]any{"keys": *k.keys.Load()})
-	}))
-	t.Cleanup(k.web.Close)
-	return k
-}
-
-func rsaJWK(kid string, key *rsa.PrivateKey) map[string]string {
-	encode := base64.RawURLEncoding.EncodeToString
-	return map[string]string{"kty": "RSA", "kid": kid, "n": encode(key.N.Bytes()), "e": encode(big.NewInt(int64(key.E)).Bytes())}
-}
-
-func edJWK(kid string, key ed25519.PublicKey) map[string]string {
-	return map[string]string{"kty": "OKP", "crv": "Ed25519", "kid": kid, "x": base64.RawURLEncoding.EncodeToString(key)}
-}
-
 func pemOf(t *testing.T, key crypto.PublicKey) string {
 	der, err := x509.MarshalPKIXPublicKey(key)
 	require.NoError(t, err)
 	return string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: der}))
-}
-
-// verifier is what a configuration makes of tokens, without a server.
-func verifier(t *testing.T, change func(*JWTConfig)) *tokens {
-	t.Helper()
-	cfg := defaultJWT()
-	cfg.Enabled = true
-	change(&cfg)
-	v, err := newTokens(cfg, testLog())
-	require.NoError(t, err)
-	t.Cleanup(v.stop)
-	return v
-}
-
-// RS, EdDSA and key sets; a public key is never a secret, whatever the token says.
-func TestPublicKeysAndKeySets(t *testing.T) {
-	t.Parallel()
-	edPublic, edPrivate, err := ed25519.GenerateKey(rand.Reader)
-	require.NoError(t, err)
-	rsaKey, err := rsa.GenerateKey(rand.Reader, 2048)
-	require.NoError(t, err)
-	other, err := rsa.GenerateKey(rand.Reader, 2048)
-	require.NoError(t, err)
-	claims := jwt.MapClaims{"sub": "me", "role": "admin"}
-	kid := func(id string) map[string]any { return map[string]any{"kid": id} }
-	refused := func(v *tokens, raw string) string {
-		_, err := v.verify(t.Context(), raw)
-		if err == nil {
-			return ""
-		}
-		return err.Error()
-	}
-
-	byPEM := verifier(t, func(c *JWTConfig) { c.Algorithm, c.PublicKey = "RS256", pemOf(t, &rsaKey.PublicKey) })
-	for _, method := range []jwt.SigningMethod{jwt.SigningMethodRS256, jwt.SigningMethodRS384, jwt.SigningMethodRS512} {
-		require.Empty(t, refused(byPEM, signed(t, method, rsaKey, nil, claims)), "RS256 takes all three")
-	}
-	require.Equal(t, "Invalid token signature", refused(byPEM, signed(t, jwt.SigningMethodRS256, other, nil, claims)))
-	require.Equal(t, "Unsupported token algorithm", refused(byPEM, signed(t, jwt.SigningMethodPS256, rsaKey, nil, claims)))
-	require.Equal(t, "Unsupported token algorithm", refused(byPEM, signed(t, jwt.SigningMethodEdDSA, edPrivate, nil, claims)))
-	only512 := verifier(t, func(c *JWTConfig) {
-		c.Algorithm, c.PublicKey = "RS512", strings.ReplaceAll(pemOf(t, &rsaKey.PublicKey), "\n", `\n`)
-	})
-	require.Equal(t, "Unsupported token algorithm", refused(only512, signed(t, jwt.SigningMethodRS256, rsaKey, nil, claims)))
-	require.Empty(t, refused(only512, signed(t, jwt.SigningMethodRS512, rsaKey, nil, claims)))
-
-	// The classic confusion: the public key's text as the secret of HS256.
-	confusable := verifier(t, func(c *JWTConfig) { c.Algorithm, c.PublicKey = "auto", pemOf(t, &rsaKey.PublicKey) })
-	for _, secret := range [][]byte{[]byte(pemOf(t, &rsaKey.PublicKey)), {}, rsaKey.N.Bytes()} {
-		raw := signed(t, jwt.SigningMethodHS256, secret, nil, claims)
-		require.Equal(t, "HS secret not configured", refused(confusable, raw))
-		require.Equal(t, "Unsupported token algorithm", refused(byPEM, raw))
-	}
-	require.Equal(t, "Unsupported token algorithm", refused(confusable, signed(t, jwt.SigningMethodEdDSA, edPrivate, nil, claims)), "an RSA key verifies no EdDSA")
-
-	set := newKeySet(t, edJWK("ed", edPublic), map[string]string{"kty": "oct", "kid": "shared", "k": "c2VjcmV0"}, rsaJWK("r1", rsaKey))
-	v := verifier(t, func(c *JWTConfig) { c.Algorithm, c.KeySetURL = "auto", set.web.URL })
-	require.Empty(t, refused(v, signed(t, jwt.SigningMethodEdDSA, edPrivate, kid("ed"), claims)))
-	require.Empty(t, refused(v, signed(t, jwt.SigningMethodEdDSA, edPrivate, nil, claims)), "no kid: the first key")
-	require.Empty(t, refused(v, signed(t, jwt.SigningMethodRS384, rsaKey, kid("r1"), claims)))
-	require.Equal(t, "Unsupported token algorithm", refused(v, signed(t, jwt.SigningMethodRS256, rsaKey, kid("ed"), claims)))
-	require.Equal(t, "HS secret not configured", refused(v, signed(t, jwt.SigningMethodHS256, []byte("secret"), kid("shared"), claims)))
-	require.Equal(t, int64(1), set.fetches.Load())
-	// A rotated key is found at once, and a wrong one is looked for once in five seconds.
-	set.keys.Store(&[]map[string]string{rsaJWK("r2", other)})
-	require.Empty(t, refused(v, signed(t, jwt.SigningMethodRS256, other, kid("r2"), claims)))
-	require.Equal(t, "Unknown key ID", refused(v, signed(t, jwt.SigningMethodRS256, other, kid("r3"), claims)))
-	require.Equal(t, "Unknown key ID", refused(v, signed(t, jwt.SigningMethodRS256, rsaKey, kid("r1"), claims)), "a withdrawn key is gone")
-	require.Equal(t, int64(2), set.fetches.Load(), "the second fetch found r2, the others were throttled")
-
-	// A key set that is away, too large or slow is no reason not to start, and lets nobody in.
-	for name, handler := range map[string]http.HandlerFunc{
-		"away":  func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(500) },
-		"large": func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(bytes.Repeat([]byte(" "), maxKeySet+2)) },
-		"slow":  func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() },
-	} {
-		web := httptest.NewServer(handler)
-		v := verifier(t, func(c *JWTConfig) { c.Algorithm, c.KeySetURL, c.KeySetWait = "RS256", web.URL, 50*time.Millisecond })
-		require.Equal(t, "Unknown key ID", refused(v, signed(t, jwt.SigningMethodRS256, rsaKey, kid("r1"), claims)), name)
-		web.Close()
-	}
 }
 
 func TestUnusableKeysRefuseTheStart(t *testing.T) {
@@ -368,13 +258,6 @@ func TestListeningElsewhereNeedsAuth(t *testing.T) {
 
 func TestSkipPaths(t *testing.T) {
 	t.Parallel()
-	list := []string{"/health", "/", "/open/", "/api/v1/messages"}
-	for path, skip := range map[string]bool{
-		"/health": true, "/": true, "/open/": true, "/open/x/y": true, "/api/v1/messages": true,
-		"/healthy": false, "/x": false, "/open": false, "/api/v1/messages/": false, "/open%2Fx": false,
-	} {
-		require.Equal(t, skip, skipped(list, path), path)
-	}
 	ts := newTestServer(t, asksForTokens, func(cfg *Config) { cfg.SkipPaths = []string{"/api/v1/messages"} })
 	require.Equal(t, 200, ts.get("/api/v1/messages").Status)
 	require.Equal(t, 401, ts.get("/api/v1/dlq").Status)
@@ -452,7 +335,8 @@ func (ts *testServer) key(name, role, tenant string) string {
 
 func TestAPIKeys(t *testing.T) {
 	t.Parallel()
-	ts := newTestServer(t, func(cfg *Config) { cfg.APIKeys = true })
+	const keyFresh, keyStale = 10 * time.Second, 15 * time.Minute
+	ts, link := newCutServer(t, func(cfg *Config) { cfg.APIKeys = true })
 	writer, admin, foreign := ts.key("shop", "write-only", ""), ts.key("ops", "admin", ""), ts.key("ops", "admin", tenantB)
 	require.Equal(t, 401, ts.get("/api/v1/messages").Status)
 	require.Equal(t, 403, ts.bearer(writer).get("/api/v1/messages").Status)
@@ -474,18 +358,18 @@ func TestAPIKeys(t *testing.T) {
 	require.Equal(t, 3, used())
 	ts.sql("UPDATE queen.api_keys SET last_used_at = now() - interval '50 seconds'")
 	before := ts.count("SELECT count(*) FROM queen.api_keys WHERE last_used_at < now() - interval '40 seconds'")
-	clear(ts.keys.known)
+	ts.auth.AgeKeys(keyStale)
 	require.Equal(t, 200, ts.bearer(admin).get("/api/v1/dlq").Status)
 	require.Equal(t, before, ts.count("SELECT count(*) FROM queen.api_keys WHERE last_used_at < now() - interval '40 seconds'"))
 	ts.sql("UPDATE queen.api_keys SET last_used_at = now() - interval '61 seconds'")
-	clear(ts.keys.known)
+	ts.auth.AgeKeys(keyStale)
 	require.Equal(t, 200, ts.bearer(admin).get("/api/v1/dlq").Status)
 	require.Equal(t, 1, used())
 
 	// Revoked: at once for a server that has not seen it, within keyFresh for one that has.
 	ts.sql("SELECT queen.revoke_api_key_v1('ops')")
 	require.Equal(t, 200, ts.bearer(admin).get("/api/v1/dlq").Status)
-	ts.keys.age(keyFresh)
+	ts.auth.AgeKeys(keyFresh)
 	require.Equal(t, 401, ts.bearer(admin).get("/api/v1/dlq").Status)
 	require.Equal(t, 1, ts.count("SELECT count(*) FROM queen.api_keys WHERE revoked_at IS NOT NULL"), "the other tenant's key of that name stays")
 	require.Equal(t, 403, ts.bearer(foreign).get("/api/v1/system/maintenance").Status)
@@ -493,24 +377,13 @@ func TestAPIKeys(t *testing.T) {
 
 	// While the database is away a key that was seen lately goes on working: pushes go to the spool.
 	_ = ts.bearer(writer).get("/api/v1/dlq")
-	ts.keys.age(keyStale - time.Minute)
-	real := ts.keys.lookup
-	ts.keys.lookup = func(ctx context.Context, hash []byte) ([]db.APIKeyRow, error) { return nil, context.DeadlineExceeded }
+	ts.auth.AgeKeys(keyStale - time.Minute)
+	link.set(true)
 	require.Equal(t, 403, ts.bearer(writer).get("/api/v1/dlq").Status)
-	ts.keys.age(keyStale)
+	ts.auth.AgeKeys(keyStale)
 	require.Equal(t, 503, ts.bearer(writer).get("/api/v1/dlq").Status)
-	ts.keys.lookup = real
+	link.set(false)
 	require.Equal(t, 403, ts.bearer(writer).get("/api/v1/dlq").Status)
-}
-
-// age makes what is remembered older.
-func (k *keyring) age(by time.Duration) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	for hash, key := range k.known {
-		key.seen = key.seen.Add(-by)
-		k.known[hash] = key
-	}
 }
 
 // Whatever is refused or fails: no token, key or secret is in a log or an answer.
@@ -525,7 +398,7 @@ func TestNoTokenInALog(t *testing.T) {
 	ts := startLoggingServer(t, cfg, pool, slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug})))
 	ts.db = database
 	good, foreign, key := token(t, "admin"), signed(t, jwt.SigningMethodHS256, []byte("another"), nil, jwt.MapClaims{"role": "admin"}), ts.key("k", "admin", "")
-	real := ts.pool.Config().ConnConfig.Password
+	real := ts.pool.Pgx().Config().ConnConfig.Password
 	for _, secret := range []string{good, foreign, key, key + "x", "rgk_short", "Basic abcdefghijk"} {
 		for _, target := range []string{"/api/v1/messages", "/api/v1/nothing", "/api/v1/messages/not-a-uuid/x", "/auth/me"} {
 			r := ts.bearer(secret).get(target)
@@ -533,8 +406,8 @@ func TestNoTokenInALog(t *testing.T) {
 		}
 		_ = ts.bearer(secret).post("/api/v1/push", "{")
 	}
-	ts.keys.age(time.Hour)
-	ts.keys.lookup = func(context.Context, []byte) ([]db.APIKeyRow, error) { return nil, context.DeadlineExceeded }
+	ts.auth.AgeKeys(time.Hour)
+	pool.Close()
 	require.Equal(t, 503, ts.bearer(key).get("/api/v1/messages").Status)
 	require.Contains(t, log.String(), "call failed", "the log is the one that is looked at")
 	for _, secret := range []string{good, foreign, key, testSecret, "rgk_", "eyJ", real} {

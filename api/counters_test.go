@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
 	"regent.local/regent/workers"
@@ -56,7 +57,7 @@ func TestCountersAreExact(t *testing.T) {
 				t.Error(err)
 				return
 			}
-			pause(ctx, 20*time.Millisecond)
+			pool.Sleep(ctx, 20*time.Millisecond)
 		}
 	})
 	for c := range clients {
@@ -169,7 +170,7 @@ func TestCountersAcrossAnOutage_S39(t *testing.T) {
 	ts.pushOne("q", "p", `0`)
 	wire.set(true)
 	ts.buffer("q", "p", `1`, `2`)
-	_, err := workers.FlushMetrics(context.Background(), db.New(ts.pool), ts.Server)
+	_, err := workers.FlushMetrics(context.Background(), db.New(ts.pool.Pgx()), ts.Server)
 	require.Error(t, err)
 	wire.set(false)
 	ts.emptySpool()
@@ -234,7 +235,7 @@ func TestTwoServersFlushIntoOneMinute_S36(t *testing.T) {
 		waiting := ts.popLater(fmt.Sprintf("/api/v1/pop/queue/idle?wait=true&timeout=20000&consumerGroup=g%d", looks))
 		ts.parked(1)
 		for range looks {
-			ts.sample(0)
+			ts.collector.Sample(0)
 		}
 		ts.flush()
 		defer func() { <-waiting }()
@@ -260,26 +261,4 @@ func TestTwoServersFlushIntoOneMinute_S36(t *testing.T) {
 	require.Equal(t, 2, one.count(`SELECT count(*) FROM queen.system_metrics`))
 	one.pushOne("idle", "p", `1`)
 	one.pushOne("idle", "p", `1`)
-}
-
-// The memory of the counters is bounded, and what is idle goes; what had its
-// counters in hand then is not lost.
-func TestCountersAreBounded(t *testing.T) {
-	t.Parallel()
-	ts := newTestServer(t)
-	ts.pushOne("q", "p", `1`)
-	kept := ts.Server.count.queue(byName(queueKey{defaultTenant, "q"}))
-	for range idleFlushes + 1 {
-		ts.flush()
-	}
-	require.Zero(t, ts.Server.count.known.Load())
-	kept.add(queuePushMessages, 1) // by somebody who found them just before
-	ts.flush()
-	require.Equal(t, 2, ts.ofQueue("q", "push_message_count"))
-	ts.Server.count.known.Store(maxCountedQueues)
-	ts.pushOne("q", "p", `1`)
-	ts.flush()
-	require.Equal(t, 2, ts.ofQueue("q", "push_message_count"), "there is no room")
-	require.Equal(t, 2, ts.lifetime("total_push_messages"), "but in the totals")
-	require.Positive(t, ts.Server.count.get(uncounted))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dbtest"
 )
@@ -102,7 +103,7 @@ func newRobbedServer(t *testing.T, change ...func(*Config)) (*testServer, *thief
 	}
 	for _, conn := range conns {
 		_, err := db.New(conn).Push(context.Background(), db.PushParams{
-			Queues: []string{"warm"}, Partitions: []string{"p"}, Counts: []int32{1}, Payloads: []string{"0"}, TenantID: defaultTenant})
+			Queues: []string{"warm"}, Partitions: []string{"p"}, Counts: []int32{1}, Payloads: []string{"0"}, TenantID: ident.DefaultTenant})
 		require.NoError(t, err)
 		conn.Release()
 	}

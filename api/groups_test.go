@@ -296,12 +296,12 @@ func TestWaitersAreMoved(t *testing.T) {
 	ts.post("/api/v1/consumer-groups/g/queues/q/seek", `{"toEnd":true}`)
 	waiting := func(target string) <-chan reply {
 		out := make(chan reply, 1)
-		before := len(ts.room.overdue(time.Now().Add(time.Hour)))
+		before := len(ts.waiters.Keys())
 		go func() {
 			r, _ := ts.try(context.Background(), "GET", target, "")
 			out <- r
 		}()
-		require.Eventually(t, func() bool { return len(ts.room.overdue(time.Now().Add(time.Hour))) > before }, 10*time.Second, time.Millisecond)
+		require.Eventually(t, func() bool { return len(ts.waiters.Keys()) > before }, 10*time.Second, time.Millisecond)
 		return out
 	}
 	delivered := func(c <-chan reply, id string) {

@@ -127,13 +127,3 @@ func TestLatestOfSealed(t *testing.T) {
 	require.Contains(t, string(ts.get(latestOf("vault", "p", "a")).Body), `"data":{"z":2}`)
 	require.Equal(t, http.StatusNotFound, ts.get(latestOf("vault", "p", "b")).Status)
 }
-
-// TestFoundAfterCompaction: the items of a doubtful push find their places when compaction took some of its messages.
-func TestFoundAfterCompaction(t *testing.T) {
-	t.Parallel()
-	gone, a, b, c := compactedID, "a", "b", "c"
-	ids := []*string{&a, nil, &b, &c}
-	require.Equal(t, []int{0, 1, 2, 3}, placeFound(&db.FoundPushRow{Frames: 4, TransactionIds: []*string{&gone, nil, &gone, &c}}, ids, 0))
-	require.Equal(t, []int{0, 2, 3}, placeFound(&db.FoundPushRow{Frames: 3, TransactionIds: []*string{&a, &gone, &c}}, ids, 0))
-	require.Equal(t, []int{3, -1}, placeFound(&db.FoundPushRow{Frames: 2, TransactionIds: []*string{&gone, &gone}}, ids, 3))
-}

@@ -8,7 +8,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
-	"fmt"
 	"io"
 	"math/big"
 	"net"
@@ -43,24 +42,6 @@ func TestCallsOfAKeyAreLimited(t *testing.T) {
 	open := newTestServerOn(t, ts.db, func(cfg *Config) { cfg.RateLimit = 0.02 })
 	require.Equal(t, 200, open.get("/api/v1/messages").Status)
 	require.Equal(t, 429, open.get("/api/v1/messages").Status)
-}
-
-func TestThrottleForgetsWhoIsQuiet(t *testing.T) {
-	t.Parallel()
-	limit := newThrottle(Config{RateLimit: 10})
-	now := time.Now()
-	for range 10 {
-		require.Zero(t, limit.take("a", now))
-	}
-	require.Equal(t, 100*time.Millisecond, limit.take("a", now))
-	require.Equal(t, 100*time.Millisecond, limit.take("a", now), "a refused call costs nothing")
-	require.Zero(t, limit.take("a", now.Add(100*time.Millisecond)))
-	for i := range maxLimiters - 1 {
-		require.Zero(t, limit.take(fmt.Sprint(i), now))
-	}
-	require.Zero(t, limit.take("new", now.Add(time.Minute)))
-	require.Len(t, limit.callers, 1)
-	require.Nil(t, newThrottle(Config{}))
 }
 
 // A client that sends slowly is cut off, in its head and in its body, and holds
@@ -175,11 +156,11 @@ func TestTLS(t *testing.T) {
 	_, _, renewed := keyPair(t, dir)
 	later := time.Now().Add(time.Minute)
 	require.NoError(t, os.Chtimes(certFile, later, later))
-	ts.certificate.looked = time.Time{}
+	ts.certificate.checked = time.Time{}
 	_, err = get(&tls.Config{RootCAs: renewed})
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(certFile, []byte("nothing"), 0o600))
-	ts.certificate.looked = time.Time{}
+	ts.certificate.checked = time.Time{}
 	_, err = get(&tls.Config{RootCAs: renewed})
 	require.NoError(t, err)
 	for name, change := range map[string]func(*Config){

@@ -278,10 +278,10 @@ components:
     BufferStats:
       properties:
         dbHealthy:
-          description: Whether the last call of the database went through.
+          description: Whether the last database call succeeded.
           type: boolean
         failedCount:
-          description: Messages that the database refused for good; they are kept in failedFiles.
+          description: Messages that the database rejected permanently. They are kept in failedFiles.
           format: int64
           type: integer
         failedFiles:
@@ -2759,13 +2759,13 @@ components:
     PushItem:
       properties:
         key:
-          description: Key of the message, for queues that keep the latest of each key.
+          description: Message key. Compacted queues keep the latest message of each key.
           maxLength: 1024
           type:
             - string
             - "null"
         partition:
-          description: Default without one. Order is kept inside a partition.
+          description: Defaults to Default. Order is kept inside a partition.
           examples:
             - customer-17
           maxLength: 255
@@ -2773,7 +2773,7 @@ components:
             - string
             - "null"
         payload:
-          description: Any JSON value, null included; it comes back byte for byte.
+          description: Any JSON value, including null. It is delivered byte for byte.
         queue:
           description: Created with defaults on first use.
           examples:
@@ -2781,7 +2781,7 @@ components:
           maxLength: 255
           type: string
         transactionId:
-          description: The deduplication key; the message's id without one.
+          description: The deduplication key. Defaults to the message id.
           examples:
             - order-4711
           maxLength: 65535
@@ -2795,7 +2795,7 @@ components:
     PushRequest:
       properties:
         items:
-          description: Messages, of any queues and partitions. Those of one partition keep their order.
+          description: Messages for any queues and partitions. Messages for one partition keep their order.
           items:
             $ref: "#/components/schemas/PushItem"
           type: array
@@ -2812,13 +2812,13 @@ components:
           format: int64
           type: integer
         message_id:
-          description: Id of the message; of a duplicate, that of the original, all zero when it is gone. Of a buffered message, its transaction id if that was minted, else all zero.
+          description: The message id. For a duplicate, the id of the original, or all zeros if that was deleted. For a buffered message, the generated transaction id, or all zeros if the client sent one.
           format: uuid
           type: string
         queueName:
           type: string
         status:
-          description: "queued: stored. duplicate: it was there already. buffered: on the server's disk, to be stored exactly once when the database takes it. failed: it is not stored."
+          description: "queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored."
           enum:
             - queued
             - duplicate
@@ -5597,15 +5597,15 @@ components:
     TransactionItem:
       properties:
         data:
-          description: The payload, when there is no payload.
+          description: Alternative name for payload.
         key:
-          description: Key of the message, for queues that keep the latest of each key.
+          description: Message key. Compacted queues keep the latest message of each key.
           maxLength: 1024
           type:
             - string
             - "null"
         partition:
-          description: Default without one.
+          description: Defaults to Default.
           examples:
             - customer-17
           maxLength: 255
@@ -5613,7 +5613,7 @@ components:
             - string
             - "null"
         payload:
-          description: Any JSON value, null included. Without it data, without both an empty object.
+          description: Any JSON value, including null. Defaults to data, then to an empty object.
         queue:
           description: Created with defaults on first use.
           examples:
@@ -5623,7 +5623,7 @@ components:
         traceId:
           description: A UUID that is delivered with the message; anything else is dropped.
         transactionId:
-          description: "push: the deduplication key; without one, or empty, the message's id. ack: as delivered."
+          description: "push: the deduplication key; the message id if omitted or empty. ack: as delivered."
           examples:
             - order-4711
           maxLength: 65535
@@ -5634,7 +5634,7 @@ components:
     TransactionOperation:
       properties:
         consumerGroup:
-          description: "ack: group that took the message."
+          description: "ack: the group that received the message."
           examples:
             - billing
           maxLength: 255
@@ -5642,32 +5642,32 @@ components:
             - string
             - "null"
         data:
-          description: The payload, when there is no payload.
+          description: Alternative name for payload.
         error:
           description: "ack: reason, kept with a dead letter."
           type:
             - string
             - "null"
         items:
-          description: "push: the messages. Without it the operation is the one message."
+          description: "push: the messages. If omitted, the operation itself is the message."
           items:
             $ref: "#/components/schemas/TransactionItem"
           type:
             - array
             - "null"
         key:
-          description: Key of the message, for queues that keep the latest of each key.
+          description: Message key. Compacted queues keep the latest message of each key.
           maxLength: 1024
           type:
             - string
             - "null"
         leaseId:
-          description: "ack: as delivered. Without it the partition's present lease of the group, if the call names any lease."
+          description: "ack: as delivered. Defaults to the group's current lease on the partition, if the request names any lease."
           type:
             - string
             - "null"
         partition:
-          description: Default without one.
+          description: Defaults to Default.
           examples:
             - customer-17
           maxLength: 255
@@ -5680,7 +5680,7 @@ components:
             - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
           type: string
         payload:
-          description: Any JSON value, null included. Without it data, without both an empty object.
+          description: Any JSON value, including null. Defaults to data, then to an empty object.
         queue:
           description: Created with defaults on first use.
           examples:
@@ -5697,7 +5697,7 @@ components:
         traceId:
           description: A UUID that is delivered with the message; anything else is dropped.
         transactionId:
-          description: "push: the deduplication key; without one, or empty, the message's id. ack: as delivered."
+          description: "push: the deduplication key; the message id if omitted or empty. ack: as delivered."
           examples:
             - order-4711
           maxLength: 65535
@@ -5717,13 +5717,13 @@ components:
     TransactionRequest:
       properties:
         operations:
-          description: Pushes and acknowledgments, of any queues, partitions and groups.
+          description: Pushes and acknowledgments for any queues, partitions and groups.
           items:
             $ref: "#/components/schemas/TransactionOperation"
           minItems: 1
           type: array
         requiredLeases:
-          description: Leases that the acknowledgments were delivered under.
+          description: Leases under which the acknowledged messages were delivered.
           items:
             type: string
           type:
@@ -5735,10 +5735,10 @@ components:
     TransactionResponse:
       properties:
         error:
-          description: The same for people. Begins with QDUP when a pushed transactionId is there already, with QTXN when an acknowledgment cannot be carried out.
+          description: The reason as text. Begins with QDUP when a pushed transactionId already exists, with QTXN when an acknowledgment cannot be applied.
           type: string
         reason:
-          description: Why nothing happened.
+          description: Why the transaction was rolled back.
           enum:
             - duplicate
             - ack_rejected
@@ -5746,15 +5746,15 @@ components:
             - db_error
           type: string
         results:
-          description: One element a message and an acknowledgment, in request order; none when nothing happened.
+          description: One result per message and acknowledgment, in request order. Empty after a rollback.
           items:
             $ref: "#/components/schemas/TransactionResult"
           type: array
         success:
-          description: "false: nothing happened."
+          description: False if the transaction was rolled back.
           type: boolean
         transactionId:
-          description: Of this call.
+          description: Identifies this request.
           format: uuid
           type: string
       required:
@@ -5768,7 +5768,7 @@ components:
           description: "ack: the message is a dead letter now."
           type: boolean
         duplicate:
-          description: "push: it repeats an earlier message of this call, whose id it has."
+          description: "push: the message repeats an earlier one in this request and has its id."
           type: boolean
         error:
           description: "ack: always null."
@@ -5786,7 +5786,7 @@ components:
           description: "push: its queue."
           type: string
         success:
-          description: "false only of an ack other than completed, of a message that was completed before: it changed nothing."
+          description: False only for an ack with a status other than completed for an already completed message, which has no effect.
           type: boolean
         transactionId:
           type: string

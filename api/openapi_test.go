@@ -11,6 +11,8 @@ import (
 	"github.com/pb33f/libopenapi-validator/schema_validation"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/httpapi"
 )
 
 func TestCommittedDocumentIsTheServers(t *testing.T) {
@@ -29,8 +31,8 @@ func TestEveryOperationIsDescribed(t *testing.T) {
 	t.Parallel()
 	s, err := New(DefaultConfig(), nil, nil)
 	require.NoError(t, err)
-	for path, item := range s.api.OpenAPI().Paths {
-		for _, op := range operations(item) {
+	for path, item := range s.openAPI.Paths {
+		for _, op := range httpapi.Operations(item) {
 			require.NotEmpty(t, op.Summary, path)
 			require.NotEmpty(t, op.Tags, path)
 			require.NotContains(t, op.Responses, "422", path)
@@ -111,12 +113,14 @@ func TestEveryBodyHasAnExample(t *testing.T) {
 			}
 		}
 	}
+	examplesFile, err := os.ReadFile("internal/httpapi/examples.json")
+	require.NoError(t, err)
 	var taken map[string]any
 	require.NoError(t, json.Unmarshal(examplesFile, &taken))
 	for name := range taken {
 		require.True(t, operationIDs[name], "%s names no operation or status", name)
 	}
-	for status := range exampleErrors {
-		require.True(t, used["error-"+status], status)
+	for name := range document["components"].(map[string]any)["examples"].(map[string]any) {
+		require.True(t, used[name], name)
 	}
 }

@@ -91,7 +91,7 @@ func TestWakeUpsBehindATransactionPooler(t *testing.T) {
 			t.Parallel()
 			one, two := newTestServerOn(t, db, pooled(dsn), c.change), newTestServerOn(t, db, pooled(dsn), c.change)
 			if name == "direct" {
-				require.Eventually(t, func() bool { return len(one.peers()) >= 1 && len(two.peers()) >= 1 }, 10*time.Second, 5*time.Millisecond)
+				require.Eventually(t, func() bool { return one.notifier.Peers() >= 1 && two.notifier.Peers() >= 1 }, 10*time.Second, 5*time.Millisecond)
 			}
 			var total time.Duration
 			const rounds = 4
@@ -132,10 +132,10 @@ func TestListeningThroughAPoolerIsReported(t *testing.T) {
 			require.NoError(t, s.Stop(ctx))
 			pool.Close()
 		})
-		return func() bool { return strings.Contains(out.String(), "name a direct one in REGENT_LISTEN") }
+		return func() bool { return strings.Contains(out.String(), "set REGENT_LISTEN to a direct one") }
 	}
 	direct, mistake := warned(func(c *Config) { c.ListenURL = db.DSN }), warned()
-	require.Eventually(t, mistake, 3*echoPatience, 20*time.Millisecond)
+	require.Eventually(t, mistake, time.Minute, 20*time.Millisecond)
 	time.Sleep(time.Second) // both began together
 	require.False(t, direct())
 }

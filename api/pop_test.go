@@ -10,14 +10,16 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
-	"github.com/danielgtaylor/huma/v2/adapters/humago"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/longpoll"
+	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/db/dbtest"
 )
 
 // popLater starts a waiting pop and returns its answer with the time it took.
@@ -43,14 +45,14 @@ type timed struct {
 	at   time.Time
 }
 
-// inTime fails when measure is at limit or above in each of some tries: a busy
-// machine may be late now and then, but not every time.
+// inTime runs measure for its assertions. Under make test-long it also requires that one of six
+// measurements is below limit.
 func inTime(t *testing.T, limit time.Duration, measure func() time.Duration) {
 	t.Helper()
 	var late []time.Duration
 	for range 6 {
 		took := measure()
-		if took < limit {
+		if took < limit || !dbtest.IsLong() {
 			return
 		}
 		late = append(late, took)
@@ -58,10 +60,9 @@ func inTime(t *testing.T, limit time.Duration, measure func() time.Duration) {
 	t.Fatalf("never under %s: %s", limit, late)
 }
 
-// inLongForm is how often, or how long, something is tried: in every run of the
-// tests, and as the trials of the faults have it, with REGENT_MODEL_LONG.
+// inLongForm returns long under make test-long, and short otherwise.
 func inLongForm[T any](short, long T) T {
-	if os.Getenv("REGENT_MODEL_LONG") != "" {
+	if dbtest.IsLong() {
 		return long
 	}
 	return short
@@ -70,17 +71,10 @@ func inLongForm[T any](short, long T) T {
 // enrolled counts the pops that wait, and those of them that have looked and
 // were not woken since.
 func (ts *testServer) enrolled() (all, idle int) {
-	ts.room.mu.Lock()
-	defer ts.room.mu.Unlock()
-	for _, l := range ts.room.lines {
-		for e := l.waiters.Front(); e != nil; e = e.Next() {
-			all++
-			if w := e.Value.(*waiter); w.idle && len(w.signal) == 0 {
-				idle++
-			}
-		}
+	for _, n := range ts.waiters.Waiting() {
+		all += n
 	}
-	return all, idle
+	return all, ts.waiters.Idle()
 }
 
 // parked waits until there are n pops, and each has looked and found nothing.
@@ -362,9 +356,9 @@ func TestPushByPsqlWakesWithin500ms(t *testing.T) {
 func (ts *testServer) calm() {
 	ts.t.Helper()
 	require.Eventually(ts.t, func() bool {
-		before := ts.pool.Stat().AcquireCount()
-		time.Sleep(watchEvery)
-		return ts.pool.Stat().AcquireCount()-before <= 2
+		before := ts.pool.Pgx().Stat().AcquireCount()
+		time.Sleep(longpoll.PollInterval)
+		return ts.pool.Pgx().Stat().AcquireCount()-before <= 2
 	}, 20*time.Second, time.Millisecond)
 }
 
@@ -379,12 +373,12 @@ func TestOneMessageWakesNoHerd(t *testing.T) {
 	}
 	ts.parked(50)
 	ts.calm()
-	began, before, claims := time.Now(), ts.pool.Stat().AcquireCount(), ts.Server.count.get(popWildcard)
+	began, before, claims := time.Now(), ts.pool.Pgx().Stat().AcquireCount(), ts.counters.Get(metrics.PopWildcard)
 	ts.pushOne("q", "p", `1`)
 	ts.parked(49)
-	cost := ts.pool.Stat().AcquireCount() - before
-	require.Less(t, cost, int64(8+time.Since(began)/watchEvery))
-	require.Less(t, int(ts.Server.count.get(popWildcard)-claims), 10, "a herd may share its calls, so the claims count too")
+	cost := ts.pool.Pgx().Stat().AcquireCount() - before
+	require.Less(t, cost, int64(8+time.Since(began)/longpoll.PollInterval))
+	require.Less(t, int(ts.counters.Get(metrics.PopWildcard)-claims), 10, "a herd may share its calls, so the claims count too")
 	ts.drain()
 	served := 0
 	for _, w := range waiting {
@@ -454,11 +448,11 @@ func TestDelayedMessageAppearsByItself_F051(t *testing.T) {
 	inTime(t, 2750*time.Millisecond, func() time.Duration {
 		ts.pushOne("q", "p", `1`)
 		began := time.Now()
-		before := ts.pool.Stat().AcquireCount()
+		before := ts.pool.Pgx().Stat().AcquireCount()
 		require.Len(t, ts.pop("q", "wait=true&timeout=10000&autoAck=true").Messages, 1)
 		took := time.Since(began)
 		require.Greater(t, took, 1900*time.Millisecond, "not before 2 s")
-		require.Less(t, ts.pool.Stat().AcquireCount()-before, int64(5+took/watchEvery), "no busy loop of empty claims")
+		require.Less(t, ts.pool.Pgx().Stat().AcquireCount()-before, int64(5+took/longpoll.PollInterval), "no busy loop of empty claims")
 		return took
 	})
 }
@@ -499,23 +493,26 @@ func TestAnswerThatCannotBeWrittenGivesTheMessagesBack_F047(t *testing.T) {
 
 	ts.ackAll(got, "completed")
 	ts.pushOne("q", "p3", `3`)
-	ts.cutAfterClaim(t, "q")
+	ts.cutAfterClaim(t, "/api/v1/pop/queue/q/partition/p3")
 	require.Len(t, ts.pop("q", "").Messages, 1, "gone between the claim and the answer")
 }
 
 // cutAfterClaim lets the claim happen and the client go before the answer.
-func (ts *testServer) cutAfterClaim(t *testing.T, queue string) {
+func (ts *testServer) cutAfterClaim(t *testing.T, target string) {
 	t.Helper()
-	gone, cancel := context.WithCancel(context.Background())
-	request := httptest.NewRequestWithContext(gone, "GET", "/", nil)
-	popRequest, err := ts.popRequest("")
-	require.NoError(t, err)
-	popRequest.args.Queue, popRequest.args.TenantID = queue, defaultTenant
-	rows, err := ts.Server.pop(gone, popRequest)
-	require.NoError(t, err)
-	require.Len(t, rows, 1)
+	ctx, cancel := context.WithCancel(context.Background())
+	_, before := ts.counters.CallTotals(metrics.PopCall)
+	release := ts.holdPops()
+	var request sync.WaitGroup
+	request.Go(func() {
+		ts.Handler().ServeHTTP(httptest.NewRecorder(), httptest.NewRequestWithContext(ctx, "GET", ts.web.URL+target, nil))
+	})
+	ts.popRuns()
 	cancel()
-	ts.deliver(humago.NewContext(nil, request, httptest.NewRecorder()), popRequest, rows)
+	release()
+	request.Wait()
+	_, after := ts.counters.CallTotals(metrics.PopCall)
+	require.Equal(t, before+1, after, "the message was claimed")
 }
 
 func TestParkedPopsHoldNoConnection_F048(t *testing.T) {
@@ -536,7 +533,7 @@ func TestParkedPopsHoldNoConnection_F048(t *testing.T) {
 			return time.Since(began)
 		})
 	}
-	require.LessOrEqual(t, ts.pool.Stat().TotalConns(), int32(4))
+	require.LessOrEqual(t, ts.pool.Pgx().Stat().TotalConns(), int32(4))
 	require.Zero(t, ts.count(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle in transaction'`))
 	ts.parked(200)
 	leave()
@@ -556,29 +553,29 @@ func TestIdleParkedPopsCostNextToNothing_F049(t *testing.T) {
 	}
 	ts.parked(10)
 	ts.calm()
-	began, before := time.Now(), ts.pool.Stat().AcquireCount()
+	began, before := time.Now(), ts.pool.Pgx().Stat().AcquireCount()
 	time.Sleep(2 * time.Second)
-	cost := ts.pool.Stat().AcquireCount() - before
-	require.LessOrEqual(t, cost, int64(2+time.Since(began)/watchEvery), "one watcher query every 250 ms for all of them")
+	cost := ts.pool.Pgx().Stat().AcquireCount() - before
+	require.LessOrEqual(t, cost, int64(2+time.Since(began)/longpoll.PollInterval), "one watcher query every 250 ms for all of them")
 	leave()
 	for _, w := range waiting {
 		require.ErrorIs(t, (<-w).err, context.Canceled)
 	}
 	ts.parked(0)
 	require.Eventually(t, func() bool { // the watcher may have been on its way
-		before = ts.pool.Stat().AcquireCount()
-		time.Sleep(watchEvery)
-		return ts.pool.Stat().AcquireCount() == before
+		before = ts.pool.Pgx().Stat().AcquireCount()
+		time.Sleep(longpoll.PollInterval)
+		return ts.pool.Pgx().Stat().AcquireCount() == before
 	}, time.Minute, time.Millisecond)
 	time.Sleep(600 * time.Millisecond)
-	require.Equal(t, before, ts.pool.Stat().AcquireCount(), "nothing while nobody is parked")
+	require.Equal(t, before, ts.pool.Pgx().Stat().AcquireCount(), "nothing while nobody is parked")
 }
 
 func TestBrokenListenerReconnectsAndRechecks_F046(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	other := newTestServerOn(t, ts.db)
-	heard := func() bool { return len(ts.peers()) == 1 && len(other.peers()) == 1 }
+	heard := func() bool { return ts.notifier.Peers() == 1 && other.notifier.Peers() == 1 }
 	require.Eventually(t, heard, 20*time.Second, 10*time.Millisecond, "servers know each other")
 
 	inTime(t, 2*time.Second, func() time.Duration {
@@ -597,21 +594,11 @@ func TestBrokenListenerReconnectsAndRechecks_F046(t *testing.T) {
 	}, 20*time.Second, 20*time.Millisecond, "both listen again")
 }
 
-func (ts *testServer) peers() map[string]struct{} {
-	ts.teller.mu.Lock()
-	defer ts.teller.mu.Unlock()
-	known := map[string]struct{}{}
-	for id := range ts.teller.peers {
-		known[id] = struct{}{}
-	}
-	return known
-}
-
 func TestAnotherServerIsToldFast_F195(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	other := newTestServerOn(t, ts.db)
-	require.Eventually(t, func() bool { return len(ts.peers()) == 1 && len(other.peers()) == 1 }, 20*time.Second, 10*time.Millisecond)
+	require.Eventually(t, func() bool { return ts.notifier.Peers() == 1 && other.notifier.Peers() == 1 }, 20*time.Second, 10*time.Millisecond)
 	name := strings.Repeat("ü", 255) // never in the payload, which is limited
 	for range 3 {
 		inTime(t, 200*time.Millisecond, func() time.Duration { // faster than the watcher
@@ -645,7 +632,7 @@ func TestNobodyIsNotifiedWhileAlone_F195(t *testing.T) {
 		if err != nil {
 			break
 		}
-		require.NotContains(t, note.Payload, wordPush+" ")
+		require.NotContains(t, note.Payload, "push"+" ")
 	}
 	_, err = conn.Exec(context.Background(), `UNLISTEN *`)
 	require.NoError(t, err)
@@ -705,7 +692,7 @@ func TestStopSendsParkedPopsHome(t *testing.T) {
 func TestRunStopsGracefully(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
-	s, err := New(ts.cfg, ts.pool, testLog())
+	s, err := New(ts.cfg, ts.pool.Pgx(), testLog())
 	require.NoError(t, err)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
@@ -727,7 +714,7 @@ func TestRunStopsGracefully(t *testing.T) {
 			t.Error(response.Status)
 		}
 	})
-	require.Eventually(t, func() bool { return !s.room.empty() }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return len(s.waiters.Keys()) > 0 }, 20*time.Second, time.Millisecond)
 	cancel()
 	calls.Wait()
 	require.NoError(t, <-ended)

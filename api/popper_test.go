@@ -4,8 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -13,6 +11,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/consume"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/db"
 )
 
@@ -25,7 +26,7 @@ func TestPopsShareACall(t *testing.T) {
 	for i := range lanes {
 		ts.pushOne("q", fmt.Sprint("p", i), `1`)
 	}
-	release := ts.holdFlights()
+	release := ts.consumer.SuspendPops()
 	var mu sync.Mutex
 	taken, empty := map[string]string{}, 0
 	var all sync.WaitGroup
@@ -56,27 +57,6 @@ func TestPopsShareACall(t *testing.T) {
 	require.Len(t, leases, lanes, "a lease for each")
 }
 
-// What was claimed for a client that has gone meanwhile is given back (F047).
-func TestSharedClaimOfAClientThatHasGone_F047(t *testing.T) {
-	t.Parallel()
-	ts := newTestServer(t)
-	ts.pushOne("q", "a", `1`)
-	ts.pushOne("q", "b", `2`)
-	group, mode := "g", "all"
-	args := db.PopParams{Queue: "q", ConsumerGroup: &group, SubscriptionMode: &mode, Batch: 1, MaxPartitions: 2, Apart: true, TenantID: defaultTenant}
-	rows, err := db.New(ts.pool).Pop(t.Context(), args)
-	require.NoError(t, err)
-	require.Len(t, rows, 2)
-	gone, here := &claim{args: args}, &claim{args: args}
-	gone.state.Store(claimGone)
-	here.state.Store(claimRunning)
-	ts.deal([]*claim{gone, here}, args, rows)
-	require.Empty(t, gone.rows)
-	require.Len(t, here.rows, 1)
-	require.Len(t, ts.pop("q", "consumerGroup=g&subscriptionMode=all&batch=5").Messages, 1, "the other is free at once")
-	require.Equal(t, 0, ts.count(`SELECT sum(batch_retry_count)::int FROM queen.log_consumers`), "no retry was charged")
-}
-
 // Pops of several partitions that ask for the same have a call each, in turns: each
 // takes all that it can under one lease, and the first that finds nothing speaks for
 // those behind it. One whose client has gone takes nothing (F047).
@@ -87,10 +67,9 @@ func TestPopsOfSeveralPartitionsTakeTurns_F047(t *testing.T) {
 	for i := range lanes {
 		ts.pushOne("q", fmt.Sprint("p", i), `1`)
 	}
-	release := ts.holdFlights()
+	release := ts.consumer.SuspendPops()
 	leaving, leave := context.WithCancel(t.Context())
-	fired := &ts.Server.count.calls[popCall].fired
-	calls := fired.Load()
+	calls := ts.popCalls()
 	var mu sync.Mutex
 	taken, leases := map[string]bool{}, map[string]bool{}
 	var all sync.WaitGroup
@@ -124,58 +103,8 @@ func TestPopsOfSeveralPartitionsTakeTurns_F047(t *testing.T) {
 	all.Wait()
 	require.Len(t, taken, lanes)
 	require.Len(t, leases, 3, "5, 5 and 2")
-	require.EqualValues(t, 4, fired.Load()-calls, "the fourth found nothing, for all")
+	require.EqualValues(t, 4, ts.popCalls()-calls, "the fourth found nothing, for all")
 	require.Equal(t, 0, ts.count(`SELECT sum(batch_retry_count)::int FROM queen.log_consumers`), "nothing was given back")
-}
-
-// An error of one call is that of its pop alone; the second in a row is that of all
-// that have not had theirs.
-func TestPopsOfSeveralPartitionsFailAlone(t *testing.T) {
-	t.Parallel()
-	ts := newTestServer(t)
-	ts.pushOne("q", "a", `1`)
-	group, mode := "g", "all"
-	good := db.PopParams{Queue: "q", ConsumerGroup: &group, SubscriptionMode: &mode, Batch: 9, MaxPartitions: 9, TenantID: defaultTenant}
-	wrong := good
-	wrong.Queue = strings.Repeat("q", 300)
-	together := func(calls ...db.PopParams) (all []*parcel[*claim]) {
-		for _, args := range calls {
-			all = append(all, &parcel[*claim]{work: &claim{args: args, wide: true}, order: newOrder(1)})
-		}
-		ts.popTogether([]*batch[*claim]{{lane: &lane[*claim]{}, parcels: slices.Clone(all)}})
-		for _, p := range all {
-			require.NoError(t, p.order.wait(t.Context()))
-		}
-		return all
-	}
-	all := together(wrong, good, wrong, good)
-	require.Error(t, all[0].err)
-	require.Len(t, all[1].work.rows, 1)
-	require.Error(t, all[2].err)
-	require.NoError(t, all[3].err)
-	for _, p := range together(wrong, wrong, good) {
-		require.Error(t, p.err)
-	}
-}
-
-// No call is made for a pop that left the line when a batch had it already.
-func TestNoCallForAPopThatHasLeft_F047(t *testing.T) {
-	t.Parallel()
-	ts := newTestServer(t)
-	ts.pushOne("q", "a", `1`)
-	fired := &ts.Server.count.calls[popCall].fired
-	for _, wide := range []bool{true, false} {
-		group, mode, calls := fmt.Sprint(wide), "all", fired.Load()
-		args := db.PopParams{Queue: "q", ConsumerGroup: &group, SubscriptionMode: &mode, Batch: 9, MaxPartitions: 9, TenantID: defaultTenant}
-		gone, here := &claim{args: args, wide: wide}, &claim{args: args, wide: wide}
-		gone.state.Store(claimGone)
-		last := newOrder(1)
-		ts.popTogether([]*batch[*claim]{{lane: &lane[*claim]{}, parcels: []*parcel[*claim]{{work: gone, order: newOrder(1)}, {work: here, order: last}}}})
-		require.NoError(t, last.wait(t.Context()))
-		require.Len(t, here.rows, 1)
-		require.Empty(t, gone.rows)
-		require.EqualValues(t, 1, fired.Load()-calls)
-	}
 }
 
 // A pop that is told not to wait long still gets what its own call finds.
@@ -189,60 +118,6 @@ func TestPopOfSeveralPartitionsOutlivesItsTimeout(t *testing.T) {
 	var got PopResponse
 	r.into(t, &got)
 	require.Len(t, got.Messages, 2)
-}
-
-// A pop whose time is over leaves the line with an empty answer, once its group is known
-// to be subscribed; one that does not wait is told that the server is busy. Neither
-// leaves a call that runs. A client that has gone does, and takes nothing (F047).
-func TestWhenAPopLeavesTheLine_F047(t *testing.T) {
-	t.Parallel()
-	s := &Server{room: newWaitroom(), cfg: Config{AcquireTimeout: 50 * time.Millisecond}}
-	s.room.enter(queueLine("g"))
-	await := func(ctx context.Context, state int32, change func(*popRequest)) (int32, error) {
-		r := &popRequest{group: "g", wait: true, began: time.Now(), timeout: 10 * time.Millisecond, args: db.PopParams{Queue: "q", TenantID: defaultTenant}}
-		change(r)
-		p := &parcel[*claim]{work: &claim{}, order: newOrder(1)}
-		p.work.state.Store(state)
-		ends := 20 * time.Second
-		if state == claimTaken || state == claimRunning && ctx.Err() == nil {
-			ends = 80 * time.Millisecond
-		}
-		defer time.AfterFunc(ends, p.order.settle).Stop()
-		err := s.awaitTurn(ctx, r, p, time.Now())
-		return p.work.state.Load(), err
-	}
-	gone, leave := context.WithCancel(t.Context())
-	leave()
-	for name, c := range map[string]struct {
-		change func(*popRequest)
-		err    error
-	}{
-		"never looked":                    {func(*popRequest) {}, errBusy},
-		"looked before":                   {func(*popRequest) { s.room.searched(queueLine("g"), time.Now().Add(-time.Hour)) }, errBusy},
-		"another call looked meanwhile":   {func(r *popRequest) { s.room.searched(queueLine("g"), r.began.Add(1)) }, errLate},
-		"an earlier call of its own":      {func(r *popRequest) { r.met = true }, errLate},
-		"an earlier call, and no timeout": {func(r *popRequest) { r.met, r.timeout = true, 0 }, errLate},
-		"no group to subscribe":           {func(r *popRequest) { r.group = queueMode }, errLate},
-		"does not wait":                   {func(r *popRequest) { r.group, r.wait = queueMode, false }, errBusy},
-		"held back, met":                  {func(r *popRequest) { r.met, r.held = true, true }, errBusy},
-		"no timeout":                      {func(r *popRequest) { r.group, r.timeout = queueMode, 0 }, errBusy},
-	} {
-		s.room.lines[queueLine("g")].looked = time.Time{}
-		state, err := await(t.Context(), claimOpen, c.change)
-		require.Equal(t, c.err, err, name)
-		require.EqualValues(t, claimGone, state, name)
-		state, err = await(t.Context(), claimRunning, c.change)
-		require.NoError(t, err, name)
-		require.EqualValues(t, claimRunning, state, name)
-		for _, before := range []int32{claimOpen, claimRunning} {
-			state, err = await(gone, before, c.change)
-			require.Error(t, err, name)
-			require.EqualValues(t, claimGone, state, name)
-		}
-		state, err = await(gone, claimTaken, c.change)
-		require.NoError(t, err, name)
-		require.EqualValues(t, claimTaken, state, name)
-	}
 }
 
 // Pops in line end in time, and are no longer in line. The one whose call runs has
@@ -295,17 +170,16 @@ func TestPopsBehindASlowCall_F047(t *testing.T) {
 func TestPopThatEndsInLinePassesItsWakeOn_F045(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
-	fired := &ts.Server.count.calls[popCall].fired
 	ctx, leave := context.WithCancel(t.Context())
 	defer leave()
 	var parked []<-chan timed
 	for i, timeout := range []string{"500", "60000"} {
 		parked = append(parked, ts.popUntil(ctx, "/api/v1/pop/queue/q?consumerGroup=g&subscriptionMode=all&partitions=5&wait=true&timeout="+timeout))
-		require.Eventually(t, func() bool { return fired.Load() > int64(i) }, 20*time.Second, time.Millisecond)
+		require.Eventually(t, func() bool { return ts.popCalls() > int64(i) }, 20*time.Second, time.Millisecond)
 	}
-	release := ts.holdFlights()
+	release := ts.consumer.SuspendPops()
 	defer release()
-	ts.room.pushed(defaultTenant, "q", "p")
+	ts.waiters.Pushed(ident.DefaultTenant, "q", "p")
 	require.Equal(t, 204, (<-parked[0]).Status)
 	require.Eventually(t, func() bool { return ts.open() == 1 }, 20*time.Second, time.Millisecond)
 }
@@ -343,9 +217,7 @@ func TestPopWithABodyWhoseClientGoes_F047(t *testing.T) {
 			ended <- err
 		}()
 		waits := func() bool {
-			ts.room.mu.Lock()
-			defer ts.room.mu.Unlock()
-			return len(ts.room.lines) == 1
+			return len(ts.waiters.Keys()) == 1
 		}
 		require.Eventually(t, waits, 20*time.Second, time.Millisecond)
 		leave()
@@ -376,45 +248,19 @@ func (ts *testServer) popRuns() {
 }
 
 // open counts the shared pops in line that somebody waits for.
-func (ts *testServer) open() (n int) {
-	ts.pops.mu.Lock()
-	defer ts.pops.mu.Unlock()
-	for _, l := range ts.pops.lanes {
-		for _, p := range l.waiting {
-			if p.work.state.Load() == claimOpen {
-				n++
-			}
-		}
-	}
+func (ts *testServer) open() int {
+	_, n := ts.consumer.QueuedPops()
 	return n
 }
 
-// holdFlights keeps shared pops in line until release.
-func (ts *testServer) holdFlights() (release func()) {
-	ts.pops.mu.Lock()
-	flushers := ts.pops.flushers
-	ts.pops.flushers = 0
-	ts.pops.mu.Unlock()
-	require.Eventually(ts.t, func() bool {
-		ts.pops.mu.Lock()
-		defer ts.pops.mu.Unlock()
-		return ts.pops.flights == 0
-	}, 20*time.Second, time.Millisecond)
-	return func() {
-		ts.pops.mu.Lock()
-		defer ts.pops.mu.Unlock()
-		ts.pops.flushers = flushers
-		ts.pops.launch()
-	}
+// inLine counts the shared pops that wait for a call.
+func (ts *testServer) inLine() int {
+	n, _ := ts.consumer.QueuedPops()
+	return n
 }
 
-// inLine counts the shared pops that wait for a call.
-func (ts *testServer) inLine() (n int) {
-	ts.pops.mu.Lock()
-	defer ts.pops.mu.Unlock()
-	for _, l := range ts.pops.lanes {
-		n += len(l.waiting)
-	}
+func (ts *testServer) popCalls() int64 {
+	n, _ := ts.counters.CallTotals(metrics.PopCall)
 	return n
 }
 
@@ -426,14 +272,22 @@ func TestPopsLookWhereSomethingCame(t *testing.T) {
 	ts.pushOne("q", "a", `1`)
 	ts.sql(`SELECT count(*) FROM queen.log_pop_v1('q', NULL, 'g', 1, 1, NULL, true)`)
 	key := queueLine("g")
-	w := ts.room.enter(key) // somebody waits all the time
-	defer func() { ts.room.leave(w, false) }()
+	w := ts.waiters.Enter(key) // somebody waits all the time
+	defer func() { ts.waiters.Leave(w, false) }()
+	hints := func() []uuid.UUID {
+		all := ts.waiters.TakeHints(key, 100)
+		ts.waiters.ReturnHints(key, all)
+		return all
+	}
 	var last []db.PopRow
-	take := func(met bool) (got []string) {
+	take := func(repeated bool) (got []string) {
 		group, mode := "g", "all"
-		r := &popRequest{group: group, met: met, began: time.Now(), args: db.PopParams{Queue: "q", ConsumerGroup: &group,
-			SubscriptionMode: &mode, Batch: 3, MaxPartitions: 1, TenantID: defaultTenant}}
-		rows, err := ts.claim(t.Context(), r)
+		r := &consume.PopRequest{Args: db.PopParams{Queue: "q", ConsumerGroup: &group,
+			SubscriptionMode: &mode, Batch: 3, MaxPartitions: 1, TenantID: ident.DefaultTenant}}
+		if repeated { // a repeated claim always uses the hints
+			r.Args.WaitedMs = new(int32(1))
+		}
+		rows, err := ts.consumer.Pop(t.Context(), r)
 		require.NoError(t, err)
 		for i := range rows {
 			got, last = append(got, rows[i].Payloads...), rows
@@ -441,46 +295,18 @@ func TestPopsLookWhereSomethingCame(t *testing.T) {
 		return got
 	}
 	ts.pushOne("q", "a", `2`)
-	require.Len(t, w.line.hot, 1, "where the push went")
+	require.Len(t, hints(), 1, "where the push went")
 	require.Equal(t, []string{"2"}, take(true))
-	require.Empty(t, w.line.hot)
+	require.Empty(t, hints())
 	leased := last[0]
 	ts.pushOne("q", "a", `3`)
 	require.Empty(t, take(true), "it is leased: nothing there, nothing anywhere")
-	require.Empty(t, w.line.hot, "it comes again with its ack")
+	require.Empty(t, hints(), "it comes again with its ack")
 	ts.sql(`SELECT queen.push_v1('q', '4', 'b')`)
 	require.Equal(t, []string{"4"}, take(true), "nobody told of it")
 	// What a lease kept from the others is told of with the ack.
 	ts.post("/api/v1/ack", fmt.Sprintf(`{"consumerGroup":"g","partitionId":"%s","leaseId":"%s","transactionId":"%s"}`,
 		leased.PartitionID, leased.LeaseID, leased.IDBase))
-	require.Equal(t, []uuid.UUID{leased.PartitionID}, w.line.hot)
+	require.Equal(t, []uuid.UUID{leased.PartitionID}, hints())
 	require.Equal(t, []string{"3"}, take(false), "told or searched")
-}
-
-// The memory of a line is bounded, in order and without repeats, and what was not
-// looked at is given back.
-func TestWhereALineLooksFirst(t *testing.T) {
-	t.Parallel()
-	r := newWaitroom()
-	queue := queueKey{defaultTenant, "q"}
-	r.warm(queue, "", uuid.New())
-	require.Empty(t, r.takeHot(queueLine("a"), 9), "nobody waits")
-	a, b := r.enter(queueLine("a")), r.enter(queueLine("b"))
-	pinned := r.enter(lineKey{queueKey: queue, group: "a", pinned: true, partition: "p"})
-	one, two, three := uuid.New(), uuid.New(), uuid.New()
-	for _, id := range []uuid.UUID{one, two, one, three} {
-		r.warm(queue, "", id)
-	}
-	r.warm(queue, "b", two)
-	require.Empty(t, pinned.line.hot, "it looks in one place anyway")
-	require.Equal(t, []uuid.UUID{one, two}, r.takeHot(queueLine("a"), 2))
-	r.giveHot(queueLine("a"), []uuid.UUID{two, three})
-	require.Equal(t, []uuid.UUID{three, two}, r.takeHot(queueLine("a"), 9))
-	require.Empty(t, r.takeHot(queueLine("a"), 9))
-	require.Len(t, b.line.hot, 3)
-	for range 2 * maxHot {
-		r.warm(queue, "a", uuid.New())
-	}
-	require.Len(t, a.line.hot, maxHot)
-	require.Len(t, b.line.hot, 3, "of another group")
 }

@@ -21,6 +21,8 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
+
+	"regent.local/regent/api/internal/metrics"
 )
 
 var update = flag.Bool("update", false, "write the golden files")
@@ -57,7 +59,7 @@ func value(t *testing.T, families map[string]*dto.MetricFamily, name string, lab
 
 // fresh lets every scrape ask the database.
 func (ts *testServer) fresh() *testServer {
-	ts.dbBlock.fresh, ts.standing.fresh, ts.standing.behind, ts.minutes.behind = 0, 0, nil, nil
+	ts.exporter.SetMaxAge(0)
 	return ts
 }
 
@@ -167,13 +169,13 @@ func TestSeriesByQueue(t *testing.T) {
 func TestScrapeWithoutTheDatabaseAndInCrowds_F129(t *testing.T) {
 	t.Parallel()
 	ts, wire := newCutServer(t)
-	ts.dbBlock.fresh = time.Hour // a second, but for a slow machine
+	ts.exporter.SetMaxAge(time.Hour) // a second, but for a slow machine
 	require.Equal(t, http.StatusOK, ts.get("/metrics/prometheus").Status)
-	calls := ts.Server.count.get(jobs)
+	calls := ts.counters.Get(metrics.DBCalls)
 	for range 20 {
 		ts.scraped()
 	}
-	require.LessOrEqual(t, ts.Server.count.get(jobs)-calls, int64(3), "what was read just now is new enough")
+	require.LessOrEqual(t, ts.counters.Get(metrics.DBCalls)-calls, int64(3), "what was read just now is new enough")
 	ts.fresh()
 	wire.set(true)
 	families := ts.scraped()
@@ -190,7 +192,7 @@ func TestScrapeWithoutTheDatabaseAndInCrowds_F129(t *testing.T) {
 func TestMinutesAreReadBehindTheScrape(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
-	ts.dbBlock.fresh = 0
+	ts.fresh()
 	pushed := func() float64 {
 		return value(t, ts.scraped(), "queen_queue_push_messages_per_minute", "queue=q")
 	}
@@ -205,12 +207,12 @@ func TestMinutesAreReadBehindTheScrape(t *testing.T) {
 
 	// Before the first flush of all there is nothing to read again.
 	ts = newTestServerOn(t, ts.db)
-	ts.dbBlock.fresh = 0
+	ts.fresh()
 	ts.sql(`UPDATE queen.worker_metrics_summary SET updated_at = NULL`)
 	require.EqualValues(t, 5, pushed())
 	require.Eventually(t, func() bool {
-		asked := ts.pool.Stat().AcquireCount()
-		return pushed() == 5 && ts.pool.Stat().AcquireCount()-asked == 1
+		asked := ts.pool.Pgx().Stat().AcquireCount()
+		return pushed() == 5 && ts.pool.Pgx().Stat().AcquireCount()-asked == 1
 	}, 20*time.Second, time.Millisecond, "the totals alone; others may ask now and then")
 }
 
@@ -383,7 +385,7 @@ func TestDashboard(t *testing.T) {
 // BenchmarkScrape is the row "/metrics/prometheus at 10,000 queues" of perf.md 4.
 func BenchmarkScrape(b *testing.B) {
 	ts := newTestServer(b)
-	ts.dbBlock.fresh = 0
+	ts.fresh()
 	for _, sql := range []string{
 		`INSERT INTO queen.queues (name) SELECT 'queue-' || i FROM generate_series(1, 10000) i`,
 		`INSERT INTO queen.queue_lag_metrics (bucket_time, queue_id, push_request_count, push_message_count, pop_count, lag_count, avg_lag_ms, max_lag_ms)
@@ -399,7 +401,7 @@ func BenchmarkScrape(b *testing.B) {
 	best := time.Hour
 	for b.Loop() {
 		began := time.Now()
-		text := ts.scrape(context.Background())
+		text := ts.exporter.Scrape(context.Background())
 		best = min(best, time.Since(began))
 		require.Greater(b, bytes.Count(text, []byte{'\n'}), 120_000)
 	}

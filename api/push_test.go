@@ -435,7 +435,7 @@ func TestCallerThatLeavesDoesNotCancelOthers(t *testing.T) {
 		defer close(stayed)
 		stayed <- ts.pushOne("q", "p", `"stayer"`).Status
 	}()
-	time.Sleep(50 * time.Millisecond)
+	require.Eventually(t, func() bool { return ts.producer.Waiting() == 1 }, 20*time.Second, time.Millisecond)
 	cancel()
 	calls.Wait()
 	release()

@@ -14,7 +14,7 @@ func TestRetentionPreviewAndSeries(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	exec := func(sql string) {
-		_, err := ts.pool.Exec(t.Context(), sql)
+		_, err := ts.pool.Pgx().Exec(t.Context(), sql)
 		require.NoError(t, err, sql)
 	}
 	for range 3 {

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/httpapi"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/migrate"
@@ -48,7 +49,7 @@ func TestQueenServerIsEnoughForAServer_F189(t *testing.T) {
 		cfg.DatabaseURL, cfg.BufferDir, cfg.APIKeys = dsn, dir, true
 		cfg.TenancyHeader, cfg.TrustedProxy = true, true
 	})
-	require.NoError(t, migrate.Check(t.Context(), ts.pool))
+	require.NoError(t, migrate.Check(t.Context(), ts.pool.Pgx()))
 	ts = ts.bearer(ts.key("ops", "admin", ""))
 	ts.configure(`{"queue":"q","options":{"retryLimit":0,"retentionSeconds":60,"retentionEnabled":true}}`)
 	ts.push(`{"items":[{"queue":"q","payload":1},{"queue":"q","payload":2},{"queue":"r.ns.t","payload":3,"key":"k"}]}`)
@@ -67,19 +68,19 @@ func TestQueenServerIsEnoughForAServer_F189(t *testing.T) {
 	require.Equal(t, "buffered", ts.push(`{"items":[{"queue":"q","payload":5}]}`)[0].Status)
 	ts.turnSwitch(pushSwitch, false)
 	ts.emptySpool()
-	for path, item := range ts.api.OpenAPI().Paths {
-		for _, op := range operations(item) {
+	for path, item := range ts.openAPI.Paths {
+		for _, op := range httpapi.Operations(item) {
 			if op.Method == "GET" && !strings.HasPrefix(path, "/auth/") {
 				require.Less(t, ts.send("GET", filled(path), "").Status, 500, path)
 			}
 		}
 	}
-	q := db.New(ts.pool)
+	q := db.New(ts.pool.Pgx())
 	for _, loop := range []*workers.Loop{workers.Settle(q, testLog()), workers.DeadLetters(q, testLog())} {
 		_, err := loop.Step(t.Context())
 		require.NoError(t, err, loop.Name)
 	}
-	_, err := ts.pool.Exec(t.Context(), "CALL queen.run_maintenance_v1()")
+	_, err := ts.pool.Pgx().Exec(t.Context(), "CALL queen.run_maintenance_v1()")
 	require.NoError(t, err)
 	require.Equal(t, 200, ts.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 

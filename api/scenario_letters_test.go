@@ -9,6 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/codec"
 )
 
 // letterFace is the part of a face that is about dead letters.
@@ -48,7 +50,7 @@ func (f httpFace) dead(a scenarioArgs) any {
 		if m.Data == "null" {
 			data = nil
 		}
-		out = append(out, map[string]any{"_": m.TransactionID, "id": m.ID, "group": m.ConsumerGroup, "queue": m.Queue, "partition": m.Partition, "data": data, "error": deref(m.ErrorMessage), "retries": m.RetryCount})
+		out = append(out, map[string]any{"_": m.TransactionID, "id": m.ID, "group": m.ConsumerGroup, "queue": m.Queue, "partition": m.Partition, "data": data, "error": codec.Deref(m.ErrorMessage), "retries": m.RetryCount})
 	}
 	slices.Reverse(out)
 	return out
@@ -129,7 +131,7 @@ func (f sqlFace) outcome(sql string, args ...any) any {
 		case result == "gone":
 			return map[string]any{"_": "gone"}, err
 		case result == "failed":
-			return map[string]any{"_": "failed", "error": deref(reason)}, err
+			return map[string]any{"_": "failed", "error": codec.Deref(reason)}, err
 		case offset == nil:
 			return outcome(result, queue, partition, txn, nil, ""), err
 		}

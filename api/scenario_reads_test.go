@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/db"
 )
 
@@ -96,7 +98,7 @@ func withoutPlace(refused any) any {
 func (f sqlFace) fetch(a scenarioArgs) any {
 	args := db.FetchParams{Queues: []string{}, Partitions: []string{}, Offsets: []int64{}, MaxBytes: []int32{}, TenantID: scenarioTenant}
 	for _, read := range a.Reads {
-		partition, size := "Default", int32(fetchBytes)
+		partition, size := "Default", int32(1<<20)
 		if read.Partition != "" {
 			partition = read.Partition
 		}
@@ -114,12 +116,13 @@ func (f sqlFace) fetch(a scenarioArgs) any {
 	for i := 0; i < len(rows); {
 		bounds, records := rows[i], []any{}
 		for i++; i < len(rows) && rows[i].Entry == bounds.Entry; i++ {
-			var read fetched
-			reply{Body: []byte(`{"entries":[{"records":[` + string(appendRecords(nil, &rows[i], false)) + `]}]}`)}.into(f.t, &read)
-			for _, record := range read.Entries[0].Records {
+			row := rows[i]
+			slice := &db.PopRow{IDBase: row.IDBase, SegmentBase: row.SegmentBase, FirstOffset: row.FirstOffset, TransactionIds: row.TransactionIds, Offsets: row.Offsets}
+			for k, text := range row.Payloads {
 				payload := any(nil)
-				reply{Body: record.Payload}.into(f.t, &payload)
-				records = append(records, map[string]any{"_": payload, "payload": payload, "offset": float64(record.Offset), "transactionId": record.TransactionID, "ts": record.TS})
+				reply{Body: []byte(text)}.into(f.t, &payload)
+				records = append(records, map[string]any{"_": payload, "payload": payload, "offset": float64(consume.OffsetOf(slice, k)),
+					"transactionId": consume.TransactionID(slice, k), "ts": row.CreatedAt.UTC().Format(codec.TimeLayout)})
 			}
 		}
 		fault := any(nil)
@@ -136,7 +139,7 @@ func (f sqlFace) changed(a scenarioArgs) any {
 	args := db.PartitionsChangedParams{Queues: []string{}, Sinces: []*string{}, Afters: []*string{}, Limits: []int32{}, TenantID: scenarioTenant}
 	for _, read := range a.Reads {
 		args.Queues, args.Sinces, args.Afters = append(args.Queues, read.Queue), append(args.Sinces, read.Since), append(args.Afters, read.After)
-		limit := int32(maxChangedLimit)
+		limit := int32(1000)
 		if read.Limit != 0 {
 			limit = read.Limit
 		}

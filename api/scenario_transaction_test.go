@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/db"
 )
 
@@ -67,7 +68,7 @@ func (f sqlFace) transact(a scenarioArgs) any {
 		arg.Counts[len(arg.Counts)-1]++
 		arg.Payloads, arg.TransactionIds = append(arg.Payloads, item.Payload), append(arg.TransactionIds, item.ID)
 	}
-	group := queueMode
+	group := ident.QueueMode
 	if a.Group != nil {
 		group = *a.Group
 	}

@@ -23,7 +23,6 @@ import (
 // of a map expects its short form, the key "_". With each, every step runs for
 // every value of the list, which $each stands for.
 type scenario struct {
-	Rules []string
 	Each  []string
 	Steps []scenarioStep
 }
@@ -154,7 +153,6 @@ func TestScenarios(t *testing.T) {
 			decoder := yaml.NewDecoder(strings.NewReader(string(text)))
 			decoder.KnownFields(true)
 			require.NoError(t, decoder.Decode(&s))
-			require.NotEmpty(t, s.Rules, "a scenario names its rules")
 			overHTTP := runScenario(t, s, "http")
 			overSQL := runScenario(t, s, "sql")
 			for i := range s.Steps {

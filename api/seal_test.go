@@ -16,6 +16,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/encryption"
 )
 
 // Keys of the tests.
@@ -29,9 +31,9 @@ func withKeys(current, others string) func(*Config) {
 	return func(c *Config) { c.EncryptionKey, c.EncryptionKeys = current, others }
 }
 
-func testSealer(t testing.TB, current, others string) *sealer {
+func testSealer(t testing.TB, current, others string) *encryption.Keyring {
 	t.Helper()
-	s, err := newSealer(current, others, slog.New(slog.DiscardHandler))
+	s, err := encryption.NewKeyring(current, others, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	return s
 }
@@ -159,7 +161,7 @@ func TestEncryptionIsSeenByTheNextPushEverywhere(t *testing.T) {
 	stored := one.rows("q")
 	require.Len(t, stored, 7)
 	for i, sealed := range []bool{false, true, true, true, false, false, true} {
-		require.Equal(t, sealed, isEnvelope(stored[i]), "message %d", i)
+		require.Equal(t, sealed, encryption.IsEnvelope(stored[i]), "message %d", i)
 	}
 	sent := []string{`"before"`, `"on"`, `"on too"`, `"still"`, `"off"`, `"off too"`, `"again"`}
 	require.Equal(t, sent, two.data("q", "g"), "what was pushed before and after comes back all the same")
@@ -183,7 +185,7 @@ func TestSealedQueuesKeepOrderAndNeighbours(t *testing.T) {
 					t.Errorf("push: %v, status %d: %s", err, r.Status, r.Body)
 				}
 				if n == 10 {
-					ts.seals.learn(queueKey{defaultTenant, "secret"}, true) // a wrong guess changes nothing
+					ts.keyring.Queues.Correct(queueKey("secret"), true) // a wrong guess changes nothing
 				}
 			}
 		})
@@ -191,10 +193,10 @@ func TestSealedQueuesKeepOrderAndNeighbours(t *testing.T) {
 	wait.Wait()
 	require.Len(t, ts.rows("secret"), 320)
 	for _, row := range ts.rows("secret") {
-		require.True(t, isEnvelope(row))
+		require.True(t, encryption.IsEnvelope(row))
 	}
 	for _, row := range ts.rows("open") {
-		require.False(t, isEnvelope(row))
+		require.False(t, encryption.IsEnvelope(row))
 	}
 	for c := range 8 {
 		got := ts.pop("open", fmt.Sprintf("subscriptionMode=all&batch=100&consumerGroup=g%d", c))
@@ -210,8 +212,7 @@ func TestMissingOrBadKeyRefusesThePush(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var log lockedLog
-			ts := newTestServer(t, withKeys(key, "old:"+keyB), deaf)
-			ts.seals, _ = newSealer(key, "old:"+keyB, slog.New(slog.NewTextHandler(&log, nil)))
+			ts := newLoggedServer(t, &log, withKeys(key, "old:"+keyB))
 			ts.encrypt("q", true)
 
 			r := ts.post("/api/v1/push", `{"items":[{"queue":"q","payload":"s3cret"},{"queue":"q","partition":"p","payload":"s3cret"}]}`)
@@ -282,10 +283,10 @@ func TestRotatedKeysOpenOldMessages(t *testing.T) {
 
 func TestDamagedEnvelopesAreDeliveredAsTheyAre(t *testing.T) {
 	t.Parallel()
-	ts := newTestServer(t, withKeys(keyA, ""))
 	var log lockedLog
-	ts.seals.log = slog.New(slog.NewTextHandler(&log, nil))
-	s := ts.seals.current.seal(`"s3cret"`)
+	ts := newLoggedServer(t, &log, withKeys(keyA, ""))
+	s := ts.keyring.Encrypt(`"s3cret"`)
+	_, kid := openByHand(t, keyA, s)
 	flip := func(part string) string { // another first character of a value
 		at := strings.Index(s, `"`+part+`":"`) + len(part) + 4
 		other := "A"
@@ -297,7 +298,7 @@ func TestDamagedEnvelopesAreDeliveredAsTheyAre(t *testing.T) {
 	damaged := []string{
 		flip("encrypted"), flip("iv"), flip("authTag"), flip("kid"),
 		strings.Replace(s, `"iv":"`, `"iv":"AA`, 1), strings.Replace(s, `"authTag":"`, `"authTag":"?`, 1),
-		strings.Replace(s, `","iv"`, `A","iv"`, 1), `{"encrypted":"","iv":"","authTag":"","kid":"` + ts.seals.current.id + `"}`,
+		strings.Replace(s, `","iv"`, `A","iv"`, 1), `{"encrypted":"","iv":"","authTag":"","kid":"` + kid + `"}`,
 	}
 	foreign := []string{
 		strings.TrimSuffix(s, "}") + `,"more":1}`, strings.TrimSuffix(s, "}") + `,"kid":"x"}`, strings.Replace(s, `"kid"`, `"KID"`, 1),
@@ -311,15 +312,15 @@ func TestDamagedEnvelopesAreDeliveredAsTheyAre(t *testing.T) {
 	ts.sql(`SELECT queen.push_v1('q', $1::text::json)`, respaced)
 
 	require.Equal(t, append(append(damaged, foreign...), `"s3cret"`, `"s3cret"`), ts.data("q", "g"), "reads open by shape")
-	require.Equal(t, 1, strings.Count(log.String(), "looks sealed"), "a minute's failures are one line")
+	require.Equal(t, 1, strings.Count(log.String(), "looks encrypted"), "a minute's failures are one line")
 	require.NotContains(t, log.String(), "s3cret")
-	require.NotContains(t, log.String(), ts.seals.current.id, "what looks like an envelope may be anybody's payload")
+	require.NotContains(t, log.String(), kid, "what looks like an envelope may be anybody's payload")
 }
 
 func TestPayloadsThatLookSealedComeBackAsSent(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, "old:"+keyB))
-	ours, old := ts.seals.current.seal(`"inner"`), ts.seals.keys["old"].seal(`"inner"`)
+	ours, old := ts.keyring.Encrypt(`"inner"`), testSealer(t, keyB, "old:"+keyB).Encrypt(`"inner"`)
 	alike := []string{`{"encrypted":"x","iv":"x","authTag":"x","kid":"x"}`, ours, old, strings.Replace(ours, `","iv`, `A","iv`, 1), "{ " + ours[1:]}
 	for _, on := range []bool{false, true} {
 		queue := fmt.Sprintf("q%t", on)
@@ -354,29 +355,6 @@ func TestSealedMessagesAreDeduplicated(t *testing.T) {
 	require.Equal(t, []string{"1"}, ts.data("q", "g"))
 }
 
-func TestSealedCallsKeepTheLimitOfACall(t *testing.T) {
-	t.Parallel()
-	s := testSealer(t, keyA, strings.Repeat("k", maxKeyID)+":"+keyA)
-	for _, n := range []int{1, 2, 3, 100, 256, 4096, 1 << 20} {
-		require.LessOrEqual(t, len(s.current.seal(strings.Repeat("x", n))), s.size(n))
-	}
-	require.Equal(t, 100, testSealer(t, "", "").size(100))
-	items := make([]string, 40)
-	for i := range items {
-		items[i] = `{"queue":"q","payload":"` + strings.Repeat("x", 200_000) + `"}`
-	}
-	request, err := scanPush([]byte(`{"items":[`+strings.Join(items, ",")+`]}`), s.size)
-	require.NoError(t, err)
-	for _, g := range request.groups {
-		sealed := 0
-		for _, at := range g.items {
-			sealed += len(s.pack(request.items[at].payload, true))
-		}
-		require.LessOrEqual(t, sealed, maxCallBytes)
-		require.LessOrEqual(t, sealed, g.bytes)
-	}
-}
-
 func TestBadListsOfKeysStopTheServer(t *testing.T) {
 	t.Parallel()
 	for _, list := range []string{keyA, ":" + keyA, "a b:" + keyA, "a:" + keyA[:10], "a:" + keyA + ",a:" + keyB, "a:" + keyA + ";b:" + keyB, strings.Repeat("i", 65) + ":" + keyA} {
@@ -385,20 +363,6 @@ func TestBadListsOfKeysStopTheServer(t *testing.T) {
 		require.NotContains(t, err.Error(), keyA[:8])
 		require.NotContains(t, err.Error(), keyB[:8])
 	}
-	for _, list := range []string{"", " ", ",", "a:" + keyA + ",", " a : " + keyA + " , b.c_-9:" + keyB} {
-		_, err := newSealer("", list, slog.New(slog.DiscardHandler))
-		require.NoError(t, err, list)
-	}
-}
-
-func FuzzOpenChangesNothingElse(f *testing.F) {
-	s := testSealer(f, keyA, "")
-	f.Add(`{"encrypted":"x","iv":"x","authTag":"x","kid":"x"}`)
-	f.Add(s.current.seal("1"))
-	f.Fuzz(func(t *testing.T, payload string) {
-		require.Equal(t, payload, s.open(s.pack(payload, false)))
-		require.Equal(t, payload, s.open(s.pack(payload, true)))
-	})
 }
 
 func TestDeadLettersOfAnEncryptedQueueAreShownOpen(t *testing.T) {

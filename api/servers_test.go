@@ -15,7 +15,7 @@ func twoServers(t *testing.T, change ...func(*Config)) (one, two *testServer) {
 	one = newTestServer(t, change...)
 	two = newTestServerOn(t, one.db, change...)
 	if one.cfg.Listen {
-		require.Eventually(t, func() bool { return len(one.peers()) == 1 && len(two.peers()) == 1 }, 10*time.Second, 5*time.Millisecond)
+		require.Eventually(t, func() bool { return one.notifier.Peers() == 1 && two.notifier.Peers() == 1 }, 10*time.Second, 5*time.Millisecond)
 	}
 	return one, two
 }
@@ -23,8 +23,8 @@ func twoServers(t *testing.T, change ...func(*Config)) (one, two *testServer) {
 // asked waits until the server's watcher has asked the database n more times.
 func (ts *testServer) asked(n int64) {
 	ts.t.Helper()
-	before := ts.pool.Stat().AcquireCount()
-	require.Eventually(ts.t, func() bool { return ts.pool.Stat().AcquireCount() >= before+n }, 10*time.Second, 5*time.Millisecond)
+	before := ts.pool.Pgx().Stat().AcquireCount()
+	require.Eventually(ts.t, func() bool { return ts.pool.Pgx().Stat().AcquireCount() >= before+n }, 10*time.Second, 5*time.Millisecond)
 }
 
 // A push at one server wakes a pop that is parked at the other, whether they hear
@@ -83,7 +83,7 @@ func TestPopsParkedElsewhereDoNotMakeADeletedQueueAgain_F143(t *testing.T) {
 		two.parked(1)
 		require.Equal(t, http.StatusOK, one.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 		two.asked(3)
-		two.room.told("") // somebody says look
+		two.waiters.Notified("") // somebody says look
 		two.asked(2)
 		require.Zero(t, one.count(`SELECT count(*) FROM queen.queues WHERE deleted_at IS NULL`), "looking makes nothing")
 		one.pushOne("q", "p", `1`)

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/spool"
 )
 
 // drainTo drains until a condition of the folder holds, no step further: a crash
@@ -23,7 +25,22 @@ func (ts *testServer) drainTo(reached func() bool) {
 	require.FailNow(ts.t, "the drain does not get there")
 }
 
-// P-34: what was stored before a crash is never held on a start without its key,
+// nextChunk returns the next record to replay, or nil.
+func (ts *testServer) nextChunk() *spool.Chunk {
+	ts.t.Helper()
+	c, err := ts.spool.Next(spool.Limits{Records: 1})
+	require.NoError(ts.t, err)
+	return c
+}
+
+// holdNextRecord copies the next record to the held directory without skipping it, as before a crash.
+func (ts *testServer) holdNextRecord() {
+	ts.t.Helper()
+	_, err := ts.spool.Hold(ts.nextChunk())
+	require.NoError(ts.t, err)
+}
+
+// What was stored before a crash is never held on a start without its key,
 // and never stored again by the next one with it. There is no dedup window to help.
 func TestKeysThatComeAndGoStoreOnce(t *testing.T) {
 	t.Parallel()
@@ -71,9 +88,7 @@ func TestKeysThatComeAndGoStoreOnce(t *testing.T) {
 	t.Run("held, not passed over, stored", func(t *testing.T) {
 		t.Parallel()
 		ts := begin(t, "1").restart(none)
-		p, err := ts.spool.next(1)
-		require.NoError(t, err)
-		require.NoError(t, ts.spool.keep(p))
+		ts.holdNextRecord()
 		ts = ts.restart(both)
 		ts.turnSwitch(pushSwitch, false)
 		ts.drainTo(func() bool { return left(ts, "held/*.spool") == 0 })
@@ -92,7 +107,7 @@ func TestKeysThatComeAndGoStoreOnce(t *testing.T) {
 		ts.turnSwitch(pushSwitch, false)
 		ts.drainTo(func() bool { return left(ts, "held/*.spool") == 1 && left(ts, "*.spool*") == 0 })
 		ts = ts.restart(none)
-		ts.drainTo(func() bool { return len(ts.spool.files) == 0 })
+		ts.drainTo(func() bool { return ts.nextChunk() == nil })
 		require.Empty(t, ts.storedIn("q"))
 		ts = ts.restart(both)
 		ts.emptySpool()
@@ -125,9 +140,7 @@ func TestDamagedHeldRecordIsKept(t *testing.T) {
 				ts.buffer("q", "p", "1", "2")
 				ts = ts.restart(withKeys(keyB, ""))
 				ts.turnSwitch(pushSwitch, false)
-				p, err := ts.spool.next(1)
-				require.NoError(t, err)
-				require.NoError(t, ts.spool.keep(p))
+				ts.holdNextRecord()
 				if passed {
 					ts.drainTo(func() bool { return len(files(t, ts.cfg.BufferDir, "*.spool*")) == 0 })
 				}
@@ -164,7 +177,7 @@ func TestDamagedFilesOfTwoRunsAreBothKept(t *testing.T) {
 		found, err := os.ReadDir(dir)
 		require.NoError(t, err)
 		for _, entry := range found {
-			if filepath.Ext(entry.Name()) == spoolSuffix {
+			if filepath.Ext(entry.Name()) == ".spool" {
 				text, err := os.ReadFile(filepath.Join(dir, entry.Name()))
 				require.NoError(t, err)
 				text[preambleLen+headLen+20] ^= 0x20
@@ -173,9 +186,9 @@ func TestDamagedFilesOfTwoRunsAreBothKept(t *testing.T) {
 		}
 		ts = ts.restart()
 		ts.turnSwitch(pushSwitch, false)
-		ts.drainTo(func() bool { return ts.maintenance().BufferedMessages == 0 && len(ts.spool.files) == 0 })
+		ts.drainTo(func() bool { return ts.maintenance().BufferedMessages == 0 && ts.nextChunk() == nil })
 	}
-	kept, err := os.ReadDir(filepath.Join(dir, failedFolder))
+	kept, err := os.ReadDir(filepath.Join(dir, "failed"))
 	require.NoError(t, err)
 	require.Len(t, kept, 2)
 	require.Equal(t, []string{"2", "2"}, ts.storedIn("q"))
@@ -183,7 +196,7 @@ func TestDamagedFilesOfTwoRunsAreBothKept(t *testing.T) {
 	ts.turnSwitch(pushSwitch, true)
 	ts.buffer("q", "p", "3")
 	ts.turnSwitch(pushSwitch, false)
-	path := ts.spool.files[0].path
+	path := ts.nextChunk().Path()
 	require.NoError(t, os.Rename(path, path+".away"))
 	_, _, err = ts.DrainSpool(context.Background())
 	require.ErrorIs(t, err, os.ErrNotExist)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
 	"net/http"
 	"os"
@@ -16,7 +15,13 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/pool"
 )
+
+// Lengths of the first line of a spool file and of the head of a record.
+const preambleLen, headLen = 52, 39
 
 // newSpoolServer is a server with a spool in dir, whose database can be taken
 // away. Nothing drains unless the test does.
@@ -198,7 +203,7 @@ func TestReplayWithLostAnswerIsExactlyOnce_P35(t *testing.T) {
 // quiet keeps the server from looking at the switches, so that a thief meets the
 // test's own call.
 func (ts *testServer) quiet() {
-	ts.switches.seen.Store(time.Now().Add(time.Hour).UnixNano())
+	ts.pause.ExpireAfter(time.Hour)
 }
 
 // A push that may have been committed when the database went away is buffered
@@ -298,7 +303,7 @@ func TestUnusableFolder(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "deep", "spool")
 	ts, _ := newSpoolServer(t, dir, func(c *Config) { c.BufferEvents = 1 })
-	_, err := New(ts.cfg, ts.pool, nil)
+	_, err := New(ts.cfg, ts.pool.Pgx(), nil)
 	require.ErrorContains(t, err, "FILE_BUFFER_DIR "+dir)
 	require.ErrorContains(t, err, "another server uses this folder")
 	info, err := os.Stat(dir)
@@ -315,7 +320,7 @@ func TestUnusableFolder(t *testing.T) {
 	require.NoError(t, os.WriteFile(plain, nil, 0o600))
 	cfg := ts.cfg
 	cfg.BufferDir = filepath.Join(plain, "spool")
-	_, err = New(cfg, ts.pool, nil)
+	_, err = New(cfg, ts.pool.Pgx(), nil)
 	require.ErrorContains(t, err, "FILE_BUFFER_DIR "+cfg.BufferDir)
 }
 
@@ -345,11 +350,9 @@ func TestRestartGoesOnInTheMiddle(t *testing.T) {
 func TestDamagedSpoolFiles(t *testing.T) {
 	t.Parallel()
 	record := func(at int, text []byte) (from, to int) { // of the at-th record
-		from = int(preambleLen)
+		from = preambleLen
 		for ; ; at-- {
-			h, err := readHead(bytes.NewReader(text), int64(from), int64(len(text)))
-			require.NoError(t, err)
-			to = from + int(h.size())
+			to = from + headLen + bytes.IndexByte(text[from+headLen:], '\n') + 1
 			if at == 0 {
 				return from, to
 			}
@@ -369,7 +372,7 @@ func TestDamagedSpoolFiles(t *testing.T) {
 			return append(text, text[from:min(from+n, to)]...)
 		}
 	}
-	const inBody, inHead = int(headLen) + 20, 8
+	const inBody, inHead = headLen + 20, 8
 	for name, c := range map[string]struct {
 		damage func([]byte) []byte
 		stored []string
@@ -377,7 +380,7 @@ func TestDamagedSpoolFiles(t *testing.T) {
 	}{
 		"none":                     {func(b []byte) []byte { return b }, []string{"1", "2", "3"}, 0},
 		"torn in the head":         {tail(10), []string{"1", "2", "3"}, 0},
-		"torn in the body":         {tail(int(headLen) + 30), []string{"1", "2", "3"}, 0},
+		"torn in the body":         {tail(headLen + 30), []string{"1", "2", "3"}, 0},
 		"torn before its line end": {func(b []byte) []byte { return tail(1 << 20)(b)[:len(tail(1<<20)(b))-1] }, []string{"1", "2", "3"}, 0},
 		"zeros at the end":         {func(b []byte) []byte { return append(b, make([]byte, 70_000)...) }, []string{"1", "2", "3"}, 0},
 		"bit in the first body":    {flip(0, inBody), []string{"2", "3"}, 1},
@@ -415,8 +418,7 @@ func TestDamagedSpoolFiles(t *testing.T) {
 func TestRefusedRecordIsSetAside_P34(t *testing.T) {
 	t.Parallel()
 	log := &lockedBuffer{}
-	ts, _ := newSpoolServer(t, t.TempDir(), deaf)
-	ts.Server.log, ts.spool.log = slog.New(slog.NewTextHandler(log, nil)), slog.New(slog.NewTextHandler(log, nil))
+	ts := newLoggedServer(t, log, func(c *Config) { c.BufferDir = t.TempDir() })
 	ts.sql(`ALTER TABLE queen.queues ADD CONSTRAINT never CHECK (name <> 'never')`)
 	ts.turnSwitch(pushSwitch, true)
 	ts.buffer("q", "p", "1")
@@ -435,7 +437,7 @@ func TestRefusedRecordIsSetAside_P34(t *testing.T) {
 	require.Contains(t, string(text), `"code":"23514"`)
 	require.Contains(t, string(text), `"payload":"{\"s\": \"plain\"}"`)
 	require.Contains(t, string(text), `"transactionId":"a"`)
-	require.Contains(t, log.String(), "it was set aside")
+	require.Contains(t, log.String(), "moved to the failed directory")
 	require.NotContains(t, log.String(), "plain")
 	require.EqualValues(t, 2, ts.restart().maintenance().BufferStats.FailedCount, "counted after a restart, too")
 }
@@ -466,13 +468,10 @@ func TestSpooledPushWaitsForTheKey(t *testing.T) {
 		return now
 	}
 	// A crash after the first step: the record has its file, and is still in the spool.
-	p, err := ts.spool.next(1)
-	require.NoError(t, err)
-	at := p.to
-	p, err = ts.spool.read(openFile(t, p.file.path), &spoolFile{id: p.file.id, number: p.file.number, position: at}, p.file.size, 1)
-	require.NoError(t, err)
-	require.Equal(t, "secret", p.records[0].Queue)
-	require.NoError(t, ts.spool.keep(p))
+	first := ts.nextChunk()
+	require.NoError(t, ts.spool.Advance(first, first.To)) // in memory only
+	require.Equal(t, "secret", ts.nextChunk().Records[0].Queue)
+	ts.holdNextRecord()
 
 	ts = ts.restart()
 	ts.turnSwitch(pushSwitch, false)
@@ -490,7 +489,7 @@ func TestSpooledPushWaitsForTheKey(t *testing.T) {
 	require.Equal(t, []string{"1", "2", "3", "4"}, sealed.data("secret", "g"))
 	require.Len(t, sealed.rows("secret"), 4, "once")
 	for _, row := range sealed.rows("secret") {
-		require.True(t, isEnvelope(row), row)
+		require.True(t, encryption.IsEnvelope(row), row)
 	}
 	require.Empty(t, files(t, sealed.cfg.BufferDir, "held/*"))
 	require.Empty(t, files(t, sealed.cfg.BufferDir, "failed/*"))
@@ -505,7 +504,7 @@ func TestServerWithoutKeySpoolsNothingForEncryptedQueues(t *testing.T) {
 	ts, wire := newSpoolServer(t, t.TempDir(), deaf)
 	ts.sql(`SELECT queen.configure_queue_v1('secret', '{"encryptionEnabled": true}'), queen.configure_queue_v1('gone', '{"encryptionEnabled": true}')`)
 	ts.sql(`SELECT queen.delete_queue_v1('gone')`)
-	ts.switches.seen.Store(0)
+	ts.pause.Invalidate()
 	_, _, err := ts.DrainSpool(context.Background()) // as the loop does, though nobody calls
 	require.NoError(t, err)
 	wire.set(true)
@@ -527,17 +526,9 @@ func TestServerWithoutKeySpoolsNothingForEncryptedQueues(t *testing.T) {
 		}
 	}
 
-	ts.seals, err = newSealer("", "", ts.log)
-	require.NoError(t, err)
+	ts.halt()
+	ts = startTestServer(t, ts.cfg, ts.pool.Pgx()) // starts during the outage
 	refused("not heard yet", "secret", "open")
-}
-
-func openFile(t *testing.T, path string) *os.File {
-	t.Helper()
-	f, err := os.Open(path)
-	require.NoError(t, err)
-	t.Cleanup(func() { f.Close() })
-	return f
 }
 
 // The database comes and goes under many pushers. Each sees its own messages once
@@ -549,7 +540,7 @@ func TestFlappingDatabaseKeepsOrderAndCount(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var loops, pushers sync.WaitGroup
 	loops.Go(func() {
-		for pause(ctx, time.Millisecond) {
+		for pool.Sleep(ctx, time.Millisecond) {
 			if _, _, err := ts.DrainSpool(ctx); err != nil {
 				t.Errorf("drain: %v", err)
 			}
@@ -557,9 +548,9 @@ func TestFlappingDatabaseKeepsOrderAndCount(t *testing.T) {
 	})
 	loops.Go(func() {
 		// It stays a little longer each time, so that a slow machine gets something done too.
-		for more := 0; pause(ctx, time.Duration(more+rand.IntN(150))*time.Millisecond); more += 5 {
+		for more := 0; pool.Sleep(ctx, time.Duration(more+rand.IntN(150))*time.Millisecond); more += 5 {
 			wire.set(true)
-			pause(ctx, time.Duration(rand.IntN(100))*time.Millisecond)
+			pool.Sleep(ctx, time.Duration(rand.IntN(100))*time.Millisecond)
 			wire.set(false)
 		}
 	})
@@ -590,7 +581,6 @@ func TestFlappingDatabaseKeepsOrderAndCount(t *testing.T) {
 	cancel()
 	loops.Wait()
 	wire.set(false)
-	ts.drainAfter = time.Time{}
 	ts.emptySpool()
 	var want []string
 	for range lanes {

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"net/http"
 	"strings"
 	"sync"
@@ -120,9 +121,16 @@ func TestStatsRoutes(t *testing.T) {
 // a connection, and are refused when it takes too long (F129).
 func TestManyRefreshesAtOnce(t *testing.T) {
 	t.Parallel()
-	ts := newTestServer(t, func(cfg *Config) { cfg.PoolSize, cfg.AcquireTimeout = 4, 2*time.Second })
+	ts := newTestServer(t, func(cfg *Config) { cfg.PoolSize, cfg.AcquireTimeout, cfg.LockTimeout = 4, 2*time.Second, 0 })
 	ts.pushOne("q", "p", `1`)
-	require.Nil(t, ts.refreshing.enter(t.Context(), time.Minute))
+	tx, err := ts.db.Pool.Begin(t.Context())
+	require.NoError(t, err)
+	defer tx.Rollback(context.Background())
+	_, err = tx.Exec(t.Context(), `LOCK queen.stats IN EXCLUSIVE MODE`)
+	require.NoError(t, err)
+	var first sync.WaitGroup
+	first.Go(func() { _, _ = ts.try(t.Context(), "POST", "/api/v1/stats/refresh", "") })
+	ts.blocked()
 	var callers sync.WaitGroup
 	statuses := make(chan int, 20)
 	for range cap(statuses) {
@@ -142,6 +150,7 @@ func TestManyRefreshesAtOnce(t *testing.T) {
 	for range cap(statuses) {
 		require.Equal(t, http.StatusServiceUnavailable, <-statuses)
 	}
-	ts.refreshing.leave()
+	require.NoError(t, tx.Rollback(t.Context()))
+	first.Wait()
 	require.Equal(t, http.StatusOK, ts.post("/api/v1/stats/refresh", "").Status)
 }

@@ -15,6 +15,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/httpapi"
 	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/migrate"
 )
@@ -148,11 +150,13 @@ func walkRoutes(t *testing.T, owner, stranger string) {
 	before := state(t, ts.db, owner)
 	b, c := ts.by("x-queen-tenant", stranger), newTestServer(t, withHeader).by("X-Queen-Tenant", strings.ToUpper(stranger))
 	walked := 0
-	for _, path := range slices.Sorted(maps.Keys(ts.api.OpenAPI().Paths)) {
-		for _, op := range operations(ts.api.OpenAPI().Paths[path]) {
-			rule := levels[op.Method+" "+path]
+	rules, err := httpapi.AccessRules(ts.openAPI)
+	require.NoError(t, err)
+	for _, path := range slices.Sorted(maps.Keys(ts.openAPI.Paths)) {
+		for _, op := range httpapi.Operations(ts.openAPI.Paths[path]) {
+			rule := rules[op.Method+" "+path]
 			// The overview of the default tenant is that of the whole server.
-			if rule.server || rule.level.by == 0 || path == "/api/v1/resources/overview" && stranger == tenantA {
+			if rule.IsServerWide() || rule == auth.Public || path == "/api/v1/resources/overview" && stranger == tenantA {
 				continue
 			}
 			body, known := walkBodies[op.OperationID]

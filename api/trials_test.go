@@ -18,6 +18,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/consume"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/db"
 )
 
@@ -446,9 +449,9 @@ func TestDamageAtTheTailIsNoHotLoop_F079(t *testing.T) {
 	ts := newTestServer(t)
 	ts.pushOne("q", "bad", "1")
 	ts.sql(`UPDATE queen.log_segments SET payloads = '{}'`)
-	before := ts.pool.Stat().AcquireCount()
+	before := ts.pool.Pgx().Stat().AcquireCount()
 	require.Empty(t, ts.pop("q", "wait=true&timeout=3000").Messages)
-	require.Less(t, ts.pool.Stat().AcquireCount()-before, int64(40), "rechecks grow rare")
+	require.Less(t, ts.pool.Pgx().Stat().AcquireCount()-before, int64(40), "rechecks grow rare")
 	ts.pushOne("q", "bad", "2")
 	require.Equal(t, []string{"2"}, payloads(ts.pop("q", "")))
 }
@@ -488,13 +491,13 @@ func TestAbsentArgumentsMeanTheDefaults_F171(t *testing.T) {
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"q","options":{"leaseTime":7700}}`)
 	ts.pushOne("q", "p", "1")
-	rows, err := db.New(ts.db.Pool).Pop(t.Context(), db.PopParams{Queue: "q", Batch: 1, MaxPartitions: 1, TenantID: defaultTenant})
+	rows, err := db.New(ts.db.Pool).Pop(t.Context(), db.PopParams{Queue: "q", Batch: 1, MaxPartitions: 1, TenantID: ident.DefaultTenant})
 	require.NoError(t, err)
 	require.Len(t, rows, 1)
 	require.InDelta(t, 7700, time.Until(*rows[0].LeaseExpiresAt).Seconds(), 600, "not zero: the queue's own")
 	require.Equal(t, 1, ts.count(`SELECT count(*) FROM queen.log_consumers WHERE consumer_group = '__QUEUE_MODE__'`), "not the empty name")
-	verdicts, err := db.New(ts.db.Pool).Ack(t.Context(), db.AckParams{PartitionIds: []uuid.UUID{rows[0].PartitionID}, ConsumerGroups: []string{queueMode},
-		LeaseIds: []*string{nil}, Counts: []int32{1}, TransactionIds: []string{transactionID(&rows[0], 0)}, Statuses: []string{"completed"}, Errors: []*string{nil}, TenantID: defaultTenant})
+	verdicts, err := db.New(ts.db.Pool).Ack(t.Context(), db.AckParams{PartitionIds: []uuid.UUID{rows[0].PartitionID}, ConsumerGroups: []string{ident.QueueMode},
+		LeaseIds: []*string{nil}, Counts: []int32{1}, TransactionIds: []string{consume.TransactionID(&rows[0], 0)}, Statuses: []string{"completed"}, Errors: []*string{nil}, TenantID: ident.DefaultTenant})
 	require.NoError(t, err)
 	require.True(t, verdicts[0].Success, "no lease id is no lease id")
 }
@@ -530,7 +533,7 @@ func TestAnothersSchemaIsNotUsed_F189(t *testing.T) {
 func TestEmptyPushTouchesNothing_F025(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
-	ts.pool.Close()
+	ts.pool.Pgx().Close()
 	r := ts.post("/api/v1/push", `{"items":[]}`)
 	require.Equal(t, http.StatusCreated, r.Status, "no call of the database, so no row and no notification")
 	require.Equal(t, "[]", string(r.Body))
@@ -551,7 +554,7 @@ func TestDeleteEndsParkedPops_F143(t *testing.T) {
 		require.Equal(t, http.StatusNoContent, got.Status)
 		require.Less(t, got.took, 30*time.Second)
 	}
-	time.Sleep(2 * watchEvery)
+	time.Sleep(2 * longpoll.PollInterval)
 	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues WHERE deleted_at IS NULL`), "nobody made it again")
 	got := ts.take("q", 1)
 	require.Equal(t, 1, got.Messages[0].DeliveryAttempt)
@@ -581,7 +584,7 @@ func TestControlCharactersAreRefusedOnEveryRoute_F004(t *testing.T) {
 		`GET /api/v1/consumer-groups/$`, `DELETE /api/v1/consumer-groups/$`, `DELETE /api/v1/consumer-groups/g/queues/$`, `POST /api/v1/consumer-groups/g/queues/$/seek {"toEnd":true}`,
 		`POST /api/v1/consumer-groups/$/queues/q/seek {"toEnd":true}`,
 	}
-	ts.pool.Close() // whatever asks the database fails
+	ts.pool.Pgx().Close() // whatever asks the database fails
 	for text, path := range map[string]string{`a\u0000b`: "a%00b", `a\u001fb`: "a%1Fb", `a\nb`: "a%0Ab"} {
 		for _, call := range calls {
 			method, rest, _ := strings.Cut(call, " ")
@@ -600,7 +603,7 @@ func TestBrokenBodiesOnEveryPost_F157(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	read := 0
-	for path, item := range ts.api.OpenAPI().Paths {
+	for path, item := range ts.openAPI.Paths {
 		if item.Post == nil || strings.HasPrefix(path, "/auth/") {
 			continue
 		}

@@ -1,4 +1,3 @@
-rules: [A-9, design 3.4, F059]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}]}
   - pop: {queue: q, group: g, batch: 2}

@@ -1,4 +1,3 @@
-rules: [A-2, http-api 3.3]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}, {id: c}, {id: d}]}
   - pop: {queue: q, group: g, batch: 4}

@@ -1,4 +1,3 @@
-rules: [A-3, A-24]
 steps:
   - push: {queue: q, items: [{id: a, partition: A}, {id: b, partition: B}]}
   - pop: {queue: q, group: g, partition: A}

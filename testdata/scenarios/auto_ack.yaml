@@ -1,4 +1,3 @@
-rules: [O-36, O-38]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}]}
   - pop: {queue: q, group: g, autoAck: true}

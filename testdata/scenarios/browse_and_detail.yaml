@@ -1,4 +1,3 @@
-rules: [spec 4.8]
 steps:
   - push: {queue: q, items: [{id: a, payload: '{"x": 1.50}'}, {id: b}, {id: c}, {id: d}]}
   - browse: {queue: q}

@@ -1,4 +1,3 @@
-rules: [C-3, C-10, C-11, http-api 4.1]
 steps:
   - configure: {queue: q, options: '{"retentionSinkHold":"s3","leaseTime":5}'}
     expect: {options: {retentionSinkHold: s3, retentionSinkHoldMaxSeconds: 604800}}

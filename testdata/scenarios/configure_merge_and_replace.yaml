@@ -1,4 +1,3 @@
-rules: [C-1, C-2, C-4, C-8, C-12, T-12, http-api 4.1]
 steps:
   - note: a queue is created from defaults
     configure: {queue: q, options: '{"retryLimit":9,"namespace":"n","ttl":5}'}

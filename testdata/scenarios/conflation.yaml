@@ -1,4 +1,3 @@
-rules: [O-52, O-53, O-54, O-55, O-56, http-api 3.2.6]
 steps:
   - push: {queue: q, items: [{id: a1, partition: A}, {id: a2, partition: A}, {id: a3, partition: A}]}
   - note: the first pop of the group decides; it gets the last message only

@@ -1,4 +1,3 @@
-rules: [A-37, O-16, E-34, C-24, F085, F123, http-api 4.7]
 steps:
   - groups: {}
     expect: []

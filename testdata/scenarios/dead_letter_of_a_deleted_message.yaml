@@ -1,4 +1,3 @@
-rules: [A-21, W-28, design 3.4]
 steps:
   - push: {queue: q, items: [{id: a}]}
   - pop: {queue: q, group: g}

@@ -1,4 +1,3 @@
-rules: [design 5]
 steps:
   - note: shown only when it is not at its default
     configure: {queue: q, options: '{"deadLetterRetentionSeconds":600}'}

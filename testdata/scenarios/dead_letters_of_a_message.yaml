@@ -1,4 +1,3 @@
-rules: [spec 4.8, E-32]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}]}
   - pop: {queue: q, group: g}

@@ -1,4 +1,3 @@
-rules: [P-17, engine 3.6]
 steps:
   - push: {queue: q, items: [{id: a}]}
     expect: [{_: queued, id: $a}]

@@ -1,4 +1,3 @@
-rules: [design 3.4, F009]
 steps:
   - note: ids are compared byte for byte
     push: {queue: q, items: [{id: Id}, {id: id}, {id: "\u00e9"}, {id: "e\u0301"}, {id: "id "}, {id: ""}]}

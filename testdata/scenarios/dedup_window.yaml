@@ -1,4 +1,3 @@
-rules: [P-17, P-19, P-20, P-24, T-8, http-api 3.1]
 steps:
   - push: {queue: q, items: [{id: a, payload: '"first"'}, {id: b}]}
     expect: [{_: queued, id: $a, transactionId: a}, queued]

@@ -1,4 +1,3 @@
-rules: [O-23, C-15, http-api 3.2.5]
 steps:
   - push: {queue: q, items: [{id: a}]}
   - note: the delay applies to messages already stored

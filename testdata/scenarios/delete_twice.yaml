@@ -1,4 +1,3 @@
-rules: [C-28, E-15, http-api 4.5]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b, partition: P}]}
   - pop: {queue: q, group: g, partition: P}

@@ -1,4 +1,3 @@
-rules: [F027, O-5, O-13, http-api 3.2]
 steps:
   - discover: {group: g}
     expect: {code: QN400, error: namespace or task is required}

@@ -1,4 +1,3 @@
-rules: [A-13, A-15, A-20, A-21]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}, {id: c}]}
   - pop: {queue: q, group: g, batch: 3}

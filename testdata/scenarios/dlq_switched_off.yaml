@@ -1,4 +1,3 @@
-rules: [A-15, A-17, http-api 3.3.1]
 steps:
   - note: one flag alone does not switch it off
     configure: {queue: q, options: '{"retryLimit":0,"deadLetterQueue":false}'}

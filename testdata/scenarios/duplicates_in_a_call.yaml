@@ -1,4 +1,3 @@
-rules: [P-2, P-9, http-api 3.1]
 steps:
   - configure: {queue: q, options: '{"dedupWindowSeconds":0}'}
   - note: the first of a call wins, whatever the window

@@ -1,4 +1,3 @@
-rules: [C-6, F009, http-api 3.1]
 steps:
   - note: the empty name is a legal queue, and a legal partition, taken literally
     configure: {queue: "", options: '{"leaseTime":5}'}

@@ -1,4 +1,3 @@
-rules: [design 4, E-8]
 steps:
   - configure: {queue: q, options: '{"encryptionEnabled":true}'}
     expect: {options: {encryptionEnabled: true}}

@@ -1,4 +1,3 @@
-rules: [A-28, I-31, http-api 3.4]
 steps:
   - push: {queue: q, items: [{id: a, partition: A}, {id: b, partition: B}]}
   - pop: {queue: q, group: g, partition: A, leaseSeconds: 60}

@@ -1,4 +1,3 @@
-rules: [A-13, A-15, A-16, A-21, http-api 3.3.1]
 steps:
   - configure: {queue: q, options: '{"retryLimit":1}'}
   - push: {queue: q, items: [{id: a}, {id: b, payload: '{"x": "\u0000",  "n":1e400}'}, {id: c}]}

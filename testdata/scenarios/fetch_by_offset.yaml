@@ -1,4 +1,3 @@
-rules: [O-57, O-58, http-api 6.1]
 steps:
   - note: an unknown queue is an error and an unknown partition is an empty log
     fetch: {reads: [{queue: q, offset: 0}]}

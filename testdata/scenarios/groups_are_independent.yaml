@@ -1,4 +1,3 @@
-rules: [E-28, O-13, http-api 3.2]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}]}
   - pop: {queue: q, group: one, batch: 9, autoAck: true}

@@ -1,4 +1,3 @@
-rules: [F-4, design 3.1, http-api 1.7, http-api 10.3]
 steps:
   - note: the message id serves as the transaction id when none is given
     push: {queue: q, items: [{}, {}]}

@@ -1,4 +1,3 @@
-rules: [E-8, F027, F039, P-3, P-11, http-api 1.7, http-api 3.1]
 steps:
   - note: a push creates the queue with column defaults and labels from the dotted name, and the partition
     push: {queue: shop.orders.eu, items: [{id: a}, {id: b, partition: west}]}

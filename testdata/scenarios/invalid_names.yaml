@@ -1,4 +1,3 @@
-rules: [design 7, F004]
 each: ["\u0001", "a\tb", "a\nb", "\u007f"]
 steps:
   - push: {queue: $each, items: [{}]}

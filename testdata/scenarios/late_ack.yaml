@@ -1,4 +1,3 @@
-rules: [A-6, A-7, W-1]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}]}
   - pop: {queue: q, group: g, batch: 2, leaseSeconds: 600}

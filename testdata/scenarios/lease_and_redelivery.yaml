@@ -1,4 +1,3 @@
-rules: [O-1, O-25, O-29, O-37, O-38, A-18, http-api 3.2.3]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}, {id: c}]}
   - pop: {queue: q, group: g, batch: 2, leaseSeconds: 600}

@@ -1,4 +1,3 @@
-rules: [E-8, O-37, engine 4.1, http-api 4.1]
 steps:
   - push: {queue: q, items: [{id: a}]}
   - note: an implicit queue leases for 60 s

@@ -1,4 +1,3 @@
-rules: [C-16]
 steps:
   - list: {}
     expect: {queues: []}

@@ -1,4 +1,3 @@
-rules: [F009, E-5]
 each: ['Q"; drop table x; --', 'a%sb', a_b, aXb, ../x, a/b, a.b.c, Upper, upper, "\u00e9", "e\u0301", "a b", "100%", "$1", "#", "?", "\u65e5\u672c"]
 steps:
   - configure: {queue: $each, options: '{"leaseTime":600}'}

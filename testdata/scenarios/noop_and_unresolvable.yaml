@@ -1,4 +1,3 @@
-rules: [A-8, A-10, A-12, http-api 3.3.1]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}, {id: c}, {id: d}]}
   - pop: {queue: q, group: g, batch: 2}

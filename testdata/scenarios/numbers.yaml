@@ -1,4 +1,3 @@
-rules: [S-11, S-12, S-13, S-14, S-15, C-18, C-20, C-24, C-25, http-api 4.2, http-api 4.3, http-api 4.4]
 steps:
   - push: {queue: q, items: [{id: a1, partition: A}, {id: a2, partition: A}, {id: a3, partition: A}, {id: b1, partition: B}]}
   - list: {}

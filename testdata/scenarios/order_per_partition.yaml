@@ -1,4 +1,3 @@
-rules: [P-6, O-30, O-32, http-api 3.1, http-api 3.2.3]
 steps:
   - push: {queue: q, items: [{id: a1, partition: A}, {id: b1, partition: B}, {id: a2, partition: A}, {id: a3, partition: A}, {id: b2, partition: B}]}
   - push: {queue: q, items: [{id: a4, partition: A}]}

@@ -1,4 +1,3 @@
-rules: [A-14, A-15, I-27, http-api 3.3.1]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}, {id: c}, {id: d}]}
   - pop: {queue: q, group: g, batch: 4}

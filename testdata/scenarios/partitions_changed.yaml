@@ -1,4 +1,3 @@
-rules: [C-32, C-33, C-34, C-35, C-36, C-37, C-39, F153]
 steps:
   - changed: {reads: [{queue: q}]}
     expect: [UNKNOWN_TOPIC_OR_PARTITION]

@@ -1,4 +1,3 @@
-rules: [F-1, design 3.1, http-api 3.2.1]
 steps:
   - push:
       queue: q

@@ -1,4 +1,3 @@
-rules: [O-14, O-16, http-api 3.2.4]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}]}
   - note: queue mode never skips a backlog, whatever is asked for

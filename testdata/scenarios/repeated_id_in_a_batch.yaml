@@ -1,4 +1,3 @@
-rules: [A-11, design 3.4, F077]
 steps:
   - configure: {queue: q, options: '{"dedupWindowSeconds":0}'}
   - push: {queue: q, items: [{id: a}]}

@@ -1,4 +1,3 @@
-rules: [spec 4.9, F073]
 steps:
   - push: {queue: q, items: [{id: a, partition: p}, {id: b, partition: p}]}
   - pop: {queue: q, group: g, batch: 1}

@@ -1,4 +1,3 @@
-rules: [A-38, F071, F079, W-28]
 steps:
   - push: {queue: q, items: [{id: a}]}
   - pop: {queue: q, group: g}

@@ -1,4 +1,3 @@
-rules: [A-38, F071, spec 4.9]
 steps:
   - push: {queue: q, items: [{id: a, partition: p, payload: '{"n": 1}'}, {id: b, partition: p}]}
   - pop: {queue: q, group: g}

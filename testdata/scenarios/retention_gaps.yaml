@@ -1,4 +1,3 @@
-rules: [O-33, O-35, I-10, design 3.2]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}]}
   - push: {queue: q, items: [{id: c}]}

@@ -1,4 +1,3 @@
-rules: [R-1, R-2, R-4, R-5, R-7, R-22, http-api 7.1]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}]}
   - push: {queue: q, items: [{id: c}]}

@@ -1,4 +1,3 @@
-rules: [A-15, A-18]
 steps:
   - configure: {queue: q, options: '{"retryLimit":0}'}
   - push: {queue: q, items: [{id: a}, {id: b}]}

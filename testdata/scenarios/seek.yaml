@@ -1,4 +1,3 @@
-rules: [A-36, O-12, O-15, F058, http-api 4.7]
 steps:
   - note: nothing to move
     seek: {queue: q, group: g, toEnd: true}

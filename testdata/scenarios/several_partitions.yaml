@@ -1,4 +1,3 @@
-rules: [O-1, O-9, A-28, I-31, design 3.4, http-api 3.2.1]
 steps:
   - push: {queue: q, items: [{id: a1, partition: A}, {id: a2, partition: A}, {id: b1, partition: B}, {id: c1, partition: C}]}
   - note: one lease covers every partition of the call, in any order; batch is shared by all

@@ -1,4 +1,3 @@
-rules: [O-13, O-14, O-15, O-16, O-17, http-api 3.2.4]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}]}
   - note: new skips the backlog

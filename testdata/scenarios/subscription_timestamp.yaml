@@ -1,4 +1,3 @@
-rules: [O-14, O-15, O-18, E-36]
 steps:
   - push: {queue: q, items: [{id: a}, {id: b}]}
   - push: {queue: q, items: [{id: c}, {id: d}]}

@@ -1,4 +1,3 @@
-rules: [A-30, A-31, A-33, A-34, A-35, T-7, http-api 3.5]
 steps:
   - push: {queue: in, items: [{id: a}, {id: b}, {id: c}, {id: d}]}
   - pop: {queue: in, group: g, batch: 3, leaseSeconds: 600}

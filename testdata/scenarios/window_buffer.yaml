@@ -1,4 +1,3 @@
-rules: [O-20, C-15, F082]
 steps:
   - push: {queue: q, items: [{id: a}]}
   - configure: {queue: q, options: '{"windowBuffer":3600}'}

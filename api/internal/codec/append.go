@@ -47,6 +47,9 @@ func AppendUUID(out []byte, id uuid.UUID) []byte {
 // storedJSON accepts every payload that a push through HTTP or SQL can have stored.
 var storedJSON = jsonv2.JoinOptions(jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 
+// IsJSON reports whether a stored payload is intact.
+func IsJSON(payload string) bool { return jsontext.Value(payload).IsValid(storedJSON) }
+
 // AppendData appends a payload unchanged. A corrupted payload that is no longer JSON is appended as
 // a string, so that the other messages of the response stay readable.
 func AppendData(out []byte, payload string) []byte {

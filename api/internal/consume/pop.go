@@ -146,7 +146,7 @@ func (c *Consumer) Release(r *PopRequest, rows []db.PopRow) {
 		args.ConsumerGroups = append(args.ConsumerGroups, r.group())
 		args.LeaseIds = append(args.LeaseIds, &row.LeaseID)
 		args.Counts = append(args.Counts, 1)
-		args.TransactionIds = append(args.TransactionIds, transactionID(row, 0))
+		args.TransactionIds = append(args.TransactionIds, TransactionID(row, 0))
 		args.Statuses = append(args.Statuses, "retry")
 		args.Errors = append(args.Errors, nil)
 	}

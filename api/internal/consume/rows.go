@@ -36,19 +36,19 @@ func samePartition(rows []db.PopRow) int {
 
 // messageID returns the id of message i of a row.
 func messageID(row *db.PopRow, i int) uuid.UUID {
-	return ident.FrameID(row.IDBase, offsetOf(row, i)-row.SegmentBase)
+	return ident.FrameID(row.IDBase, OffsetOf(row, i)-row.SegmentBase)
 }
 
-// offsetOf returns the offset of message i of a row.
-func offsetOf(row *db.PopRow, i int) int64 {
+// OffsetOf returns the offset of message i of a row.
+func OffsetOf(row *db.PopRow, i int) int64 {
 	if row.Offsets != nil {
 		return row.Offsets[i]
 	}
 	return row.FirstOffset + int64(i)
 }
 
-// transactionID returns the id that acknowledges message i of a row.
-func transactionID(row *db.PopRow, i int) string {
+// TransactionID returns the id that acknowledges message i of a row.
+func TransactionID(row *db.PopRow, i int) string {
 	if given := codec.At(row.TransactionIds, i); given != nil {
 		return *given
 	}

@@ -11,8 +11,8 @@ import (
 	"regent.local/regent/db"
 )
 
-// watchEvery is the polling interval while pops are waiting.
-const watchEvery = 250 * time.Millisecond
+// PollInterval is the polling interval while pops are waiting.
+const PollInterval = 250 * time.Millisecond
 
 // touchEvery is how often the groups of waiting pops are marked active. The shortest
 // groupIdleSeconds is five minutes.
@@ -51,7 +51,7 @@ func (w *Watcher) Run(ctx context.Context) {
 		case <-w.registry.entered:
 		}
 		touched := time.Now() // the pops just did it themselves
-		for pool.Sleep(ctx, watchEvery) {
+		for pool.Sleep(ctx, PollInterval) {
 			keys := w.registry.overdue(time.Now())
 			if len(keys) == 0 && w.registry.empty() {
 				break

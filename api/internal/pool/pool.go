@@ -17,6 +17,7 @@ import (
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
+	"regent.local/regent/db/session"
 )
 
 // Pool runs database calls. It is safe for concurrent use.
@@ -126,6 +127,21 @@ func (p *Pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 		return nil, ErrNoConnection
 	}
 	return conn, err
+}
+
+// CheckWritable makes one round trip. It drops a connection to a read-only server, so that the next
+// check can find the primary.
+func (p *Pool) CheckWritable(ctx context.Context) error {
+	conn, err := p.acquire(ctx)
+	if err != nil {
+		return err
+	}
+	defer conn.Release()
+	if err := session.Writable(ctx, conn.Conn()); err != nil {
+		p.dropReadOnly(context.WithoutCancel(ctx), conn)
+		return err
+	}
+	return nil
 }
 
 // dropReadOnly closes a connection to a read-only server, and all others at most once a second, so

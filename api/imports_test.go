@@ -1,0 +1,43 @@
+package api
+
+import (
+	"os/exec"
+	"path"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// Imports run one way: cmd → api, workers → db → sql. Inside api, a component may import db, ident,
+// wire and the components listed for it.
+func TestImportRules(t *testing.T) {
+	t.Parallel()
+	const services = "codec pool batch encryption longpoll notify pause metrics"
+	layers := map[string]string{"cmd": "cmd api workers db sql", "api": "api db", "workers": "workers db", "db": "db sql", "sql": "sql"}
+	components := map[string]string{
+		"longpoll": "pool", "notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
+		"consume": services, "produce": services + " spool", "httpapi": services + " spool auth produce consume",
+	}
+	list := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../...")
+	out, err := list.Output()
+	require.NoError(t, err)
+	const module = "regent.local/regent/"
+	require.Contains(t, string(out), module+"api/internal/produce")
+	layer := func(pkg string) string { return strings.Split(pkg, "/")[0] }
+	for line := range strings.Lines(string(out)) {
+		names := strings.Fields(line)
+		pkg := strings.TrimPrefix(names[0], module)
+		for _, name := range names[1:] {
+			dep, ours := strings.CutPrefix(name, module)
+			if !ours {
+				continue
+			}
+			require.NotEqual(t, "api/internal/ident", pkg, "it imports %s", dep)
+			require.Contains(t, strings.Fields(layers[layer(pkg)]), layer(dep), "%s imports %s", pkg, dep)
+			if layer(dep) == "api" && (pkg == "api/wire" || strings.HasPrefix(pkg, "api/internal/")) {
+				require.Contains(t, strings.Fields("ident wire "+components[path.Base(pkg)]), path.Base(dep), "%s imports %s", pkg, dep)
+			}
+		}
+	}
+}

@@ -1,0 +1,111 @@
+// Package auth identifies callers by JSON web token or API key, checks their roles and limits
+// their request rate. It never stores or logs a credential.
+package auth
+
+import (
+	"context"
+	"log/slog"
+	"net/http"
+	"strings"
+
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/pool"
+)
+
+// Config configures an Authenticator.
+type Config struct {
+	JWT           JWTConfig
+	APIKeys       bool     // require credentials even without JWT
+	SkipPaths     []string // paths that need no credentials; a trailing slash matches a prefix
+	TenancyHeader bool
+	RateLimit     float64 // requests per second and caller; 0 disables the limit
+	RateBurst     int     // 0 allows one second's requests
+}
+
+// Authenticator decides whether a request may use a route. It is safe for concurrent use.
+type Authenticator struct {
+	cfg      Config
+	verifier *verifier // nil without JWT
+	keys     *keyCache
+	throttle *throttle // nil without a rate limit
+}
+
+// New returns an Authenticator. It refreshes a configured key set until Close.
+func New(cfg Config, conns *pool.Pool, log *slog.Logger) (a *Authenticator, err error) {
+	a = &Authenticator{cfg: cfg, keys: newKeyCache(conns), throttle: newThrottle(cfg)}
+	if cfg.JWT.Enabled {
+		if a.verifier, err = newVerifier(cfg.JWT, log); err != nil {
+			return nil, err
+		}
+	}
+	return a, nil
+}
+
+// Close stops refreshing the key set.
+func (a *Authenticator) Close() {
+	if a.verifier != nil {
+		a.verifier.stop()
+	}
+}
+
+// Required reports whether callers need credentials.
+func (a *Authenticator) Required() bool { return a.cfg.JWT.Enabled || a.cfg.APIKeys }
+
+// Active reports whether Identify has anything to check.
+func (a *Authenticator) Active() bool {
+	return a.Required() || a.cfg.TenancyHeader || a.throttle != nil
+}
+
+// Identify returns the caller of a request, or an error if the rule or the rate limit rejects it.
+func (a *Authenticator) Identify(r *http.Request, rule Rule) (*Caller, error) {
+	who := &Caller{tenant: ident.DefaultTenant}
+	required := a.Required() && rule.roles != 0 && !skipped(a.cfg.SkipPaths, r.URL.EscapedPath())
+	if required {
+		known, err := a.authenticate(r.Context(), r.Header)
+		if err != nil {
+			return nil, err
+		}
+		*who = *known
+	}
+	if err := a.limit(r, who, rule); err != nil {
+		return nil, err
+	}
+	if required && (who.roles&rule.roles == 0 || rule.server && who.bound && who.tenant != ident.DefaultTenant) {
+		return nil, ErrForbidden
+	}
+	if a.cfg.TenancyHeader && !rule.server && rule.roles != 0 {
+		return who, who.selectTenant(r.Header)
+	}
+	return who, nil
+}
+
+// authenticate verifies the credentials in the Authorization header.
+func (a *Authenticator) authenticate(ctx context.Context, header http.Header) (*Caller, error) {
+	given := header.Values("Authorization")
+	if len(given) != 1 {
+		return nil, ErrNoToken
+	}
+	token := strings.TrimSpace(given[0])
+	if scheme, rest, found := strings.Cut(token, " "); found && strings.EqualFold(scheme, "Bearer") {
+		token = strings.TrimSpace(rest)
+	}
+	switch {
+	case token == "" || strings.EqualFold(token, "Bearer"):
+		return nil, ErrNoToken
+	case strings.HasPrefix(token, KeyPrefix):
+		return a.keys.find(ctx, token)
+	case a.verifier == nil:
+		return nil, errHeader
+	}
+	return a.verifier.verify(ctx, token)
+}
+
+// skipped reports whether path needs no credentials.
+func skipped(list []string, path string) bool {
+	for _, entry := range list {
+		if path == entry || len(entry) > 1 && strings.HasSuffix(entry, "/") && strings.HasPrefix(path, entry) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,69 @@
+package auth
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/wire"
+)
+
+// Caller is the identified sender of a request.
+type Caller struct {
+	subject string // stored with pushed messages; empty if anonymous
+	roles   roles
+	tenant  uuid.UUID
+	bound   bool // an API key fixes the tenant
+}
+
+type callerKey struct{}
+
+// WithCaller returns a context for the requests of c.
+func WithCaller(ctx context.Context, c *Caller) context.Context {
+	return context.WithValue(ctx, callerKey{}, c)
+}
+
+func callerOf(ctx context.Context) *Caller {
+	c, _ := ctx.Value(callerKey{}).(*Caller)
+	return c
+}
+
+// Tenant returns the tenant of a request, or the default tenant.
+func Tenant(ctx context.Context) uuid.UUID {
+	if c := callerOf(ctx); c != nil {
+		return c.tenant
+	}
+	return ident.DefaultTenant
+}
+
+// Subject returns the name to store with pushed messages, or nil. It comes from the token or API
+// key, never from the body.
+func Subject(ctx context.Context) *string {
+	if c := callerOf(ctx); c != nil && c.subject != "" {
+		return &c.subject
+	}
+	return nil
+}
+
+// TenantHeader names the tenant if Config.TenancyHeader is set.
+const TenantHeader = "X-Queen-Tenant"
+
+// selectTenant applies the tenant header. A caller that is bound to a tenant cannot name another.
+func (c *Caller) selectTenant(header http.Header) error {
+	given := header.Values(TenantHeader)
+	if len(given) == 0 || len(given) == 1 && strings.TrimSpace(given[0]) == "" {
+		return nil
+	}
+	id, err := uuid.Parse(strings.TrimSpace(given[0]))
+	if err != nil || len(given) > 1 || len(strings.TrimSpace(given[0])) != len(uuid.Nil.String()) {
+		return wire.BadRequest("invalid x-queen-tenant header (must be a UUID)")
+	}
+	if c.bound && c.tenant != id {
+		return ErrForbidden
+	}
+	c.tenant = id
+	return nil
+}

@@ -1,0 +1,117 @@
+package auth
+
+import (
+	"crypto"
+	"crypto/ed25519"
+	"crypto/rsa"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+)
+
+// JWTConfig selects the accepted tokens. Each comment names the field's environment variable.
+type JWTConfig struct {
+	Enabled     bool          // JWT_ENABLED
+	Algorithm   string        // JWT_ALGORITHM: HS256, HS384, HS512, RS256 (any RS), RS384, RS512, EdDSA, auto (all of them)
+	Secret      string        // JWT_SECRET: key of HS*, as raw bytes
+	PublicKey   string        // JWT_PUBLIC_KEY: PEM of RS* or EdDSA; takes precedence over the key set
+	KeySetURL   string        // JWT_JWKS_URL
+	KeySetFresh time.Duration // JWT_JWKS_REFRESH_INTERVAL, in seconds
+	KeySetWait  time.Duration // JWT_JWKS_TIMEOUT_MS
+	Issuer      string        // JWT_ISSUER: empty is not checked
+	Audience    string        // JWT_AUDIENCE: empty is not checked
+	ClockSkew   time.Duration // JWT_CLOCK_SKEW, in seconds
+	RoleClaim   string        // JWT_ROLES_CLAIM: a string
+	RolesClaim  string        // JWT_ROLES_ARRAY_CLAIM: an array of strings
+	Admin       string        // JWT_ROLE_ADMIN: how the tokens spell the role
+	ReadWrite   string        // JWT_ROLE_READ_WRITE
+	ReadOnly    string        // JWT_ROLE_READ_ONLY
+	WriteOnly   string        // JWT_ROLE_WRITE_ONLY
+}
+
+// DefaultJWT returns the default settings.
+func DefaultJWT() JWTConfig {
+	return JWTConfig{
+		Algorithm: "HS256", KeySetFresh: time.Hour, KeySetWait: 5 * time.Second, ClockSkew: 30 * time.Second,
+		RoleClaim: "role", RolesClaim: "roles",
+		Admin: "admin", ReadWrite: "read-write", ReadOnly: "read-only", WriteOnly: "write-only",
+	}
+}
+
+// accepted returns the algorithms that a value of JWT_ALGORITHM allows.
+func accepted(name string) []string {
+	switch name {
+	case "HS256", "HS384", "HS512", "RS384", "RS512", "EdDSA":
+		return []string{name}
+	case "RS256":
+		return []string{"RS256", "RS384", "RS512"}
+	case "auto":
+		return []string{"HS256", "HS384", "HS512", "RS256", "RS384", "RS512", "EdDSA"}
+	}
+	return nil
+}
+
+// Check validates the settings without using the network.
+func (c JWTConfig) Check() error {
+	if !c.Enabled {
+		return nil
+	}
+	algorithms := accepted(c.Algorithm)
+	if algorithms == nil {
+		return fmt.Errorf("JWT_ALGORITHM must be one of HS256, HS384, HS512, RS256, RS384, RS512, EdDSA, auto, got %q", c.Algorithm)
+	}
+	key, err := c.publicKey()
+	if err != nil {
+		return err
+	}
+	if target, err := url.Parse(c.KeySetURL); c.KeySetURL != "" && (err != nil || target.Host == "" || target.Scheme != "https" && target.Scheme != "http") {
+		return errors.New("JWT_JWKS_URL must be an http or https address")
+	}
+	_, isRSA := key.(*rsa.PublicKey)
+	for _, name := range algorithms {
+		switch {
+		case name[0] == 'H' && c.Secret != "",
+			name[0] == 'R' && (isRSA || key == nil && c.KeySetURL != ""),
+			name[0] == 'E' && key != nil && !isRSA,
+			name[0] == 'E' && key == nil && c.KeySetURL != "":
+			return nil
+		}
+	}
+	return fmt.Errorf("JWT_ALGORITHM %s has no usable key: set JWT_SECRET for HS*, and JWT_PUBLIC_KEY of that kind or JWT_JWKS_URL for RS* and EdDSA", c.Algorithm)
+}
+
+// publicKey parses JWT_PUBLIC_KEY, or returns nil if it is empty. Line ends may be written as \n.
+func (c JWTConfig) publicKey() (crypto.PublicKey, error) {
+	if c.PublicKey == "" {
+		return nil, nil
+	}
+	block, _ := pem.Decode([]byte(strings.ReplaceAll(c.PublicKey, `\n`, "\n")))
+	if block == nil {
+		return nil, errors.New("JWT_PUBLIC_KEY is no PEM block")
+	}
+	var key any
+	var err error
+	switch block.Type {
+	case "RSA PUBLIC KEY":
+		key, err = x509.ParsePKCS1PublicKey(block.Bytes)
+	case "CERTIFICATE":
+		var certificate *x509.Certificate
+		if certificate, err = x509.ParseCertificate(block.Bytes); err == nil {
+			key = certificate.PublicKey
+		}
+	default:
+		key, err = x509.ParsePKIXPublicKey(block.Bytes)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("JWT_PUBLIC_KEY is no public key: %w", err)
+	}
+	switch key.(type) {
+	case *rsa.PublicKey, ed25519.PublicKey:
+		return key, nil
+	}
+	return nil, errors.New("JWT_PUBLIC_KEY is neither an RSA nor an Ed25519 key")
+}

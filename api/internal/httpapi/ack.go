@@ -1,0 +1,63 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/consume"
+	"regent.local/regent/api/wire"
+)
+
+type ackHandler struct {
+	*base
+	consumer *consume.Consumer
+}
+
+type ackInput struct {
+	RawBody []byte
+}
+
+func (h *ackHandler) register(api huma.API) {
+	item := map[string]any{"transactionId": "order-4711", "partitionId": "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11", "leaseId": "01890a5d-ac96-7000-8000-7d9f3b1e4a52", "status": "completed"}
+	single := map[string]any{"consumerGroup": "billing"}
+	for name, value := range item {
+		single[name] = value
+	}
+	result := map[string]*huma.Response{"200": jsonReply[[]wire.AckResult](api, "One element an acknowledgment, in request order.", []any{
+		map[string]any{"index": 0, "transactionId": "order-4711", "success": true, "error": nil, "leaseReleased": true, "dlq": false, "noop": false}})}
+	op := huma.Operation{Method: http.MethodPost, Tags: []string{"messages"}, SkipValidateBody: true,
+		Description: "Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely."}
+	op.OperationID, op.Path, op.Summary = "ack", "/api/v1/ack", "Acknowledge one message"
+	op.RequestBody, op.Responses = jsonBody[wire.AckRequest](api, "The acknowledgment.", single), result
+	route(api, auth.ReadWrite, h.op(op), h.ackOne)
+	op.OperationID, op.Path, op.Summary = "ack-batch", "/api/v1/ack/batch", "Acknowledge messages of a group"
+	op.RequestBody = jsonBody[wire.AckBatchRequest](api, "The acknowledgments.", map[string]any{"consumerGroup": "billing", "acknowledgments": []any{item}})
+	op.Responses = map[string]*huma.Response{"200": result["200"]}
+	route(api, auth.ReadWrite, h.op(op), h.ackBatch)
+}
+
+func (h *ackHandler) ackOne(ctx context.Context, in *ackInput) (*rawReply, error) {
+	request, err := consume.ParseAck(in.RawBody)
+	if err != nil {
+		return nil, err
+	}
+	return h.ack(ctx, request)
+}
+
+func (h *ackHandler) ackBatch(ctx context.Context, in *ackInput) (*rawReply, error) {
+	request, err := consume.ParseAckBatch(in.RawBody)
+	if err != nil {
+		return nil, err
+	}
+	return h.ack(ctx, request)
+}
+
+func (h *ackHandler) ack(ctx context.Context, request *consume.AckRequest) (*rawReply, error) {
+	if err := h.consumer.Ack(ctx, request, auth.Tenant(ctx), h.failer(ctx, "ack")); err != nil {
+		return nil, err
+	}
+	return &rawReply{ContentType: "application/json", Body: request.Render()}, nil
+}

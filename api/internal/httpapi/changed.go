@@ -1,0 +1,177 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+type changedHandler struct{ *base }
+
+const (
+	maxChangedEntries = 64
+	maxChangedLimit   = 1000
+)
+
+// noCursor replaces a cursor that PostgreSQL could not store as text. It is never valid.
+const noCursor = "?"
+
+type changedInput struct {
+	RawBody []byte
+}
+
+func (h *changedHandler) register(api huma.API) {
+	route(api, auth.ReadOnly, h.op(huma.Operation{
+		OperationID: "partitions-changed", Method: http.MethodPost, Path: "/api/v1/partitions/changed", Tags: []string{"messages"},
+		Summary:          "List partitions, all or those written since a time",
+		Description:      "To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime of this answer. A partition that is written between two pages is shown again, never missed.",
+		SkipValidateBody: true,
+		RequestBody: jsonBody[wire.ChangedRequest](api, "What to list.", map[string]any{"entries": []any{
+			map[string]any{"queue": "orders", "since": "2025-01-31T12:00:00.000000Z", "limit": 1000}}}),
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.ChangedResponse](api, "One element an entry.", map[string]any{
+			"safeTime": "2025-01-31T12:04:57.412331Z", "safeTimeDegraded": false, "entries": []any{map[string]any{"queue": "orders", "next": nil, "partitions": []any{
+				map[string]any{"name": "customer-17", "lastOffset": 1811, "logStart": 1400, "lastWriteAt": "2025-01-31T12:04:12.000000Z"}}}}})},
+		Errors: []int{http.StatusInternalServerError},
+	}), h.partitionsChanged)
+}
+
+func (h *changedHandler) partitionsChanged(ctx context.Context, in *changedInput) (*rawReply, error) {
+	args, err := scanChanged(in.RawBody)
+	if err != nil {
+		return nil, err
+	}
+	args.TenantID = auth.Tenant(ctx)
+	var rows []db.ChangedRow
+	err = h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.PartitionsChanged(ctx, *args)
+		return err
+	})
+	if err != nil {
+		return nil, h.failPrefixed(ctx, "partitions changed", err)
+	}
+	return &rawReply{ContentType: "application/json", Body: renderChanged(args.Queues, rows)}, nil
+}
+
+// renderChanged builds the response. The first row holds the safe time.
+func renderChanged(queues []string, rows []db.ChangedRow) []byte {
+	out := append(make([]byte, 0, 256+160*len(rows)), `{"safeTime":"`...)
+	out = rows[0].SafeTime.UTC().AppendFormat(out, codec.TimeLayout)
+	out = strconv.AppendBool(append(out, `","safeTimeDegraded":`...), rows[0].SafeTimeDegraded)
+	if held := rows[0].SafeTimeHeldBy; held != nil {
+		out = codec.AppendText(append(out, `,"safeTimeHeldBy":`...), *held)
+	}
+	out = append(out, `,"entries":[`...)
+	rows = rows[1:]
+	for entry, queue := range queues {
+		n := 0
+		for n < len(rows) && rows[n].Entry == int32(entry) {
+			n++
+		}
+		if entry > 0 {
+			out = append(out, ',')
+		}
+		out = appendPage(codec.AppendText(append(out, `{"queue":`...), queue), rows[:n])
+		rows = rows[n:]
+	}
+	return append(out, "]}"...)
+}
+
+// appendPage ends an entry with its error, or with its partitions and the next cursor.
+func appendPage(out []byte, rows []db.ChangedRow) []byte {
+	var next *string
+	if len(rows) > 0 {
+		if rows[0].Error != nil {
+			return append(codec.AppendText(append(out, `,"error":`...), *rows[0].Error), '}')
+		}
+		next = rows[len(rows)-1].Next
+	}
+	out = append(out, `,"partitions":[`...)
+	for i := range rows {
+		if i > 0 {
+			out = append(out, ',')
+		}
+		out = codec.AppendText(append(out, `{"name":`...), *rows[i].Name)
+		out = strconv.AppendInt(append(out, `,"lastOffset":`...), *rows[i].LastOffset, 10)
+		out = strconv.AppendInt(append(out, `,"logStart":`...), *rows[i].LogStart, 10)
+		out = rows[i].LastWriteAt.UTC().AppendFormat(append(out, `,"lastWriteAt":"`...), codec.TimeLayout)
+		out = append(out, `"}`...)
+	}
+	return append(codec.AppendOptional(append(out, `],"next":`...), next), '}')
+}
+
+func scanChanged(body []byte) (*db.PartitionsChangedParams, error) {
+	s := codec.NewScanner(body)
+	args := &db.PartitionsChangedParams{Queues: []string{}, Sinces: []*string{}, Afters: []*string{}, Limits: []int32{}}
+	seen := false
+	err := s.Document(func(name string) error {
+		if name != "entries" {
+			return s.Skip()
+		}
+		if err := s.Once(&seen, name); err != nil {
+			return err
+		}
+		return s.Array(name, func(index int) error { return scanChangedQuery(s, index, args) })
+	})
+	if err == nil && !seen {
+		err = wire.BadField("entries", "is required")
+	}
+	return args, err
+}
+
+// scanChangedQuery reads one entry. The stored function validates the cursor, so that a bad one
+// fails only its entry.
+func scanChangedQuery(s *codec.Scanner, index int, args *db.PartitionsChangedParams) error {
+	if index >= maxChangedEntries {
+		return wire.BadRequest("bad body: entries has more than 64 elements")
+	}
+	var queue, since, after codec.OptionalText
+	var limit codec.OptionalInteger
+	err := s.Object(func(name string) error {
+		switch name {
+		case "queue":
+			return queue.Scan(s, name, codec.CheckName)
+		case "since":
+			return since.Scan(s, name, checkSince)
+		case "after":
+			return after.Scan(s, name, func(string) string { return "" })
+		case "limit":
+			return limit.Scan(s, name)
+		}
+		return s.Skip()
+	})
+	switch {
+	case err != nil:
+		return err
+	case !queue.Present:
+		return s.Missing("queue")
+	case queue.Text == "":
+		s.At("queue")
+		return s.Bad("must not be empty")
+	}
+	if since.Present { // truncate to microseconds; rounding up could skip a write
+		at, _ := time.Parse(time.RFC3339Nano, since.Text)
+		since.Text = at.UTC().Format(codec.TimeLayout)
+	}
+	if codec.CheckText(after.Text) != "" {
+		after.Text = noCursor
+	}
+	args.Queues, args.Limits = append(args.Queues, queue.Text), append(args.Limits, int32(limit.Clamp(maxChangedLimit, 1, maxChangedLimit)))
+	args.Sinces, args.Afters = append(args.Sinces, since.Pointer()), append(args.Afters, after.Pointer())
+	return nil
+}
+
+func checkSince(text string) string {
+	at, err := time.Parse(time.RFC3339Nano, text)
+	if err != nil || at.UTC().Year() < 1 || at.UTC().Year() > 9999 {
+		return "is not an RFC 3339 time: " + strconv.Quote(wire.Clip(text, 64))
+	}
+	return ""
+}

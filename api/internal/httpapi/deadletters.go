@@ -1,0 +1,182 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"strconv"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+type deadLetterHandler struct{ *replayer }
+
+// deleteStep is the number of dead letters deleted per transaction, which keeps locks short.
+const deleteStep = 10_000
+
+type deadLettersInput struct {
+	Queue  string `query:"queue" doc:"Only those of this queue." example:"orders"`
+	Group  string `query:"consumerGroup" doc:"Only those of this group." example:"billing"`
+	Limit  int32  `query:"limit" default:"100" minimum:"0" maximum:"2147483647" doc:"Length of the page, at most 1000."`
+	Offset int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"How many to pass over."`
+}
+
+type deleteDeadLettersInput struct {
+	Queue string `query:"queue" doc:"Queue whose dead letters go. Required." example:"orders"`
+	Group string `query:"consumerGroup" doc:"Only those of this group." example:"billing"`
+}
+
+type replayInput struct {
+	ID      string `path:"id" doc:"Id of the dead letter." example:"0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
+	RawBody []byte
+}
+
+func (h *deadLetterHandler) register(api huma.API) {
+	route(api, auth.ReadOnly, h.letterOp(huma.Operation{
+		OperationID: "list-dead-letters", Method: http.MethodGet, Path: "/api/v1/dlq",
+		Summary:     "List dead letters, newest first",
+		Description: "Messages that a group gave up, with the reason and the payload as it was pushed. They stay until they are replayed or deleted, or deadLetterRetentionSeconds of the queue ends.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeadLetterList](api, "A page of dead letters.", deadLettersExample())},
+	}), h.listDeadLetters)
+	route(api, auth.Admin, h.letterOp(huma.Operation{
+		OperationID: "delete-dead-letters", Method: http.MethodDelete, Path: "/api/v1/dlq",
+		Summary:     "Delete the dead letters of a queue",
+		Description: "Also 200 when there are none. In steps: when the call fails half way, call it again.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteDeadLettersResponse](api, "How many were deleted.", nil)},
+	}), h.deleteDeadLetters)
+	body := jsonBody[wire.ReplayRequest](api, "Where to, when not where it came from.", map[string]any{"queue": "orders-repair"})
+	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
+		OperationID: "replay-dead-letter", Method: http.MethodPost, Path: "/api/v1/dlq/{id}/replay",
+		Summary:     "Move a dead letter back to its queue",
+		Description: "Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another one, and deletes the dead letter; both or neither. Every group sees the new message. When the partition has that transactionId already, nothing is stored and the dead letter stays. A plain payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.",
+		RequestBody: body, SkipValidateBody: true,
+		Responses: replayResponses[wire.MissingDeadLetter](api),
+	}), h.replayDeadLetter)
+	body.Required = false // nothing means: where it came from
+	documentReplayFailures(api, api.OpenAPI().Paths["/api/v1/dlq/{id}/replay"].Post)
+}
+
+// letterOp adds what the dead letter operations share.
+func (h *base) letterOp(op huma.Operation) huma.Operation {
+	op.Tags = []string{"dead letters"}
+	op.DefaultStatus = http.StatusOK
+	op.Errors = append(op.Errors, http.StatusInternalServerError)
+	return h.op(op)
+}
+
+func (h *deadLetterHandler) listDeadLetters(ctx context.Context, in *deadLettersInput) (*rawReply, error) {
+	if invalid := checkNames(named{"queue", in.Queue}, named{"consumerGroup", in.Group}); invalid != nil {
+		return nil, invalid
+	}
+	args := db.ListDeadLettersParams{Queue: codec.NilIfEmpty(in.Queue), ConsumerGroup: codec.NilIfEmpty(in.Group),
+		MaxRows: min(in.Limit, maxListed), Skip: in.Offset, TenantID: auth.Tenant(ctx)}
+	var rows []db.DeadLetterRow
+	err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.ListDeadLetters(ctx, args)
+		return err
+	})
+	if err != nil {
+		return nil, h.fail(ctx, "list dead letters", err)
+	}
+	return &rawReply{ContentType: "application/json", Body: renderDeadLetters(h.keyring, rows, args)}, nil
+}
+
+func (h *deadLetterHandler) deleteDeadLetters(ctx context.Context, in *deleteDeadLettersInput) (*rawReply, error) {
+	if in.Queue == "" {
+		return nil, wire.BadField("queue", "is required")
+	}
+	if invalid := checkNames(named{"queue", in.Queue}, named{"consumerGroup", in.Group}); invalid != nil {
+		return nil, invalid
+	}
+	args := db.DeleteDeadLettersParams{Queue: in.Queue, ConsumerGroup: codec.NilIfEmpty(in.Group), MaxRows: deleteStep, TenantID: auth.Tenant(ctx)}
+	total, step := 0, int32(deleteStep)
+	for step == deleteStep {
+		err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+			step, err = q.DeleteDeadLetters(ctx, args)
+			return err
+		})
+		if err != nil {
+			return nil, h.fail(ctx, "delete dead letters", err)
+		}
+		total += int(step)
+	}
+	out := codec.AppendText(append([]byte(`{"success":true,"deleted":`), strconv.Itoa(total)+`,"queue":`...), in.Queue)
+	if in.Group != "" {
+		out = codec.AppendText(append(out, `,"consumerGroup":`...), in.Group)
+	}
+	return &rawReply{ContentType: "application/json", Body: append(out, '}')}, nil
+}
+
+func (h *deadLetterHandler) replayDeadLetter(ctx context.Context, in *replayInput) (*statusReply, error) {
+	args := db.ReplayDeadLetterParams{TenantID: auth.Tenant(ctx)}
+	var invalid *wire.Error
+	if args.Queue, args.Partition, invalid = readReplay(in.RawBody); invalid != nil {
+		return nil, invalid
+	}
+	var err error
+	if args.ID, err = uuid.Parse(in.ID); err != nil || len(in.ID) != 36 {
+		return missingLetter(in.ID), nil
+	}
+	rows, failed := h.replay(ctx, func(ctx context.Context, q db.Querier) ([]db.ReplayRow, error) {
+		row, err := q.ReplayDeadLetter(ctx, args)
+		return []db.ReplayRow{row}, err
+	})
+	if failed == nil {
+		rows, failed = h.replayEncrypted(ctx, rows, args)
+	}
+	switch {
+	case failed != nil:
+		return failed, nil
+	case rows[0].Result == "gone":
+		return missingLetter(in.ID), nil
+	}
+	return h.replayed(ctx, &rows[0]), nil
+}
+
+func missingLetter(id string) *statusReply {
+	out := codec.AppendText([]byte(`{"success":false,"result":"gone","dlqId":`), wire.Clip(id, 100))
+	out = append(out, `,"message":"It was replayed or deleted before, or never was.",`...)
+	return &statusReply{Status: http.StatusNotFound, ContentType: "application/json", Body: append(out, `"error":"Message not found","code":"QN404","retryable":false}`...)}
+}
+
+func renderDeadLetters(s *encryption.Keyring, rows []db.DeadLetterRow, args db.ListDeadLettersParams) []byte {
+	size := 128
+	for i := range rows {
+		size += 640 + len(codec.Deref(rows[i].Payload))
+	}
+	out := append(make([]byte, 0, size), `{"messages":[`...)
+	for i := range rows {
+		if i > 0 {
+			out = append(out, ',')
+		}
+		out = appendDeadLetter(out, s, &rows[i])
+	}
+	out = strconv.AppendInt(append(out, `],"pagination":{"limit":`...), int64(args.MaxRows), 10)
+	out = strconv.AppendInt(append(out, `,"offset":`...), int64(args.Skip), 10)
+	return append(strconv.AppendInt(append(out, `},"total":`...), int64(len(rows)), 10), '}')
+}
+
+func appendDeadLetter(out []byte, s *encryption.Keyring, row *db.DeadLetterRow) []byte {
+	failed := row.FailedAt.UTC().Format(millisLayout)
+	out = codec.AppendUUID(append(out, `{"id":"`...), row.ID)
+	out = codec.AppendText(append(out, `","transactionId":`...), row.TransactionID)
+	out = codec.AppendUUID(append(out, `,"partitionId":"`...), row.PartitionID)
+	out = codec.AppendText(append(out, `","queue":`...), row.Queue)
+	out = codec.AppendText(append(out, `,"partition":`...), row.Partition)
+	out = codec.AppendText(append(out, `,"consumerGroup":`...), row.ConsumerGroup)
+	out = codec.AppendOptional(append(out, `,"errorMessage":`...), row.Error)
+	out = strconv.AppendInt(append(out, `,"retryCount":`...), int64(row.RetryCount), 10)
+	payload, encrypted := s.Display(row.Payload)
+	out = codec.AppendData(append(out, `,"data":`...), payload)
+	out = append(out, `,"producerSub":null,"createdAt":"`+failed+`","failedAt":"`+failed+`"`...)
+	if encrypted {
+		out = append(out, `,"isEncrypted":true`...)
+	}
+	return append(out, '}')
+}

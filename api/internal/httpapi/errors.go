@@ -1,0 +1,100 @@
+package httpapi
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db/dberr"
+)
+
+// failure lets a response embed an error without hiding its Error method.
+type failure = wire.Error
+
+// init sets Huma's global error constructor and array nullability before any document is built.
+func init() {
+	huma.NewError = func(status int, text string, causes ...error) huma.StatusError {
+		return fromHuma(status, text, causes)
+	}
+	huma.DefaultArrayNullable = false
+}
+
+// fromHuma converts Huma's own errors. It reports 422 as 400 and omits the request values that Huma
+// attaches.
+func fromHuma(status int, text string, causes []error) *wire.Error {
+	switch {
+	case status == http.StatusUnprocessableEntity, status == http.StatusUnsupportedMediaType:
+		status = http.StatusBadRequest
+	case text == "cannot read request body":
+		return wire.BadRequest("bad body: it ended early")
+	case status == http.StatusRequestEntityTooLarge:
+		return wire.NewError(status, "", "the request body is too large")
+	case status == http.StatusInternalServerError:
+		return wire.NewError(status, "", "internal error")
+	}
+	e := wire.NewError(status, "", text)
+	if len(causes) > 0 {
+		e.Text, e.Invalid = describe(causes[0])
+	}
+	return e
+}
+
+// describe returns the text and field of a validation error.
+func describe(cause error) (text, field string) {
+	var detailer huma.ErrorDetailer
+	if !errors.As(cause, &detailer) {
+		return wire.Clip(cause.Error(), 200), ""
+	}
+	detail := detailer.ErrorDetail()
+	reason := wire.Clip(strings.TrimPrefix(detail.Message, "jsontext: "), 200)
+	if detail.Location == "body" || detail.Location == "" {
+		return "bad body: " + reason, ""
+	}
+	_, field, _ = strings.Cut(detail.Location, ".")
+	return wire.Clip(field, 100) + ": " + reason, wire.Clip(field, 100)
+}
+
+// fail converts an error for the client and logs it if its status is 500 or above. what names the
+// call in the log.
+func (h *base) fail(ctx context.Context, what string, err error) *wire.Error {
+	var known *wire.Error
+	if errors.As(err, &known) {
+		return known
+	}
+	seen := dberr.From(err)
+	status := dberr.HTTPStatus(err)
+	if status >= http.StatusInternalServerError && ctx.Err() == nil {
+		h.log.WarnContext(ctx, "call failed", "call", what, "status", status, "code", seen.Code, "error", wire.Clip(err.Error(), 300))
+	}
+	e := wire.NewError(status, seen.Code, seen.Message)
+	e.Retryable, e.Invalid = dberr.Retryable(err), seen.Field
+	return e
+}
+
+// failer returns fail as a callback.
+func (h *base) failer(ctx context.Context, what string) func(error) *wire.Error {
+	return func(err error) *wire.Error { return h.fail(ctx, what, err) }
+}
+
+// failPrefixed is fail for routes whose 500 errors start with "<what> failed: ".
+func (h *base) failPrefixed(ctx context.Context, what string, err error) *wire.Error {
+	failure := h.fail(ctx, what, err)
+	if failure.GetStatus() == http.StatusInternalServerError {
+		failure.Text = what + " failed: " + failure.Text
+	}
+	return failure
+}
+
+// writeError writes an error outside of a Huma operation.
+func writeError(w http.ResponseWriter, e *wire.Error) {
+	for name, values := range e.GetHeaders() {
+		w.Header()[name] = values
+	}
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(e.GetStatus())
+	_ = writeJSON(w, e)
+}

@@ -1,0 +1,236 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/consume"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+type fetchHandler struct {
+	*base
+	keyring  *encryption.Keyring
+	stopping <-chan struct{}
+}
+
+// Limits of a fetch. fetchRecheck is the polling interval of a waiting one.
+const (
+	maxFetchEntries = 1024
+	maxFetchWait    = 30 * time.Second
+	fetchBytes      = 1 << 20
+	maxFetchBytes   = 8 << 20
+	fetchRecheck    = 200 * time.Millisecond
+)
+
+type fetchInput struct {
+	RawBody []byte
+}
+
+type fetchRequest struct {
+	args     db.FetchParams
+	wait     time.Duration
+	minBytes int64
+}
+
+func (h *fetchHandler) register(api huma.API) {
+	route(api, auth.ReadOnly, h.op(huma.Operation{
+		OperationID: "fetch", Method: http.MethodPost, Path: "/api/v1/fetch", Tags: []string{"messages"},
+		Summary:          "Read messages by offset",
+		Description:      "Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most 64 MiB.",
+		SkipValidateBody: true,
+		RequestBody: jsonBody[wire.FetchRequest](api, "Where to read.", map[string]any{"maxWaitMs": 5000, "entries": []any{
+			map[string]any{"queue": "orders", "partition": "customer-17", "offset": 1400}}}),
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.FetchResponse](api, "One element an entry.", map[string]any{"entries": []any{map[string]any{
+			"queue": "orders", "partition": "customer-17", "highWatermark": 1401, "logStartOffset": 200, "records": []any{map[string]any{
+				"offset": 1400, "transactionId": "order-4711", "payload": map[string]any{"total": 12.5}, "ts": "2025-01-31T12:00:00.000001Z"}}}}})},
+		Errors: []int{http.StatusInternalServerError},
+	}), h.fetch)
+}
+
+func (h *fetchHandler) fetch(ctx context.Context, in *fetchInput) (*rawReply, error) {
+	r, err := scanFetch(in.RawBody)
+	if err != nil {
+		return nil, err
+	}
+	r.args.TenantID = auth.Tenant(ctx)
+	rows, err := h.fetchWaiting(ctx, r)
+	if err != nil {
+		return nil, h.failPrefixed(ctx, "fetch", err)
+	}
+	for i := range rows {
+		h.keyring.DecryptAll(rows[i].Payloads)
+	}
+	return &rawReply{ContentType: "application/json", Body: r.render(rows)}, nil
+}
+
+// fetchWaiting reads until there are enough bytes, an entry has an error or the wait ends. It holds
+// no connection while it waits.
+func (h *fetchHandler) fetchWaiting(ctx context.Context, r *fetchRequest) (rows []db.FetchRow, err error) {
+	end := time.Now().Add(r.wait)
+	for len(r.args.Queues) > 0 {
+		err = h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+			rows, err = q.Fetch(ctx, r.args)
+			return err
+		})
+		left := time.Until(end)
+		if err != nil || left <= 0 || r.enough(rows) {
+			return rows, err
+		}
+		timer := time.NewTimer(min(left, fetchRecheck))
+		select {
+		case <-timer.C:
+		case <-h.stopping:
+			return rows, nil
+		case <-ctx.Done():
+			timer.Stop()
+			return nil, ctx.Err()
+		}
+	}
+	return nil, nil
+}
+
+func (r *fetchRequest) enough(rows []db.FetchRow) bool {
+	left := r.minBytes
+	for i := range rows {
+		if rows[i].Error != nil {
+			return true
+		}
+		for _, payload := range rows[i].Payloads {
+			left -= int64(max(len(payload), 1))
+		}
+	}
+	return left <= 0
+}
+
+func (r *fetchRequest) render(rows []db.FetchRow) []byte {
+	size := 64
+	for i := range rows {
+		size += 256
+		for _, payload := range rows[i].Payloads {
+			size += len(payload) + 160
+		}
+	}
+	out := append(make([]byte, 0, size), `{"entries":[`...)
+	for entry := range r.args.Queues {
+		n := 0
+		for n < len(rows) && rows[n].Entry == int32(entry) {
+			n++
+		}
+		if entry > 0 {
+			out = append(out, ',')
+		}
+		out = r.appendEntry(out, entry, rows[:n])
+		rows = rows[n:]
+	}
+	return append(out, "]}"...)
+}
+
+// appendEntry appends one entry. Its first row holds the bounds and the others hold messages.
+func (r *fetchRequest) appendEntry(out []byte, entry int, rows []db.FetchRow) []byte {
+	out = codec.AppendText(append(out, `{"queue":`...), r.args.Queues[entry])
+	out = codec.AppendText(append(out, `,"partition":`...), r.args.Partitions[entry])
+	out = append(out, `,"records":[`...)
+	for i := 1; i < len(rows); i++ {
+		out = appendRecords(out, &rows[i], i > 1)
+	}
+	out = strconv.AppendInt(append(out, `],"highWatermark":`...), rows[0].HighWatermark, 10)
+	out = strconv.AppendInt(append(out, `,"logStartOffset":`...), rows[0].LogStart, 10)
+	if rows[0].Error != nil {
+		out = codec.AppendText(append(out, `,"error":`...), *rows[0].Error)
+	}
+	return append(out, '}')
+}
+
+func appendRecords(out []byte, row *db.FetchRow, comma bool) []byte {
+	slice := db.PopRow{IDBase: row.IDBase, SegmentBase: row.SegmentBase, FirstOffset: row.FirstOffset, TransactionIds: row.TransactionIds, Offsets: row.Offsets}
+	tail := append(row.CreatedAt.UTC().AppendFormat([]byte(`,"ts":"`), codec.TimeLayout), `"}`...)
+	for i, payload := range row.Payloads {
+		if comma || i > 0 {
+			out = append(out, ',')
+		}
+		out = strconv.AppendInt(append(out, `{"offset":`...), consume.OffsetOf(&slice, i), 10)
+		out = codec.AppendText(append(out, `,"transactionId":`...), consume.TransactionID(&slice, i))
+		out = codec.AppendKey(out, codec.At(row.Keys, i))
+		out = codec.AppendData(append(out, `,"payload":`...), payload)
+		out = append(out, tail...)
+	}
+	return out
+}
+
+func scanFetch(body []byte) (*fetchRequest, error) {
+	s := codec.NewScanner(body)
+	r := &fetchRequest{minBytes: 1, args: db.FetchParams{Queues: []string{}, Partitions: []string{}, Offsets: []int64{}, MaxBytes: []int32{}}}
+	var entries bool
+	var wait, least codec.OptionalInteger
+	err := s.Document(func(name string) error {
+		switch name {
+		case "entries":
+			if err := s.Once(&entries, name); err != nil {
+				return err
+			}
+			return s.Array(name, func(index int) error { return r.scanEntry(s, index) })
+		case "maxWaitMs":
+			return wait.Scan(s, name)
+		case "minBytes":
+			return least.Scan(s, name)
+		}
+		return s.Skip()
+	})
+	if err == nil && !entries {
+		err = wire.BadField("entries", "is required")
+	}
+	if err != nil {
+		return nil, err
+	}
+	r.wait = time.Duration(wait.Clamp(0, 0, int64(maxFetchWait/time.Millisecond))) * time.Millisecond
+	r.minBytes = least.Clamp(1, 0, 1<<62)
+	if r.minBytes == 0 {
+		r.wait = 0
+	}
+	return r, nil
+}
+
+func (r *fetchRequest) scanEntry(s *codec.Scanner, index int) error {
+	if index >= maxFetchEntries {
+		return wire.BadRequest("bad body: entries has more than 1024 elements")
+	}
+	queue, partition := codec.OptionalText{}, codec.OptionalText{Text: "Default"}
+	var offset, size codec.OptionalInteger
+	err := s.Object(func(name string) error {
+		switch name {
+		case "queue":
+			return queue.Scan(s, name, codec.CheckName)
+		case "partition":
+			return partition.ScanTextOrNumber(s, name, codec.CheckName)
+		case "offset":
+			return offset.Scan(s, name)
+		case "maxBytes":
+			return size.Scan(s, name)
+		}
+		return s.Skip()
+	})
+	switch {
+	case err != nil:
+		return err
+	case !queue.Present:
+		return s.Missing("queue")
+	case !offset.Present:
+		return s.Missing("offset")
+	case offset.N < 0:
+		s.At("offset")
+		return s.Bad("must not be negative")
+	}
+	r.args.Queues, r.args.Partitions = append(r.args.Queues, queue.Text), append(r.args.Partitions, partition.Text)
+	r.args.Offsets = append(r.args.Offsets, offset.N)
+	r.args.MaxBytes = append(r.args.MaxBytes, int32(size.Clamp(fetchBytes, 1, maxFetchBytes)))
+	return nil
+}

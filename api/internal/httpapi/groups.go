@@ -1,0 +1,290 @@
+package httpapi
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"math"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+	jsonv2 "github.com/go-json-experiment/json"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/longpoll"
+	"regent.local/regent/api/internal/notify"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+type groupHandler struct {
+	*base
+	waiters  *longpoll.Registry
+	notifier *notify.Notifier
+}
+
+type groupInput struct {
+	Group string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+}
+
+type laggingInput struct {
+	MinLagSeconds string `query:"minLagSeconds" doc:"Seconds behind at least, 0 or more; 3600 when absent." example:"3600"`
+}
+
+type subscriptionInput struct {
+	Group   string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	RawBody []byte `contentType:"application/json"`
+}
+
+type seekInput struct {
+	Group   string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	Queue   string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
+	RawBody []byte `contentType:"application/json"`
+}
+
+type seekPartitionInput struct {
+	Group     string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	Queue     string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
+	RawBody   []byte `contentType:"application/json"`
+	Partition string `path:"partition" doc:"Name of the partition, percent-encoded." example:"customer-17"`
+}
+
+type deleteGroupInput struct {
+	Group          string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	DeleteMetadata string `query:"deleteMetadata" doc:"Whether the subscription goes, too: true, false, 1, 0, yes or no. True when absent." example:"true"`
+}
+
+type deleteGroupOnQueueInput struct {
+	Group          string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	DeleteMetadata string `query:"deleteMetadata" doc:"Whether the subscription goes, too: true, false, 1, 0, yes or no. True when absent." example:"true"`
+	Queue          string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
+}
+
+func (h *groupHandler) register(api huma.API) {
+	const root = "/api/v1/consumer-groups"
+	where := jsonBody[wire.SeekRequest](api, "Where to.", seekExample())
+	route(api, auth.ReadOnly, h.groupsOp(huma.Operation{
+		OperationID: "list-consumer-groups", Method: http.MethodGet, Path: root,
+		Summary:     "List all consumer groups, once for each queue",
+		Description: "Every group that has a cursor on a partition, with how far it is behind. All numbers are of this moment.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[[]wire.ConsumerGroup](api, "By group and queue.", []wire.ConsumerGroup{groupExample()})},
+	}), h.listGroups)
+	route(api, auth.ReadOnly, h.groupsOp(huma.Operation{
+		OperationID: "list-lagging-partitions", Method: http.MethodGet, Path: root + "/lagging",
+		Summary:     "List the partitions on which a group is far behind",
+		Description: "Of all groups: partitions whose oldest unfinished message is older than minLagSeconds.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[[]wire.LaggingPartition](api, "The longest lag first.", nil)},
+	}, http.StatusBadRequest), h.listLagging)
+	route(api, auth.ReadOnly, h.groupsOp(huma.Operation{
+		OperationID: "get-consumer-group", Method: http.MethodGet, Path: root + "/{group}",
+		Summary:     "One consumer group in detail, by queue and partition",
+		Description: "Where the group stands on each partition that it has a cursor on, and who holds the lease. A group that nobody knows is an empty object, no 404.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.ConsumerGroupDetail](api, "By queue; empty for a group without a cursor.", nil)},
+	}, http.StatusBadRequest), h.getGroup)
+	route(api, auth.ReadWrite, h.groupsOp(huma.Operation{
+		OperationID: "update-subscription", Method: http.MethodPost, Path: root + "/{group}/subscription",
+		Summary:     "Change where a group begins on partitions it has not touched yet",
+		Description: "Moves no cursor; seek does.",
+		RequestBody: jsonBody[wire.SubscriptionRequest](api, "The instant.", wire.SubscriptionRequest{SubscriptionTimestamp: "2026-07-30T09:00:00Z"}),
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.SubscriptionResponse](api, "What was moved.", nil)},
+	}, http.StatusBadRequest), h.updateSubscription)
+	route(api, auth.ReadWrite, h.groupsOp(huma.Operation{
+		OperationID: "seek-queue", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/seek",
+		Summary:     "Move a group on all partitions of a queue, to the end or to a time",
+		Description: "The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and its acknowledgment is refused.",
+		RequestBody: jsonBody[wire.SeekRequest](api, "Where to.", seekExample()),
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.SeekResponse](api, "What was moved.",
+			wire.SeekResponse{Success: true, ConsumerGroup: "billing", QueueName: "orders", TargetTimestamp: exampleTime(), PartitionsUpdated: 8})},
+	}, http.StatusBadRequest, http.StatusNotFound), h.seekQueue)
+	route(api, auth.ReadWrite, h.groupsOp(huma.Operation{
+		OperationID: "seek-partition", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/partitions/{partition}/seek",
+		Summary:     "Move a group on one partition, to the end or to a time",
+		Description: "Without a body: to the end.",
+		RequestBody: where,
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.SeekPartitionResponse](api, "What was moved.", nil)},
+	}, http.StatusBadRequest, http.StatusNotFound), h.seekPartition)
+	where.Required = false
+	route(api, auth.Admin, h.groupsOp(huma.Operation{
+		OperationID: "delete-consumer-group", Method: http.MethodDelete, Path: root + "/{group}",
+		Summary:     "Forget a consumer group on every queue",
+		Description: "Also 200 when there is no such group. If it pops again it begins as a new one.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteGroupResponse](api, "What was forgotten.", nil)},
+	}, http.StatusBadRequest), h.deleteGroup)
+	route(api, auth.Admin, h.groupsOp(huma.Operation{
+		OperationID: "delete-consumer-group-on-queue", Method: http.MethodDelete, Path: root + "/{group}/queues/{queue}",
+		Summary:     "Forget a consumer group on one queue",
+		Description: "Also 200 when there is no such group or queue.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteGroupResponse](api, "What was forgotten.", nil)},
+	}, http.StatusBadRequest), h.deleteGroupOnQueue)
+}
+
+// groupsOp adds what the group operations share.
+func (h *groupHandler) groupsOp(op huma.Operation, errors ...int) huma.Operation {
+	op.Tags = []string{"groups"}
+	op.DefaultStatus = http.StatusOK
+	op.Errors = append(errors, http.StatusInternalServerError)
+	op.SkipValidateBody = true
+	return h.op(op)
+}
+
+func (h *groupHandler) listGroups(ctx context.Context, _ *struct{}) (*rawReply, error) {
+	return h.readJSON(ctx, "list", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.ListConsumerGroups(ctx, auth.Tenant(ctx))
+	})
+}
+
+func (h *groupHandler) listLagging(ctx context.Context, in *laggingInput) (*rawReply, error) {
+	seconds := int64(3600)
+	if in.MinLagSeconds != "" {
+		var err error
+		if seconds, err = strconv.ParseInt(in.MinLagSeconds, 10, 64); err != nil {
+			return nil, wire.BadField("minLagSeconds", "must be an integer")
+		}
+	}
+	return h.readJSON(ctx, "list", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.ListLaggingPartitions(ctx, int32(min(max(seconds, -1), math.MaxInt32)), auth.Tenant(ctx))
+	})
+}
+
+func (h *groupHandler) getGroup(ctx context.Context, in *groupInput) (*rawReply, error) {
+	if invalid := checkName("consumerGroup", in.Group); invalid != nil {
+		return nil, invalid
+	}
+	return h.readJSON(ctx, "get", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.GetConsumerGroup(ctx, in.Group, auth.Tenant(ctx))
+	})
+}
+
+func (h *groupHandler) updateSubscription(ctx context.Context, in *subscriptionInput) (*rawReply, error) {
+	if invalid := checkName("consumerGroup", in.Group); invalid != nil {
+		return nil, invalid
+	}
+	var body struct {
+		SubscriptionTimestamp *string `json:"subscriptionTimestamp"`
+	}
+	if err := jsonv2.Unmarshal(in.RawBody, &body); err != nil {
+		return nil, wire.BadRequest("bad body: " + reasonOf(err))
+	}
+	if body.SubscriptionTimestamp == nil || *body.SubscriptionTimestamp == "" {
+		return nil, wire.BadField("subscriptionTimestamp", "is required")
+	}
+	if reason := codec.CheckText(*body.SubscriptionTimestamp); reason != "" {
+		return nil, wire.BadField("subscriptionTimestamp", reason)
+	}
+	args := db.UpdateSubscriptionParams{ConsumerGroup: in.Group, Since: *body.SubscriptionTimestamp, TenantID: auth.Tenant(ctx)}
+	return h.callJSON(ctx, "subscription", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.UpdateSubscription(ctx, args)
+	})
+}
+
+func (h *groupHandler) seekQueue(ctx context.Context, in *seekInput) (*rawReply, error) {
+	return h.seek(ctx, in, nil, in.RawBody)
+}
+
+func (h *groupHandler) seekPartition(ctx context.Context, in *seekPartitionInput) (*rawReply, error) {
+	if invalid := checkName("partition", in.Partition); invalid != nil {
+		return nil, invalid
+	}
+	body := in.RawBody
+	if len(bytes.TrimSpace(body)) == 0 {
+		body = []byte(`{"toEnd":true}`)
+	}
+	return h.seek(ctx, &seekInput{Group: in.Group, Queue: in.Queue}, &in.Partition, body)
+}
+
+// seekFailure is the 404 response of a seek.
+type seekFailure struct {
+	*failure
+	Success           bool   `json:"success"`
+	ConsumerGroup     string `json:"consumerGroup,omitempty"`
+	QueueName         string `json:"queueName,omitempty"`
+	PartitionsUpdated *int64 `json:"partitionsUpdated,omitempty"`
+}
+
+// seek moves the cursors and wakes the group's waiting pops.
+func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *string, raw []byte) (*rawReply, error) {
+	for field, name := range map[string]string{"consumerGroup": in.Group, "queue": in.Queue} {
+		if invalid := checkName(field, name); invalid != nil {
+			return nil, invalid
+		}
+	}
+	args, invalid := readSeek(raw)
+	if invalid != nil {
+		return nil, invalid
+	}
+	args.Queue, args.ConsumerGroup, args.Partition, args.TenantID = in.Queue, in.Group, partition, auth.Tenant(ctx)
+	reply, err := h.callJSON(ctx, "seek", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.SeekConsumerGroup(ctx, args)
+	})
+	if err == nil {
+		h.waiters.Moved(args.TenantID, &in.Queue, in.Group)
+		h.notifier.Pushed(args.TenantID, in.Queue)
+		return reply, nil
+	}
+	var failed *wire.Error
+	if errors.As(err, &failed) && failed.GetStatus() == http.StatusNotFound {
+		missing := &seekFailure{failure: failed}
+		if partition == nil {
+			missing.ConsumerGroup, missing.QueueName, missing.PartitionsUpdated = in.Group, in.Queue, new(int64)
+		}
+		return nil, missing
+	}
+	return nil, err
+}
+
+func readSeek(raw []byte) (args db.SeekConsumerGroupParams, invalid *wire.Error) {
+	var body wire.SeekRequest
+	if len(bytes.TrimSpace(raw)) > 0 {
+		if err := jsonv2.Unmarshal(raw, &body); err != nil {
+			return args, wire.BadRequest("bad body: " + reasonOf(err))
+		}
+	}
+	args.ToEnd = body.ToEnd != nil && *body.ToEnd
+	switch {
+	case args.ToEnd:
+	case body.Timestamp == nil || *body.Timestamp == "":
+		invalid = wire.BadRequest("Must specify toEnd=true or a timestamp")
+	default:
+		args.Since = body.Timestamp
+		if reason := codec.CheckText(*body.Timestamp); reason != "" {
+			invalid = wire.BadField("timestamp", reason)
+		}
+	}
+	return args, invalid
+}
+
+func (h *groupHandler) deleteGroup(ctx context.Context, in *deleteGroupInput) (*rawReply, error) {
+	return h.remove(ctx, in, nil)
+}
+
+func (h *groupHandler) deleteGroupOnQueue(ctx context.Context, in *deleteGroupOnQueueInput) (*rawReply, error) {
+	if invalid := checkName("queue", in.Queue); invalid != nil {
+		return nil, invalid
+	}
+	return h.remove(ctx, &deleteGroupInput{Group: in.Group, DeleteMetadata: in.DeleteMetadata}, &in.Queue)
+}
+
+// remove deletes a group. Its waiting pops subscribe again.
+func (h *groupHandler) remove(ctx context.Context, in *deleteGroupInput, queue *string) (*rawReply, error) {
+	if invalid := checkName("consumerGroup", in.Group); invalid != nil {
+		return nil, invalid
+	}
+	args := db.DeleteConsumerGroupParams{ConsumerGroup: in.Group, Queue: queue, TenantID: auth.Tenant(ctx)}
+	switch strings.ToLower(in.DeleteMetadata) {
+	case "", "true", "1", "yes":
+		args.DeleteMetadata = true
+	case "false", "0", "no":
+	default:
+		return nil, wire.BadField("deleteMetadata", "must be true or false")
+	}
+	reply, err := h.callJSON(ctx, "delete", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.DeleteConsumerGroup(ctx, args)
+	})
+	if err == nil {
+		h.waiters.Moved(args.TenantID, queue, in.Group)
+	}
+	return reply, err
+}

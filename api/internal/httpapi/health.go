@@ -1,0 +1,87 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/wire"
+)
+
+type healthHandler struct {
+	*base
+	stopping <-chan struct{}
+}
+
+// engineName is the value that Queen MQ clients expect.
+const engineName = "segments-rust"
+
+// probeTimeout limits the database check of a probe.
+const probeTimeout = 2 * time.Second
+
+type healthReply struct {
+	Status int
+	Body   wire.Health
+}
+
+type probeReply struct {
+	Status int
+	Body   wire.Probe
+}
+
+func (h *healthHandler) register(api huma.API) {
+	route(api, auth.Public, probeOp(huma.Operation{
+		OperationID: "get-health", Path: "/health", Summary: "Health of the process and of its database",
+		Description: "Makes a round trip to the database. 503 when it is away or takes no writes.",
+		Responses:   map[string]*huma.Response{"503": jsonReply[wire.Health](api, "The database is away or takes no writes.", nil)},
+	}), h.getHealth)
+	route(api, auth.Public, probeOp(huma.Operation{
+		OperationID: "get-livez", Path: "/livez", Summary: "Is the process alive",
+		Description: "Never touches the database.",
+	}), h.getLivez)
+	route(api, auth.Public, probeOp(huma.Operation{
+		OperationID: "get-readyz", Path: "/readyz", Summary: "Should this process get traffic",
+		Description: "503 while the database is away or takes no writes, and while the process stops.",
+		Responses:   map[string]*huma.Response{"503": jsonReply[wire.Probe](api, "Not ready.", nil)},
+	}), h.getReadyz)
+}
+
+// probeOp completes an operation that takes no input.
+func probeOp(op huma.Operation) huma.Operation {
+	op.Method, op.Tags, op.Errors = http.MethodGet, []string{"operations"}, []int{http.StatusInternalServerError}
+	return op
+}
+
+func (h *healthHandler) getHealth(ctx context.Context, _ *struct{}) (*healthReply, error) {
+	reply := &healthReply{Status: http.StatusOK, Body: wire.Health{Status: "healthy", Database: "connected", Engine: engineName, Version: h.cfg.Version}}
+	if err := h.writable(ctx); err != nil {
+		h.log.WarnContext(ctx, "database unhealthy", "error", wire.Clip(err.Error(), 300))
+		reply.Status, reply.Body.Status, reply.Body.Database = http.StatusServiceUnavailable, "unhealthy", "disconnected"
+	}
+	return reply, nil
+}
+
+func (h *healthHandler) getLivez(context.Context, *struct{}) (*probeReply, error) {
+	return &probeReply{Status: http.StatusOK, Body: wire.Probe{Status: "ok"}}, nil
+}
+
+func (h *healthHandler) getReadyz(ctx context.Context, _ *struct{}) (*probeReply, error) {
+	select {
+	case <-h.stopping:
+		return &probeReply{Status: http.StatusServiceUnavailable, Body: wire.Probe{Status: "stopping"}}, nil
+	default:
+	}
+	if h.writable(ctx) != nil {
+		return &probeReply{Status: http.StatusServiceUnavailable, Body: wire.Probe{Status: "unavailable"}}, nil
+	}
+	return &probeReply{Status: http.StatusOK, Body: wire.Probe{Status: "ready"}}, nil
+}
+
+func (h *healthHandler) writable(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	return h.pool.CheckWritable(ctx)
+}

@@ -1,0 +1,145 @@
+// Package httpapi defines the HTTP routes, their middleware and the OpenAPI document. Each resource
+// has a handler type with only the components it needs. Handlers validate input and format
+// responses; the stored functions make all other decisions.
+package httpapi
+
+import (
+	"encoding/json"
+	"io"
+	"log/slog"
+	"net/http"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+	jsonv2 "github.com/go-json-experiment/json"
+	"golang.org/x/sync/semaphore"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/consume"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/longpoll"
+	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/api/internal/notify"
+	"regent.local/regent/api/internal/pause"
+	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/internal/produce"
+	"regent.local/regent/api/internal/spool"
+)
+
+// Config configures the handlers.
+type Config struct {
+	Version          string
+	MaxBodyBytes     int64
+	BodyTimeout      time.Duration
+	AcquireTimeout   time.Duration
+	PopTimeout       time.Duration // for a waiting pop that sets none
+	SubscriptionMode string        // for a pop that sets none
+	CORSOrigins      []string
+	AuthRequired     bool
+	Loopback         bool // the server listens only on a loopback address
+}
+
+// Deps holds the components that the handlers use. Only Spool may be nil.
+type Deps struct {
+	Pool      *pool.Pool
+	Auth      *auth.Authenticator
+	Producer  *produce.Producer
+	Consumer  *consume.Consumer
+	Keyring   *encryption.Keyring
+	Spool     *spool.Spool
+	Pause     *pause.Flags
+	Waiters   *longpoll.Registry
+	Notifier  *notify.Notifier
+	Collector *metrics.Collector
+	Exporter  *metrics.Exporter
+	Log       *slog.Logger
+	Stopping  <-chan struct{} // closed when the server begins to stop
+}
+
+// New returns the handler for all routes, and their OpenAPI document.
+func New(cfg Config, deps Deps) (http.Handler, *huma.OpenAPI, error) {
+	mux := http.NewServeMux()
+	api, b := newAPI(cfg, mux), &base{cfg: cfg, pool: deps.Pool, log: deps.Log}
+	for _, r := range resources(b, deps) {
+		r.register(api)
+	}
+	document := api.OpenAPI()
+	rules, err := AccessRules(document)
+	if err != nil {
+		return nil, nil, err
+	}
+	documentAccess(document, rules)
+	finish(document)
+	if err := addExamples(document); err != nil {
+		return nil, nil, err
+	}
+	b.serveDocuments(mux, document)
+	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { notFound(mux, w, r) })
+	handler := b.authorize(deps.Auth, rules, mux, compress(endWithNewline(mux)))
+	return b.checkRequest(b.protectBrowsers(handler)), document, nil
+}
+
+// resource is a group of related routes.
+type resource interface{ register(huma.API) }
+
+func resources(b *base, d Deps) []resource {
+	replays := &replayer{b, d.Keyring, d.Waiters, d.Notifier}
+	return []resource{
+		&pushHandler{b, d.Producer},
+		&popHandler{b, d.Consumer},
+		&ackHandler{b, d.Consumer},
+		&leaseHandler{b},
+		&transactionHandler{b, d.Producer},
+		&healthHandler{b, d.Stopping},
+		&metricsHandler{d.Collector, d.Exporter},
+		&analyticsHandler{b},
+		&queueHandler{b, d.Keyring, d.Waiters, d.Notifier},
+		&retentionHandler{b},
+		&deadLetterHandler{replays},
+		&messageHandler{replays},
+		&latestHandler{b, d.Keyring},
+		&fetchHandler{b, d.Keyring, d.Stopping},
+		&changedHandler{b},
+		&groupHandler{b, d.Waiters, d.Notifier},
+		&traceHandler{b},
+		&maintenanceHandler{b, d.Pause, d.Spool, d.Producer},
+		&statsHandler{b, semaphore.NewWeighted(1)},
+		&statusHandler{b, d.Spool, d.Producer},
+		&identityHandler{b},
+	}
+}
+
+// newAPI returns a Huma API that speaks only JSON and has none of Huma's own routes or hooks.
+func newAPI(cfg Config, mux *http.ServeMux) huma.API {
+	config := huma.DefaultConfig("Regent", cfg.Version)
+	config.Info.Description = "A message log inside PostgreSQL, over HTTP. Pushed messages are durable when the answer arrives; consumers of a group get each partition in order, at least once."
+	config.Info.License = &huma.License{Name: "Apache-2.0"}
+	config.Servers = []*huma.Server{{URL: "/", Description: "The server that offers this document."}}
+	config.Tags = []*huma.Tag{
+		{Name: "messages", Description: "Push, pop, acknowledge."},
+		{Name: "queues", Description: "Configure, list and delete queues."},
+		{Name: "browse", Description: "Look at single messages without taking them, and at what was noted about them."},
+		{Name: "dead letters", Description: "Look at what was given up, move it back, or delete it."},
+		{Name: "groups", Description: "Consumer groups: where they stand, and moving them."},
+		{Name: "numbers", Description: "What is kept, what is owed, and how fast it moves, each with its age."},
+		{Name: "operations", Description: "Health of this process and of its database."},
+	}
+	config.CreateHooks, config.Transformers = nil, nil
+	config.OpenAPIPath, config.DocsPath, config.SchemasPath = "", "", ""
+	config.AllowAdditionalPropertiesByDefault = true
+	config.Formats = map[string]huma.Format{"application/json": {Marshal: writeJSON, Unmarshal: readJSON}}
+	config.DefaultFormat = "application/json"
+	api := humago.New(mux, config)
+	api.UseMiddleware(requireValidQuery, discardGetBody)
+	return api
+}
+
+func writeJSON(w io.Writer, value any) error {
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	return encoder.Encode(value)
+}
+
+// readJSON decodes strictly: exact names, no duplicate names and valid UTF-8.
+func readJSON(data []byte, into any) error { return jsonv2.Unmarshal(data, into) }

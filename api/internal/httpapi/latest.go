@@ -1,0 +1,79 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+type latestHandler struct {
+	*base
+	keyring *encryption.Keyring
+}
+
+type latestInput struct {
+	Queue     string `query:"queue" required:"true" maxLength:"255" doc:"Name of the queue." example:"prices"`
+	Partition string `query:"partition" default:"Default" maxLength:"255" doc:"Name of the partition." example:"eu"`
+	Key       string `query:"key" required:"true" maxLength:"1024" doc:"Key of the message, as pushed." example:"ACME"`
+}
+
+func (h *latestHandler) register(api huma.API) {
+	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
+		OperationID: "get-latest", Method: http.MethodGet, Path: "/api/v1/messages/latest",
+		Summary: "The newest message of a key",
+		Description: "Of one partition of a queue whose cleanupPolicy is compact or compact,delete; of another queue it is a 409. " +
+			"What is pushed is found at once, whether or not compaction has come by. A key that was never pushed, or whose newest message is a null (which deletes it), is a 404.",
+		Errors:    []int{http.StatusNotFound, http.StatusConflict},
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.LatestMessage](api, "The message.", nil)},
+	}), h.getLatest)
+}
+
+func (h *latestHandler) getLatest(ctx context.Context, in *latestInput) (*rawReply, error) {
+	if invalid := checkNames(named{"queue", in.Queue}, named{"partition", in.Partition}); invalid != nil {
+		return nil, invalid
+	}
+	if reason := codec.CheckKey(in.Key); reason != "" {
+		return nil, wire.BadField("key", reason)
+	}
+	var rows []db.LatestRow
+	args := db.GetLatestParams{Queue: in.Queue, Key: in.Key, Partition: in.Partition, TenantID: auth.Tenant(ctx)}
+	err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.GetLatest(ctx, args)
+		return err
+	})
+	if err != nil {
+		return nil, h.fail(ctx, "get the latest message of a key", err)
+	}
+	if len(rows) == 0 {
+		return nil, wire.NewError(http.StatusNotFound, "", "The key has no message, or it was deleted")
+	}
+	row := &rows[0]
+	payload := string(row.Payload)
+	payload, encrypted := h.keyring.Display(&payload)
+	if encrypted && strings.TrimSpace(payload) == "null" {
+		return nil, wire.NewError(http.StatusNotFound, "", "The key has no message, or it was deleted")
+	}
+	return &rawReply{ContentType: "application/json", Body: renderLatest(in.Queue, row, payload)}, nil
+}
+
+func renderLatest(queue string, row *db.LatestRow, payload string) []byte {
+	out := codec.AppendText([]byte(`{"queue":`), queue)
+	out = codec.AppendText(append(out, `,"partition":`...), row.Partition)
+	out = append(codec.AppendUUID(append(out, `,"partitionId":"`...), row.PartitionID), '"')
+	out = codec.AppendText(append(out, `,"key":`...), row.Key)
+	out = strconv.AppendInt(append(out, `,"offset":`...), row.Offset, 10)
+	out = append(codec.AppendUUID(append(out, `,"id":"`...), row.ID), '"')
+	out = codec.AppendText(append(out, `,"transactionId":`...), row.TransactionID)
+	out = codec.AppendData(append(out, `,"data":`...), payload)
+	out = row.CreatedAt.UTC().AppendFormat(append(out, `,"createdAt":"`...), codec.TimeLayout)
+	return append(out, `"}`...)
+}

@@ -1,0 +1,119 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"strconv"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+type messageHandler struct{ *replayer }
+
+type messageInput struct {
+	PartitionID   string `path:"partitionId" doc:"As delivered." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	TransactionID string `path:"transactionId" doc:"As delivered, percent-encoded." example:"order-4711"`
+}
+
+func (h *messageHandler) register(api huma.API) {
+	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
+		OperationID: "list-messages", Method: http.MethodGet, Path: "/api/v1/messages",
+		Summary:     "Browse messages, newest first",
+		Description: "Those of the last hour, unless from says otherwise. A status is that of the consumers without a group; a message that any group gave up on is dead_letter. Looks at the 10000 partitions written last.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.MessageList](api, "A page of messages.", nil)},
+	}), h.listMessages)
+	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
+		OperationID: "get-message", Method: http.MethodGet, Path: "/api/v1/messages/{partitionId}/{transactionId}",
+		Summary:     "One message in detail",
+		Description: "The newest with the transactionId. When the log does not have it any more but it is a dead letter, the dead letter answers.",
+		Errors:      []int{http.StatusNotFound},
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.MessageDetail](api, "The message.", nil)},
+	}), h.getMessage)
+	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
+		OperationID: "delete-message", Method: http.MethodDelete, Path: "/api/v1/messages/{partitionId}/{transactionId}",
+		Summary:     "Delete the dead letters of a message",
+		Description: "Of every group. The log itself is never changed: a message that is no dead letter is a 404.",
+		Responses: map[string]*huma.Response{
+			"200": jsonReply[wire.DeleteMessageResponse](api, "They are deleted.", nil),
+			"404": jsonReply[wire.MissingMessage](api, "It has no dead letter.", nil)},
+	}), h.deleteMessage)
+	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
+		OperationID: "retry-message", Method: http.MethodPost, Path: "/api/v1/messages/{partitionId}/{transactionId}/retry",
+		Summary:     "Move the newest dead letter of a message back to its queue",
+		Description: "As a replay of that dead letter.",
+		Responses:   replayResponses[wire.MissingMessage](api),
+	}), h.retryMessage)
+	documentReplayFailures(api, api.OpenAPI().Paths["/api/v1/messages/{partitionId}/{transactionId}/retry"].Post)
+}
+
+const noLetter = "The message has no dead letter, or there is no such message."
+
+// address returns the partition id and whether the path can identify a message.
+func (in *messageInput) address() (partition uuid.UUID, ok bool) {
+	partition, err := uuid.Parse(in.PartitionID)
+	return partition, err == nil && len(in.PartitionID) == 36 && codec.CheckID(in.TransactionID) == ""
+}
+
+// missing returns the 404 response. It does not echo an invalid transaction id.
+func (in *messageInput) missing() *statusReply {
+	transaction := in.TransactionID
+	if codec.CheckID(transaction) != "" {
+		transaction = ""
+	}
+	return missingMessage(in.PartitionID, transaction, noLetter)
+}
+
+func (h *messageHandler) deleteMessage(ctx context.Context, in *messageInput) (*statusReply, error) {
+	partition, ok := in.address()
+	if !ok {
+		return in.missing(), nil
+	}
+	var deleted int32
+	args := db.DeleteMessageParams{PartitionID: partition, TransactionID: in.TransactionID, TenantID: auth.Tenant(ctx)}
+	err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		deleted, err = q.DeleteMessage(ctx, args)
+		return err
+	})
+	if err != nil {
+		return nil, h.fail(ctx, "delete the dead letters of a message", err)
+	}
+	if deleted == 0 {
+		return in.missing(), nil
+	}
+	out := codec.AppendUUID([]byte(`{"success":true,"partitionId":"`), partition)
+	out = codec.AppendText(append(out, `","transactionId":`...), in.TransactionID)
+	out = append(out, `,"message":"dead letters deleted: `+strconv.Itoa(int(deleted))+`"}`...)
+	return &statusReply{Status: http.StatusOK, ContentType: "application/json", Body: out}, nil
+}
+
+func (h *messageHandler) retryMessage(ctx context.Context, in *messageInput) (*statusReply, error) {
+	partition, ok := in.address()
+	if !ok {
+		return in.missing(), nil
+	}
+	args := db.RetryMessageParams{PartitionID: partition, TransactionID: in.TransactionID, TenantID: auth.Tenant(ctx)}
+	rows, failed := h.replay(ctx, func(ctx context.Context, q db.Querier) ([]db.ReplayRow, error) { return q.RetryMessage(ctx, args) })
+	if failed == nil && len(rows) > 0 {
+		rows, failed = h.replayEncrypted(ctx, rows, db.ReplayDeadLetterParams{TenantID: args.TenantID})
+	}
+	switch {
+	case failed != nil:
+		return failed, nil
+	case len(rows) == 0 || rows[0].Result == "gone":
+		return in.missing(), nil
+	}
+	return h.replayed(ctx, &rows[0]), nil
+}
+
+func missingMessage(partition, transaction, message string) *statusReply {
+	out := codec.AppendText([]byte(`{"success":false,"partitionId":`), wire.Clip(partition, 100))
+	out = codec.AppendText(append(out, `,"transactionId":`...), transaction)
+	out = codec.AppendText(append(out, `,"message":`...), message)
+	return &statusReply{Status: http.StatusNotFound, ContentType: "application/json", Body: append(out, `,"error":"Message not found","code":"QN404","retryable":false}`...)}
+}

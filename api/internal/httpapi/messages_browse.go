@@ -1,0 +1,185 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"strconv"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+type listMessagesInput struct {
+	Queue     string `query:"queue" doc:"Only of this queue." example:"orders"`
+	Partition string `query:"partition" doc:"Only of partitions with this name."`
+	Namespace string `query:"namespace" doc:"Only of queues with this label."`
+	NS        string `query:"ns" doc:"The same as namespace."`
+	Task      string `query:"task" doc:"Only of queues with this label."`
+	Status    string `query:"status" doc:"Only with this status: pending, processing, completed or dead_letter."`
+	From      string `query:"from" doc:"Stored at or after this time; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	To        string `query:"to" doc:"Stored before the end of the minute of this time; now by default."`
+	Limit     int32  `query:"limit" default:"200" minimum:"0" maximum:"2147483647" doc:"Length of the page, at most 1000."`
+	Offset    int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"How many to pass over."`
+}
+
+// messageOp adds what the browsing operations share.
+func (h *base) messageOp(op huma.Operation) huma.Operation {
+	op = h.letterOp(op)
+	op.Tags = []string{"browse"}
+	return op
+}
+
+func (h *messageHandler) listMessages(ctx context.Context, in *listMessagesInput) (*rawReply, error) {
+	args, invalid := in.args()
+	if invalid != nil {
+		return nil, invalid
+	}
+	args.TenantID = auth.Tenant(ctx)
+	var rows []db.MessageRow
+	var mode db.MessageModeRow
+	err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		if rows, err = q.ListMessages(ctx, args); err != nil {
+			return err
+		}
+		mode, err = q.MessageMode(ctx, db.MessageModeParams{Queue: args.Queue, Partition: args.Partition, Namespace: args.Namespace, Task: args.Task, TenantID: args.TenantID})
+		return err
+	})
+	if err != nil {
+		return nil, h.fail(ctx, "list messages", err)
+	}
+	out := []byte(`{"messages":[`)
+	for i := range rows {
+		if i > 0 {
+			out = append(out, ',')
+		}
+		out = appendBrowsed(out, h.keyring, &rows[i])
+	}
+	out = appendMode(append(out, `],"mode":`...), mode.HasQueueMode, mode.BusGroups)
+	out = strconv.AppendInt(append(out, `,"total":`...), int64(len(rows)), 10)
+	return &rawReply{ContentType: "application/json", Body: append(out, '}')}, nil
+}
+
+func (in *listMessagesInput) args() (args db.ListMessagesParams, invalid *wire.Error) {
+	if in.Namespace == "" {
+		in.Namespace = in.NS
+	}
+	invalid = checkNames(named{"queue", in.Queue}, named{"partition", in.Partition}, named{"namespace", in.Namespace}, named{"task", in.Task}, named{"status", in.Status})
+	if invalid != nil {
+		return args, invalid
+	}
+	args = db.ListMessagesParams{Queue: codec.NilIfEmpty(in.Queue), Partition: codec.NilIfEmpty(in.Partition), Namespace: codec.NilIfEmpty(in.Namespace), Task: codec.NilIfEmpty(in.Task),
+		Status: codec.NilIfEmpty(in.Status), MaxRows: min(in.Limit, maxListed), Skip: in.Offset}
+	if args.Since, invalid = readTime("from", in.From); invalid != nil {
+		return args, invalid
+	}
+	args.Until, invalid = readTime("to", in.To)
+	return args, invalid
+}
+
+func (h *messageHandler) getMessage(ctx context.Context, in *messageInput) (*rawReply, error) {
+	partition, ok := in.address()
+	if !ok {
+		return nil, wire.NewError(http.StatusNotFound, "", "Message not found")
+	}
+	args := db.GetMessageParams{PartitionID: partition, TransactionID: in.TransactionID, TenantID: auth.Tenant(ctx)}
+	var rows []db.MessageRow
+	err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.GetMessage(ctx, args)
+		return err
+	})
+	switch {
+	case err != nil:
+		return nil, h.fail(ctx, "get a message", err)
+	case len(rows) == 0:
+		return nil, wire.NewError(http.StatusNotFound, "", "Message not found")
+	case rows[0].Status != "dead_letter" && rows[0].Payload == nil, rows[0].Payload != nil && !codec.IsJSON(*rows[0].Payload):
+		return nil, wire.NewError(http.StatusInternalServerError, "", "frame decode failed")
+	}
+	return &rawReply{ContentType: "application/json", Body: renderDetail(h.keyring, &rows[0])}, nil
+}
+
+func appendBrowsed(out []byte, keys *encryption.Keyring, row *db.MessageRow) []byte {
+	available := row.Payload != nil && codec.IsJSON(*row.Payload)
+	out = append(out, `{"id":`...)
+	if available {
+		out = append(codec.AppendUUID(append(out, '"'), row.ID), '"')
+		out = codec.AppendText(append(out, `,"transactionId":`...), row.TransactionID)
+	} else {
+		out = append(out, `null,"transactionId":null`...)
+	}
+	hash := strconv.FormatUint(uint64(row.TxnHash), 16)
+	out = append(append(append(out, `,"txnHash":"`...), "0000000000000000"[len(hash):]...), hash+`"`...)
+	out = appendPlace(out, row)
+	out = codec.AppendText(append(out, `,"queueStatus":`...), row.QueueStatus)
+	out = strconv.AppendInt(append(out, `,"busStatus":{"consumedBy":`...), int64(row.ConsumedBy), 10)
+	out = strconv.AppendInt(append(out, `,"totalGroups":`...), int64(row.TotalGroups), 10)
+	out = strconv.AppendBool(append(out, `},"payloadAvailable":`...), available)
+	out = strconv.AppendInt(append(out, `,"segment":{"seq":`...), row.SegmentBase, 10)
+	out = strconv.AppendInt(append(out, `,"frameIdx":`...), row.Offset-row.SegmentBase, 10)
+	out = append(out, '}')
+	if !available {
+		return append(out, `,"data":null,"payload":null}`...)
+	}
+	out, encrypted := appendPayload(out, keys, row.Payload)
+	if encrypted {
+		out = append(out, `,"isEncrypted":true`...)
+	}
+	return append(out, '}')
+}
+
+// appendPlace appends the members that the list and the detail share.
+func appendPlace(out []byte, row *db.MessageRow) []byte {
+	out = append(codec.AppendUUID(append(out, `,"partitionId":"`...), row.PartitionID), '"')
+	for _, f := range []named{{"queuePath", row.Queue + "/" + row.Partition}, {"queue", row.Queue}, {"partition", row.Partition},
+		{"namespace", row.Namespace}, {"task", row.Task}, {"status", row.Status}, {"createdAt", row.CreatedAt.UTC().Format(millisLayout)}} {
+		out = codec.AppendText(append(out, `,"`+f.field+`":`...), f.value)
+	}
+	out = codec.AppendOptional(append(out, `,"traceId":`...), row.TraceID)
+	out = codec.AppendOptional(append(out, `,"producerSub":`...), row.ProducerSub)
+	var lease *string
+	if row.LeaseExpiresAt != nil {
+		at := row.LeaseExpiresAt.UTC().Format(millisLayout)
+		lease = &at
+	}
+	return codec.AppendOptional(append(out, `,"leaseExpiresAt":`...), lease)
+}
+
+// appendPayload appends the payload under both of its names.
+func appendPayload(out []byte, keys *encryption.Keyring, payload *string) (_ []byte, encrypted bool) {
+	text, encrypted := keys.Display(payload)
+	out = codec.AppendData(append(out, `,"data":`...), text)
+	return codec.AppendData(append(out, `,"payload":`...), text), encrypted
+}
+
+func renderDetail(keys *encryption.Keyring, row *db.MessageRow) []byte {
+	out := append(codec.AppendUUID([]byte(`{"id":"`), row.ID), '"')
+	out = codec.AppendText(append(out, `,"transactionId":`...), row.TransactionID)
+	out = appendPlace(out, row)
+	out, encrypted := appendPayload(out, keys, row.Payload)
+	out = strconv.AppendBool(append(out, `,"isEncrypted":`...), encrypted)
+	out = codec.AppendOptional(append(out, `,"errorMessage":`...), row.Error)
+	out = strconv.AppendInt(append(out, `,"retryCount":`...), int64(row.RetryCount), 10)
+	out = append(append(out, `,"consumerGroups":`...), row.Groups...)
+	out = appendMode(append(out, `,"mode":`...), row.HasQueueMode, int64(row.TotalGroups))
+	return append(append(append(out, `,"queueConfig":`...), row.Options...), '}')
+}
+
+func appendMode(out []byte, queueMode bool, groups int64) []byte {
+	kind := "none"
+	switch {
+	case queueMode && groups > 0:
+		kind = "hybrid"
+	case queueMode:
+		kind = "queue"
+	case groups > 0:
+		kind = "bus"
+	}
+	out = strconv.AppendBool(append(out, `{"hasQueueMode":`...), queueMode)
+	out = strconv.AppendInt(append(out, `,"busGroupsCount":`...), groups, 10)
+	return append(out, `,"type":"`+kind+`"}`...)
+}

@@ -1,0 +1,79 @@
+package httpapi
+
+import (
+	"fmt"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/wire"
+)
+
+// maxListed is the largest page size.
+const maxListed = 1000
+
+// millisLayout is the format of timestamps on the management routes.
+const millisLayout = "2006-01-02T15:04:05.000Z"
+
+// named is a field and its value.
+type named struct{ field, value string }
+
+func checkNames(names ...named) *wire.Error {
+	for _, n := range names {
+		if invalid := checkName(n.field, n.value); invalid != nil {
+			return invalid
+		}
+	}
+	return nil
+}
+
+// checkName returns a 400 error for an invalid name. The empty name is valid.
+func checkName(field, value string) *wire.Error {
+	switch {
+	case !utf8.ValidString(value):
+		return wire.BadField(field, "is not valid UTF-8")
+	case utf8.RuneCountInString(value) > ident.MaxName:
+		return wire.BadField(field, fmt.Sprintf("is longer than %d characters", ident.MaxName))
+	case strings.IndexFunc(value, func(r rune) bool { return r < ' ' || r == unicode.MaxASCII }) >= 0:
+		return wire.BadField(field, "holds a control character")
+	}
+	return nil
+}
+
+// readTime parses an RFC 3339 time. A time without a zone is UTC.
+func readTime(field, text string) (*time.Time, *wire.Error) {
+	if text == "" {
+		return nil, nil
+	}
+	for _, form := range []string{time.RFC3339Nano, "2006-01-02T15:04:05.999999999", "2006-01-02T15:04", "2006-01-02"} {
+		if at, err := time.Parse(form, text); err == nil && at.Year() > 0 && at.Year() < 10000 {
+			return &at, nil
+		}
+	}
+	return nil, wire.BadField(field, "is no time such as 2026-07-30T09:00:00Z")
+}
+
+// readRange parses a time range. An absent end is nil.
+func readRange(from, to string) (since, until *time.Time, invalid *wire.Error) {
+	if since, invalid = readTime("from", from); invalid == nil {
+		until, invalid = readTime("to", to)
+	}
+	return since, until, invalid
+}
+
+// text decodes a JSON string that is known to be valid.
+func text(raw jsontext.Value) string {
+	decoded, _ := jsontext.AppendUnquote(nil, raw)
+	return string(decoded)
+}
+
+func reasonOf(err error) string {
+	if err == nil {
+		return "it must be a JSON object"
+	}
+	return wire.Clip(strings.TrimPrefix(err.Error(), "jsontext: "), 200)
+}

@@ -1,0 +1,171 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/consume"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+type popHandler struct {
+	*base
+	consumer *consume.Consumer
+}
+
+// queryText captures the raw query string for readPopQuery.
+type queryText struct {
+	raw string
+}
+
+// Resolve implements huma.Resolver.
+func (q *queryText) Resolve(ctx huma.Context) []error {
+	at := ctx.URL()
+	q.raw = at.RawQuery
+	return nil
+}
+
+type popInput struct {
+	Queue string `path:"queue" maxLength:"255" doc:"Name of the queue." example:"orders"`
+	queryText
+}
+
+type pinnedPopInput struct {
+	Queue     string `path:"queue" maxLength:"255" doc:"Name of the queue." example:"orders"`
+	Partition string `path:"partition" maxLength:"255" doc:"Name of the partition." example:"customer-17"`
+	queryText
+}
+
+type discoveryInput struct {
+	queryText
+}
+
+// popReply writes the response itself, because it must know whether that succeeded.
+type popReply struct {
+	Body func(huma.Context)
+}
+
+func (h *popHandler) register(api huma.API) {
+	op := func(id, path, summary string, labels bool) huma.Operation {
+		return h.op(huma.Operation{
+			OperationID: id, Method: http.MethodGet, Path: path, Tags: []string{"messages"}, Summary: summary,
+			Description: "Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. " +
+				"Nothing to deliver is a bare 204; with wait=true that comes after the timeout.",
+			Parameters: popParameters(labels),
+			Responses: map[string]*huma.Response{
+				"200": jsonReply[wire.PopResponse](api, "Messages; none, when there is only a word about conflation.", popExample()),
+				"204": {Description: "Nothing to deliver."},
+			},
+		})
+	}
+	route(api, auth.ReadWrite, op("pop-queue", "/api/v1/pop/queue/{queue}", "Take messages of a queue", false), h.popQueue)
+	route(api, auth.ReadWrite, op("pop-partition", "/api/v1/pop/queue/{queue}/partition/{partition}", "Take messages of one partition", false), h.popPartition)
+	route(api, auth.ReadWrite, op("pop-discovery", "/api/v1/pop", "Take messages of every queue with a namespace, a task or both", true), h.popDiscovery)
+}
+
+// popDiscovery claims from all queues with the given labels.
+func (h *popHandler) popDiscovery(ctx context.Context, in *discoveryInput) (*popReply, error) {
+	request, err := h.popRequest(in.raw)
+	if err != nil {
+		return nil, err
+	}
+	if request.Labels == (ident.Labels{}) {
+		return nil, &noLabels{failure: wire.BadField("namespace", "or task is required"), Messages: []wire.PoppedMessage{}}
+	}
+	request.Args.Queue, request.Args.TenantID = ident.DiscoveryQueue, auth.Tenant(ctx)
+	return h.popWith(ctx, request)
+}
+
+// noLabels rejects a pop that names neither a namespace nor a task.
+type noLabels struct {
+	*failure
+	Success  bool                 `json:"success"`
+	Messages []wire.PoppedMessage `json:"messages"`
+}
+
+func (h *popHandler) popPartition(ctx context.Context, in *pinnedPopInput) (*popReply, error) {
+	if reason := codec.CheckName(in.Partition); reason != "" {
+		return nil, wire.BadField("partition", reason)
+	}
+	return h.popFrom(ctx, in.Queue, &in.Partition, in.raw)
+}
+
+func (h *popHandler) popQueue(ctx context.Context, in *popInput) (*popReply, error) {
+	return h.popFrom(ctx, in.Queue, nil, in.raw)
+}
+
+func (h *popHandler) popFrom(ctx context.Context, queue string, partition *string, raw string) (*popReply, error) {
+	if reason := codec.CheckName(queue); reason != "" {
+		return nil, wire.BadField("queue", reason)
+	}
+	request, err := h.popRequest(raw)
+	if err != nil {
+		return nil, err
+	}
+	request.Labels = ident.Labels{} // read by discovery only
+	request.Args.Queue, request.Args.Partition, request.Args.TenantID = queue, partition, auth.Tenant(ctx)
+	return h.popWith(ctx, request)
+}
+
+func (h *popHandler) popWith(ctx context.Context, request *consume.PopRequest) (*popReply, error) {
+	rows, err := h.consumer.Pop(ctx, request)
+	if err != nil {
+		return nil, h.fail(ctx, "pop", err)
+	}
+	return &popReply{Body: func(c huma.Context) { h.deliver(c, request, rows) }}, nil
+}
+
+// writeTimeout is how long a client may take to read a response.
+const writeTimeout = 2 * time.Minute
+
+// deliver writes the response of a pop. If the client has disconnected or the write fails, it
+// releases the messages.
+func (h *popHandler) deliver(c huma.Context, r *consume.PopRequest, rows []db.PopRow) {
+	if len(rows) == 0 && !r.ReportsConflation() {
+		c.SetStatus(http.StatusNoContent)
+		return
+	}
+	request, w := humago.Unwrap(c)
+	if request.Context().Err() != nil {
+		h.consumer.Release(r, rows)
+		return
+	}
+	body := append(h.consumer.Deliver(r, rows), '\n')
+	header := w.Header()
+	header.Set("Content-Type", "application/json")
+	header.Set("Content-Length", strconv.Itoa(len(body)))
+	out := http.NewResponseController(w)
+	_ = out.SetWriteDeadline(time.Now().Add(writeTimeout)) // not supported by a test recorder
+	w.WriteHeader(http.StatusOK)
+	_, err := w.Write(body)
+	if err == nil {
+		err = out.Flush()
+	}
+	_ = out.SetWriteDeadline(time.Time{})
+	if err != nil {
+		h.consumer.Release(r, rows)
+	}
+}
+
+func popExample() any {
+	partition := "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"
+	lease := "01890a5d-ac96-7000-8000-7d9f3b1e4a52"
+	return map[string]any{
+		"success": true, "queue": "orders", "partition": "customer-17", "partitionId": partition, "leaseId": lease,
+		"consumerGroup": "billing", "partitionsClaimed": 1,
+		"messages": []any{map[string]any{
+			"id": "01890a5d-ac96-7000-8000-0000002dd000", "transactionId": "order-4711", "traceId": nil,
+			"data": map[string]any{"total": 12.5}, "producerSub": nil, "createdAt": "2025-01-31T12:00:00.000001Z",
+			"partitionId": partition, "partition": "customer-17", "leaseId": lease, "consumerGroup": "billing", "deliveryAttempt": 1,
+		}},
+	}
+}

@@ -1,0 +1,189 @@
+package httpapi
+
+import (
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/consume"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+// maxBatch limits the messages of one response.
+const maxBatch = 10_000
+
+// popRequest builds a pop from its query string.
+func (h *popHandler) popRequest(raw string) (*consume.PopRequest, error) {
+	query, err := readPopQuery(raw)
+	if err != nil {
+		return nil, err
+	}
+	group := query.text("consumerGroup", ident.QueueMode)
+	if group == "" {
+		group = ident.QueueMode
+	}
+	if reason := codec.CheckName(group); reason != "" {
+		return nil, wire.BadField("consumerGroup", reason)
+	}
+	if query.flag("conflation") && (group == ident.QueueMode || query.flag("autoAck")) {
+		return nil, wire.BadField("conflation", "needs a consumerGroup, and no autoAck")
+	}
+	r := &consume.PopRequest{
+		Labels: ident.Labels{Namespace: query.text("namespace", ""), Task: query.text("task", "")},
+		Wait:   query.flag("wait"), Timeout: h.cfg.PopTimeout,
+	}
+	if ms, given := query.number("timeout"); given {
+		r.Timeout = time.Duration(min(ms, int64(24*time.Hour/time.Millisecond))) * time.Millisecond
+	}
+	mode := SubscriptionMode(query.text("subscriptionMode", h.cfg.SubscriptionMode))
+	r.Args = db.PopParams{
+		ConsumerGroup: &group, Batch: query.within("batch", 200, 1, maxBatch), MaxPartitions: query.within("partitions", 1, 0, 1<<20),
+		AutoAck: query.flag("autoAck"), SubscriptionMode: &mode, Conflation: query.flag("conflation"),
+	}
+	if _, given := query.number("partitions"); !given {
+		r.Args.MaxPartitions = consume.DefaultPartitions
+	}
+	if seconds := query.within("leaseSeconds", 0, 0, 1<<31-1); seconds > 0 {
+		r.Args.LeaseSeconds = &seconds
+	}
+	if from := query.text("subscriptionFrom", ""); from != "" {
+		r.Args.SubscriptionFrom = &from
+	}
+	return r, nil
+}
+
+// SubscriptionMode returns "new" for any spelling of new, and "all" for everything else.
+func SubscriptionMode(mode string) string {
+	switch strings.ToLower(strings.TrimSpace(mode)) {
+	case "new", "new-only", "new_only", "newonly":
+		return "new"
+	}
+	return "all"
+}
+
+// popParam describes a pop parameter for both the document and the parser.
+type popParam struct {
+	name string
+	kind string // integer, boolean or string
+	text string
+	dflt any
+}
+
+func popParams() []popParam {
+	return []popParam{
+		{"batch", "integer", "Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.", 200},
+		{"partitions", "integer", "Most partitions to claim; 0 or less is no cap. Not read when the partition is named. Without it 1, and of a group that conflates the batch, at most 64.", 1},
+		{"autoAck", "boolean", "Commit at delivery, without a lease: at most once. A message whose answer is lost is lost.", false},
+		{"wait", "boolean", "Wait for messages.", false},
+		{"timeout", "integer", "Longest wait in milliseconds, 0 or more. Without it the server's default.", nil},
+		{"leaseSeconds", "integer", "Length of the lease; 0 or less is the queue's own.", nil},
+		{"consumerGroup", "string", "Group that consumes. Each group gets every message.", ident.QueueMode},
+		{"subscriptionMode", "string", "Where a new group begins: new, or all (any other word). Without it the server's default.", nil},
+		{"subscriptionFrom", "string", "Where a new group begins: now, or a timestamp.", nil},
+		{"conflation", "boolean", "Take only the last message of each partition; acknowledging it completes all before it. The first pop of a group decides. Needs a consumerGroup, and no autoAck.", false},
+		{"autopilot", "boolean", "Accepted and ignored.", false},
+		{"namespace", "string", "Take from queues with this namespace; empty is any.", nil},
+		{"task", "string", "Take from queues with this task; empty is any.", nil},
+	}
+}
+
+// popParameters documents the parameters, with namespace and task if labels is set.
+func popParameters(labels bool) []*huma.Param {
+	var params []*huma.Param
+	for _, p := range popParams() {
+		if !labels && (p.name == "namespace" || p.name == "task") {
+			continue
+		}
+		params = append(params, &huma.Param{
+			Name: p.name, In: "query", Description: p.text,
+			Schema: &huma.Schema{Type: p.kind, Default: p.dflt},
+		})
+	}
+	return params
+}
+
+// popQuery is the validated query string of a pop. Unlike on the management routes, booleans must
+// be true or false and numbers must not be empty.
+type popQuery struct {
+	texts   map[string]string
+	numbers map[string]int64
+	flags   map[string]bool
+}
+
+func readPopQuery(raw string) (*popQuery, error) {
+	q := &popQuery{texts: map[string]string{}, numbers: map[string]int64{}, flags: map[string]bool{}}
+	if raw == "" {
+		return q, nil
+	}
+	values, err := url.ParseQuery(raw)
+	if err != nil {
+		return nil, checkQuery(raw)
+	}
+	for _, p := range popParams() {
+		switch given := values[p.name]; len(given) {
+		case 0:
+		case 1:
+			if reason := q.set(p, given[0]); reason != "" {
+				return nil, wire.BadField(p.name, reason)
+			}
+		default:
+			return nil, wire.BadField(p.name, "is given twice")
+		}
+	}
+	return q, nil
+}
+
+// set parses one value and returns the reason why it is invalid, or "".
+func (q *popQuery) set(p popParam, value string) string {
+	switch p.kind {
+	case "integer":
+		n, err := strconv.ParseInt(value, 10, 64)
+		if err != nil {
+			return "must be an integer"
+		}
+		if p.name == "timeout" && n < 0 {
+			return "must not be negative"
+		}
+		q.numbers[p.name] = n
+	case "boolean":
+		if value != "true" && value != "false" {
+			return "must be true or false"
+		}
+		q.flags[p.name] = value == "true"
+	default:
+		if reason := codec.CheckText(value); reason != "" {
+			return reason
+		}
+		q.texts[p.name] = value
+	}
+	return ""
+}
+
+func (q *popQuery) text(name, absent string) string {
+	if value, ok := q.texts[name]; ok {
+		return value
+	}
+	return absent
+}
+
+func (q *popQuery) flag(name string) bool { return q.flags[name] }
+
+func (q *popQuery) number(name string) (int64, bool) {
+	n, ok := q.numbers[name]
+	return n, ok
+}
+
+// within returns a number limited to [least, most].
+func (q *popQuery) within(name string, absent, least, most int64) int32 {
+	n, ok := q.numbers[name]
+	if !ok {
+		n = absent
+	}
+	return int32(min(max(n, least), most))
+}

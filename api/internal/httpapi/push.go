@@ -1,0 +1,58 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"reflect"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/produce"
+	"regent.local/regent/api/wire"
+)
+
+type pushHandler struct {
+	*base
+	producer *produce.Producer
+}
+
+type pushInput struct {
+	RawBody []byte
+}
+
+func (h *pushHandler) register(api huma.API) {
+	id := "01890a5d-ac96-7000-8000-0000002dd000"
+	route(api, auth.WriteOnly, h.op(huma.Operation{
+		OperationID: "push", Method: http.MethodPost, Path: "/api/v1/push", DefaultStatus: http.StatusCreated, Tags: []string{"messages"},
+		Summary: "Store messages",
+		Description: "Each item is stored or refused on its own; the answer has one element an item, in request order. " +
+			"An error status means that nothing was stored; only when the database was lost during the commit and stays away is that not known. With a transactionId the call may be repeated safely. " +
+			"A server with a spool answers buffered while the database is away or pushes are paused.",
+		SkipValidateBody: true,
+		RequestBody: jsonBody[wire.PushRequest](api, "The messages.", map[string]any{"items": []any{
+			map[string]any{"queue": "orders", "partition": "customer-17", "transactionId": "order-4711", "payload": map[string]any{"total": 12.5}}}}),
+		Responses: map[string]*huma.Response{"201": jsonReply[[]wire.PushResult](api, "One element an item.",
+			[]any{map[string]any{"index": 0, "message_id": id, "transaction_id": "order-4711", "queueName": "orders", "status": "queued"}})},
+		Errors: []int{http.StatusConflict},
+	}), h.push)
+	schemas := api.OpenAPI().Components.Schemas
+	busy := api.OpenAPI().Paths["/api/v1/push"].Post.Responses["503"].Content["application/json"]
+	busy.Schema = &huma.Schema{OneOf: []*huma.Schema{
+		schemas.Schema(reflect.TypeFor[wire.Error](), true, "Error"), schemas.Schema(reflect.TypeFor[[]wire.PushResult](), true, "")}}
+}
+
+func (h *pushHandler) push(ctx context.Context, in *pushInput) (*statusReply, error) {
+	request, err := h.producer.ParsePush(in.RawBody)
+	if err != nil {
+		return nil, err
+	}
+	if err := h.producer.Push(ctx, request, auth.Tenant(ctx), auth.Subject(ctx), h.failer(ctx, "push")); err != nil {
+		return nil, err
+	}
+	reply := &statusReply{Status: http.StatusCreated, ContentType: "application/json", Body: request.Render()}
+	if request.NotSpooled() {
+		reply.Status, reply.RetryAfter = http.StatusServiceUnavailable, "1"
+	}
+	return reply, nil
+}

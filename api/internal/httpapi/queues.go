@@ -1,0 +1,175 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+	jsonv2 "github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/longpoll"
+	"regent.local/regent/api/internal/notify"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+type queueHandler struct {
+	*base
+	keyring  *encryption.Keyring
+	waiters  *longpoll.Registry
+	notifier *notify.Notifier
+}
+
+type configureInput struct {
+	RawBody []byte `contentType:"application/json"`
+}
+
+type listQueuesInput struct {
+	Stats string `query:"stats" doc:"cached: all numbers as they were last stored. Otherwise partitions and messages.total are of this moment." example:"cached"`
+}
+
+type queueInput struct {
+	Queue string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
+}
+
+type depthInput struct {
+	Queue string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
+	Group string `query:"group" doc:"Consumer group whose backlog is asked for. Absent or empty: the slowest group of each partition." example:"billing"`
+}
+
+func (h *queueHandler) register(api huma.API) {
+	route(api, auth.ReadWrite, queuesOp(huma.Operation{
+		OperationID: "configure-queue", Method: http.MethodPost, Path: "/api/v1/configure",
+		Summary:      "Create a queue or edit its options",
+		Description:  "An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is refused, with the option in invalid, and nothing is changed.",
+		RequestBody:  jsonBody[wire.ConfigureRequest](api, "The queue and the options to set.", configureExample()),
+		MaxBodyBytes: h.cfg.MaxBodyBytes, BodyReadTimeout: h.cfg.BodyTimeout, SkipValidateBody: true,
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.ConfigureResponse](api, "The whole configuration as it now stands.", nil)},
+	}, http.StatusBadRequest, http.StatusRequestEntityTooLarge), h.configureQueue)
+	route(api, auth.ReadOnly, queuesOp(huma.Operation{
+		OperationID: "list-queues", Method: http.MethodGet, Path: "/api/v1/resources/queues",
+		Summary:     "List all queues with their counts, newest first",
+		Description: "Three clocks: partitions and messages.total are of this moment; pending and processing as last counted (STATS_INTERVAL_MS); retainedBytes and segments as last measured (RETAINED_BYTES_INTERVAL_MS), 0 for a queue that is newer.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueList](api, "All queues.", queuesExample())},
+	}), h.listQueues)
+	route(api, auth.ReadOnly, queuesOp(huma.Operation{
+		OperationID: "get-queue", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}",
+		Summary:     "One queue in detail: options, partitions, totals",
+		Description: "All numbers are of this moment, counted over every partition: for a queue with many ask get-queue-depth or get-queue-status.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueDetail](api, "The queue.", nil)},
+	}, http.StatusBadRequest, http.StatusNotFound), h.getQueue)
+	route(api, auth.ReadOnly, queuesOp(huma.Operation{
+		OperationID: "get-queue-depth", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}/depth",
+		Summary:     "How much work waits in a queue",
+		Description: "Always live. pending is all that is owed, processing the part under a live lease, ready the rest.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueDepth](api, "The backlog.", depthExample())},
+	}, http.StatusBadRequest, http.StatusNotFound), h.getQueueDepth)
+	route(api, auth.Admin, queuesOp(huma.Operation{
+		OperationID: "delete-queue", Method: http.MethodDelete, Path: "/api/v1/resources/queues/{queue}",
+		Summary:     "Delete a queue with its messages, cursors and dead letters",
+		Description: "Also 200 when there is no such queue: look at deleted.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteQueueResponse](api, "What was done.", wire.DeleteQueueResponse{Deleted: true, Queue: "orders", Existed: true})},
+	}, http.StatusBadRequest), h.deleteQueue)
+}
+
+// queuesOp adds what the queue operations share.
+func queuesOp(op huma.Operation, errors ...int) huma.Operation {
+	op.Tags = []string{"queues"}
+	op.DefaultStatus = http.StatusOK
+	op.Errors = append(errors, http.StatusInternalServerError, http.StatusServiceUnavailable)
+	return op
+}
+
+func (h *queueHandler) configureQueue(ctx context.Context, in *configureInput) (*rawReply, error) {
+	args, invalid := readConfigure(in.RawBody)
+	if invalid != nil {
+		return nil, invalid
+	}
+	args.TenantID = auth.Tenant(ctx)
+	sent := false
+	if h.keyring.Queues.Tracking() && mayEncrypt(args) {
+		end := h.keyring.Queues.BeginChange(ident.QueueKey{Tenant: args.TenantID, Queue: args.Queue})
+		defer func() { end(sent) }()
+	}
+	return h.callJSON(ctx, "configure", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		before := sent
+		sent = true
+		document, err := q.ConfigureQueue(ctx, args)
+		if pgconn.SafeToRetry(err) {
+			sent = before
+		}
+		return document, err
+	})
+}
+
+// mayEncrypt reports whether a configure call may enable encryption.
+func mayEncrypt(args db.ConfigureQueueParams) bool {
+	var options struct {
+		Encryption jsontext.Value `json:"encryptionEnabled"`
+	}
+	err := jsonv2.Unmarshal(args.Options, &options)
+	kind := options.Encryption.Kind()
+	return !args.DryRun && (err != nil || kind != 0 && kind != 'f' && kind != 'n')
+}
+
+func (h *queueHandler) listQueues(ctx context.Context, in *listQueuesInput) (*rawReply, error) {
+	tenant, cached := auth.Tenant(ctx), in.Stats == "cached"
+	return h.readJSON(ctx, "list", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.ListQueues(ctx, tenant, cached)
+	})
+}
+
+func (h *queueHandler) getQueue(ctx context.Context, in *queueInput) (*rawReply, error) {
+	if invalid := checkName("queue", in.Queue); invalid != nil {
+		return nil, invalid
+	}
+	reply, err := h.readJSON(ctx, "get", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.GetQueue(ctx, in.Queue, auth.Tenant(ctx))
+	})
+	if err == nil && h.keyring.Queues.Tracking() && showsEncrypted(reply.Body) {
+		h.keyring.Queues.MarkEncrypted(ident.QueueKey{Tenant: auth.Tenant(ctx), Queue: in.Queue}) // the client now relies on it
+	}
+	return reply, err
+}
+
+func showsEncrypted(detail []byte) bool {
+	var queue struct {
+		Options struct {
+			Encrypted bool `json:"encryptionEnabled"`
+		} `json:"options"`
+	}
+	return jsonv2.Unmarshal(detail, &queue) == nil && queue.Options.Encrypted
+}
+
+func (h *queueHandler) getQueueDepth(ctx context.Context, in *depthInput) (*rawReply, error) {
+	if invalid := checkName("queue", in.Queue); invalid != nil {
+		return nil, invalid
+	}
+	if invalid := checkName("group", in.Group); invalid != nil {
+		return nil, invalid
+	}
+	args := db.QueueDepthParams{Queue: in.Queue, ConsumerGroup: &in.Group, TenantID: auth.Tenant(ctx)}
+	return h.readJSON(ctx, "get", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.QueueDepth(ctx, args)
+	})
+}
+
+func (h *queueHandler) deleteQueue(ctx context.Context, in *queueInput) (*rawReply, error) {
+	if invalid := checkName("queue", in.Queue); invalid != nil {
+		return nil, invalid
+	}
+	reply, err := h.callJSON(ctx, "delete", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.DeleteQueue(ctx, in.Queue, auth.Tenant(ctx))
+	})
+	if err == nil {
+		gone := ident.QueueKey{Tenant: auth.Tenant(ctx), Queue: in.Queue}
+		h.waiters.Deleted(gone.Hash())
+		h.notifier.Deleted(gone)
+	}
+	return reply, err
+}

@@ -1,0 +1,139 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/produce"
+	"regent.local/regent/api/internal/spool"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+type statusHandler struct {
+	*base
+	spool    *spool.Spool
+	producer *produce.Producer
+}
+
+type queueStatusInput struct {
+	Queue     string `query:"queue" doc:"Only this queue." example:"orders"`
+	Namespace string `query:"namespace" doc:"Only queues with this label."`
+	Task      string `query:"task" doc:"Only queues with this label."`
+	From      string `query:"from" doc:"Without effect: the numbers are those of the last count."`
+	To        string `query:"to" doc:"Without effect."`
+	Limit     int32  `query:"limit" default:"100" minimum:"0" maximum:"2147483647" doc:"Length of the page, at most 1000."`
+	Offset    int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"How many to pass over."`
+}
+
+type seriesInput struct {
+	From      string `query:"from" doc:"Begin of the range; 24 hours ago by default." example:"2026-07-30T09:00:00Z"`
+	To        string `query:"to" doc:"End of the range; now by default."`
+	Interval  string `query:"interval" doc:"minute, hour or day; anything else is hour. At most 100000 points." example:"hour"`
+	Queue     string `query:"queue" doc:"Only of this queue." example:"orders"`
+	Namespace string `query:"namespace" doc:"Only of queues with this label."`
+	Task      string `query:"task" doc:"Only of queues with this label."`
+}
+
+type statusInput struct {
+	From      string `query:"from" doc:"Begin of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	To        string `query:"to" doc:"End of the range; now by default."`
+	Queue     string `query:"queue" doc:"Only this queue, in throughput and queues." example:"orders"`
+	Namespace string `query:"namespace" doc:"Only queues with this label, in throughput and queues."`
+	Task      string `query:"task" doc:"Only queues with this label, in throughput and queues."`
+}
+
+type serverStatusReply struct{ Body wire.ServerStatus }
+
+type buffersReply struct{ Body wire.Buffers }
+
+func (h *statusHandler) register(api huma.API) {
+	route(api, auth.ReadOnly.ServerWide(), statsOp(huma.Operation{
+		OperationID: "get-server-status", Path: "/status", Summary: "Is the server up", Description: "Never touches the database.",
+	}), h.getServerStatus)
+	route(api, auth.ReadOnly.ServerWide(), statsOp(huma.Operation{
+		OperationID: "get-status", Path: "/api/v1/status", Summary: "What all servers did, and how queues, leases and dead letters stand",
+		Description: "Over all tenants. A point a minute up to an hour, then 5 (6 hours), 15 (a day), 60 (a week) and 360 minutes. What servers did is known up to their last flush (METRICS_FLUSH_MS); with a filter, throughput is that of the queues that match.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.Status](api, "The status.", nil)},
+	}, http.StatusBadRequest), h.getStatus)
+	route(api, auth.ReadOnly, statsOp(huma.Operation{
+		OperationID: "list-queue-status", Path: "/api/v1/status/queues", Summary: "Queues with their stored counts, newest first",
+		Description: "All numbers as last counted (STATS_INTERVAL_MS).",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueStatusList](api, "A page of queues.", nil)},
+	}, http.StatusBadRequest), h.listQueueStatus)
+	route(api, auth.ReadOnly, statsOp(huma.Operation{
+		OperationID: "get-queue-status", Path: "/api/v1/status/queues/{queue}", Summary: "One queue and how far it was consumed", Description: "Counted now.",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.QueueStatus](api, "The queue.", nil)},
+	}, http.StatusBadRequest, http.StatusNotFound), h.getQueueStatus)
+	route(api, auth.ReadOnly, statsOp(huma.Operation{
+		OperationID: "get-message-series", Path: "/api/v1/status/analytics", Summary: "How many of the messages kept were stored when",
+		Description: "Counts what is still there: retention and compaction lower it.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.MessageSeries](api, "A point each interval, in UTC, zeros included.", nil)},
+	}, http.StatusBadRequest), h.getMessageSeries)
+	route(api, auth.ReadOnly.ServerWide(), statsOp(huma.Operation{
+		OperationID: "get-buffers", Path: "/api/v1/status/buffers", Summary: "This server's spool",
+		Description: "What pushes wait in the files of this server for the database, and what could not be stored. All zero without a spool (FILE_BUFFER_DIR).",
+	}), h.getBuffers)
+}
+
+func (h *statusHandler) getServerStatus(context.Context, *struct{}) (*serverStatusReply, error) {
+	return &serverStatusReply{Body: wire.ServerStatus{Status: "ok", Engine: engineName}}, nil
+}
+
+func (h *statusHandler) getStatus(ctx context.Context, in *statusInput) (*rawReply, error) {
+	invalid := checkNames(named{"queue", in.Queue}, named{"namespace", in.Namespace}, named{"task", in.Task})
+	if invalid != nil {
+		return nil, invalid
+	}
+	args := db.GetStatusParams{Queue: codec.NilIfEmpty(in.Queue), Namespace: codec.NilIfEmpty(in.Namespace), Task: codec.NilIfEmpty(in.Task)}
+	if args.Since, args.Until, invalid = readRange(in.From, in.To); invalid != nil {
+		return nil, invalid
+	}
+	return h.readJSON(ctx, "status", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.GetStatus(ctx, args)
+	})
+}
+
+func (h *statusHandler) listQueueStatus(ctx context.Context, in *queueStatusInput) (*rawReply, error) {
+	if invalid := checkNames(named{"queue", in.Queue}, named{"namespace", in.Namespace}, named{"task", in.Task}); invalid != nil {
+		return nil, invalid
+	}
+	args := db.ListStoredQueuesParams{Queue: codec.NilIfEmpty(in.Queue), Namespace: codec.NilIfEmpty(in.Namespace), Task: codec.NilIfEmpty(in.Task),
+		MaxRows: min(in.Limit, maxListed), Skip: in.Offset, TenantID: auth.Tenant(ctx)}
+	return h.readJSON(ctx, "status", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.ListStoredQueues(ctx, args)
+	})
+}
+
+func (h *statusHandler) getQueueStatus(ctx context.Context, in *queueInput) (*rawReply, error) {
+	if invalid := checkName("queue", in.Queue); invalid != nil {
+		return nil, invalid
+	}
+	return h.readJSON(ctx, "status", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.GetQueueStatus(ctx, in.Queue, auth.Tenant(ctx))
+	})
+}
+
+func (h *statusHandler) getMessageSeries(ctx context.Context, in *seriesInput) (*rawReply, error) {
+	step := wire.Clip(in.Interval, 16)
+	invalid := checkNames(named{"interval", step}, named{"queue", in.Queue}, named{"namespace", in.Namespace}, named{"task", in.Task})
+	if invalid != nil {
+		return nil, invalid
+	}
+	args := db.GetMessageSeriesParams{Step: step, Queue: codec.NilIfEmpty(in.Queue), Namespace: codec.NilIfEmpty(in.Namespace), Task: codec.NilIfEmpty(in.Task), TenantID: auth.Tenant(ctx)}
+	if args.Since, args.Until, invalid = readRange(in.From, in.To); invalid != nil {
+		return nil, invalid
+	}
+	return h.readJSON(ctx, "status", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.GetMessageSeries(ctx, args)
+	})
+}
+
+func (h *statusHandler) getBuffers(context.Context, *struct{}) (*buffersReply, error) {
+	stats, _ := h.spool.Stats()
+	return &buffersReply{Body: wire.Buffers{Pending: stats.PendingCount, Failed: stats.FailedCount, DBHealthy: !h.producer.DatabaseUnavailable()}}, nil
+}

@@ -1,0 +1,98 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/internal/produce"
+	"regent.local/regent/api/wire"
+)
+
+type transactionHandler struct {
+	*base
+	producer *produce.Producer
+}
+
+type transactionInput struct {
+	RawBody []byte
+}
+
+func (h *transactionHandler) register(api huma.API) {
+	partition, lease := "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11", "01890a5d-ac96-7000-8000-7d9f3b1e4a52"
+	route(api, auth.ReadWrite, h.op(huma.Operation{
+		OperationID: "transaction", Method: http.MethodPost, Path: "/api/v1/transaction", Tags: []string{"messages"},
+		Summary: "Store and acknowledge messages, all or nothing",
+		Description: "One database transaction over any queues, partitions and groups. A call that was rolled back is a 200 with success false. " +
+			"An error status means that nothing happened; only when the database was lost during the commit is that not known. " +
+			"With a transactionId on every message the call may be repeated safely: if it had happened, the answer is duplicate.",
+		SkipValidateBody: true,
+		RequestBody: jsonBody[wire.TransactionRequest](api, "The operations.", map[string]any{
+			"operations": []any{
+				map[string]any{"type": "push", "items": []any{map[string]any{"queue": "invoices", "transactionId": "invoice-of-4711", "payload": map[string]any{"total": 12.5}}}},
+				map[string]any{"type": "ack", "transactionId": "order-4711", "partitionId": partition, "consumerGroup": "billing", "leaseId": lease},
+			}}),
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.TransactionResponse](api, "What happened, or why nothing did.", map[string]any{
+			"transactionId": "01890a5d-ac97-7000-8000-1b2c3d4e5f60", "success": true, "results": []any{
+				map[string]any{"index": 0, "type": "push", "success": true, "transactionId": "invoice-of-4711", "messageId": "01890a5d-ac96-7000-8000-0000002dd000", "queueName": "invoices"},
+				map[string]any{"index": 1, "type": "ack", "success": true, "transactionId": "order-4711", "error": nil, "dlq": false},
+			}})},
+	}), h.transaction)
+}
+
+func (h *transactionHandler) transaction(ctx context.Context, in *transactionInput) (*rawReply, error) {
+	id, err := uuid.NewV7()
+	if err != nil {
+		return nil, h.fail(ctx, "transaction", err)
+	}
+	t, err := produce.ParseTransaction(in.RawBody)
+	if err != nil {
+		return nil, newTransactionError(id, h.fail(ctx, "transaction", err))
+	}
+	if err := h.producer.Transact(ctx, t, auth.Tenant(ctx), auth.Subject(ctx)); err != nil {
+		return h.rolledBack(ctx, id, t, err)
+	}
+	return &rawReply{ContentType: "application/json", Body: t.Render(id)}, nil
+}
+
+// transactionError is an error response that also has the members of a rolled-back transaction.
+type transactionError struct {
+	failure
+	TransactionID string   `json:"transactionId"`
+	Success       bool     `json:"success"`
+	Reason        string   `json:"reason"`
+	Results       []string `json:"results"`
+}
+
+func newTransactionError(id uuid.UUID, e *wire.Error) *transactionError {
+	reason := "db_error"
+	switch e.GetStatus() {
+	case http.StatusBadRequest:
+		reason = "bad_request"
+	case http.StatusRequestEntityTooLarge:
+		reason = "payload_too_large"
+	}
+	return &transactionError{failure: *e, TransactionID: id.String(), Reason: reason, Results: []string{}}
+}
+
+// rolledBack responds to a failed transaction. A rejection that a retry would repeat is a 200 with
+// success false.
+func (h *transactionHandler) rolledBack(ctx context.Context, id uuid.UUID, t *produce.Transaction, err error) (*rawReply, error) {
+	e := newTransactionError(id, h.fail(ctx, "transaction", err))
+	if !pool.NotCommitted(err) || e.Retryable || e.GetStatus() == http.StatusBadRequest {
+		return nil, e
+	}
+	reason, where := t.Explain(err)
+	e.Reason = cmp.Or(reason, e.Reason)
+	if where != "" {
+		e.Text += " (" + where + ")"
+	}
+	out := codec.AppendText([]byte(`{"transactionId":"`+id.String()+`","success":false,"reason":"`+e.Reason+`","error":`), e.Text)
+	return &rawReply{ContentType: "application/json", Body: append(out, `,"results":[]}`...)}, nil
+}

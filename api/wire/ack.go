@@ -1,0 +1,34 @@
+package wire
+
+// AckRequest is one acknowledgment, for the document.
+type AckRequest struct {
+	AckItem
+	ConsumerGroup *string `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that took the message." example:"billing"`
+}
+
+// AckBatchRequest is many acknowledgments of one group, for the document.
+type AckBatchRequest struct {
+	ConsumerGroup   *string   `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that took the messages." example:"billing"`
+	Acknowledgments []AckItem `json:"acknowledgments"`
+}
+
+// AckItem says what became of one message.
+type AckItem struct {
+	TransactionID string  `json:"transactionId,omitempty" maxLength:"65535" doc:"As delivered." example:"order-4711"`
+	PartitionID   string  `json:"partitionId,omitempty" doc:"As delivered." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	Status        *string `json:"status,omitempty" nullable:"true" doc:"completed (also success, acked, ok, or none), retry, dlq; anything else is failed." example:"completed"`
+	LeaseID       *string `json:"leaseId,omitempty" nullable:"true" doc:"As delivered. Without it the lease is not checked."`
+	Error         *string `json:"error,omitempty" nullable:"true" doc:"Reason, kept with a dead letter."`
+}
+
+// AckResult is the verdict on one acknowledgment.
+type AckResult struct {
+	Index         int     `json:"index"`
+	TransactionID string  `json:"transactionId"`
+	Success       bool    `json:"success" doc:"The instruction was carried out; of a processed failed, too."`
+	Error         *string `json:"error" nullable:"true" doc:"null on success."`
+	LeaseReleased bool    `json:"leaseReleased"`
+	DLQ           bool    `json:"dlq" doc:"The message is a dead letter now."`
+	Noop          bool    `json:"noop" doc:"It was completed before."`
+	Conflated     *int64  `json:"conflated,omitempty" doc:"Messages before it that a group with conflation skipped, completed with it."`
+}

@@ -1,0 +1,100 @@
+package wire
+
+import (
+	"encoding/json"
+	"time"
+)
+
+// DeadLetterList is a page of dead letters, newest first.
+type DeadLetterList struct {
+	Messages   []DeadLetter `json:"messages"`
+	Pagination Pagination   `json:"pagination"`
+	Total      int          `json:"total" doc:"Length of this page." example:"1"`
+}
+
+// Pagination tells which page this is.
+type Pagination struct {
+	Limit  int32 `json:"limit" example:"100"`
+	Offset int32 `json:"offset" example:"0"`
+}
+
+// DeadLetter is one message that a group gave up on.
+type DeadLetter struct {
+	ID            string          `json:"id" format:"uuid" doc:"Id of the dead letter, not of the message." example:"0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
+	TransactionID string          `json:"transactionId" example:"order-4711"`
+	PartitionID   string          `json:"partitionId" format:"uuid" example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	Queue         string          `json:"queue" example:"orders"`
+	Partition     string          `json:"partition" example:"customer-17"`
+	ConsumerGroup string          `json:"consumerGroup" example:"billing"`
+	ErrorMessage  *string         `json:"errorMessage" nullable:"true" doc:"Reason that the consumer gave." example:"card declined"`
+	RetryCount    int32           `json:"retryCount" doc:"Failed attempts before it was given up." example:"3"`
+	Data          json.RawMessage `json:"data" doc:"The payload; null also when the message was deleted before it failed."`
+	ProducerSub   *string         `json:"producerSub" nullable:"true" doc:"Always null here; a replay keeps it."`
+	CreatedAt     time.Time       `json:"createdAt" doc:"The same as failedAt." example:"2026-07-30T09:12:44.011Z"`
+	FailedAt      time.Time       `json:"failedAt" example:"2026-07-30T09:12:44.011Z"`
+	IsEncrypted   bool            `json:"isEncrypted,omitempty" doc:"Whether it is stored encrypted; absent when not."`
+}
+
+// DeleteDeadLettersResponse tells how many went.
+type DeleteDeadLettersResponse struct {
+	Success       bool   `json:"success"`
+	Deleted       int    `json:"deleted" example:"12"`
+	Queue         string `json:"queue" example:"orders"`
+	ConsumerGroup string `json:"consumerGroup,omitempty" example:"billing"`
+}
+
+// ReplayRequest is where a dead letter goes, when not where it came from.
+type ReplayRequest struct {
+	Queue     *string `json:"queue,omitempty" nullable:"true" doc:"Another queue, created when it is missing. Trimmed; blank is refused." example:"orders-repair"`
+	Partition *string `json:"partition,omitempty" nullable:"true" doc:"Another partition, created when it is missing. Trimmed; blank is refused."`
+}
+
+// ReplayResponse is what became of a dead letter.
+type ReplayResponse struct {
+	Success               bool       `json:"success"`
+	Result                string     `json:"result" enum:"moved,duplicate" doc:"moved: stored anew, and no dead letter any more. duplicate: nothing was stored, the dead letter is kept."`
+	Queue                 string     `json:"queue" doc:"Queue that it went to." example:"orders"`
+	Partition             string     `json:"partition" doc:"Partition that it went to." example:"customer-17"`
+	ConsumerGroup         string     `json:"consumerGroup" doc:"Group that had given up." example:"billing"`
+	DlqID                 string     `json:"dlqId" format:"uuid" example:"0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
+	OriginalTransactionID string     `json:"originalTransactionId" example:"order-4711"`
+	ReplayedAs            ReplayedAs `json:"replayedAs"`
+	DlqRowRemoved         bool       `json:"dlqRowRemoved"`
+}
+
+// ReplayedAs is the new message, in the words of a push.
+type ReplayedAs struct {
+	Index         int    `json:"index"`
+	MessageID     string `json:"message_id" format:"uuid" doc:"All zero for a duplicate."`
+	TransactionID string `json:"transaction_id" example:"dlq:0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
+	QueueName     string `json:"queueName" example:"orders"`
+	Status        string `json:"status" enum:"queued,duplicate"`
+	Offset        *int64 `json:"offset" nullable:"true" doc:"Place in the partition; of a duplicate, that of the message found." example:"17"`
+}
+
+// ReplayFailure is an answer to a replay that did not happen.
+type ReplayFailure struct {
+	Error
+	Success       bool   `json:"success"`
+	Result        string `json:"result,omitempty" enum:"failed,maintenance"`
+	DlqID         string `json:"dlqId,omitempty" format:"uuid"`
+	DlqRowRemoved *bool  `json:"dlqRowRemoved" nullable:"true" doc:"false: nothing happened. null: the answer of the database was lost, and so it is not known."`
+}
+
+// MissingDeadLetter is the 404 of a replay.
+type MissingDeadLetter struct {
+	Error
+	Success bool   `json:"success"`
+	Result  string `json:"result" enum:"gone"`
+	DlqID   string `json:"dlqId"`
+	Message string `json:"message"`
+}
+
+// MissingMessage is the 404 of a call on the dead letters of a message.
+type MissingMessage struct {
+	Error
+	Success       bool   `json:"success"`
+	PartitionID   string `json:"partitionId"`
+	TransactionID string `json:"transactionId"`
+	Message       string `json:"message"`
+}

@@ -1,0 +1,34 @@
+package wire
+
+// Me says who the caller is, in the words of a console that knows of clusters: a
+// server of its own is one of which the caller is the admin.
+type Me struct {
+	UserID          string      `json:"user_id" example:"standalone"`
+	Email           *string     `json:"email" nullable:"true"`
+	TenantSlug      string      `json:"tenant_slug" example:"local"`
+	IsOperator      bool        `json:"is_operator"`
+	OperatorEnabled bool        `json:"operator_enabled"`
+	OperatorLive    bool        `json:"operator_live"`
+	ActingCluster   MyCluster   `json:"acting_cluster"`
+	Clusters        []MyCluster `json:"clusters"`
+	ActHeader       string      `json:"act_cluster_header" example:"x-queen-act-cluster"`
+	Role            string      `json:"role" example:"admin"`
+	Cluster         *string     `json:"cluster" nullable:"true"`
+	Standalone      bool        `json:"standalone"`
+}
+
+// MyCluster is the one server.
+type MyCluster struct {
+	ID         string `json:"id"`
+	Slug       string `json:"slug" example:"local"`
+	Role       string `json:"role,omitempty" example:"admin"`
+	TenantSlug string `json:"tenant_slug,omitempty" example:"local"`
+	TenantID   string `json:"tenant_id,omitempty"`
+	Status     string `json:"status,omitempty" example:"active"`
+	CellSlug   string `json:"cell_slug,omitempty" example:"local"`
+}
+
+// LoggedOut is the answer to a logout.
+type LoggedOut struct {
+	OK bool `json:"ok"`
+}

@@ -1,0 +1,33 @@
+package wire
+
+import "time"
+
+// PopResponse is a pop that found something.
+type PopResponse struct {
+	Success           bool            `json:"success"`
+	Queue             string          `json:"queue"`
+	Partition         string          `json:"partition" doc:"Of the first message."`
+	PartitionID       string          `json:"partitionId" doc:"Of the first message."`
+	LeaseID           string          `json:"leaseId" doc:"Empty with autoAck. One lease covers every partition of the answer."`
+	ConsumerGroup     string          `json:"consumerGroup"`
+	Messages          []PoppedMessage `json:"messages" doc:"In offset order inside each partition."`
+	PartitionsClaimed int             `json:"partitionsClaimed"`
+	Conflation        bool            `json:"conflation,omitempty" doc:"The group conflates: it gets the last message of a partition only. Told even when there is none."`
+	Conflict          bool            `json:"conflationConflict,omitempty" doc:"The pop asked for another policy than the one that the group's first pop stored."`
+}
+
+// PoppedMessage is one delivered message.
+type PoppedMessage struct {
+	ID              string    `json:"id" format:"uuid" doc:"Ids rise with the order inside a partition."`
+	TransactionID   string    `json:"transactionId" doc:"What to acknowledge by."`
+	TraceID         *string   `json:"traceId" nullable:"true"`
+	Data            any       `json:"data" doc:"The payload, byte for byte as pushed."`
+	ProducerSub     *string   `json:"producerSub" nullable:"true"`
+	Key             string    `json:"key,omitempty" doc:"The key that it was pushed with; absent without one."`
+	CreatedAt       time.Time `json:"createdAt" doc:"Microseconds, UTC. Messages stored together share it."`
+	PartitionID     string    `json:"partitionId" format:"uuid"`
+	Partition       string    `json:"partition"`
+	LeaseID         string    `json:"leaseId"`
+	ConsumerGroup   string    `json:"consumerGroup"`
+	DeliveryAttempt int       `json:"deliveryAttempt" minimum:"1" doc:"Counts claims of a batch that starts at the same message."`
+}
