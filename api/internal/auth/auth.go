@@ -3,7 +3,6 @@
 package auth
 
 import (
-	"context"
 	"log/slog"
 	"net/http"
 	"strings"
@@ -28,11 +27,12 @@ type Authenticator struct {
 	verifier *verifier // nil without JWT
 	keys     *keyCache
 	throttle *throttle // nil without a rate limit
+	failures *throttle // failed logins by address
 }
 
 // New returns an Authenticator. It refreshes a configured key set until Close.
 func New(cfg Config, conns *pool.Pool, log *slog.Logger) (a *Authenticator, err error) {
-	a = &Authenticator{cfg: cfg, keys: newKeyCache(conns), throttle: newThrottle(cfg)}
+	a = &Authenticator{cfg: cfg, keys: newKeyCache(conns), throttle: newThrottle(cfg), failures: newFailureThrottle(cfg)}
 	if cfg.JWT.Enabled {
 		if a.verifier, err = newVerifier(cfg.JWT, log); err != nil {
 			return nil, err
@@ -61,9 +61,9 @@ func (a *Authenticator) Identify(r *http.Request, rule Rule) (*Caller, error) {
 	who := &Caller{tenant: ident.DefaultTenant}
 	required := a.Required() && rule.roles != 0 && !skipped(a.cfg.SkipPaths, r.URL.EscapedPath())
 	if required {
-		known, err := a.authenticate(r.Context(), r.Header)
+		known, err := a.authenticate(r)
 		if err != nil {
-			return nil, err
+			return nil, a.countFailure(r, err)
 		}
 		*who = *known
 	}
@@ -80,8 +80,8 @@ func (a *Authenticator) Identify(r *http.Request, rule Rule) (*Caller, error) {
 }
 
 // authenticate verifies the credentials in the Authorization header.
-func (a *Authenticator) authenticate(ctx context.Context, header http.Header) (*Caller, error) {
-	given := header.Values("Authorization")
+func (a *Authenticator) authenticate(r *http.Request) (*Caller, error) {
+	given := r.Header.Values("Authorization")
 	if len(given) != 1 {
 		return nil, ErrNoToken
 	}
@@ -93,11 +93,14 @@ func (a *Authenticator) authenticate(ctx context.Context, header http.Header) (*
 	case token == "" || strings.EqualFold(token, "Bearer"):
 		return nil, ErrNoToken
 	case strings.HasPrefix(token, KeyPrefix):
-		return a.keys.find(ctx, token)
+		if a.failures.exhausted(address(r)) && !a.keys.has(token) {
+			return nil, ErrTooMany.WithRetryAfter(1)
+		}
+		return a.keys.find(r.Context(), token)
 	case a.verifier == nil:
 		return nil, errHeader
 	}
-	return a.verifier.verify(ctx, token)
+	return a.verifier.verify(r.Context(), token)
 }
 
 // skipped reports whether path needs no credentials.

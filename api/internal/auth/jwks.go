@@ -2,9 +2,14 @@ package auth
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
+	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/MicahParks/jwkset"
@@ -20,66 +25,106 @@ const (
 	keySetThrottle = 5 * time.Second
 )
 
-// watchKeys fetches the key set and refreshes it until stop.
-func (t *verifier) watchKeys(log *slog.Logger) error {
-	ctx, stop := context.WithCancel(context.Background())
-	web := &http.Client{Transport: limitedTransport{http.DefaultTransport.(*http.Transport).Clone()}}
-	t.stop = func() {
-		stop()
-		web.CloseIdleConnections()
-	}
-	t.set, t.throttle = jwkset.NewMemoryStorage(), rate.NewLimiter(rate.Every(keySetThrottle), 1)
-	t.fetch = func(every time.Duration) error {
-		_, err := jwkset.NewStorageFromHTTP(t.cfg.KeySetURL, jwkset.HTTPClientStorageOptions{
-			Client: web, Ctx: ctx, HTTPTimeout: t.cfg.KeySetWait, Storage: t.set, NoErrorReturnFirstHTTPReq: true, RefreshInterval: every,
-			RefreshErrorHandler: func(ctx context.Context, err error) {
-				log.ErrorContext(ctx, "cannot fetch the key set of JWT_JWKS_URL", "error", wire.Clip(err.Error(), 300))
-			},
-		})
-		return err
-	}
-	if err := t.fetch(t.cfg.KeySetFresh); err != nil {
-		return fmt.Errorf("prepare the key set of JWT_JWKS_URL: %w", err)
-	}
-	return nil
+// remoteKeys caches the signature keys of JWT_JWKS_URL. It parses each key separately, because jwkset's own HTTP
+// storage discards the whole set if one key is invalid.
+type remoteKeys struct {
+	url    string
+	client *http.Client
+	log    *slog.Logger
+	keys   atomic.Pointer[[]jwkset.JWK]
+
+	refetching sync.Mutex // one fetch for unknown key ids at a time
+	throttle   *rate.Limiter
 }
 
-// fromSet returns the key with the given id, or the first key if there is no id. An unknown id
-// causes a new fetch, at most once per keySetThrottle.
-func (t *verifier) fromSet(ctx context.Context, kid any) (any, error) {
-	id, _ := kid.(string)
-	if id == "" {
-		all, err := t.set.KeyReadAll(ctx)
-		if err != nil || len(all) == 0 {
-			return nil, errKeyID
+// watchKeys fetches the key set and refreshes it until stop is called.
+func watchKeys(cfg JWTConfig, log *slog.Logger) (k *remoteKeys, stop func()) {
+	k = &remoteKeys{
+		url: cfg.KeySetURL, log: log, throttle: rate.NewLimiter(rate.Every(keySetThrottle), 1),
+		client: &http.Client{Transport: http.DefaultTransport.(*http.Transport).Clone(), Timeout: cfg.KeySetWait},
+	}
+	k.keys.Store(new([]jwkset.JWK))
+	ctx, cancel := context.WithCancel(context.Background())
+	k.refresh(ctx)
+	go func() {
+		defer k.client.CloseIdleConnections()
+		for tick := time.Tick(cfg.KeySetFresh); ; {
+			select {
+			case <-tick:
+				k.refresh(ctx)
+			case <-ctx.Done():
+				return
+			}
 		}
-		return all[0].Key(), nil
-	}
-	key, err := t.set.KeyRead(ctx, id)
-	if err == nil {
-		return key.Key(), nil
-	}
-	t.unknown.Lock()
-	defer t.unknown.Unlock()
-	if key, err = t.set.KeyRead(ctx, id); err != nil && t.throttle.Allow() {
-		_ = t.fetch(0) // fetch logs its errors
-		key, err = t.set.KeyRead(ctx, id)
-	}
+	}()
+	return k, cancel
+}
+
+// refresh replaces the cached keys. If the fetch fails, it keeps them.
+func (k *remoteKeys) refresh(ctx context.Context) {
+	entries, err := k.fetch(ctx)
 	if err != nil {
-		return nil, errKeyID
+		k.log.ErrorContext(ctx, "cannot fetch the key set of JWT_JWKS_URL", "error", wire.Clip(err.Error(), 300))
+		return
 	}
-	return key.Key(), nil
+	var keys []jwkset.JWK
+	for i, entry := range entries {
+		key, err := jwkset.NewJWKFromRawJSON(entry, jwkset.JWKMarshalOptions{}, jwkset.JWKValidateOptions{})
+		if err != nil {
+			k.log.WarnContext(ctx, "skipped an invalid key of JWT_JWKS_URL", "index", i, "error", wire.Clip(err.Error(), 300))
+		} else if forSignatures(key.Marshal()) {
+			keys = append(keys, key)
+		}
+	}
+	k.keys.Store(&keys)
 }
 
-// limitedTransport limits the size of responses.
-type limitedTransport struct{ next *http.Transport }
-
-func (t limitedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	response, err := t.next.RoundTrip(r)
-	if err == nil {
-		response.Body = http.MaxBytesReader(nil, response.Body, maxKeySet)
-	}
-	return response, err
+func forSignatures(key jwkset.JWKMarshal) bool {
+	return (key.USE == "" || key.USE == jwkset.UseSig) && (len(key.KEYOPS) == 0 || slices.Contains(key.KEYOPS, jwkset.KeyOpsVerify))
 }
 
-func (t limitedTransport) CloseIdleConnections() { t.next.CloseIdleConnections() }
+func (k *remoteKeys) fetch(ctx context.Context) ([]json.RawMessage, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, k.url, nil)
+	if err != nil {
+		return nil, err
+	}
+	res, err := k.client.Do(req)
+	if err != nil {
+		return nil, err
+	}
+	defer res.Body.Close()
+	if res.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("status %d", res.StatusCode)
+	}
+	var set struct{ Keys []json.RawMessage }
+	if err := json.NewDecoder(http.MaxBytesReader(nil, res.Body, maxKeySet)).Decode(&set); err != nil {
+		return nil, err
+	}
+	if set.Keys == nil {
+		return nil, errors.New(`the response has no member "keys"`)
+	}
+	return set.Keys, nil
+}
+
+// find returns the keys with the given id, or all keys if id is empty. If there is none, it fetches the set again,
+// at most once per keySetThrottle.
+func (k *remoteKeys) find(ctx context.Context, id string) []jwkset.JWK {
+	if keys := k.cached(id); keys != nil {
+		return keys
+	}
+	k.refetching.Lock()
+	defer k.refetching.Unlock()
+	if k.cached(id) == nil && k.throttle.Allow() {
+		k.refresh(context.WithoutCancel(ctx)) // Other requests wait for this fetch too.
+	}
+	return k.cached(id)
+}
+
+func (k *remoteKeys) cached(id string) (keys []jwkset.JWK) {
+	for _, key := range *k.keys.Load() {
+		if id == "" || key.Marshal().KID == id {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}

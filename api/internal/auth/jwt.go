@@ -3,18 +3,13 @@ package auth
 import (
 	"context"
 	"crypto"
-	"crypto/ed25519"
-	"crypto/rsa"
 	"errors"
 	"log/slog"
 	"net/http"
 	"slices"
-	"sync"
-	"time"
+	"strings"
 
-	"github.com/MicahParks/jwkset"
 	"github.com/golang-jwt/jwt/v5"
-	"golang.org/x/time/rate"
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/ident"
@@ -37,7 +32,6 @@ var (
 	errAudience  = unauthorized("Invalid token audience")
 	errKeyID     = unauthorized("Unknown key ID")
 	errSubject   = unauthorized("Invalid token subject")
-	errNoSecret  = wire.NewError(http.StatusInternalServerError, "", "HS secret not configured")
 	ErrForbidden = wire.NewError(http.StatusForbidden, "", "Insufficient permissions")
 	claimErrors  = []struct{ cause, response error }{
 		{jwt.ErrTokenExpired, errExpired}, {jwt.ErrTokenNotValidYet, errNotYet}, {jwt.ErrTokenUsedBeforeIssued, errFuture},
@@ -53,14 +47,10 @@ type verifier struct {
 	cfg      JWTConfig
 	accepted []string
 	pem      crypto.PublicKey // nil without JWT_PUBLIC_KEY
-	set      jwkset.Storage   // nil without JWT_JWKS_URL
+	set      *remoteKeys      // nil without JWT_JWKS_URL
 	parser   *jwt.Parser
 	claims   *jwt.Validator
 	stop     func()
-
-	fetch    func(every time.Duration) error // fetches the set now and at this interval; 0 means once
-	unknown  sync.Mutex                      // one fetch for unknown keys at a time
-	throttle *rate.Limiter
 }
 
 // newVerifier returns a verifier and fetches its key set. A failed first fetch is not an error.
@@ -86,9 +76,9 @@ func newVerifier(cfg JWTConfig, log *slog.Logger) (*verifier, error) {
 		log.Warn("JWT_SECRET is shorter than 32 bytes and may be guessed")
 	}
 	if cfg.KeySetURL != "" && key == nil {
-		err = t.watchKeys(log)
+		t.set, t.stop = watchKeys(cfg, log)
 	}
-	return t, err
+	return t, nil
 }
 
 // verify returns the caller of a valid token.
@@ -131,31 +121,31 @@ func (t *verifier) verify(ctx context.Context, raw string) (*Caller, error) {
 	return t.callerOf(claims)
 }
 
-// key returns the verification key for an algorithm.
+// key returns the key, or the set of candidate keys, that can verify a token.
 func (t *verifier) key(ctx context.Context, algorithm string, kid any) (any, error) {
 	switch {
-	case algorithm[0] == 'H' && t.cfg.Secret == "":
-		return nil, errNoSecret
-	case algorithm[0] == 'H':
+	case isHMAC(algorithm) && t.cfg.Secret != "":
 		return []byte(t.cfg.Secret), nil
-	case t.pem == nil && t.set == nil:
+	case supports(t.pem, algorithm):
+		return t.pem, nil
+	case isHMAC(algorithm) || t.set == nil:
 		return nil, errAlgorithm
 	}
-	key, err := t.pem, error(nil)
-	if key == nil {
-		if key, err = t.fromSet(ctx, kid); err != nil {
-			return nil, err
+	id, _ := kid.(string)
+	found := t.set.find(ctx, id)
+	if found == nil {
+		return nil, errKeyID
+	}
+	var candidates jwt.VerificationKeySet
+	for _, key := range found {
+		if declared := string(key.Marshal().ALG); (declared == "" || declared == algorithm) && supports(key.Key(), algorithm) {
+			candidates.Keys = append(candidates.Keys, key.Key())
 		}
 	}
-	if private, ok := key.(interface{ Public() crypto.PublicKey }); ok {
-		key = private.Public()
+	if candidates.Keys == nil {
+		return nil, errAlgorithm
 	}
-	_, isRSA := key.(*rsa.PublicKey)
-	_, isEd := key.(ed25519.PublicKey)
-	if algorithm[0] == 'R' && isRSA || algorithm[0] == 'E' && isEd {
-		return key, nil
-	}
-	return nil, errAlgorithm
+	return candidates, nil
 }
 
 // callerOf reads the claims of a verified token.
@@ -165,20 +155,34 @@ func (t *verifier) callerOf(claims jwt.MapClaims) (*Caller, error) {
 	if len(c.subject) > maxSubject || codec.CheckText(c.subject) != "" {
 		return nil, errSubject
 	}
-	names := []string{}
-	if name, ok := claims[t.cfg.RoleClaim].(string); ok {
-		names = append(names, name)
+	c.roles = t.rolesIn(claimAt(claims, t.cfg.RoleClaim)) | t.rolesIn(claimAt(claims, t.cfg.RolesClaim))
+	return c, nil
+}
+
+// claimAt returns the claim at a dotted path. A name may itself contain dots, and an exact match takes precedence.
+func claimAt(claims map[string]any, path string) any {
+	if value, ok := claims[path]; ok {
+		return value
 	}
-	list, _ := claims[t.cfg.RolesClaim].([]any)
-	for _, each := range list {
-		if name, ok := each.(string); ok {
-			names = append(names, name)
+	for i := strings.LastIndexByte(path, '.'); i >= 0; i = strings.LastIndexByte(path[:i], '.') {
+		if nested, ok := claims[path[:i]].(map[string]any); ok {
+			return claimAt(nested, path[i+1:])
 		}
 	}
-	for _, name := range names {
-		c.roles |= t.role(name)
+	return nil
+}
+
+// rolesIn returns the roles named by a string or an array of strings.
+func (t *verifier) rolesIn(claim any) (found roles) {
+	list, ok := claim.([]any)
+	if !ok {
+		list = []any{claim}
 	}
-	return c, nil
+	for _, item := range list {
+		name, _ := item.(string)
+		found |= t.role(name)
+	}
+	return found
 }
 
 func (t *verifier) role(name string) roles {

@@ -2,6 +2,7 @@ package auth
 
 import (
 	"crypto"
+	"crypto/ecdsa"
 	"crypto/ed25519"
 	"crypto/rsa"
 	"crypto/x509"
@@ -9,24 +10,27 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
+
+	"github.com/golang-jwt/jwt/v5"
 )
 
 // JWTConfig selects the accepted tokens. Each comment names the field's environment variable.
 type JWTConfig struct {
 	Enabled     bool          // JWT_ENABLED
-	Algorithm   string        // JWT_ALGORITHM: HS256, HS384, HS512, RS256 (any RS), RS384, RS512, EdDSA, auto (all of them)
+	Algorithm   string        // JWT_ALGORITHM: an HS, RS, PS or ES algorithm, EdDSA, or auto; RS256 accepts any RS
 	Secret      string        // JWT_SECRET: key of HS*, as raw bytes
-	PublicKey   string        // JWT_PUBLIC_KEY: PEM of RS* or EdDSA; takes precedence over the key set
+	PublicKey   string        // JWT_PUBLIC_KEY: PEM; takes precedence over the key set
 	KeySetURL   string        // JWT_JWKS_URL
 	KeySetFresh time.Duration // JWT_JWKS_REFRESH_INTERVAL, in seconds
 	KeySetWait  time.Duration // JWT_JWKS_TIMEOUT_MS
 	Issuer      string        // JWT_ISSUER: empty is not checked
 	Audience    string        // JWT_AUDIENCE: empty is not checked
 	ClockSkew   time.Duration // JWT_CLOCK_SKEW, in seconds
-	RoleClaim   string        // JWT_ROLES_CLAIM: a string
-	RolesClaim  string        // JWT_ROLES_ARRAY_CLAIM: an array of strings
+	RoleClaim   string        // JWT_ROLES_CLAIM: name or dotted path of a string or an array of strings
+	RolesClaim  string        // JWT_ROLES_ARRAY_CLAIM: a second such claim
 	Admin       string        // JWT_ROLE_ADMIN: how the tokens spell the role
 	ReadWrite   string        // JWT_ROLE_READ_WRITE
 	ReadOnly    string        // JWT_ROLE_READ_ONLY
@@ -42,17 +46,37 @@ func DefaultJWT() JWTConfig {
 	}
 }
 
+var supportedAlgorithms = []string{
+	"HS256", "HS384", "HS512", "RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA",
+}
+
 // accepted returns the algorithms that a value of JWT_ALGORITHM allows.
 func accepted(name string) []string {
-	switch name {
-	case "HS256", "HS384", "HS512", "RS384", "RS512", "EdDSA":
-		return []string{name}
-	case "RS256":
+	switch {
+	case name == "auto":
+		return supportedAlgorithms
+	case name == "RS256":
 		return []string{"RS256", "RS384", "RS512"}
-	case "auto":
-		return []string{"HS256", "HS384", "HS512", "RS256", "RS384", "RS512", "EdDSA"}
+	case slices.Contains(supportedAlgorithms, name):
+		return []string{name}
 	}
 	return nil
+}
+
+func isHMAC(algorithm string) bool { return strings.HasPrefix(algorithm, "HS") }
+
+// supports reports whether a public key has the type and curve that an algorithm requires.
+func supports(key crypto.PublicKey, algorithm string) bool {
+	switch key := key.(type) {
+	case *rsa.PublicKey:
+		return strings.HasPrefix(algorithm, "RS") || strings.HasPrefix(algorithm, "PS")
+	case *ecdsa.PublicKey:
+		method, ok := jwt.GetSigningMethod(algorithm).(*jwt.SigningMethodECDSA)
+		return ok && method.CurveBits == key.Params().BitSize
+	case ed25519.PublicKey:
+		return algorithm == "EdDSA"
+	}
+	return false
 }
 
 // Check validates the settings without using the network.
@@ -62,7 +86,7 @@ func (c JWTConfig) Check() error {
 	}
 	algorithms := accepted(c.Algorithm)
 	if algorithms == nil {
-		return fmt.Errorf("JWT_ALGORITHM must be one of HS256, HS384, HS512, RS256, RS384, RS512, EdDSA, auto, got %q", c.Algorithm)
+		return fmt.Errorf("JWT_ALGORITHM must be one of %s, auto, got %q", strings.Join(supportedAlgorithms, ", "), c.Algorithm)
 	}
 	key, err := c.publicKey()
 	if err != nil {
@@ -71,17 +95,12 @@ func (c JWTConfig) Check() error {
 	if target, err := url.Parse(c.KeySetURL); c.KeySetURL != "" && (err != nil || target.Host == "" || target.Scheme != "https" && target.Scheme != "http") {
 		return errors.New("JWT_JWKS_URL must be an http or https address")
 	}
-	_, isRSA := key.(*rsa.PublicKey)
 	for _, name := range algorithms {
-		switch {
-		case name[0] == 'H' && c.Secret != "",
-			name[0] == 'R' && (isRSA || key == nil && c.KeySetURL != ""),
-			name[0] == 'E' && key != nil && !isRSA,
-			name[0] == 'E' && key == nil && c.KeySetURL != "":
+		if isHMAC(name) && c.Secret != "" || supports(key, name) || !isHMAC(name) && key == nil && c.KeySetURL != "" {
 			return nil
 		}
 	}
-	return fmt.Errorf("JWT_ALGORITHM %s has no usable key: set JWT_SECRET for HS*, and JWT_PUBLIC_KEY of that kind or JWT_JWKS_URL for RS* and EdDSA", c.Algorithm)
+	return fmt.Errorf("JWT_ALGORITHM %s has no usable key: set JWT_SECRET for HS*, and JWT_PUBLIC_KEY of that kind or JWT_JWKS_URL for the others", c.Algorithm)
 }
 
 // publicKey parses JWT_PUBLIC_KEY, or returns nil if it is empty. Line ends may be written as \n.
@@ -91,7 +110,7 @@ func (c JWTConfig) publicKey() (crypto.PublicKey, error) {
 	}
 	block, _ := pem.Decode([]byte(strings.ReplaceAll(c.PublicKey, `\n`, "\n")))
 	if block == nil {
-		return nil, errors.New("JWT_PUBLIC_KEY is no PEM block")
+		return nil, errors.New("JWT_PUBLIC_KEY is not a PEM block")
 	}
 	var key any
 	var err error
@@ -107,11 +126,11 @@ func (c JWTConfig) publicKey() (crypto.PublicKey, error) {
 		key, err = x509.ParsePKIXPublicKey(block.Bytes)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("JWT_PUBLIC_KEY is no public key: %w", err)
+		return nil, fmt.Errorf("JWT_PUBLIC_KEY is not a public key: %w", err)
 	}
 	switch key.(type) {
-	case *rsa.PublicKey, ed25519.PublicKey:
+	case *rsa.PublicKey, *ecdsa.PublicKey, ed25519.PublicKey:
 		return key, nil
 	}
-	return nil, errors.New("JWT_PUBLIC_KEY is neither an RSA nor an Ed25519 key")
+	return nil, errors.New("JWT_PUBLIC_KEY is not an RSA, ECDSA or Ed25519 key")
 }

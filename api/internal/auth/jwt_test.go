@@ -114,7 +114,7 @@ func TestPublicKeysAndKeySets(t *testing.T) {
 	confusable := testVerifier(t, func(c *JWTConfig) { c.Algorithm, c.PublicKey = "auto", pemOf(t, &rsaKey.PublicKey) })
 	for _, secret := range [][]byte{[]byte(pemOf(t, &rsaKey.PublicKey)), {}, rsaKey.N.Bytes()} {
 		raw := signed(t, jwt.SigningMethodHS256, secret, nil, claims)
-		require.Equal(t, "HS secret not configured", refused(confusable, raw))
+		require.Equal(t, "Unsupported token algorithm", refused(confusable, raw))
 		require.Equal(t, "Unsupported token algorithm", refused(byPEM, raw))
 	}
 	require.Equal(t, "Unsupported token algorithm", refused(confusable, signed(t, jwt.SigningMethodEdDSA, edPrivate, nil, claims)), "an RSA key verifies no EdDSA")
@@ -122,10 +122,10 @@ func TestPublicKeysAndKeySets(t *testing.T) {
 	set := newKeySet(t, edJWK("ed", edPublic), map[string]string{"kty": "oct", "kid": "shared", "k": "c2VjcmV0"}, rsaJWK("r1", rsaKey))
 	v := testVerifier(t, func(c *JWTConfig) { c.Algorithm, c.KeySetURL = "auto", set.web.URL })
 	require.Empty(t, refused(v, signed(t, jwt.SigningMethodEdDSA, edPrivate, kid("ed"), claims)))
-	require.Empty(t, refused(v, signed(t, jwt.SigningMethodEdDSA, edPrivate, nil, claims)), "no kid: the first key")
+	require.Empty(t, refused(v, signed(t, jwt.SigningMethodEdDSA, edPrivate, nil, claims)), "no kid")
 	require.Empty(t, refused(v, signed(t, jwt.SigningMethodRS384, rsaKey, kid("r1"), claims)))
 	require.Equal(t, "Unsupported token algorithm", refused(v, signed(t, jwt.SigningMethodRS256, rsaKey, kid("ed"), claims)))
-	require.Equal(t, "HS secret not configured", refused(v, signed(t, jwt.SigningMethodHS256, []byte("secret"), kid("shared"), claims)))
+	require.Equal(t, "Unsupported token algorithm", refused(v, signed(t, jwt.SigningMethodHS256, []byte("secret"), kid("shared"), claims)))
 	require.Equal(t, int64(1), set.fetches.Load())
 	// A rotated key is found at once, and a wrong one is looked for once in five seconds.
 	set.keys.Store(&[]map[string]string{rsaJWK("r2", other)})
@@ -134,7 +134,7 @@ func TestPublicKeysAndKeySets(t *testing.T) {
 	require.Equal(t, "Unknown key ID", refused(v, signed(t, jwt.SigningMethodRS256, rsaKey, kid("r1"), claims)), "a withdrawn key is gone")
 	require.Equal(t, int64(2), set.fetches.Load(), "the second fetch found r2, the others were throttled")
 
-	// A key set that is away, too large or slow is no reason not to start, and lets nobody in.
+	// A key set that is unavailable, too large or slow is no reason not to start, and lets nobody in.
 	for name, handler := range map[string]http.HandlerFunc{
 		"away":  func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(500) },
 		"large": func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(bytes.Repeat([]byte(" "), maxKeySet+2)) },

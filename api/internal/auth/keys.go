@@ -90,6 +90,14 @@ func (k *keyCache) find(ctx context.Context, key string) (*Caller, error) {
 	return &who, nil
 }
 
+// has reports whether a key was valid when it was last checked.
+func (k *keyCache) has(key string) bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	_, known := k.known[sha256.Sum256([]byte(key))]
+	return known
+}
+
 var keyRoles = map[string]roles{"admin": roleAdmin, "read-write": roleReadWrite, "read-only": roleReadOnly, "write-only": roleWriteOnly}
 
 func (k *keyCache) forget(hash [sha256.Size]byte) {

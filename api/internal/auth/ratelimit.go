@@ -1,6 +1,8 @@
 package auth
 
 import (
+	"cmp"
+	"errors"
 	"math"
 	"net"
 	"net/http"
@@ -34,6 +36,19 @@ func newThrottle(cfg Config) *throttle {
 		burst = int(math.Ceil(cfg.RateLimit))
 	}
 	return &throttle{every: rate.Limit(cfg.RateLimit), burst: burst, callers: map[string]*rate.Limiter{}}
+}
+
+// newFailureThrottle limits failed logins to the configured request rate, or to a default if there is none.
+func newFailureThrottle(cfg Config) *throttle {
+	return cmp.Or(newThrottle(cfg), newThrottle(Config{RateLimit: 10, RateBurst: 100}))
+}
+
+// exhausted reports whether take would make the caller wait.
+func (t *throttle) exhausted(name string) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	limiter := t.callers[name]
+	return limiter != nil && limiter.Tokens() < 1
 }
 
 // take counts a request and returns 0, or how long the caller must wait.
@@ -78,13 +93,28 @@ func (a *Authenticator) limit(r *http.Request, who *Caller, rule Rule) error {
 	}
 	name := who.tenant.String() + "/" + who.subject
 	if who.subject == "" {
-		host, _, err := net.SplitHostPort(r.RemoteAddr)
-		if err != nil {
-			host = r.RemoteAddr
-		}
-		name = host
+		name = address(r)
 	}
-	wait := a.throttle.take(name, time.Now())
+	return a.throttle.admit(name)
+}
+
+// countFailure counts rejected credentials against the sender's address. It returns err, or ErrTooMany over the limit.
+func (a *Authenticator) countFailure(r *http.Request, err error) error {
+	var rejected *wire.Error
+	if !errors.As(err, &rejected) || rejected == ErrNoToken || rejected.GetStatus() != http.StatusUnauthorized {
+		return err
+	}
+	return cmp.Or(a.failures.admit(address(r)), err)
+}
+
+func address(r *http.Request) string {
+	host, _, _ := net.SplitHostPort(r.RemoteAddr)
+	return cmp.Or(host, r.RemoteAddr)
+}
+
+// admit counts a request and returns ErrTooMany if it is over the limit.
+func (t *throttle) admit(name string) error {
+	wait := t.take(name, time.Now())
 	if wait == 0 {
 		return nil
 	}

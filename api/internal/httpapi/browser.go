@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/rs/cors"
@@ -46,8 +47,21 @@ func (h *base) protectBrowsers(next http.Handler) http.Handler {
 			writeError(w, wire.NewError(http.StatusForbidden, "", "pages of another origin may not call this server, see REGENT_CORS_ORIGINS"))
 			return
 		}
+		if speculativePop(r) {
+			writeError(w, wire.NewError(http.StatusForbidden, "", "a pop consumes messages and cannot be prefetched"))
+			return
+		}
 		inner.ServeHTTP(w, r)
 	})
+}
+
+// speculativePop reports whether a browser requests a pop for a prefetch or a link preview.
+func speculativePop(r *http.Request) bool {
+	return strings.HasPrefix(r.URL.Path, "/api/v1/pop") &&
+		slices.ContainsFunc([]string{"Sec-Purpose", "Purpose", "X-Purpose", "X-Moz"}, func(header string) bool {
+			purpose := strings.ToLower(r.Header.Get(header))
+			return strings.Contains(purpose, "prefetch") || purpose == "preview"
+		})
 }
 
 // crossOrigin reports whether a browser sent the request for a page of an origin that is not
