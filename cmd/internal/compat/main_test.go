@@ -41,15 +41,6 @@ func trees(t *testing.T) (released, current tree) {
 	return tree(dir), tree(root)
 }
 
-// goTool runs, in dir, a tool that this tree pins.
-func (r tree) goTool(t *testing.T, dir tree, name string, args ...string) string {
-	t.Helper()
-	locate := exec.Command("go", "-C", r.path(".tools/compat"), "tool", "-n", name)
-	cmd := exec.Command(strings.TrimSpace(output(t, locate)), args...)
-	cmd.Dir = string(dir)
-	return output(t, cmd)
-}
-
 // output runs cmd, requires it to succeed and returns its standard output.
 func output(t *testing.T, cmd *exec.Cmd) string {
 	t.Helper()

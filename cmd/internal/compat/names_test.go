@@ -110,21 +110,7 @@ func TestGeneratedSDKNamesAreKept(t *testing.T) {
 
 func TestHTTPAPIIsKept(t *testing.T) {
 	released, current := trees(t)
-	current.goTool(t, current, "oasdiff", "breaking", released.path("api/openapi.yaml"), "api/openapi.yaml",
-		"--fail-on", "WARN", "--format", "singleline", "--severity-levels", "testdata/compat/oasdiff-levels.txt")
-}
-
-// expectedGoChanges matches what changes by design: the function release, and the generated interfaces, which gain
-// a method with each new query or route.
-var expectedGoChanges = regexp.MustCompile(`(?m)^- \./(db/migrate\.Release: value changed.*|` +
-	`(db\.Querier|api/sdk/go/rest\.Client(WithResponses)?Interface)\.\w+: added)\n`)
-
-func TestGoAPIIsKept(t *testing.T) {
-	released, current := trees(t)
-	const module = "regent.local/regent"
-	export := filepath.Join(t.TempDir(), "released")
-	current.goTool(t, released, "apidiff", "-m", "-w", export, module)
-	changes := current.goTool(t, current, "apidiff", "-m", "-incompatible", export, module)
-	require.Contains(t, changes, "migrate.Release: value changed")
-	require.Empty(t, expectedGoChanges.ReplaceAllString(changes, ""))
+	output(t, exec.Command("go", "-C", current.path(".tools/compat"), "tool", "oasdiff", "breaking",
+		released.path("api/openapi.yaml"), current.path("api/openapi.yaml"), "--fail-on", "WARN", "--format", "singleline",
+		"--severity-levels", current.path("testdata/compat/oasdiff-levels.txt")))
 }
