@@ -11,26 +11,24 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// absurdStamps are written by hand wherever there is a stamp, absurdNumbers
-// wherever there is an option that is a number.
+// Extreme values for every timestamp column and every numeric option.
 var (
 	absurdStamps  = []string{"infinity", "-infinity", "99999-01-01 UTC", "0044-03-15 BC"}
 	absurdNumbers = []string{"-1", "-2147483648", "2147483647"}
 )
 
-// absurdRows is what somebody may write by hand; {lanes} are the partitions of
-// the queue that it befalls, {absurd} is one of the above.
+// absurdRows are manual updates. {partitions} stands for the affected partitions and {absurd} for an extreme value.
 var absurdRows = map[string][]string{
-	`UPDATE queen.log_segments SET created_at = '{absurd}' WHERE partition_id IN {lanes} AND base_offset = 1`:                                                                   absurdStamps,
-	`UPDATE queen.log_segments SET created_at = '{absurd}' WHERE partition_id IN {lanes} AND base_offset = 2`:                                                                   absurdStamps,
-	`UPDATE queen.log_txns SET created_at = '{absurd}' WHERE partition_id IN {lanes}`:                                                                                           absurdStamps,
-	`UPDATE queen.log_partitions SET last_stamp = '{absurd}', last_offset = 2, settled = true WHERE id IN {lanes}`:                                                              absurdStamps,
-	`UPDATE queen.log_partitions SET last_write_at = '{absurd}' WHERE id IN {lanes}`:                                                                                            absurdStamps,
-	`UPDATE queen.log_partitions SET oldest_live_at = '{absurd}', oldest_txn_at = '{absurd}' WHERE id IN {lanes}`:                                                               absurdStamps,
-	`UPDATE queen.log_partitions SET created_at = '{absurd}' WHERE id IN {lanes}`:                                                                                               absurdStamps,
-	`UPDATE queen.log_consumers SET lease_expires_at = '{absurd}' WHERE partition_id IN {lanes}`:                                                                                absurdStamps,
-	`UPDATE queen.log_consumers SET lease_acquired_at = '{absurd}', created_at = '{absurd}' WHERE partition_id IN {lanes}`:                                                      absurdStamps,
-	`UPDATE queen.log_dlq SET failed_at = '{absurd}' WHERE partition_id IN {lanes}`:                                                                                             absurdStamps,
+	`UPDATE queen.log_segments SET created_at = '{absurd}' WHERE partition_id IN {partitions} AND base_offset = 1`:                                                              absurdStamps,
+	`UPDATE queen.log_segments SET created_at = '{absurd}' WHERE partition_id IN {partitions} AND base_offset = 2`:                                                              absurdStamps,
+	`UPDATE queen.log_txns SET created_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                                                      absurdStamps,
+	`UPDATE queen.log_partitions SET last_stamp = '{absurd}', last_offset = 2, settled = true WHERE id IN {partitions}`:                                                         absurdStamps,
+	`UPDATE queen.log_partitions SET last_write_at = '{absurd}' WHERE id IN {partitions}`:                                                                                       absurdStamps,
+	`UPDATE queen.log_partitions SET oldest_live_at = '{absurd}', oldest_txn_at = '{absurd}' WHERE id IN {partitions}`:                                                          absurdStamps,
+	`UPDATE queen.log_partitions SET created_at = '{absurd}' WHERE id IN {partitions}`:                                                                                          absurdStamps,
+	`UPDATE queen.log_consumers SET lease_expires_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                                           absurdStamps,
+	`UPDATE queen.log_consumers SET lease_acquired_at = '{absurd}', created_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                 absurdStamps,
+	`UPDATE queen.log_dlq SET failed_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                                                        absurdStamps,
 	`UPDATE queen.group_activity SET last_active_at = '{absurd}', leased_until = '{absurd}' WHERE queue_id = {queue}`:                                                           absurdStamps,
 	`UPDATE queen.consumer_groups_metadata SET subscription_timestamp = '{absurd}', created_at = '{absurd}' WHERE queue_id = {queue}`:                                           absurdStamps,
 	`UPDATE queen.queues SET created_at = '{absurd}' WHERE id = {queue}`:                                                                                                        absurdStamps,
@@ -38,15 +36,13 @@ var absurdRows = map[string][]string{
 	`UPDATE queen.queues SET retention_seconds = {absurd}, completed_retention_seconds = {absurd}, max_wait_time_seconds = {absurd}, dedup_window_seconds = {absurd},
 		retention_bytes = {absurd}, retention_messages = {absurd}, group_idle_seconds = {absurd}, dead_letter_retention_seconds = {absurd}, delete_retention_seconds = {absurd},
 		min_compaction_lag_seconds = {absurd}, retention_sink_hold = 's', retention_sink_hold_max_seconds = {absurd} WHERE id = {queue}`: absurdNumbers,
-	`UPDATE queen.log_consumers SET {absurd} WHERE partition_id IN {lanes}`: {"batch_end = NULL", "worker_id = NULL", "lease_expires_at = NULL", "lease_acquired_at = NULL, attempt_offset = NULL",
+	`UPDATE queen.log_consumers SET {absurd} WHERE partition_id IN {partitions}`: {"batch_end = NULL", "worker_id = NULL", "lease_expires_at = NULL", "lease_acquired_at = NULL, attempt_offset = NULL",
 		"committed = 9223372036854775806, batch_end = NULL, worker_id = NULL", "committed = -9223372036854775807", "batch_end = 9223372036854775806",
 		"batch_retry_count = 2147483647, attempt_count = 2147483647, total_consumed = 9223372036854775807"},
-	`UPDATE queen.log_segments SET created_at = created_at - base_offset * interval '{absurd}' WHERE partition_id IN {lanes}`: {"1 day", "400 years"},
+	`UPDATE queen.log_segments SET created_at = created_at - base_offset * interval '{absurd}' WHERE partition_id IN {partitions}`: {"1 day", "400 years"},
 }
 
-// TestAbsurdRows: whatever somebody wrote into a row by hand, no step and no route
-// fails with it, for its own queue or for others; what they could not hold is
-// refused when it is written (design 7, F082, F089, F091).
+// Extreme values in a row break no maintenance step or route. Values that would are rejected on write.
 func TestAbsurdRows(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -61,7 +57,7 @@ func TestAbsurdRows(t *testing.T) {
 			ts.sql(`SELECT count(*) FROM queen.pop_v1($1, 1, 'g', p_subscription_mode => 'all')`, queue)
 			ts.sql(`INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload) SELECT p.id, 'g', 0, gen_random_uuid(), 'x', '1'
 				FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = $1`, queue)
-			sql = strings.NewReplacer("{lanes}", "(SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = '"+queue+"')",
+			sql = strings.NewReplacer("{partitions}", "(SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = '"+queue+"')",
 				"{queue}", "(SELECT id FROM queen.queues WHERE name = '"+queue+"')").Replace(sql)
 			_, err := ts.db.Pool.Exec(t.Context(), sql)
 			var refused *pgconn.PgError

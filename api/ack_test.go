@@ -25,7 +25,7 @@ func (ts *testServer) take(queue string, n int) PopResponse {
 	return got
 }
 
-// ackBody sends one single ack and returns its verdict.
+// ackBody sends one single ack and returns its result.
 func (ts *testServer) ackBody(body string) AckResult {
 	ts.t.Helper()
 	r := ts.post("/api/v1/ack", body)
@@ -36,7 +36,7 @@ func (ts *testServer) ackBody(body string) AckResult {
 	return results[0]
 }
 
-func TestAckStatusWords_A2(t *testing.T) {
+func TestAckStatusWords(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for i, c := range []struct {
@@ -73,7 +73,7 @@ func TestAckStatusWords_A2(t *testing.T) {
 	}
 }
 
-func TestAckAnswersHaveExactlyTheKeysOfTheWire(t *testing.T) {
+func TestAckResponseFormat(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	m := ts.take("q", 1).Messages[0]
@@ -130,7 +130,7 @@ func TestLateAcks(t *testing.T) {
 	require.True(t, strings.HasPrefix(*stale.Error, "already committed:"), *stale.Error)
 }
 
-func TestLeaselessAckAndTheSwitch_W1(t *testing.T) {
+func TestLeaselessAckAndTheSwitch(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	strict := newTestServerOn(t, ts.db, func(c *Config) { c.AckRequireLease = true })
@@ -155,7 +155,7 @@ func TestGroupOfABatchIsReadAtTheTopOnly(t *testing.T) {
 	require.True(t, ts.ackAll(got, "completed")[0].Success)
 }
 
-func TestBadAcksAre400_F004_F005_F023(t *testing.T) {
+func TestBadAcksAre400(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	single := map[string]string{
@@ -186,7 +186,7 @@ func TestBadAcksAre400_F004_F005_F023(t *testing.T) {
 	require.Equal(t, `[]`, string(r.Body))
 }
 
-func TestReasonWithANulNeverBlocksADeadLetter_F003(t *testing.T) {
+func TestReasonWithANulNeverBlocksADeadLetter(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	got := ts.take("q", 1)
@@ -209,7 +209,7 @@ func TestFailedMessageReachesTheDeadLettersAfterItsRetries(t *testing.T) {
 	require.Equal(t, 1, ts.count(`SELECT count(*) FROM queen.log_dlq WHERE retry_count = 2 AND payload = '0'`))
 }
 
-// Acks of many callers share calls; each is judged as if it had come alone.
+// Concurrent acks share database calls, but each gets its own result.
 func TestConcurrentAcksOfManyPartitions(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -315,8 +315,7 @@ func TestLeaseExtensionNeverRefuses(t *testing.T) {
 	}
 }
 
-// Cursors that somebody holds (an open pop or ack in psql) delay their own acks
-// only: those of other groups are answered at once, whatever waits before them.
+// A locked cursor delays only its own acks, not those of other groups.
 func TestHeldCursorsDelayTheirOwnAcksOnly(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)

@@ -9,8 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Spec 5.5: the analytics routes over what servers counted, each in its shape
-// (the test kit holds every answer against the document) and with its numbers.
+// The analytics routes return the documented shapes and the counted values.
 func TestAnalytics(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -29,7 +28,7 @@ func TestAnalytics(t *testing.T) {
 	ts.flush()
 	_, err := ts.db.Pool.Exec(t.Context(), `SELECT * FROM queen.log_fold_partition_events_step_v1()`)
 	require.NoError(t, err)
-	// One row a queue, though the flush may be of another minute than the partition.
+	// One row per queue, though the flush may be of another minute than the partition.
 	ts.sql(`WITH gone AS (DELETE FROM queen.queue_lag_metrics RETURNING *)
 		INSERT INTO queen.queue_lag_metrics (bucket_time, queue_id, pop_count, push_request_count, push_message_count, pop_empty_count, transaction_count, ack_request_count,
 			ack_success_count, ack_failed_count, conflated_count, avg_lag_ms, max_lag_ms, lag_count, parked_count, partitions_created, partitions_deleted, partition_count)
@@ -42,7 +41,7 @@ func TestAnalytics(t *testing.T) {
 	require.Len(t, lag, 1)
 	require.EqualValues(t, 3, lag[0]["popCount"])
 	require.NotNil(t, lag[0]["avgLagMs"])
-	require.Nil(t, ts.list("/api/v1/analytics/queue-lag?queue=other")[0]["avgLagMs"], "S-40: null, not 0, where nothing was delivered")
+	require.Nil(t, ts.list("/api/v1/analytics/queue-lag?queue=other")[0]["avgLagMs"], "null, not 0, where nothing was delivered")
 
 	ops := ts.document("/api/v1/analytics/queue-ops?queue=shop.cart")
 	require.Equal(t, []any{"shop.cart"}, ops["queues"])
@@ -51,7 +50,7 @@ func TestAnalytics(t *testing.T) {
 		"transactions": 0, "partitionsCreated": 1, "partitionsDeleted": 0, "pushPerSecond": 0.067, "popPerSecond": 0.05} {
 		require.InDelta(t, want, point[key], 0.0001, key)
 	}
-	// S-40: five-minute buckets of a longer range, and the same numbers.
+	// Five-minute buckets of a longer range, and the same numbers.
 	wide := ts.document("/api/v1/analytics/queue-ops?from=" + hoursAgo(5) + "&queue=shop.cart")
 	require.EqualValues(t, 5, wide["bucketMinutes"])
 	require.EqualValues(t, 4, wide["series"].([]any)[0].(map[string]any)["pushMessages"])
@@ -91,7 +90,7 @@ func TestAnalytics(t *testing.T) {
 	require.Equal(t, "queue required", ts.get("/api/v1/analytics/dlq-signatures").failure(t).Text)
 }
 
-// workload holds GET /analytics/workload against what TestAnalytics did: two queues, of which one has messages.
+// workload checks GET /analytics/workload against the two queues of TestAnalytics.
 func (ts *testServer) workload() {
 	t := ts.t
 	t.Helper()
@@ -128,7 +127,7 @@ func (ts *testServer) workload() {
 	require.Empty(t, ts.document("/api/v1/analytics/workload?namespace=none")["rows"])
 }
 
-// Spec 5.5: dlq-signatures, partition-liveness and postgres-stats.
+// Dlq-signatures, partition-liveness and postgres-stats.
 func TestAnalyticsOfTheDatabase(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -167,7 +166,7 @@ func TestAnalyticsOfTheDatabase(t *testing.T) {
 	require.LessOrEqual(t, len(postgres["tableSizes"].([]any)), 20)
 }
 
-// list decodes an answer that is a bare array.
+// list decodes a response that is a bare array.
 func (ts *testServer) list(target string) (rows []map[string]any) {
 	ts.t.Helper()
 	r := ts.get(target)

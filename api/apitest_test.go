@@ -27,8 +27,8 @@ import (
 
 func TestMain(m *testing.M) { dbtest.Main(m) }
 
-// testServer is a running server on a database of its own. Every answer that
-// passes through send is checked against the OpenAPI document.
+// testServer is a running server on a database of its own. Every response that passes through send is checked
+// against the OpenAPI document.
 type testServer struct {
 	*Server
 	t   testing.TB
@@ -37,7 +37,7 @@ type testServer struct {
 	as  http.Header // sent with every request
 }
 
-// by is the same server as somebody who sends a header.
+// by returns a client of the same server that sends a header.
 func (ts *testServer) by(name, value string) *testServer {
 	other := *ts
 	other.as = ts.as.Clone()
@@ -48,7 +48,7 @@ func (ts *testServer) by(name, value string) *testServer {
 	return &other
 }
 
-// bearer is the same server as somebody with a token or key.
+// bearer returns a client of the same server that sends a token or key.
 func (ts *testServer) bearer(token string) *testServer {
 	return ts.by("Authorization", "Bearer "+token)
 }
@@ -59,7 +59,7 @@ func newTestServer(t testing.TB, change ...func(*Config)) *testServer {
 	return newTestServerOn(t, dbtest.New(t), change...)
 }
 
-// deaf runs no listener. A test that replaces parts of a running server needs it, too: the listener would read them meanwhile.
+// withoutListener disables LISTEN. Tests that replace parts of a running server need it to avoid a data race.
 func deaf(c *Config) { c.Listen = false }
 
 // newTestServerOn starts another server on the database of a test.
@@ -126,7 +126,7 @@ func testLog() *slog.Logger {
 	return slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug}))
 }
 
-// reply is an answer with its body read, without the newline that ends JSON.
+// reply is a response with its body read, without the newline that ends JSON.
 type reply struct {
 	Status  int
 	Header  http.Header
@@ -150,8 +150,8 @@ func (r reply) failure(t testing.TB) Error {
 	return e
 }
 
-// send makes one request and checks the answer against the document. The path
-// goes out as it is given, encoded or not.
+// send makes one request and checks the response against the document. The path goes out as it is given, encoded
+// or not.
 func (ts *testServer) send(method, target, body string) reply {
 	ts.t.Helper()
 	r, err := ts.try(context.Background(), method, target, body)
@@ -191,14 +191,14 @@ func (ts *testServer) try(ctx context.Context, method, target, body string) (rep
 	return r, nil
 }
 
-// sql runs a statement as superuser, past the server.
+// sql runs a statement as superuser, directly in the database.
 func (ts *testServer) sql(statement string, args ...any) {
 	ts.t.Helper()
 	_, err := ts.db.Pool.Exec(context.Background(), statement, args...)
 	require.NoError(ts.t, err)
 }
 
-// count reads one number past the server.
+// count reads one number directly in the database.
 func (ts *testServer) count(query string, args ...any) int {
 	ts.t.Helper()
 	var n int
@@ -206,7 +206,7 @@ func (ts *testServer) count(query string, args ...any) int {
 	return n
 }
 
-// contract validates answers against the document that the server publishes.
+// contract validates responses against the document that the server publishes.
 type contract struct {
 	mu       sync.Mutex
 	compiler *jsonschema.Compiler
@@ -269,7 +269,7 @@ func (c *contract) check(method, target string, r reply) error {
 	return c.body("#/paths/"+escape(template)+"/"+strings.ToLower(method)+"/responses/"+status+"/content/application~1json/schema", r)
 }
 
-// checkOutside judges answers of paths that the document does not name.
+// checkOutside checks responses of paths that the document does not name.
 func (c *contract) checkOutside(target string, r reply) error {
 	switch {
 	case r.Status == http.StatusOK && (strings.HasPrefix(target, "/openapi") || strings.HasPrefix(target, "/docs")):
@@ -280,7 +280,7 @@ func (c *contract) checkOutside(target string, r reply) error {
 	return fmt.Errorf("the document names no such path")
 }
 
-// plain judges an answer of which the document says only that it is text.
+// plain checks a response of which the document says only that it is text.
 func plain(r reply) error {
 	if kind := r.Header.Get("Content-Type"); !strings.HasPrefix(kind, "text/plain;") {
 		return fmt.Errorf("content type %q", kind)

@@ -68,7 +68,7 @@ func filled(template string) string {
 
 // Every route, with each role: the level is what the table says, and what the
 // document says.
-func TestEveryRouteAsksForItsLevel_F161(t *testing.T) {
+func TestEveryRouteAsksForItsLevel(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, asksForTokens)
 	callers := map[string]*testServer{"nobody": ts, "a stranger": ts.bearer(token(t, "owner"))}
@@ -130,8 +130,8 @@ func TestEveryRouteAsksForItsLevel_F161(t *testing.T) {
 	require.Equal(t, "Bearer", ts.get("/api/v1/messages").Header.Get("WWW-Authenticate"))
 }
 
-// The words of the wire for every way in which a token is not accepted.
-func TestRefusedTokens(t *testing.T) {
+// Each kind of invalid token has its own error message.
+func TestRejectedTokens(t *testing.T) {
 	t.Parallel()
 	_, private, err := ed25519.GenerateKey(rand.Reader)
 	require.NoError(t, err)
@@ -270,7 +270,7 @@ func TestSkipPaths(t *testing.T) {
 	require.Equal(t, []string{"/health", "/metrics/prometheus", "/metrics", "/"}, DefaultConfig().SkipPaths)
 }
 
-// Who a console takes the caller for.
+// The identity routes that a console calls.
 func TestIdentity(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -375,7 +375,7 @@ func TestAPIKeys(t *testing.T) {
 	require.Equal(t, 403, ts.bearer(foreign).get("/api/v1/system/maintenance").Status)
 	require.Zero(t, ts.count("SELECT count(*) FROM queen.api_keys k WHERE k::text LIKE '%rgk_%'"))
 
-	// While the database is away a key that was seen lately goes on working: pushes go to the spool.
+	// While the database is unavailable a key that was seen lately continues working: pushes go to the spool.
 	_ = ts.bearer(writer).get("/api/v1/dlq")
 	ts.auth.AgeKeys(keyStale - time.Minute)
 	link.set(true)
@@ -386,7 +386,7 @@ func TestAPIKeys(t *testing.T) {
 	require.Equal(t, 403, ts.bearer(writer).get("/api/v1/dlq").Status)
 }
 
-// Whatever is refused or fails: no token, key or secret is in a log or an answer.
+// Whatever is rejected or fails: no token, key or secret is in a log or a response.
 func TestNoTokenInALog(t *testing.T) {
 	t.Parallel()
 	var log lockedBuffer

@@ -21,7 +21,7 @@ func (ts *testServer) browse(query string) MessageList {
 	return list
 }
 
-func TestMessagesAreBrowsedAsTheWireSays(t *testing.T) {
+func TestMessagesAreBrowsed(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	require.Equal(t, `{"messages":[],"mode":{"hasQueueMode":false,"busGroupsCount":0,"type":"none"},"total":0}`, string(ts.get("/api/v1/messages").Body))
@@ -75,7 +75,7 @@ func TestMessageStatusFollowsItsConsumers(t *testing.T) {
 	require.Equal(t, []string{"pending", "completed", "dead_letter"}, statuses())
 }
 
-func TestUnreadableMessageIsShownAsSuch_F079(t *testing.T) {
+func TestUnreadableMessageIsShownAsSuch(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ids := ts.push(`{"items":[{"queue":"q","partition":"p","payload":1,"transactionId":"a"},{"queue":"q","partition":"p","payload":2,"transactionId":"b"},{"queue":"q","partition":"p","payload":{"encrypted":"e","iv":"i","authTag":"a","kid":"k"},"transactionId":"c"}]}`)
@@ -169,7 +169,7 @@ func TestTraces(t *testing.T) {
 	require.Equal(t, http.StatusOK, ts.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 	var named NamedTraceList
 	ts.get("/api/v1/traces/by-name/one?limit=1&offset=1").into(t, &named)
-	require.Equal(t, []any{int64(2), Pagination{1, 1}, "t/1", "q", "p"}, []any{named.Total, named.Pagination, named.Traces[0].TransactionID, *named.Traces[0].QueueName, *named.Traces[0].PartitionName}, "R-49: traces outlive the queue")
+	require.Equal(t, []any{int64(2), Pagination{1, 1}, "t/1", "q", "p"}, []any{named.Total, named.Pagination, named.Traces[0].TransactionID, *named.Traces[0].QueueName, *named.Traces[0].PartitionName}, "traces outlive the queue")
 	var names TraceNameList
 	ts.get("/api/v1/traces/names").into(t, &names)
 	require.Equal(t, []any{int64(2), Pagination{50, 0}, "one", int64(2), int64(1)}, []any{names.Total, names.Pagination, names.TraceNames[0].TraceName, names.TraceNames[0].TraceCount, names.TraceNames[0].MessageCount})
@@ -181,7 +181,7 @@ func TestTraces(t *testing.T) {
 	require.Equal(t, http.StatusBadRequest, ts.get("/api/v1/traces/names?limit=-1").Status)
 }
 
-func TestTracesThatAreRefused(t *testing.T) {
+func TestTracesThatAreRejected(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	id := "00000000-0000-0000-0000-000000000009"
@@ -207,7 +207,7 @@ func TestTracesThatAreRefused(t *testing.T) {
 	var foreign string
 	require.NoError(t, ts.db.Pool.QueryRow(t.Context(), "SELECT id::text FROM queen.log_partitions").Scan(&foreign))
 	r = ts.post("/api/v1/traces", `{"transactionId":"a","partitionId":"`+foreign+`","data":1}`)
-	require.Equal(t, http.StatusCreated, r.Status, "E-5: a partition of another tenant is one that does not exist")
+	require.Equal(t, http.StatusCreated, r.Status, "a partition of another tenant is one that does not exist")
 	require.Equal(t, 1, ts.count(`SELECT count(*) FROM queen.message_traces WHERE partition_id = $1 AND queue_name IS NULL AND partition_name IS NULL`, foreign), "and its names are not told")
 	deep := strings.Repeat("[", 9000) + strings.Repeat("]", 9000)
 	require.Equal(t, http.StatusCreated, ts.post("/api/v1/traces", `{"transactionId":"a","partitionId":"`+id+`","data":`+deep+`}`).Status, "the message is not checked, and data may be deep")

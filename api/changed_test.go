@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// changedAnswer is an answer of partitions/changed, as the wire has it: times as text.
+// changedAnswer is a response of partitions/changed, as sent: times as text.
 type changedAnswer struct {
 	SafeTime         string
 	SafeTimeDegraded bool
@@ -64,7 +64,7 @@ func query(queue, since, after string, limit int) string {
 	return text + "}"
 }
 
-func TestChangedAnswersExactlyAsTheWireSays(t *testing.T) {
+func TestChangedResponseFormat(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.push(`{"items":[{"queue":"q","partition":"b","payload":1},{"queue":"q","partition":"a","payload":1},{"queue":"q","partition":"a","payload":2}]}`)
@@ -81,13 +81,13 @@ func TestChangedAnswersExactlyAsTheWireSays(t *testing.T) {
 		`{"queue":"q","partitions":[],"next":null}]}`, string(r.Body))
 	at, err := time.Parse("2006-01-02T15:04:05.000000Z", got.SafeTime)
 	require.NoError(t, err)
-	require.False(t, at.After(time.Now().Add(-5*time.Second)), "C-40: five seconds of guard")
-	require.False(t, at.Before(began.Add(-6*time.Second)), "C-40: and no more")
+	require.False(t, at.After(time.Now().Add(-5*time.Second)), "five seconds of guard")
+	require.False(t, at.Before(began.Add(-6*time.Second)), "and no more")
 	r = ts.post("/api/v1/partitions/changed", `{"entries":[]}`)
 	require.Regexp(t, `^\{"safeTime":"[0-9T:.-]{26}Z","safeTimeDegraded":false,"entries":\[\]\}$`, strings.TrimSpace(string(r.Body)), "an empty call has the safe time")
 }
 
-func TestChangedRefusals(t *testing.T) {
+func TestChangedErrors(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for body, text := range map[string]string{
@@ -115,8 +115,7 @@ func TestChangedRefusals(t *testing.T) {
 	}
 }
 
-// C-33, C-35, C-36: pages of both modes, whatever the names are, and however many
-// partitions share one second.
+// Pages of both modes, whatever the names are, and however many partitions share one second.
 func TestChangedPages(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -135,7 +134,7 @@ func TestChangedPages(t *testing.T) {
 				require.Empty(t, got.Entries[0].Error)
 				seen = append(seen, got.names(0)...)
 				full := len(got.Entries[0].Partitions) == limit
-				require.Equal(t, full, got.Entries[0].Next != nil, "C-35: next only on a full page")
+				require.Equal(t, full, got.Entries[0].Next != nil, "next only on a full page")
 				if !full {
 					require.Equal(t, len(names)/limit+1, page)
 					break
@@ -150,15 +149,15 @@ func TestChangedPages(t *testing.T) {
 	got := ts.changed(query("q", "2025-01-01T00:00:00Z", "", 3))
 	require.Equal(t, []string{"A", "a", "zz"}, got.names(0), "by time")
 	got = ts.changed(query("q", "2026-01-01T01:37:00.5Z", "", 1))
-	require.Equal(t, []string{"a"}, got.names(0), "C-39: a write after since may carry the second before")
+	require.Equal(t, []string{"a"}, got.names(0), "a write after since may carry the second before")
 	got = ts.changed(query("q", "2026-01-01T01:37:02.000001Z", "", 1))
 	require.Equal(t, []string{"zz"}, got.names(0))
 	got = ts.changed(query("q", "2026-01-01T02:02:02.000001Z", *got.Entries[0].Next, 0))
-	require.NotContains(t, got.names(0), "zz", "C-36: the later of since and the cursor")
+	require.NotContains(t, got.names(0), "zz", "the later of since and the cursor")
 }
 
-// F153: a cursor that does not fit is the error of its entry.
-func TestChangedCursors_F153(t *testing.T) {
+// A cursor that does not fit is the error of its entry.
+func TestChangedCursors(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for _, name := range []string{"a", "b", "c|d"} {
@@ -194,8 +193,8 @@ func TestChangedCursors_F153(t *testing.T) {
 	require.Equal(t, "BAD_CURSOR", ts.changed(query("q", "", byName, 0)).Entries[0].Error, "the queue it was for is gone")
 }
 
-// F151: partitions that are written between the pages of a sweep.
-func TestChangedSweepMissesNothing_F151(t *testing.T) {
+// Partitions that are written between the pages of a sweep.
+func TestChangedSweepMissesNothing(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	const parts = 300
@@ -224,7 +223,7 @@ func TestChangedSweepMissesNothing_F151(t *testing.T) {
 			for _, name := range got.names(0) {
 				seen[name] = true
 			}
-			require.True(t, last == "" || got.SafeTime <= last, "design 4: no page answers more than the first: %s, %s", last, got.SafeTime)
+			require.True(t, last == "" || got.SafeTime <= last, "no page answers more than the first: %s, %s", last, got.SafeTime)
 			last = got.SafeTime
 			if got.Entries[0].Next == nil || len(seen) > 3*parts {
 				break
@@ -239,14 +238,14 @@ func TestChangedSweepMissesNothing_F151(t *testing.T) {
 	}
 }
 
-// F155: since and safeTime survive a round trip; rounding only goes down.
-func TestSinceIsNeverRoundedUp_F155(t *testing.T) {
+// Since and safeTime survive a round trip; rounding only goes down.
+func TestSinceIsNeverRoundedUp(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.pushOne("q", "p", `1`)
 	for range 200 {
 		at := time.Unix(1_700_000_000+rand.Int64N(1e8), rand.Int64N(1e9)).UTC()
-		// The last microsecond that lists the partition is 2 s after its stamp.
+		// The last microsecond that lists the partition is 2 s after its timestamp.
 		ts.sql(`UPDATE queen.log_partitions SET last_write_at = $1::timestamptz - interval '2 s'`, at.Truncate(time.Microsecond))
 		got := ts.changed(query("q", at.Format(time.RFC3339Nano), "", 0), query("q", at.Truncate(time.Microsecond).Add(time.Microsecond).Format(time.RFC3339Nano), "", 0),
 			query("q", at.In(time.FixedZone("", 19800)).Format(time.RFC3339Nano), "", 0))
@@ -255,9 +254,8 @@ func TestSinceIsNeverRoundedUp_F155(t *testing.T) {
 	}
 }
 
-// F149: an idle transaction holds the safe time, the answer says so, and it goes
-// on when the transaction ends.
-func TestHeldSafeTimeIsExplained_F149(t *testing.T) {
+// An idle transaction holds the safe time, the response says so, and it continues when the transaction ends.
+func TestHeldSafeTimeIsExplained(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	tx, err := ts.db.Pool.Begin(context.Background())

@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// O-52..O-56, http-api 3.2.2 and 3.2.6: the keys of the answers.
-func TestConflationOnTheWire_O52(t *testing.T) {
+// The keys of the responses.
+func TestConflationOverHTTP(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	type answer struct {
@@ -41,14 +41,14 @@ func TestConflationOnTheWire_O52(t *testing.T) {
 		}
 	}
 	got = pop(asks)
-	require.Equal(t, 2, got.Partitions, "O-56: partitions is read as batch")
+	require.Equal(t, 2, got.Partitions, "partitions is read as batch")
 	require.Len(t, got.Messages, 2)
 	for _, m := range got.Messages {
 		require.Contains(t, []string{"a2", "b2"}, m.TransactionID, "the last of its partition")
 		r := ts.post("/api/v1/ack", fmt.Sprintf(`{"transactionId":%q,"partitionId":%q,"leaseId":%q,"consumerGroup":"g"}`, m.TransactionID, m.PartitionID, m.LeaseID))
 		require.JSONEq(t, fmt.Sprintf(`[{"index":0,"transactionId":%q,"success":true,"error":null,"leaseReleased":true,"dlq":false,"noop":false,"conflated":2}]`, m.TransactionID), string(r.Body))
 	}
-	require.Len(t, pop("/partition/a?consumerGroup=other&conflation=true&subscriptionMode=all").Messages, 1, "O-19: a pinned pop that asks registers")
+	require.Len(t, pop("/partition/a?consumerGroup=other&conflation=true&subscriptionMode=all").Messages, 1, "a pinned pop that asks registers")
 	for query, status := range map[string]int{"?conflation=true": 400, "?conflation=true&consumerGroup=__QUEUE_MODE__": 400, asks + "&autoAck=true": 400, "?consumerGroup=h": 204} {
 		require.Equal(t, status, ts.get("/api/v1/pop/queue/q"+query).Status, query)
 	}
@@ -57,9 +57,8 @@ func TestConflationOnTheWire_O52(t *testing.T) {
 	require.Equal(t, &yes, got.Conflict)
 }
 
-// O-51, O-55: a parked pop of a conflating group is no answer until there is a message,
-// and after its time the policy is told.
-func TestConflatingPopWaits_O55(t *testing.T) {
+// A waiting pop of a conflating group returns when a message arrives, or reports the policy on timeout.
+func TestConflatingPopWaits(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	started := time.Now()

@@ -42,9 +42,7 @@ func (ts *testServer) ofQueue(queue, column string) int {
 	return ts.count(`SELECT coalesce(sum(m.`+column+`), 0) FROM queen.queue_lag_metrics m JOIN queen.queues q ON q.id = m.queue_id WHERE q.name = $1`, queue)
 }
 
-// S-35, S-39: with pushes, pops and acks in flight and flushes between them,
-// what is stored is what happened: no more, no less, in the totals of the process,
-// of the installation and of each queue.
+// Process, cluster and queue totals stay exact under concurrent calls and flushes.
 func TestCountersAreExact(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -114,10 +112,9 @@ func TestCountersAreExact(t *testing.T) {
 	}
 }
 
-// What is counted of the less common ways: refused and negative acks, dead
-// letters, transactions, empty pops, discovery and acks of partitions whose
-// queue this server does not know, conflation, lag.
-func TestWhatCounts_S37(t *testing.T) {
+// What is counted of the less common ways: rejected and negative acks, dead letters, transactions, empty pops,
+// discovery and acks of partitions whose queue this server does not know, conflation, lag.
+func TestWhatCounts(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	other := newTestServerOn(t, ts.db, deaf)
@@ -150,7 +147,7 @@ func TestWhatCounts_S37(t *testing.T) {
 	}
 	require.Equal(t, 1, ts.ofQueue("c", "transaction_count"))
 	require.Equal(t, 1, ts.ofQueue("c", "push_message_count"))
-	require.GreaterOrEqual(t, ts.count(`SELECT max(max_lag_ms) FROM queen.queue_lag_metrics`), 10_000, "S-38: age at delivery")
+	require.GreaterOrEqual(t, ts.count(`SELECT max(max_lag_ms) FROM queen.queue_lag_metrics`), 10_000, "age at delivery")
 	require.Equal(t, 1, ts.count(`SELECT count(*) FROM queen.worker_metrics WHERE max_lag_ms >= 10000 AND avg_lag_ms BETWEEN 1000 AND max_lag_ms - 1`))
 
 	ts.pushOne("c", "Default", `2`)
@@ -161,10 +158,9 @@ func TestWhatCounts_S37(t *testing.T) {
 	require.Equal(t, 1, ts.lifetime("total_conflated"))
 }
 
-// S-39: a push that the database did not take is an error of the database before
-// it is answered buffered, and its messages count when they are stored. A flush
-// that fails keeps everything for the next one.
-func TestCountersAcrossAnOutage_S39(t *testing.T) {
+// A push that the database did not take is an error of the database before it is answered buffered, and its
+// messages count when they are stored. A flush that fails keeps everything for the next one.
+func TestCountersAcrossAnOutage(t *testing.T) {
 	t.Parallel()
 	ts, wire := newSpoolServer(t, t.TempDir())
 	ts.pushOne("q", "p", `0`)
@@ -185,7 +181,7 @@ func TestCountersAcrossAnOutage_S39(t *testing.T) {
 	require.Equal(t, errorsBefore, ts.lifetime("total_db_errors"), "a refusal is no error")
 }
 
-// forgetful loses the answer of every flush.
+// forgetful loses the response of every flush.
 type forgetful struct {
 	db.Querier
 	lost int
@@ -201,7 +197,7 @@ func (f *forgetful) FlushMetrics(ctx context.Context, arg db.FlushMetricsParams)
 
 // A flush whose outcome is lost is sent again under its id and counts once; what
 // happened meanwhile follows.
-func TestFlushWithLostAnswerCountsOnce(t *testing.T) {
+func TestFlushWithLostResponseCountsOnce(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	lossy := &forgetful{Querier: db.New(ts.db.Pool)}
@@ -218,8 +214,8 @@ func TestFlushWithLostAnswerCountsOnce(t *testing.T) {
 	require.Equal(t, 2, ts.count(`SELECT count(*) FROM queen.worker_metrics`))
 }
 
-// S-36: the flushes of two servers in one minute are one row of the queue.
-func TestTwoServersFlushIntoOneMinute_S36(t *testing.T) {
+// The flushes of two servers in one minute are one row of the queue.
+func TestTwoServersFlushIntoOneMinute(t *testing.T) {
 	t.Parallel()
 	began := time.Now()
 	one, two := twoServers(t, deaf)
@@ -246,14 +242,14 @@ func TestTwoServersFlushIntoOneMinute_S36(t *testing.T) {
 	parked := func(table string) float64 {
 		return float64(one.count(`SELECT round(100 * sum(p.parked_count)) FROM queen.`+table+` p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'idle'`)) / 100
 	}
-	// The servers look for themselves as well, once a second, before the pops were parked and after.
+	// The servers also take a sample every second.
 	more := time.Since(began).Seconds() + 2
 	for _, table := range []string{"queue_lag_metrics", "queue_parked_replica"} {
-		require.GreaterOrEqual(t, parked(table), 60/(60+more)+30/max(60, 30+more)-0.02, "S-36: a whole minute at one server, half of one at the other")
+		require.GreaterOrEqual(t, parked(table), 60/(60+more)+30/max(60, 30+more)-0.02, "a whole minute at one server, half of one at the other")
 		require.LessOrEqual(t, parked(table), 1.52+more/60)
 	}
 	lag := one.count(`SELECT round(sum(avg_lag_ms * lag_count) FILTER (WHERE max_lag_ms > 30000) / 1000) FROM queen.queue_lag_metrics`)
-	require.GreaterOrEqual(t, lag, 80+60+40+80-1, "S-36: the average is weighted by its samples")
+	require.GreaterOrEqual(t, lag, 80+60+40+80-1, "the average is weighted by its samples")
 	require.LessOrEqual(t, float64(lag), 80+60+40+80+4*more)
 	most := one.count(`SELECT max(max_lag_ms) FROM queen.queue_lag_metrics`)
 	require.GreaterOrEqual(t, most, 80_000)

@@ -52,7 +52,7 @@ func (ts *testServer) replay(target, body string) (ReplayResponse, reply) {
 	return got, r
 }
 
-func TestDeadLettersAreListedAsTheWireSays(t *testing.T) {
+func TestDeadLettersAreListed(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	require.Equal(t, `{"messages":[],"pagination":{"limit":100,"offset":0},"total":0}`, string(ts.get("/api/v1/dlq").Body))
@@ -117,7 +117,7 @@ func TestDeadLettersOfAQueueAreDeleted(t *testing.T) {
 	require.JSONEq(t, `{"success":true,"deleted":20001,"queue":"q"}`, string(del("?queue=q").Body))
 }
 
-func TestReplayMovesADeadLetter_F071(t *testing.T) {
+func TestReplayMovesADeadLetter(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"q","options":{"dedupWindowSeconds":3600}}`)
@@ -130,11 +130,11 @@ func TestReplayMovesADeadLetter_F071(t *testing.T) {
 		ReplayedAs: ReplayedAs{MessageID: got.ReplayedAs.MessageID, TransactionID: "dlq:" + letter.ID, QueueName: "q", Status: "queued", Offset: &offset}}, got)
 	popped := ts.pop("q", "batch=9&consumerGroup=g")
 	require.Len(t, popped.Messages, 1)
-	require.Equal(t, []string{got.ReplayedAs.MessageID, "dlq:" + letter.ID}, []string{popped.Messages[0].ID, popped.Messages[0].TransactionID}, "F071: it really reappears")
+	require.Equal(t, []string{got.ReplayedAs.MessageID, "dlq:" + letter.ID}, []string{popped.Messages[0].ID, popped.Messages[0].TransactionID}, "it really reappears")
 	ts.ackAll(popped, "completed")
 
 	_, r = ts.replay("/api/v1/dlq/"+letter.ID+"/replay", "")
-	require.Equal(t, http.StatusNotFound, r.Status, "F071: once")
+	require.Equal(t, http.StatusNotFound, r.Status, "once")
 	require.Equal(t, "gone", parsed(t, string(r.Body))["result"])
 	for _, id := range []string{"x", "00000000-0000-0000-0000-000000000000", strings.ReplaceAll(letter.ID, "-", ""), "%00"} {
 		_, r = ts.replay("/api/v1/dlq/"+id+"/replay", "")
@@ -163,7 +163,7 @@ func TestReplayKeepsWhatTheMessageCarried(t *testing.T) {
 	require.Equal(t, []string{trace, "ann"}, []string{*popped.Messages[0].TraceID, *popped.Messages[0].ProducerSub})
 }
 
-func TestReplayThatStoresNothingKeepsTheDeadLetter_F071(t *testing.T) {
+func TestReplayThatStoresNothingKeepsTheDeadLetter(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	letter := ts.kill("q", "p", "t1", `1`, "g", "boom")
@@ -212,7 +212,7 @@ func TestReplayGoesWhereItIsSent(t *testing.T) {
 	}
 }
 
-func TestReplayWakesAParkedPop_F045(t *testing.T) {
+func TestReplayWakesAWaitingPop(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	letter := ts.kill("q", "p", "t1", `1`, "g", "boom")
@@ -250,8 +250,8 @@ func TestReplayWhileSomethingHoldsThePartition(t *testing.T) {
 	require.Equal(t, http.StatusOK, r.Status)
 }
 
-// The commit may or may not have happened: the answer says so, and asking again tells.
-func TestReplayWithoutAnAnswerOfTheDatabase(t *testing.T) {
+// The commit may or may not have happened: the response says so, and asking again reports.
+func TestReplayWithoutAResponseOfTheDatabase(t *testing.T) {
 	t.Parallel()
 	ts := newTestServerOn(t, dbtest.New(t))
 	letter := ts.kill("q", "p", "t1", `1`, "g", "boom")
@@ -295,7 +295,7 @@ func TestDeadLettersOfOneMessage(t *testing.T) {
 	}
 }
 
-// A-38: refused while pushes are paused, and nothing happens.
+// Rejected while pushes are paused, and nothing happens.
 func TestReplayInPushMaintenance(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)

@@ -17,8 +17,8 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// thief sits on the wire to the database. Once told to, it loses the next call
-// on its way there, or the answer to it on the way back, and cuts the wire.
+// faultInjector wraps database connections. When armed, it drops the next request or response and closes the
+// connection.
 type thief struct {
 	mu     sync.Mutex
 	steal  string // "call" or "answer"
@@ -35,7 +35,7 @@ func (th *thief) arm(steal string, stolen func()) {
 	th.steal, th.stolen = steal, stolen
 }
 
-// takes reports whether it is this that shall be lost.
+// takes reports whether this is the transfer to drop.
 func (th *thief) takes(what string) bool {
 	th.mu.Lock()
 	if th.steal != what {
@@ -80,8 +80,8 @@ func (b *bugged) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// newRobbedServer is a server of few connections with a thief on each. Every
-// connection has made its calls once, so that what is stolen is a push.
+// newFaultyServer returns a server whose connections have a faultInjector. Statements are already prepared, so
+// the dropped call is the push.
 func newRobbedServer(t *testing.T, change ...func(*Config)) (*testServer, *thief) {
 	t.Helper()
 	database, th := dbtest.New(t), &thief{}
@@ -130,9 +130,9 @@ func (ts *testServer) storedIn(queue string) (payloads []string) {
 	return payloads
 }
 
-// A push whose answer is lost after the commit is found again, also when it made
-// queue and partition, and when some of its items were repeats (design 3.1).
-func TestPushWithLostAnswerIsStoredOnce(t *testing.T) {
+// A push whose response is lost after the commit is found again, also when it made queue and partition, and when
+// some of its items were repeats.
+func TestPushWithLostResponseIsStoredOnce(t *testing.T) {
 	t.Parallel()
 	ts, th := newRobbedServer(t)
 	first := ts.push(`{"items":[{"queue":"known","payload":0,"transactionId":"old"}]}`)
@@ -187,8 +187,8 @@ func TestPushThatNeverArrivedIsStoredOnce(t *testing.T) {
 	require.Equal(t, []string{"1", "2", "3", "4"}, ts.storedIn("q"))
 }
 
-// A push that waits for a lock when its connection goes may still happen later.
-// It is ended before anybody says that it did not.
+// A push that waits for a lock when its connection fails could still commit, so its backend is terminated before
+// the retry.
 func TestPushThatIsStillUnderWayIsEndedBeforeItIsRepeated(t *testing.T) {
 	t.Parallel()
 	for name, cut := range map[string]func(*testServer, *cable){
@@ -233,8 +233,8 @@ func (ts *testServer) blocked() (pid int) {
 	return pid
 }
 
-// While nobody can find out, the answer is 503 and says nothing of the message.
-func TestPushInDoubtIs503WhileTheDatabaseIsAway(t *testing.T) {
+// While the outcome cannot be determined, the response is 503.
+func TestPushWithUnknownOutcomeIs503WhileTheDatabaseIsUnavailable(t *testing.T) {
 	t.Parallel()
 	ts, wire := newCutServer(t)
 	ts.pushOne("q", "p", "0")

@@ -23,7 +23,7 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-func TestSaturatedPoolAnswers503AndRecovers_F163(t *testing.T) {
+func TestSaturatedPoolResponds503AndRecovers(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, func(c *Config) { c.PoolSize, c.AcquireTimeout = 2, 300*time.Millisecond })
 	ts.pushOne("q", "p", `1`)
@@ -59,7 +59,7 @@ func TestSaturatedPoolAnswers503AndRecovers_F163(t *testing.T) {
 	require.Equal(t, "queued", ts.pushOne("q", "p", `2`).Status)
 }
 
-func TestSmallPoolServesManyAtOnce_F163(t *testing.T) {
+func TestSmallPoolServesManyAtOnce(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, func(c *Config) { c.PoolSize = 2 })
 	var calls sync.WaitGroup
@@ -82,7 +82,7 @@ func TestSmallPoolServesManyAtOnce_F163(t *testing.T) {
 	require.Zero(t, odd.Load())
 }
 
-// count makes a call and counts an answer that is none of those wanted.
+// count makes a call and counts a response that is none of those wanted.
 func count(odd *atomic.Int64, ts *testServer, method, target, body string, want ...int) {
 	r, err := ts.try(context.Background(), method, target, body)
 	for _, status := range want {
@@ -93,7 +93,7 @@ func count(odd *atomic.Int64, ts *testServer, method, target, body string, want 
 	odd.Add(1)
 }
 
-func TestCancelledRequestsDoNotChurnConnections_F164(t *testing.T) {
+func TestCancelledRequestsDoNotChurnConnections(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, func(c *Config) { c.PoolSize = 4 })
 	ts.pushOne("q", "p", `1`)
@@ -117,7 +117,7 @@ func TestCancelledRequestsDoNotChurnConnections_F164(t *testing.T) {
 	require.Equal(t, "queued", ts.pushOne("q", "p", `2`).Status, "no error leaks into the next call")
 }
 
-func TestLockedTableGives503InTime_F167(t *testing.T) {
+func TestLockedTableGives503InTime(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, func(c *Config) { c.LockTimeout = 400 * time.Millisecond })
 	got := ts.take("q", 1)
@@ -152,7 +152,7 @@ func TestLockedTableGives503InTime_F167(t *testing.T) {
 	require.Equal(t, "queued", ts.pushOne("q", "p", `2`).Status)
 }
 
-// line of the database that can be cut.
+// databaseLink is a connection path to the database that a test can interrupt.
 type cable struct {
 	mu      sync.Mutex
 	cut     bool
@@ -183,7 +183,7 @@ func (c *cable) set(cut bool) {
 	}
 }
 
-// newCutServer is a server whose database can be taken away.
+// newCutServer returns a server whose database can be made unavailable.
 func newCutServer(t *testing.T, change ...func(*Config)) (*testServer, *cable) {
 	t.Helper()
 	database, wire := dbtest.New(t), &cable{}
@@ -202,11 +202,11 @@ func newCutServer(t *testing.T, change ...func(*Config)) (*testServer, *cable) {
 	return ts, wire
 }
 
-func TestDatabaseAwayGives503AndParkedPopsStay(t *testing.T) {
+func TestDatabaseUnavailableGives503AndWaitingPopsStay(t *testing.T) {
 	t.Parallel()
 	ts, wire := newCutServer(t)
 	ts.pushOne("q", "p", `1`)
-	// A listener that connects makes parked pops look, and one that looks in the outage gets 503.
+	// A reconnecting listener wakes waiting pops, and a pop that is woken during the outage gets 503.
 	require.Eventually(t, func() bool { return ts.notifier.Echoes() > 0 }, 20*time.Second, time.Millisecond)
 	waiting := ts.popLater("/api/v1/pop/queue/parked?wait=true&timeout=60000")
 	ts.parked(1)
@@ -238,7 +238,7 @@ func (ts *testServer) endSessions() {
 	require.Eventually(ts.t, func() bool { return ts.count(`SELECT count(*) `+pooled) == 0 }, 20*time.Second, time.Millisecond)
 }
 
-// Sessions that PostgreSQL ended while they were idle cost nobody an error.
+// Idle sessions that PostgreSQL terminated cause no errors.
 func TestDeadConnectionsAreReplacedUnseen(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, deaf)
@@ -262,9 +262,8 @@ func TestDeadConnectionsAreReplacedUnseen(t *testing.T) {
 	}
 }
 
-// A session that ends under a call: what reads is asked again, what became
-// of a push is found out, and any other write is not repeated, since nobody knows
-// whether it was done.
+// When a session ends during a call, reads are retried and the outcome of a push is checked. Other writes are
+// not retried.
 func TestSessionThatEndsUnderACall(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, deaf)
@@ -304,10 +303,8 @@ func TestSessionThatEndsUnderACall(t *testing.T) {
 	require.Equal(t, 2, ts.stored(), "the push was found not to have happened before it was repeated")
 }
 
-// Noise never ends the process, never goes unanswered, and every answer is one
-// that the document names, on every route. REGENT_FUZZ_SECONDS and the long form
-// make it longer.
-func TestNoiseIsAlwaysAnswered_F157_F169(t *testing.T) {
+// Random input gets a documented response on every route. REGENT_FUZZ_SECONDS and long runs extend the test.
+func TestRandomInputReturnsDocumentedStatus(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	length := inLongForm(3*time.Second, 30*time.Second)
@@ -397,7 +394,7 @@ func noise(random *rand.Rand) (method, target, body string) {
 	return method, target + queries[random.IntN(len(queries))], bodies[random.IntN(len(bodies))]
 }
 
-func TestIsolationOfTheRoleDoesNotMatter_F197(t *testing.T) {
+func TestIsolationOfTheRoleDoesNotMatter(t *testing.T) {
 	t.Parallel()
 	database := dbtest.New(t)
 	_, err := database.Pool.Exec(context.Background(), `ALTER DATABASE `+database.Name+` SET default_transaction_isolation = 'serializable'`)
@@ -419,5 +416,5 @@ func TestIsolationOfTheRoleDoesNotMatter_F197(t *testing.T) {
 	}
 	calls.Wait()
 	require.Equal(t, 40, ts.stored())
-	require.Len(t, ts.changed(query("q", "", "", 0)).Entries[0].Partitions, 2, "F145: the server reads at its own level")
+	require.Len(t, ts.changed(query("q", "", "", 0)).Entries[0].Partitions, 2, "the server reads at its own level")
 }

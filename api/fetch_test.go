@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// fetched is an answer of fetch, as the wire has it.
+// fetched is a response of fetch, as sent.
 type fetched struct {
 	Entries []struct {
 		Queue, Partition string
@@ -48,7 +48,7 @@ func (f fetched) offsets(entry int) []int64 {
 	return out
 }
 
-func TestFetchAnswersExactlyAsTheWireSays(t *testing.T) {
+func TestFetchResponseFormat(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.push(`{"items":[{"queue":"q","partition":"7","payload":{"z":1, "a":1.50},"transactionId":"t/1"},{"queue":"q","partition":"7","payload":null}]}`)
@@ -61,10 +61,10 @@ func TestFetchAnswersExactlyAsTheWireSays(t *testing.T) {
 		`{"queue":"q","partition":"Default","records":[],"highWatermark":0,"logStartOffset":0},`+
 		`{"queue":"nope","partition":"x","records":[],"highWatermark":0,"logStartOffset":0,"error":"UNKNOWN_TOPIC_OR_PARTITION"}]}`, string(r.Body))
 	require.Equal(t, `{"entries":[]}`, string(ts.post("/api/v1/fetch", `{"entries":[]}`).Body))
-	require.Equal(t, 0, ts.count(`SELECT count(*) FROM queen.log_consumers`), "O-57: no cursor")
+	require.Equal(t, 0, ts.count(`SELECT count(*) FROM queen.log_consumers`), "no cursor")
 }
 
-func TestFetchRefusals(t *testing.T) {
+func TestFetchErrors(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for body, text := range map[string]string{
@@ -94,7 +94,7 @@ func TestFetchRefusals(t *testing.T) {
 	require.Len(t, many.Entries, 1024)
 }
 
-// O-58.
+// Fetch validates the offset range.
 func TestFetchRange(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -121,7 +121,7 @@ func btoi(b bool) int {
 	return 0
 }
 
-// O-59: bounds of an entry and of a call; only the first segment may be larger.
+// Bounds of an entry and of a call; only the first segment may be larger.
 func TestFetchBounds(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -147,13 +147,13 @@ func TestFetchBounds(t *testing.T) {
 	require.Equal(t, int64(11_000), got.Entries[0].HighWatermark)
 }
 
-// The answer stays within 64 MiB however many small messages are asked for.
-func TestFetchAnswerIsBounded(t *testing.T) {
+// The response stays within 64 MiB however many small messages are asked for.
+func TestFetchResponseIsBounded(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.sql(`SELECT queen.push_many_v1('q', array_fill(to_json(repeat('x', 1000)), ARRAY[1000])) FROM generate_series(1, 10)`)
 	entry := `{"queue":"q","offset":0,"maxBytes":8388608}`
-	// Past the check of answers, and decoded in its last part only: that takes seconds for one of this size.
+	// Past the check of responses, and decoded in its last part only: that takes seconds for one of this size.
 	response, err := ts.web.Client().Post(ts.web.URL+"/api/v1/fetch", "application/json", strings.NewReader(`{"entries":[`+strings.Repeat(entry+",", 19)+entry+`]}`))
 	require.NoError(t, err)
 	defer response.Body.Close()
@@ -250,8 +250,8 @@ func TestFetchEndsWithItsClientAndWithTheServer(t *testing.T) {
 	require.Equal(t, http.StatusOK, (<-stopped).Status)
 }
 
-// A frame that was damaged by hand does not stop its neighbours (F079).
-func TestFetchPassesDamage_F079(t *testing.T) {
+// A frame that was damaged by hand does not stop its neighbours.
+func TestFetchPassesDamage(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.sql(`SELECT queen.push_many_v1('q', ARRAY['1','2','3','4']::json[])`)
@@ -261,8 +261,8 @@ func TestFetchPassesDamage_F079(t *testing.T) {
 	require.Equal(t, `"{oh"`, string(got.Entries[0].Records[1].Payload))
 }
 
-// http-api 6.1: what is stored encrypted is delivered as it was sent.
-func TestFetchOpensSealedPayloads(t *testing.T) {
+// What is stored encrypted is delivered as it was sent.
+func TestFetchDecryptsEncryptedPayloads(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, ""))
 	ts.encrypt("q", true)

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// pushed is an answer of push, as the wire has it.
+// pushed is a response of push, as sent.
 type pushed struct {
 	Index         int    `json:"index"`
 	MessageID     string `json:"message_id"`
@@ -39,7 +39,7 @@ func (ts *testServer) pushOne(queue, partition, payload string) pushed {
 	return results[0]
 }
 
-// pop takes messages; an empty answer has none.
+// pop takes messages; an empty response has none.
 func (ts *testServer) pop(queue string, query string) PopResponse {
 	ts.t.Helper()
 	r := ts.get("/api/v1/pop/queue/" + url.PathEscape(queue) + "?" + query)

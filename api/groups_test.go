@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// popOne takes one message of queue q for a group and answers its lease.
+// popOne takes one message of queue q for a group and returns its lease.
 func (ts *testServer) popOne(t *testing.T, target string) (lease, id, partition string) {
 	t.Helper()
 	r := ts.get(target)
@@ -39,7 +39,7 @@ func document(t *testing.T, r reply, status int) any {
 	return v
 }
 
-// http-api 4.7: every key and word of the documents about groups.
+// Every key and word of the documents about groups.
 func TestConsumerGroupDocuments(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -64,9 +64,9 @@ func TestConsumerGroupDocuments(t *testing.T) {
 	registered := document(t, ts.get("/api/v1/consumer-groups"), 200).([]any)[0].(map[string]any)
 	require.Equal(t, []any{"all", "1970-01-01T00:00:00.000Z", "Stable", 2.0, 2.0},
 		[]any{registered["subscriptionMode"], registered["subscriptionTimestamp"], registered["state"], registered["totalLag"], registered["members"]})
-	require.Equal(t, document(t, ts.get("/api/v1/resources/queues/q/depth?group=g"), 200).(map[string]any)["pending"], registered["totalLag"], "F123")
+	require.Equal(t, document(t, ts.get("/api/v1/resources/queues/q/depth?group=g"), 200).(map[string]any)["pending"], registered["totalLag"])
 
-	// A lag in time comes from the stored stamp.
+	// A lag in time comes from the stored timestamp.
 	ts.sql(`UPDATE queen.log_segments SET created_at = created_at - interval '90 minutes'`)
 	require.Equal(t, "Lagging", document(t, ts.get("/api/v1/consumer-groups"), 200).([]any)[0].(map[string]any)["state"])
 	lagging := document(t, ts.get("/api/v1/consumer-groups/lagging"), 200).([]any)
@@ -107,7 +107,7 @@ func zeroTimes[T any](tree T) T {
 	return tree
 }
 
-// A-36: seeks of a queue and of a partition, their answers and refusals.
+// Seeks of a queue and of a partition, their returns and errors.
 func TestSeek(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -145,7 +145,7 @@ func TestSeek(t *testing.T) {
 		document(t, ts.post(seekQ, `{"toEnd":true}`), 200))
 	require.Equal(t, 204, ts.get("/api/v1/pop/queue/q?consumerGroup=g").Status)
 	late := ts.post("/api/v1/ack", `{"transactionId":"`+id+`","partitionId":"`+partition+`","consumerGroup":"g","leaseId":"`+lease+`"}`)
-	require.Contains(t, string(late.Body), "invalid or expired lease", "F058: a late ack of a lease that a seek ended")
+	require.Contains(t, string(late.Body), "invalid or expired lease", "a late ack of a lease that a seek ended")
 
 	// Back to a time, and one partition.
 	require.Equal(t, map[string]any{"success": true, "consumerGroup": "g", "queueName": "q", "seekToEnd": false, "targetTimestamp": "2020-01-01T00:00:00.000Z", "partitionsUpdated": 1.0},
@@ -164,8 +164,8 @@ func TestSeek(t *testing.T) {
 	require.Equal(t, 204, ts.get("/api/v1/pop/queue/q?consumerGroup=h&subscriptionMode=all").Status)
 }
 
-// http-api 4.7: the subscription of partitions that are not touched yet; both
-// forms of delete, with and without the registration.
+// The subscription of partitions that are not touched yet; both forms of delete, with and without the
+// registration.
 func TestSubscriptionAndDelete(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -187,7 +187,7 @@ func TestSubscriptionAndDelete(t *testing.T) {
 	}
 	require.Equal(t, 2.0, document(t, ts.post(sub, `{"subscriptionTimestamp":"2030-01-01"}`), 200).(map[string]any)["rowsUpdated"])
 	pushTo(ts, "q", "late", "b")
-	require.Equal(t, 204, ts.get("/api/v1/pop/queue/q?consumerGroup=g&subscriptionMode=all").Status, "O-16: a late partition begins at the stored time")
+	require.Equal(t, 204, ts.get("/api/v1/pop/queue/q?consumerGroup=g&subscriptionMode=all").Status, "a late partition begins at the stored time")
 	pushTo(ts, "q", "p", "c")
 	_, id, _ := ts.popOne(t, "/api/v1/pop/queue/q?consumerGroup=g")
 	require.Equal(t, "c", id, "no cursor moved")
@@ -207,8 +207,7 @@ func TestSubscriptionAndDelete(t *testing.T) {
 	}
 }
 
-// F035, W-26: a group at new that is deleted but keeps its registration does not
-// get what was there before it subscribed.
+// A group at new that is deleted but keeps its registration does not get what was there before it subscribed.
 func TestDeletedGroupKeepsItsInstant(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -222,8 +221,7 @@ func TestDeletedGroupKeepsItsInstant(t *testing.T) {
 	require.Equal(t, "fresh", id, "since the subscription, not all")
 }
 
-// O-5: pop by labels: over several queues under one lease, each leased for its
-// own queue's time.
+// Pop by labels: over several queues under one lease, each leased for its own queue's time.
 func TestPopDiscovery(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -261,7 +259,7 @@ func TestPopDiscovery(t *testing.T) {
 	var short, long int
 	require.NoError(t, ts.db.Pool.QueryRow(context.Background(), `SELECT
 		extract(epoch FROM min(lease_expires_at) - clock_timestamp())::int, extract(epoch FROM max(lease_expires_at) - clock_timestamp())::int FROM queen.log_consumers WHERE worker_id IS NOT NULL`).Scan(&short, &long))
-	require.InDelta(t, 1000, short, 60, "O-5: the queue's own lease time")
+	require.InDelta(t, 1000, short, 60, "the queue's own lease time")
 	require.InDelta(t, 2000, long, 60)
 	_, ids = take("namespace=shop&consumerGroup=g")
 	require.Empty(t, ids, "all leased")
@@ -286,8 +284,7 @@ func firstLease(t *testing.T, ts *testServer) (id string) {
 	return id
 }
 
-// O-49, O-51, 3.2.5: pops that wait are woken by a push to any queue with their
-// labels, by a seek, and when a group is deleted.
+// Pops that wait are woken by a push to any queue with their labels, by a seek, and when a group is deleted.
 func TestWaitersAreMoved(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -321,7 +318,7 @@ func TestWaitersAreMoved(t *testing.T) {
 			var n int
 			require.NoError(t, ts.db.Pool.QueryRow(context.Background(), "SELECT count(*) FROM queen.consumer_groups_metadata WHERE consumer_group = 'd'").Scan(&n))
 			return n == want
-		}, 10*time.Second, 5*time.Millisecond, "O-51: registered before the data")
+		}, 10*time.Second, 5*time.Millisecond, "registered before the data")
 	}
 	registered(1)
 	pushTo(ts, "one", "p", "x")
@@ -338,13 +335,13 @@ func TestWaitersAreMoved(t *testing.T) {
 	registered(2)
 	pushTo(ts, "fresh.made", "p", "first")
 	delivered(fresh, "first")
-	// The watcher finds what nobody told of.
+	// The watcher finds messages for which there was no notification.
 	psql := waiting("/api/v1/pop?namespace=shop&wait=true&timeout=60000&consumerGroup=d")
 	ts.sql(`SELECT queen.push_v1('one', '1', 'other', 'y')`)
 	delivered(psql, "y")
 }
 
-// F159: names of groups, queues and partitions with every odd character.
+// Names of groups, queues and partitions with every odd character.
 func TestGroupNamesInPaths(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)

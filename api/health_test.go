@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestHealthAnswersAsTheClientsExpect(t *testing.T) {
+func TestHealthRespondsAsTheClientsExpect(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, func(c *Config) { c.Version = "1.2.3" })
 
@@ -21,7 +21,7 @@ func TestHealthAnswersAsTheClientsExpect(t *testing.T) {
 	require.Equal(t, http.StatusOK, ts.get("/readyz").Status)
 }
 
-func TestHealthSaysNoWhenTheDatabaseTakesNoWritesAndRecovers_F165(t *testing.T) {
+func TestHealthSaysNoWhenTheDatabaseTakesNoWritesAndRecovers(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	require.Equal(t, http.StatusOK, ts.get("/health").Status)

@@ -34,8 +34,8 @@ func latestOf(queue, partition, key string) string {
 	return "/api/v1/messages/latest?" + url.Values{"queue": {queue}, "partition": {partition}, "key": {key}}.Encode()
 }
 
-// TestKeyOnTheWire: a key comes back with pop and fetch, and an item without one looks as it always did, also over gaps.
-func TestKeyOnTheWire(t *testing.T) {
+// TestKeyOverHTTP: a key comes back with pop and fetch, and an item without one looks as it always did, also over gaps.
+func TestKeyOverHTTP(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"prices","options":{"cleanupPolicy":"compact"}}`)
@@ -62,8 +62,8 @@ func TestKeyOnTheWire(t *testing.T) {
 	require.Contains(t, string(depth.Body), `"pending" : 0`)
 }
 
-// TestKeyRefusals: the field is named, and nothing is stored; 1024 bytes are the limit (design 3.1).
-func TestKeyRefusals(t *testing.T) {
+// TestKeyErrors: the field is named, and nothing is stored; 1024 bytes are the limit.
+func TestKeyErrors(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	item := func(key string) string {
@@ -83,7 +83,7 @@ func TestKeyRefusals(t *testing.T) {
 	require.Equal(t, http.StatusCreated, ts.post("/api/v1/push", item(`null`)).Status, "null is no key")
 }
 
-// TestLatest: the newest message of a key, before and after compaction; a null deletes it (F109); refusals.
+// TestLatest: the newest message of a key, before and after compaction; a null deletes it; errors.
 func TestLatest(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -113,9 +113,9 @@ func TestLatest(t *testing.T) {
 	}
 }
 
-// TestLatestOfSealed: the server opens what it sealed, and a sealed null deletes its key for readers, though compaction
-// cannot see that and keeps it.
-func TestLatestOfSealed(t *testing.T) {
+// TestLatestOfEncrypted: the server opens what it encrypted, and an encrypted null deletes its key for readers,
+// though compaction cannot see that and keeps it.
+func TestLatestOfEncrypted(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, ""))
 	ts.encrypt("vault", true)

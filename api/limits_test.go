@@ -238,8 +238,7 @@ func TestOtherOrigins(t *testing.T) {
 	}
 }
 
-// A page of a public name that leads to this machine, as rebinding makes one, is
-// no other origin to its browser: only the name gives it away.
+// After DNS rebinding, the browser sees one origin, so only the host name identifies the request.
 func TestNamesOfPublicHosts(t *testing.T) {
 	t.Parallel()
 	open := newTestServer(t)
@@ -275,7 +274,7 @@ func TestNamesOfPublicHosts(t *testing.T) {
 	require.Equal(t, 200, response.StatusCode, "probes are for everybody")
 }
 
-// A body without a length is as long as it is.
+// The size limit also applies to chunked bodies.
 func TestChunkedBodiesAreLimited(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, func(cfg *Config) { cfg.MaxBodyBytes = 4096 })

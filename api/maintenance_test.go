@@ -35,7 +35,7 @@ func (ts *testServer) maintenance() (status MaintenanceStatus) {
 	return status
 }
 
-func TestMaintenanceSwitchesHaveTheKeysOfTheWire(t *testing.T) {
+func TestMaintenanceSwitchesResponseFormat(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	var got map[string]any
@@ -71,8 +71,7 @@ func TestMaintenanceSwitchesHaveTheKeysOfTheWire(t *testing.T) {
 	require.False(t, ts.maintenance().MaintenanceMode, "what is refused turns nothing")
 }
 
-// Every server follows, whoever turns a switch and however; a parked pop goes
-// home at once (O-3), acks go on.
+// A pause reaches every server. Waiting pops return at once, and acks continue.
 func TestMaintenanceSwitchesReachEveryServer(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -97,9 +96,9 @@ func TestMaintenanceSwitchesReachEveryServer(t *testing.T) {
 	}, 20*time.Second, 20*time.Millisecond)
 }
 
-// Without a spool a paused push is refused with the item array, stores nothing,
-// and a server that starts meanwhile refuses from its first request on.
-func TestPausedPushWithoutASpoolIsRefused_P5(t *testing.T) {
+// Without a spool a paused push is rejected with the item array, stores nothing, and a server that starts
+// meanwhile rejects from its first request on.
+func TestPausedPushWithoutASpoolIsRejected(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.sql(`SELECT queen.set_maintenance_v1(true)`)

@@ -13,9 +13,7 @@ import (
 // absurd numbers are no 64-bit integers, some not even what PostgreSQL's numeric holds.
 var absurd = []string{"1e999999", "-1e400", "1e-999999", "9223372036854775808", "-9223372036854775809", "0.5"}
 
-// TestAbsurdNumbersEverywhere puts them into every parameter and every number of
-// every body that the document names: a 400 of ours, or an answer, never a fault
-// or a word of PostgreSQL's.
+// Extreme numbers in any parameter or body field return success or a 400, never an internal or PostgreSQL error.
 func TestAbsurdNumbersEverywhere(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -57,7 +55,7 @@ func TestAbsurdNumbersEverywhere(t *testing.T) {
 				for _, number := range absurd {
 					try(method, target+"?"+p.Name+"="+number, "")
 				}
-				// What cannot be read is refused by name, not left out.
+				// What cannot be read is rejected by name, not left out.
 				r := ts.send(method, target+"?"+p.Name+"=%zz", "")
 				require.Equal(t, http.StatusBadRequest, r.Status, "%s %s: %s", target, p.Name, r.Body)
 				require.Equal(t, p.Name, r.failure(t).Invalid, "%s: %s", target, r.Body)

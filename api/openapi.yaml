@@ -223,7 +223,7 @@ components:
             - orders/customer-17
           type: string
         queueStatus:
-          description: By the consumers without a group.
+          description: Status for consumers without a group.
           enum:
             - pending
             - processing
@@ -299,10 +299,10 @@ components:
     Buffers:
       properties:
         dbHealthy:
-          description: Whether the last call of the database went through.
+          description: Whether the last database call succeeded.
           type: boolean
         failed:
-          description: Messages that the database refused for good.
+          description: Messages that the database rejected permanently.
           format: int64
           type: integer
         pending:
@@ -334,13 +334,13 @@ components:
     ChangedEntry:
       properties:
         error:
-          description: No such queue, or an after of another mode or queue, or that was not given out.
+          description: The queue does not exist, or after is not valid for this queue and mode.
           enum:
             - UNKNOWN_TOPIC_OR_PARTITION
             - BAD_CURSOR
           type: string
         next:
-          description: "The after of the next page; null when the page is not full: that is the end. Absent with an error."
+          description: Pass as after to get the next page; null on the last page. Absent with an error.
           type:
             - string
             - "null"
@@ -357,7 +357,7 @@ components:
     ChangedPartition:
       properties:
         lastOffset:
-          description: The last offset that was given, -1 before the first.
+          description: The newest offset, or -1 if there is none.
           format: int64
           type: integer
         lastWriteAt:
@@ -365,7 +365,7 @@ components:
           format: date-time
           type: string
         logStart:
-          description: The oldest offset that is still there.
+          description: The oldest retained offset.
           format: int64
           type: integer
         name:
@@ -379,13 +379,13 @@ components:
     ChangedQuery:
       properties:
         after:
-          description: next of the page before. Do not look inside.
+          description: The opaque next value of the previous page.
           type:
             - string
             - "null"
         limit:
           default: 1000
-          description: Partitions of a page; kept within 1 and 1000.
+          description: Partitions of a page; clamped to between 1 and 1000.
           examples:
             - 1000
           format: int64
@@ -412,7 +412,7 @@ components:
     ChangedRequest:
       properties:
         entries:
-          description: Queues to list. Without any, the answer has the safe time only.
+          description: Queues to list. Without any, the response has the safe time only.
           items:
             $ref: "#/components/schemas/ChangedQuery"
           maxItems: 64
@@ -431,7 +431,7 @@ components:
           format: date-time
           type: string
         safeTimeDegraded:
-          description: Some transactions cannot be seen (masked by privileges, or prepared), so safeTime is a floor that the server noted before any of them.
+          description: Some transactions are prepared or hidden by privileges, so safeTime is a time recorded before any of them began to write.
           type: boolean
         safeTimeHeldBy:
           description: What holds safeTime back, when it is more than five seconds old.
@@ -1000,7 +1000,7 @@ components:
             - orders
           type: string
         retryCount:
-          description: Failed attempts before it was given up.
+          description: Failed attempts before the message became a dead letter.
           examples:
             - 3
           format: int32
@@ -1076,7 +1076,7 @@ components:
           format: int64
           type: integer
         sample:
-          description: How many of the newest were looked at for signatures and avgBytes.
+          description: Number of recent dead letters sampled for signatures and avgBytes.
           format: int64
           type: integer
         signatures:
@@ -1215,17 +1215,17 @@ components:
     Error:
       properties:
         code:
-          description: "What went wrong, for programs: QNxxx, an SQLSTATE, or a word."
+          description: "Machine-readable code: QNxxx, an SQLSTATE, or a keyword."
           examples:
             - QN400
           type: string
         error:
-          description: What went wrong, for people. Never repeats what was sent.
+          description: Human-readable error message.
           examples:
             - items[3].queue is longer than 255 characters
           type: string
         invalid:
-          description: The option or argument at fault, where one is known.
+          description: The invalid option or argument, if known.
           type: string
         retryable:
           description: Whether the same call may succeed later.
@@ -1256,7 +1256,7 @@ components:
       properties:
         seconds:
           default: 60
-          description: From now. Less than 1 acts as 1; a lease is never shortened.
+          description: New duration from now, at least 1. A lease is never shortened.
           examples:
             - 120
           format: int32
@@ -1265,7 +1265,7 @@ components:
     ExtendResponse:
       properties:
         expiresAt:
-          description: The same.
+          description: The same expiry time.
           format: date-time
           type:
             - string
@@ -1273,19 +1273,19 @@ components:
         leaseId:
           type: string
         lease_expires_at:
-          description: The same.
+          description: The same expiry time.
           format: date-time
           type:
             - string
             - "null"
         newExpiresAt:
-          description: Earliest end among them.
+          description: Earliest expiry of the extended leases.
           format: date-time
           type:
             - string
             - "null"
         renewed:
-          description: "Leases that were extended: one a partition."
+          description: "Leases that were extended: one per partition."
           format: int64
           type: integer
         success:
@@ -1327,7 +1327,7 @@ components:
       properties:
         maxBytes:
           default: 1048576
-          description: Payload bytes as they are stored, compressed; kept within 1 and 8388608. Whole segments of up to 1000 messages are read; only the first one of a call may be larger.
+          description: Payload bytes as they are stored, compressed; clamped to between 1 and 8388608. Whole segments of up to 1000 messages are read; only the first one of a call may be larger.
           examples:
             - 1048576
           format: int64
@@ -1340,7 +1340,7 @@ components:
           minimum: 0
           type: integer
         partition:
-          description: Default without one. A number counts as its text.
+          description: Partition name; Default if omitted. A number is read as text.
           examples:
             - customer-17
           maxLength: 255
@@ -1365,7 +1365,7 @@ components:
           maxItems: 1024
           type: array
         maxWaitMs:
-          description: Longest wait for minBytes, in milliseconds; kept within 0 and 30000.
+          description: Longest wait for minBytes, in milliseconds; clamped to between 0 and 30000.
           examples:
             - 5000
           format: int64
@@ -1402,7 +1402,7 @@ components:
           format: int64
           type: integer
         logStartOffset:
-          description: The oldest offset that is still there.
+          description: The oldest retained offset.
           format: int64
           type: integer
         partition:
@@ -1410,7 +1410,7 @@ components:
         queue:
           type: string
         records:
-          description: In offset order, 10000 at most. Go on after the last one.
+          description: At most 10000 records in offset order. Continue after the last one.
           items:
             $ref: "#/components/schemas/FetchedRecord"
           type: array
@@ -1458,7 +1458,7 @@ components:
     Health:
       properties:
         database:
-          description: connected means that it answers and takes writes.
+          description: connected means that the database responds and accepts writes.
           enum:
             - connected
             - disconnected
@@ -1489,7 +1489,7 @@ components:
     LabelMessages:
       properties:
         pending:
-          description: Messages owed to the slowest group, those being processed included.
+          description: Messages pending for the slowest group, including those being processed.
           examples:
             - 310
           format: int64
@@ -1704,10 +1704,10 @@ components:
           format: int64
           type: integer
         maintenanceMode:
-          description: Pushes of all servers go to their spools.
+          description: Whether pushes are paused on all servers.
           type: boolean
         popMaintenanceMode:
-          description: Pops of all servers find nothing.
+          description: Whether pops are paused on all servers.
           type: boolean
       required:
         - maintenanceMode
@@ -1831,7 +1831,7 @@ components:
             $ref: "#/components/schemas/MessageConsumer"
           type: array
         createdAt:
-          description: When it was stored; of a message that only its dead letter is left of, when it failed.
+          description: When the message was stored, or when it failed if only its dead letter remains.
           format: date-time
           type: string
         data: {}
@@ -1948,7 +1948,7 @@ components:
           format: int64
           type: integer
         hasQueueMode:
-          description: Whether consumers without a group took from it.
+          description: Whether it has consumers without a group.
           type: boolean
         type:
           enum:
@@ -1970,7 +1970,7 @@ components:
           format: int64
           type: integer
         timestamp:
-          description: Begin of the interval.
+          description: Start of the interval.
           examples:
             - "2026-07-30T09:00:00.000Z"
           format: date-time
@@ -2012,19 +2012,19 @@ components:
     MissingDeadLetter:
       properties:
         code:
-          description: "What went wrong, for programs: QNxxx, an SQLSTATE, or a word."
+          description: "Machine-readable code: QNxxx, an SQLSTATE, or a keyword."
           examples:
             - QN400
           type: string
         dlqId:
           type: string
         error:
-          description: What went wrong, for people. Never repeats what was sent.
+          description: Human-readable error message.
           examples:
             - items[3].queue is longer than 255 characters
           type: string
         invalid:
-          description: The option or argument at fault, where one is known.
+          description: The invalid option or argument, if known.
           type: string
         message:
           type: string
@@ -2049,17 +2049,17 @@ components:
     MissingMessage:
       properties:
         code:
-          description: "What went wrong, for programs: QNxxx, an SQLSTATE, or a word."
+          description: "Machine-readable code: QNxxx, an SQLSTATE, or a keyword."
           examples:
             - QN400
           type: string
         error:
-          description: What went wrong, for people. Never repeats what was sent.
+          description: Human-readable error message.
           examples:
             - items[3].queue is longer than 255 characters
           type: string
         invalid:
-          description: The option or argument at fault, where one is known.
+          description: The invalid option or argument, if known.
           type: string
         message:
           type: string
@@ -2276,7 +2276,7 @@ components:
       properties:
         offset:
           $ref: "#/components/schemas/LagNumbers"
-          description: Messages a queue.
+          description: Messages per queue.
         time:
           $ref: "#/components/schemas/LagNumbers"
           description: Seconds.
@@ -2287,25 +2287,25 @@ components:
     OverviewMessages:
       properties:
         completed:
-          description: Acknowledged since the beginning; for another tenant, total without pending and dead letters.
+          description: Acknowledged since installation; for another tenant, total without pending and dead letters.
           examples:
             - 1290090
           format: int64
           type: integer
         deadLetter:
-          description: Dead-lettered since the beginning; for another tenant, dead letters now.
+          description: Dead-lettered since installation; for another tenant, dead letters now.
           examples:
             - 0
           format: int64
           type: integer
         failed:
-          description: Acks that said failed since the beginning; for another tenant 0.
+          description: Acks with status failed since installation; for another tenant 0.
           examples:
             - 7
           format: int64
           type: integer
         pending:
-          description: Owed to the slowest group of each partition, those being processed included.
+          description: Pending for the slowest group of each partition, including those being processed.
           examples:
             - 310
           format: int64
@@ -2317,7 +2317,7 @@ components:
           format: int64
           type: integer
         total:
-          description: Pushed since the beginning; for another tenant than the default one, kept.
+          description: Pushed since installation; for another tenant than the default one, kept.
           examples:
             - 1290400
           format: int64
@@ -2333,13 +2333,13 @@ components:
     OverviewThroughput:
       properties:
         ingestedPerSecond:
-          description: Messages pushed a second.
+          description: Messages pushed per second.
           examples:
             - 41.5
           format: double
           type: number
         processedPerSecond:
-          description: Messages acknowledged a second.
+          description: Messages acknowledged per second.
           examples:
             - 41.5
           format: double
@@ -2464,7 +2464,7 @@ components:
           format: uuid
           type: string
         lastActivity:
-          description: When anything of it was last leased.
+          description: Time of the most recent lease.
           examples:
             - "2026-07-30T10:44:02.9Z"
           format: date-time
@@ -3139,7 +3139,7 @@ components:
           format: int64
           type: integer
         pending:
-          description: As the reconciler counted them last.
+          description: From the last refresh.
           format: int64
           type: integer
         queue:
@@ -3184,7 +3184,7 @@ components:
     QueueOpsPoint:
       properties:
         ackFailed:
-          description: Refused, or anything but completed.
+          description: Rejected, or anything but completed.
           format: int64
           type: integer
         ackPerSecond:
@@ -3214,11 +3214,11 @@ components:
             - integer
             - "null"
         parkedCount:
-          description: Pops parked on the average, at all servers.
+          description: Average number of waiting pops on all servers.
           format: double
           type: number
         partitionCount:
-          description: As the reconciler counted them last; 0 when it had not.
+          description: From the last refresh; 0 before the first.
           format: int64
           type: integer
         partitionsCreated:
@@ -3889,7 +3889,7 @@ components:
     ReplayFailure:
       properties:
         code:
-          description: "What went wrong, for programs: QNxxx, an SQLSTATE, or a word."
+          description: "Machine-readable code: QNxxx, an SQLSTATE, or a keyword."
           examples:
             - QN400
           type: string
@@ -3897,17 +3897,17 @@ components:
           format: uuid
           type: string
         dlqRowRemoved:
-          description: "false: nothing happened. null: the answer of the database was lost, and so it is not known."
+          description: false if nothing changed; null if the outcome is unknown.
           type:
             - boolean
             - "null"
         error:
-          description: What went wrong, for people. Never repeats what was sent.
+          description: Human-readable error message.
           examples:
             - items[3].queue is longer than 255 characters
           type: string
         invalid:
-          description: The option or argument at fault, where one is known.
+          description: The invalid option or argument, if known.
           type: string
         result:
           enum:
@@ -3929,12 +3929,12 @@ components:
     ReplayRequest:
       properties:
         partition:
-          description: Another partition, created when it is missing. Trimmed; blank is refused.
+          description: Another partition, created when it is missing. Trimmed; blank is rejected.
           type:
             - string
             - "null"
         queue:
-          description: Another queue, created when it is missing. Trimmed; blank is refused.
+          description: Another queue, created when it is missing. Trimmed; blank is rejected.
           examples:
             - orders-repair
           type:
@@ -3944,7 +3944,7 @@ components:
     ReplayResponse:
       properties:
         consumerGroup:
-          description: Group that had given up.
+          description: Group that the dead letter belonged to.
           examples:
             - billing
           type: string
@@ -3960,19 +3960,19 @@ components:
             - order-4711
           type: string
         partition:
-          description: Partition that it went to.
+          description: Destination partition.
           examples:
             - customer-17
           type: string
         queue:
-          description: Queue that it went to.
+          description: Destination queue.
           examples:
             - orders
           type: string
         replayedAs:
           $ref: "#/components/schemas/ReplayedAs"
         result:
-          description: "moved: stored anew, and no dead letter any more. duplicate: nothing was stored, the dead letter is kept."
+          description: "moved: the message was appended and the dead letter deleted. duplicate: nothing was stored and the dead letter is kept."
           enum:
             - moved
             - duplicate
@@ -4000,7 +4000,7 @@ components:
           format: uuid
           type: string
         offset:
-          description: Place in the partition; of a duplicate, that of the message found.
+          description: Offset of the new message, or of the existing one for a duplicate.
           examples:
             - 17
           format: int64
@@ -4310,19 +4310,19 @@ components:
     RetentionPreview:
       properties:
         at:
-          description: The reading of the clock that all times of rules come from.
+          description: The time from which the cutoffs are computed.
           examples:
             - "2026-07-30T09:00:00.000Z"
           format: date-time
           type: string
         complete:
-          description: "False when there is more than the preview looked at: 10000 partitions, 100000 segments in each."
+          description: False if the preview reached its limit of 10000 partitions or 100000 segments per partition.
           type: boolean
         hashes:
           $ref: "#/components/schemas/RetentionHashes"
-          description: Old transaction ids that would be forgotten; no message goes by that.
+          description: Expired deduplication entries that would be deleted. Their messages stay.
         partitions:
-          description: At most 1000 of the runs that would go, by partition.
+          description: At most 1000 of the ranges that would be deleted, by partition.
           items:
             $ref: "#/components/schemas/RetentionCut"
           type: array
@@ -4335,7 +4335,7 @@ components:
         totals:
           $ref: "#/components/schemas/RetentionSums"
         wouldDelete:
-          description: Sums by rule; none when nothing would go.
+          description: Totals by rule; empty if nothing would be deleted.
           items:
             $ref: "#/components/schemas/RetentionRuleSum"
           type: array
@@ -4441,36 +4441,36 @@ components:
     RetentionRules:
       properties:
         ageBefore:
-          description: "retentionSeconds: older messages go, read or not."
+          description: "Cutoff of retentionSeconds: older messages are deleted, consumed or not."
           format: date-time
           type:
             - string
             - "null"
         completedBefore:
-          description: "completedRetentionSeconds: older messages go that every group has consumed."
+          description: "Cutoff of completedRetentionSeconds: older messages are deleted if every group has consumed them."
           format: date-time
           type:
             - string
             - "null"
         evictBefore:
-          description: "maxWaitTimeSeconds: older messages go, whatever holds them."
+          description: "Cutoff of maxWaitTimeSeconds: older messages are deleted unconditionally."
           format: date-time
           type:
             - string
             - "null"
         hashesBefore:
-          description: Older transaction ids are forgotten.
+          description: Cutoff for deduplication entries.
           format: date-time
           type:
             - string
             - "null"
         hold:
-          description: "What decides that: pointer or cap."
+          description: "Source of that cutoff: pointer or cap."
           type:
             - string
             - "null"
         holdBefore:
-          description: How far a sink lets the first two rules go.
+          description: The latest cutoff that the sink hold allows for the two retention ages.
           format: date-time
           type:
             - string
@@ -4717,7 +4717,7 @@ components:
         namespaces:
           $ref: "#/components/schemas/StatsSummaryNamespacesStruct"
         queuesChanged:
-          description: Queues of which a number is another than at the last count.
+          description: Queues whose counts changed since the last refresh.
           examples:
             - 3
           format: int64
@@ -4804,7 +4804,7 @@ components:
           format: int64
           type: integer
         queues:
-          description: Queues that keep messages, as last counted.
+          description: Queues that keep messages, from the last refresh.
           items:
             $ref: "#/components/schemas/ConsumedQueue"
           type: array
@@ -4906,12 +4906,12 @@ components:
           format: int64
           type: integer
         topErrors:
-          description: The five commonest reasons.
+          description: The five most common reasons.
           items:
             $ref: "#/components/schemas/LetterError"
           type: array
         totalMessages:
-          description: Dead-lettered since the beginning.
+          description: Dead-lettered since installation.
           examples:
             - 7
           format: int64
@@ -4926,27 +4926,27 @@ components:
       properties:
         batchEfficiency:
           $ref: "#/components/schemas/RequestEfficiency"
-          description: Messages a call.
+          description: Messages per call.
         completed:
-          description: Acknowledged since the beginning.
+          description: Acknowledged since installation.
           examples:
             - 1290090
           format: int64
           type: integer
         deadLetter:
-          description: Dead-lettered since the beginning.
+          description: Dead-lettered since installation.
           examples:
             - 0
           format: int64
           type: integer
         failed:
-          description: Acks that said failed since the beginning.
+          description: Acks with status failed since installation.
           examples:
             - 7
           format: int64
           type: integer
         pending:
-          description: Owed to the slowest group of each partition, those being processed included.
+          description: Pending for the slowest group of each partition, including those being processed.
           examples:
             - 310
           format: int64
@@ -4959,9 +4959,9 @@ components:
           type: integer
         requests:
           $ref: "#/components/schemas/RequestCounts"
-          description: Calls since the beginning.
+          description: Calls since installation.
         total:
-          description: Pushed since the beginning.
+          description: Pushed since installation.
           examples:
             - 1290400
           format: int64
@@ -5043,7 +5043,7 @@ components:
           format: int64
           type: integer
         pending:
-          description: Messages owed to the slowest group, those being processed included.
+          description: Messages pending for the slowest group, including those being processed.
           examples:
             - 310
           format: int64
@@ -5138,7 +5138,7 @@ components:
         metrics:
           $ref: "#/components/schemas/SystemValues"
         sampleCount:
-          description: Looks, one a second.
+          description: Number of samples, one per second.
           format: int64
           type: integer
         timestamp:
@@ -5392,7 +5392,7 @@ components:
           format: double
           type: number
         timestamp:
-          description: Begin of the bucket.
+          description: Start of the bucket.
           examples:
             - "2026-07-30T09:12:00.000Z"
           format: date-time
@@ -5507,7 +5507,7 @@ components:
         pagination:
           $ref: "#/components/schemas/Pagination"
         total:
-          description: Names there are.
+          description: Total number of names.
           examples:
             - 1
           format: int64
@@ -5524,17 +5524,17 @@ components:
     TraceRefusal:
       properties:
         code:
-          description: "What went wrong, for programs: QNxxx, an SQLSTATE, or a word."
+          description: "Machine-readable code: QNxxx, an SQLSTATE, or a keyword."
           examples:
             - QN400
           type: string
         error:
-          description: What went wrong, for people. Never repeats what was sent.
+          description: Human-readable error message.
           examples:
             - items[3].queue is longer than 255 characters
           type: string
         invalid:
-          description: The option or argument at fault, where one is known.
+          description: The invalid option or argument, if known.
           type: string
         retryable:
           description: Whether the same call may succeed later.
@@ -5568,13 +5568,13 @@ components:
             - string
             - "null"
         partitionId:
-          description: Of the message.
+          description: Identifies the message.
           format: uuid
           type: string
         traceNames:
           description: A name or several that tie traces of many messages together; anything else is ignored.
         transactionId:
-          description: Of the message. Whether there is one is not checked.
+          description: Identifies the message, which need not exist.
           examples:
             - order-4711
           type: string
@@ -5855,7 +5855,7 @@ components:
           format: int64
           type: integer
         avgEventLoopLagMs:
-          description: How late a timer of the process came.
+          description: Timer delay of the process.
           format: double
           type: number
         avgFreeSlots:
@@ -5887,7 +5887,7 @@ components:
           format: int64
           type: integer
         jobsDone:
-          description: Database calls that went well.
+          description: Successful database calls.
           format: int64
           type: integer
         lagCount:
@@ -6010,7 +6010,7 @@ components:
     WorkerSummary:
       properties:
         pendingMessages:
-          description: As the reconciler counted them last.
+          description: From the last refresh.
           format: int64
           type: integer
         totalAckFailed:
@@ -6060,7 +6060,7 @@ components:
           format: int32
           type: integer
         buckets:
-          description: Begin of each bucket in which something was counted on a queue of the tenant, oldest first.
+          description: Start of each bucket in which something was counted on a queue of the tenant, oldest first.
           items:
             format: date-time
             type: string
@@ -6076,7 +6076,7 @@ components:
           type: array
         tenant:
           $ref: "#/components/schemas/WorkloadSums"
-          description: All queues of the tenant, whatever was asked for.
+          description: Totals for all queues of the tenant, regardless of filters.
         timeRange:
           $ref: "#/components/schemas/TimeRange"
       required:
@@ -6210,7 +6210,7 @@ components:
               - "null"
           type: array
         parked:
-          description: Pops parked on the average.
+          description: Average number of waiting pops.
           items:
             format: double
             type:
@@ -6271,7 +6271,7 @@ components:
     WorkloadWindow:
       properties:
         ackFailed:
-          description: Refused, or anything but completed.
+          description: Rejected, or anything but completed.
           examples:
             - 1
           format: int64
@@ -6296,7 +6296,7 @@ components:
             - number
             - "null"
         conflated:
-          description: Messages passed over because a newer one of the same key stood for them.
+          description: Messages skipped by conflation.
           examples:
             - 0
           format: int64
@@ -6309,7 +6309,7 @@ components:
             - integer
             - "null"
         parkedAvg:
-          description: Pops parked on the average of the range, at all servers.
+          description: Average number of waiting pops on all servers during the range.
           examples:
             - 2.5
           format: double
@@ -6369,7 +6369,7 @@ components:
       type: object
   securitySchemes:
     token:
-      description: A JSON web token or an API key. Servers that ask for neither take every call.
+      description: A JSON web token or an API key. Not required if authentication is disabled.
       scheme: bearer
       type: http
 info:
@@ -6382,7 +6382,7 @@ openapi: 3.1.0
 paths:
   /api/v1/ack:
     post:
-      description: Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+      description: Returns 200 with a result for each acknowledgment. The request is safe to retry.
       operationId: ack
       requestBody:
         content:
@@ -6504,7 +6504,7 @@ paths:
       x-access-level: read-write
   /api/v1/ack/batch:
     post:
-      description: Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+      description: Returns 200 with a result for each acknowledgment. The request is safe to retry.
       operationId: ack-batch
       requestBody:
         content:
@@ -6639,13 +6639,13 @@ paths:
             examples:
               - orders
             type: string
-        - description: How many of the newest dead letters to look at, at most 1000.
+        - description: Number of recent dead letters to sample, at most 1000.
           explode: false
           in: query
           name: limit
           schema:
             default: 200
-            description: How many of the newest dead letters to look at, at most 1000.
+            description: Number of recent dead letters to sample, at most 1000.
             format: int32
             maximum: 2147483647
             minimum: 1
@@ -6777,23 +6777,23 @@ paths:
           schema:
             description: Only queues with this label.
             type: string
-        - description: How many queues, at most 200.
+        - description: Number of queues, at most 200.
           explode: false
           in: query
           name: limit
           schema:
             default: 20
-            description: How many queues, at most 200.
+            description: Number of queues, at most 200.
             format: int32
             maximum: 2147483647
             minimum: 1
             type: integer
-        - description: "Only queues with this label; given and empty: queues without one."
+        - description: Only queues with this label. An empty value selects queues without a label.
           explode: false
           in: query
           name: namespace
           schema:
-            description: "Only queues with this label; given and empty: queues without one."
+            description: Only queues with this label. An empty value selects queues without a label.
             type: string
       responses:
         "200":
@@ -7036,12 +7036,12 @@ paths:
       description: A bucket is a minute wide up to an hour, then 5 minutes (6 hours), 15 (a day), 60 (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
       operationId: get-queue-lag
       parameters:
-        - description: Begin of the range; an hour ago by default.
+        - description: Start of the range; an hour ago by default.
           explode: false
           in: query
           name: from
           schema:
-            description: Begin of the range; an hour ago by default.
+            description: Start of the range; an hour ago by default.
             examples:
               - "2026-07-30T09:00:00Z"
             type: string
@@ -7152,12 +7152,12 @@ paths:
       description: A bucket is a minute wide up to an hour, then 5 minutes (6 hours), 15 (a day), 60 (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
       operationId: get-queue-ops
       parameters:
-        - description: Begin of the range; an hour ago by default.
+        - description: Start of the range; an hour ago by default.
           explode: false
           in: query
           name: from
           schema:
-            description: Begin of the range; an hour ago by default.
+            description: Start of the range; an hour ago by default.
             examples:
               - "2026-07-30T09:00:00Z"
             type: string
@@ -7288,12 +7288,12 @@ paths:
       description: A bucket is a minute wide up to an hour, then 5 minutes (6 hours), 15 (a day), 60 (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
       operationId: get-queue-parked-replicas
       parameters:
-        - description: Begin of the range; an hour ago by default.
+        - description: Start of the range; an hour ago by default.
           explode: false
           in: query
           name: from
           schema:
-            description: Begin of the range; an hour ago by default.
+            description: Start of the range; an hour ago by default.
             examples:
               - "2026-07-30T09:00:00Z"
             type: string
@@ -7402,12 +7402,12 @@ paths:
       description: Counts are messages, not segments. Goes back METRICS_RETENTION_DAYS.
       operationId: get-retention-series
       parameters:
-        - description: Begin of the range; an hour ago by default.
+        - description: Start of the range; an hour ago by default.
           explode: false
           in: query
           name: from
           schema:
-            description: Begin of the range; an hour ago by default.
+            description: Start of the range; an hour ago by default.
             examples:
               - "2026-07-30T08:00:00Z"
             type: string
@@ -7427,12 +7427,12 @@ paths:
             examples:
               - orders
             type: string
-        - description: "namespace, task or queue: adds rows. Anything else is refused."
+        - description: "namespace, task or queue: adds rows. Anything else is rejected."
           explode: false
           in: query
           name: groupBy
           schema:
-            description: "namespace, task or queue: adds rows. Anything else is refused."
+            description: "namespace, task or queue: adds rows. Anything else is rejected."
             examples:
               - queue
             type: string
@@ -7539,7 +7539,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Messages that retention deleted, by rule, over time
+      summary: Get retention history by rule
       tags:
         - numbers
       x-access-level: read-only
@@ -7548,12 +7548,12 @@ paths:
       description: Over all tenants. A bucket is a minute wide up to an hour, then 5 minutes (6 hours), 15 (a day), 60 (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
       operationId: get-system-metrics
       parameters:
-        - description: Begin of the range; an hour ago by default.
+        - description: Start of the range; an hour ago by default.
           explode: false
           in: query
           name: from
           schema:
-            description: Begin of the range; an hour ago by default.
+            description: Start of the range; an hour ago by default.
             examples:
               - "2026-07-30T09:00:00Z"
             type: string
@@ -7716,12 +7716,12 @@ paths:
       description: Over all tenants. A bucket is a minute wide up to an hour, then 5 minutes (6 hours), 15 (a day), 60 (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
       operationId: get-worker-metrics
       parameters:
-        - description: Begin of the range; an hour ago by default.
+        - description: Start of the range; an hour ago by default.
           explode: false
           in: query
           name: from
           schema:
-            description: Begin of the range; an hour ago by default.
+            description: Start of the range; an hour ago by default.
             examples:
               - "2026-07-30T09:00:00Z"
             type: string
@@ -7897,12 +7897,12 @@ paths:
       description: A bucket is a minute wide up to an hour, then 5 minutes (6 hours), 15 (a day), 60 (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS). At most the 1,000 rows with the most messages pushed are shown; tenant covers all queues.
       operationId: get-workload
       parameters:
-        - description: Begin of the range; an hour ago by default.
+        - description: Start of the range; an hour ago by default.
           explode: false
           in: query
           name: from
           schema:
-            description: Begin of the range; an hour ago by default.
+            description: Start of the range; an hour ago by default.
             examples:
               - "2026-07-30T09:00:00Z"
             type: string
@@ -7913,13 +7913,13 @@ paths:
           schema:
             description: End of the range; now by default.
             type: string
-        - description: namespace, task or queue. Anything else is refused.
+        - description: namespace, task or queue. Anything else is rejected.
           explode: false
           in: query
           name: groupBy
           schema:
             default: namespace
-            description: namespace, task or queue. Anything else is refused.
+            description: namespace, task or queue. Anything else is rejected.
             examples:
               - queue
             type: string
@@ -8135,7 +8135,7 @@ paths:
       x-access-level: read-only
   /api/v1/configure:
     post:
-      description: An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is refused, with the option in invalid, and nothing is changed.
+      description: An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is rejected, with the option in invalid, and nothing is changed.
       operationId: configure-queue
       requestBody:
         content:
@@ -8268,7 +8268,7 @@ paths:
       x-access-level: read-write
   /api/v1/consumer-groups:
     get:
-      description: Every group that has a cursor on a partition, with how far it is behind. All numbers are of this moment.
+      description: Returns every group that has a cursor, with its current lag.
       operationId: list-consumer-groups
       responses:
         "200":
@@ -8367,15 +8367,15 @@ paths:
       x-access-level: read-only
   /api/v1/consumer-groups/lagging:
     get:
-      description: "Of all groups: partitions whose oldest unfinished message is older than minLagSeconds."
+      description: Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
       operationId: list-lagging-partitions
       parameters:
-        - description: Seconds behind at least, 0 or more; 3600 when absent.
+        - description: Minimum lag in seconds. The default is 3600.
           explode: false
           in: query
           name: minLagSeconds
           schema:
-            description: Seconds behind at least, 0 or more; 3600 when absent.
+            description: Minimum lag in seconds. The default is 3600.
             examples:
               - "3600"
             type: string
@@ -8461,7 +8461,7 @@ paths:
       x-access-level: read-only
   /api/v1/consumer-groups/{group}:
     delete:
-      description: Also 200 when there is no such group. If it pops again it begins as a new one.
+      description: Returns 200 even if the group does not exist. Its next pop starts a new group.
       operationId: delete-consumer-group
       parameters:
         - description: Name of the consumer group, percent-encoded.
@@ -8473,12 +8473,12 @@ paths:
             examples:
               - billing
             type: string
-        - description: "Whether the subscription goes, too: true, false, 1, 0, yes or no. True when absent."
+        - description: "Whether to delete the subscription too: true (the default), false, 1, 0, yes or no."
           explode: false
           in: query
           name: deleteMetadata
           schema:
-            description: "Whether the subscription goes, too: true, false, 1, 0, yes or no. True when absent."
+            description: "Whether to delete the subscription too: true (the default), false, 1, 0, yes or no."
             examples:
               - "true"
             type: string
@@ -8560,12 +8560,12 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Forget a consumer group on every queue
+      summary: Delete a consumer group from every queue
       tags:
         - groups
       x-access-level: admin
     get:
-      description: Where the group stands on each partition that it has a cursor on, and who holds the lease. A group that nobody knows is an empty object, no 404.
+      description: Returns the group's position and lease for each partition in which it has a cursor. An unknown group returns an empty object.
       operationId: get-consumer-group
       parameters:
         - description: Name of the consumer group, percent-encoded.
@@ -8663,13 +8663,13 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: One consumer group in detail, by queue and partition
+      summary: Get a consumer group
       tags:
         - groups
       x-access-level: read-only
   /api/v1/consumer-groups/{group}/queues/{queue}:
     delete:
-      description: Also 200 when there is no such group or queue.
+      description: Returns 200 even if the group or queue does not exist.
       operationId: delete-consumer-group-on-queue
       parameters:
         - description: Name of the consumer group, percent-encoded.
@@ -8681,12 +8681,12 @@ paths:
             examples:
               - billing
             type: string
-        - description: "Whether the subscription goes, too: true, false, 1, 0, yes or no. True when absent."
+        - description: "Whether to delete the subscription too: true (the default), false, 1, 0, yes or no."
           explode: false
           in: query
           name: deleteMetadata
           schema:
-            description: "Whether the subscription goes, too: true, false, 1, 0, yes or no. True when absent."
+            description: "Whether to delete the subscription too: true (the default), false, 1, 0, yes or no."
             examples:
               - "true"
             type: string
@@ -8778,13 +8778,13 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Forget a consumer group on one queue
+      summary: Delete a consumer group from one queue
       tags:
         - groups
       x-access-level: admin
   /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/seek:
     post:
-      description: "Without a body: to the end."
+      description: Without a body, moves the group to the end.
       operationId: seek-partition
       parameters:
         - description: Name of the consumer group, percent-encoded.
@@ -8936,7 +8936,7 @@ paths:
       x-access-level: read-write
   /api/v1/consumer-groups/{group}/queues/{queue}/seek:
     post:
-      description: "The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and its acknowledgment is refused."
+      description: Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
       operationId: seek-queue
       parameters:
         - description: Name of the consumer group, percent-encoded.
@@ -9079,7 +9079,7 @@ paths:
       x-access-level: read-write
   /api/v1/consumer-groups/{group}/subscription:
     post:
-      description: Moves no cursor; seek does.
+      description: Does not move existing cursors. Use a seek for that.
       operationId: update-subscription
       parameters:
         - description: Name of the consumer group, percent-encoded.
@@ -9196,7 +9196,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Change where a group begins on partitions it has not touched yet
+      summary: Change where a group starts in partitions it has not read
       tags:
         - groups
       x-access-level: read-write
@@ -9597,7 +9597,7 @@ paths:
       x-access-level: read-write
   /api/v1/fetch:
     post:
-      description: "Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most 64 MiB."
+      description: "Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB."
       operationId: fetch
       requestBody:
         content:
@@ -9908,24 +9908,24 @@ paths:
           schema:
             description: Stored before the end of the minute of this time; now by default.
             type: string
-        - description: Length of the page, at most 1000.
+        - description: Page size, at most 1000.
           explode: false
           in: query
           name: limit
           schema:
             default: 200
-            description: Length of the page, at most 1000.
+            description: Page size, at most 1000.
             format: int32
             maximum: 2147483647
             minimum: 0
             type: integer
-        - description: How many to pass over.
+        - description: Number of rows to skip.
           explode: false
           in: query
           name: offset
           schema:
             default: 0
-            description: How many to pass over.
+            description: Number of rows to skip.
             format: int32
             maximum: 2147483647
             minimum: 0
@@ -10042,7 +10042,7 @@ paths:
       x-access-level: read-only
   /api/v1/messages/latest:
     get:
-      description: Of one partition of a queue whose cleanupPolicy is compact or compact,delete; of another queue it is a 409. What is pushed is found at once, whether or not compaction has come by. A key that was never pushed, or whose newest message is a null (which deletes it), is a 404.
+      description: Reads one partition of a compacted queue; other queues return 409. The result does not depend on whether compaction has run. Returns 404 if the key has no message or its newest payload is null.
       operationId: get-latest
       parameters:
         - description: Name of the queue.
@@ -10180,7 +10180,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: The newest message of a key
+      summary: Get the newest message of a key
       tags:
         - browse
       x-access-level: read-only
@@ -10617,7 +10617,7 @@ paths:
       x-access-level: read-write
   /api/v1/partitions/changed:
     post:
-      description: "To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime of this answer. A partition that is written between two pages is shown again, never missed."
+      description: To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new safeTime. A partition that is written between two pages is listed again.
       operationId: partitions-changed
       requestBody:
         content:
@@ -10739,7 +10739,7 @@ paths:
       x-access-level: read-only
   /api/v1/pop:
     get:
-      description: "Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout."
+      description: Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
       operationId: pop-discovery
       parameters:
         - description: Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
@@ -10916,7 +10916,7 @@ paths:
       x-access-level: read-write
   /api/v1/pop/queue/{queue}:
     get:
-      description: "Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout."
+      description: Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
       operationId: pop-queue
       parameters:
         - description: Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
@@ -11093,7 +11093,7 @@ paths:
       x-access-level: read-write
   /api/v1/pop/queue/{queue}/partition/{partition}:
     get:
-      description: "Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout."
+      description: Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
       operationId: pop-partition
       parameters:
         - description: Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
@@ -11280,7 +11280,7 @@ paths:
       x-access-level: read-write
   /api/v1/push:
     post:
-      description: Each item is stored or refused on its own; the answer has one element an item, in request order. An error status means that nothing was stored; only when the database was lost during the commit and stays away is that not known. With a transactionId the call may be repeated safely. A server with a spool answers buffered while the database is away or pushes are paused.
+      description: Returns one result per item, in request order. An error status means that nothing was stored, unless the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A server with a spool returns the status buffered while the database is unavailable or pushes are paused.
       operationId: push
       requestBody:
         content:
@@ -11414,7 +11414,7 @@ paths:
       x-access-level: write-only
   /api/v1/resources/namespaces:
     get:
-      description: Partitions are of this moment, messages as last counted.
+      description: Partition counts are current. Message counts come from the last refresh.
       operationId: list-namespaces
       responses:
         "200":
@@ -11491,13 +11491,13 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Every namespace with its queues and messages
+      summary: List namespaces
       tags:
         - numbers
       x-access-level: read-only
   /api/v1/resources/overview:
     get:
-      description: Counted every STATS_INTERVAL_MS; statsAge tells how old the numbers are. The default tenant sees all tenants, and for total, completed, failed and deadLetter what the servers counted since the beginning; another tenant sees what it keeps. lag.time is the age of messages when they were delivered in the last five minutes, or without deliveries the age of what waits.
+      description: Refreshed every STATS_INTERVAL_MS; statsAge is the age. For the default tenant it covers all tenants, and total, completed, failed and deadLetter are lifetime counts. Other tenants get counts of their retained messages. lag.time is the age of messages at delivery in the last five minutes, or the age of the backlog if none were delivered.
       operationId: get-overview
       responses:
         "200":
@@ -11600,21 +11600,21 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Queues, messages, lag and throughput in one document
+      summary: Get an overview of queues, messages, lag and throughput
       tags:
         - numbers
       x-access-level: read-only
   /api/v1/resources/queues:
     get:
-      description: "Three clocks: partitions and messages.total are of this moment; pending and processing as last counted (STATS_INTERVAL_MS); retainedBytes and segments as last measured (RETAINED_BYTES_INTERVAL_MS), 0 for a queue that is newer."
+      description: partitions and messages.total are current. pending and processing are refreshed every STATS_INTERVAL_MS. retainedBytes and segments are refreshed every RETAINED_BYTES_INTERVAL_MS, and are 0 until then.
       operationId: list-queues
       parameters:
-        - description: "cached: all numbers as they were last stored. Otherwise partitions and messages.total are of this moment."
+        - description: With cached, all counts come from the last refresh. Otherwise partitions and messages.total are current.
           explode: false
           in: query
           name: stats
           schema:
-            description: "cached: all numbers as they were last stored. Otherwise partitions and messages.total are of this moment."
+            description: With cached, all counts come from the last refresh. Otherwise partitions and messages.total are current.
             examples:
               - cached
             type: string
@@ -11713,7 +11713,7 @@ paths:
       x-access-level: read-only
   /api/v1/resources/queues/{queue}:
     delete:
-      description: "Also 200 when there is no such queue: look at deleted."
+      description: Returns 200 even if the queue does not exist; check the field deleted.
       operationId: delete-queue
       parameters:
         - description: Name of the queue, percent-encoded.
@@ -11807,7 +11807,7 @@ paths:
         - queues
       x-access-level: admin
     get:
-      description: "All numbers are of this moment, counted over every partition: for a queue with many ask get-queue-depth or get-queue-status."
+      description: Computes current counts for every partition. With many partitions, prefer get-queue-depth.
       operationId: get-queue
       parameters:
         - description: Name of the queue, percent-encoded.
@@ -11953,13 +11953,13 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: "One queue in detail: options, partitions, totals"
+      summary: Get a queue with its options, partitions and totals
       tags:
         - queues
       x-access-level: read-only
   /api/v1/resources/queues/{queue}/depth:
     get:
-      description: Always live. pending is all that is owed, processing the part under a live lease, ready the rest.
+      description: Returns current counts. pending is the sum of processing (under a live lease) and ready.
       operationId: get-queue-depth
       parameters:
         - description: Name of the queue, percent-encoded.
@@ -12074,13 +12074,13 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: How much work waits in a queue
+      summary: Get the backlog of a queue
       tags:
         - queues
       x-access-level: read-only
   /api/v1/resources/queues/{queue}/retention-preview:
     get:
-      description: "Deletes nothing. What an edit would bring: configure with dryRun."
+      description: Deletes nothing. To preview a change of options, configure the queue with dryRun.
       operationId: get-retention-preview
       parameters:
         - description: Name of the queue, percent-encoded.
@@ -12198,13 +12198,13 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: What the next sweep would delete from a queue, and by which rule
+      summary: Preview what retention would delete
       tags:
         - queues
       x-access-level: read-only
   /api/v1/resources/tasks:
     get:
-      description: Partitions are of this moment, messages as last counted.
+      description: Partition counts are current. Message counts come from the last refresh.
       operationId: list-tasks
       responses:
         "200":
@@ -12281,13 +12281,13 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Every task with its queues and messages
+      summary: List tasks
       tags:
         - numbers
       x-access-level: read-only
   /api/v1/stats/refresh:
     post:
-      description: Runs the cycle that runs every STATS_INTERVAL_MS anyway and does not move its schedule. Bytes and segments are not measured by it. A rate over less than three seconds is 0.
+      description: Runs the periodic refresh now, without changing its schedule. Does not measure bytes or segments. A rate over less than three seconds is 0.
       operationId: refresh-stats
       responses:
         "200":
@@ -12365,21 +12365,21 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Count all queues now
+      summary: Refresh queue statistics
       tags:
         - numbers
       x-access-level: admin
   /api/v1/status:
     get:
-      description: Over all tenants. A point a minute up to an hour, then 5 (6 hours), 15 (a day), 60 (a week) and 360 minutes. What servers did is known up to their last flush (METRICS_FLUSH_MS); with a filter, throughput is that of the queues that match.
+      description: Covers all tenants. Points are 1 minute apart for a range of up to an hour, 5 up to 6 hours, 15 up to a day, 60 up to a week, and otherwise 360. Server counters are written every METRICS_FLUSH_MS. With a filter, throughput covers the matching queues.
       operationId: get-status
       parameters:
-        - description: Begin of the range; an hour ago by default.
+        - description: Start of the range; an hour ago by default.
           explode: false
           in: query
           name: from
           schema:
-            description: Begin of the range; an hour ago by default.
+            description: Start of the range; an hour ago by default.
             examples:
               - "2026-07-30T09:00:00Z"
             type: string
@@ -12562,21 +12562,21 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: What all servers did, and how queues, leases and dead letters stand
+      summary: Get the status of all servers, queues, leases and dead letters
       tags:
         - numbers
       x-access-level: read-only
   /api/v1/status/analytics:
     get:
-      description: "Counts what is still there: retention and compaction lower it."
+      description: Messages removed by retention or compaction are not counted.
       operationId: get-message-series
       parameters:
-        - description: Begin of the range; 24 hours ago by default.
+        - description: Start of the range; 24 hours ago by default.
           explode: false
           in: query
           name: from
           schema:
-            description: Begin of the range; 24 hours ago by default.
+            description: Start of the range; 24 hours ago by default.
             examples:
               - "2026-07-30T09:00:00Z"
             type: string
@@ -12699,13 +12699,13 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: How many of the messages kept were stored when
+      summary: Count retained messages by time
       tags:
         - numbers
       x-access-level: read-only
   /api/v1/status/buffers:
     get:
-      description: What pushes wait in the files of this server for the database, and what could not be stored. All zero without a spool (FILE_BUFFER_DIR).
+      description: Counts spooled messages and those that could not be stored. All counts are 0 without FILE_BUFFER_DIR.
       operationId: get-buffers
       responses:
         "200":
@@ -12776,13 +12776,13 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: This server's spool
+      summary: Get the status of this server's spool
       tags:
         - numbers
       x-access-level: read-only
   /api/v1/status/queues:
     get:
-      description: All numbers as last counted (STATS_INTERVAL_MS).
+      description: All numbers from the last refresh (STATS_INTERVAL_MS).
       operationId: list-queue-status
       parameters:
         - description: Only this queue.
@@ -12808,38 +12808,38 @@ paths:
           schema:
             description: Only queues with this label.
             type: string
-        - description: "Without effect: the numbers are those of the last count."
+        - description: "Ignored: counts come from the last refresh."
           explode: false
           in: query
           name: from
           schema:
-            description: "Without effect: the numbers are those of the last count."
+            description: "Ignored: counts come from the last refresh."
             type: string
-        - description: Without effect.
+        - description: Ignored.
           explode: false
           in: query
           name: to
           schema:
-            description: Without effect.
+            description: Ignored.
             type: string
-        - description: Length of the page, at most 1000.
+        - description: Page size, at most 1000.
           explode: false
           in: query
           name: limit
           schema:
             default: 100
-            description: Length of the page, at most 1000.
+            description: Page size, at most 1000.
             format: int32
             maximum: 2147483647
             minimum: 0
             type: integer
-        - description: How many to pass over.
+        - description: Number of rows to skip.
           explode: false
           in: query
           name: offset
           schema:
             default: 0
-            description: How many to pass over.
+            description: Number of rows to skip.
             format: int32
             maximum: 2147483647
             minimum: 0
@@ -12934,13 +12934,13 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Queues with their stored counts, newest first
+      summary: List queues with their cached counts, newest first
       tags:
         - numbers
       x-access-level: read-only
   /api/v1/status/queues/{queue}:
     get:
-      description: Counted now.
+      description: Returns current counts.
       operationId: get-queue-status
       parameters:
         - description: Name of the queue, percent-encoded.
@@ -13081,7 +13081,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: One queue and how far it was consumed
+      summary: Get the consumption progress of a queue
       tags:
         - numbers
       x-access-level: read-only
@@ -14060,7 +14060,7 @@ paths:
       x-access-level: read-only
   /api/v1/transaction:
     post:
-      description: "One database transaction over any queues, partitions and groups. A call that was rolled back is a 200 with success false. An error status means that nothing happened; only when the database was lost during the commit is that not known. With a transactionId on every message the call may be repeated safely: if it had happened, the answer is duplicate."
+      description: "Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed."
       operationId: transaction
       requestBody:
         content:
@@ -14195,7 +14195,7 @@ paths:
       x-access-level: read-write
   /auth/login:
     get:
-      description: Leads to / where no token is asked for; otherwise a page that says how to send one.
+      description: Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.
       operationId: login
       responses:
         "200":
@@ -14212,7 +14212,7 @@ paths:
               schema:
                 type: string
         "302":
-          description: No token is asked for.
+          description: Authentication is disabled.
       security: []
       summary: Log in with a browser
       tags:
@@ -14220,7 +14220,7 @@ paths:
       x-access-level: public
   /auth/logout:
     post:
-      description: "There is no session to end: always ok."
+      description: Always succeeds, because the server has no sessions.
       operationId: logout
       responses:
         "200":
@@ -14238,7 +14238,7 @@ paths:
       x-access-level: public
   /auth/me:
     get:
-      description: "A server that asks for no token answers with its one user. One that does answers 401: it keeps no sessions."
+      description: Returns a fixed user if authentication is disabled. Otherwise returns 401, because the server has no sessions.
       operationId: get-me
       responses:
         "200":
@@ -14289,13 +14289,13 @@ paths:
                 $ref: "#/components/schemas/Error"
           description: Internal Server Error
       security: []
-      summary: Who am I
+      summary: Get the current user
       tags:
         - operations
       x-access-level: public
   /health:
     get:
-      description: Makes a round trip to the database. 503 when it is away or takes no writes.
+      description: Queries the database. Returns 503 if it is unavailable or read-only.
       operationId: get-health
       responses:
         "200":
@@ -14330,13 +14330,13 @@ paths:
                 $ref: "#/components/schemas/Health"
           description: The database is away or takes no writes.
       security: []
-      summary: Health of the process and of its database
+      summary: Check the server and its database
       tags:
         - operations
       x-access-level: public
   /livez:
     get:
-      description: Never touches the database.
+      description: Does not query the database.
       operationId: get-livez
       responses:
         "200":
@@ -14357,13 +14357,13 @@ paths:
                 $ref: "#/components/schemas/Error"
           description: Internal Server Error
       security: []
-      summary: Is the process alive
+      summary: Check liveness
       tags:
         - operations
       x-access-level: public
   /metrics:
     get:
-      description: Counters of this process alone, without a look at the database; get-worker-metrics shows all servers.
+      description: Does not query the database. get-worker-metrics covers all servers.
       operationId: get-metrics
       responses:
         "200":
@@ -14403,13 +14403,13 @@ paths:
                 $ref: "#/components/schemas/Error"
           description: Internal Server Error
       security: []
-      summary: What this process did since it started
+      summary: Get the counters of this server
       tags:
         - operations
       x-access-level: public
   /metrics/prometheus:
     get:
-      description: queen_process_ series are of this process, queen_cluster_ series lifetime totals of all servers, which every server shows alike; the rest are gauges. While the database is away its part is missing and the answer is still 200.
+      description: queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.
       operationId: get-prometheus-metrics
       responses:
         "200":
@@ -14432,13 +14432,13 @@ paths:
                 $ref: "#/components/schemas/Error"
           description: Internal Server Error
       security: []
-      summary: All series for Prometheus
+      summary: Get Prometheus metrics
       tags:
         - operations
       x-access-level: public
   /readyz:
     get:
-      description: 503 while the database is away or takes no writes, and while the process stops.
+      description: Returns 503 while the database is unavailable or read-only, and during shutdown.
       operationId: get-readyz
       responses:
         "200":
@@ -14467,13 +14467,13 @@ paths:
                 $ref: "#/components/schemas/Probe"
           description: Not ready.
       security: []
-      summary: Should this process get traffic
+      summary: Check readiness
       tags:
         - operations
       x-access-level: public
   /status:
     get:
-      description: Never touches the database.
+      description: Does not query the database.
       operationId: get-server-status
       responses:
         "200":
@@ -14542,7 +14542,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Is the server up
+      summary: Get the server status
       tags:
         - numbers
       x-access-level: read-only
@@ -14554,13 +14554,13 @@ tags:
     name: messages
   - description: Configure, list and delete queues.
     name: queues
-  - description: Look at single messages without taking them, and at what was noted about them.
+  - description: Read messages and their traces without consuming them.
     name: browse
-  - description: Look at what was given up, move it back, or delete it.
+  - description: List, replay and delete dead letters.
     name: dead letters
-  - description: "Consumer groups: where they stand, and moving them."
+  - description: Inspect, move and delete consumer groups.
     name: groups
-  - description: What is kept, what is owed, and how fast it moves, each with its age.
+  - description: Message counts, backlog and throughput.
     name: numbers
   - description: Health of this process and of its database.
     name: operations

@@ -72,9 +72,8 @@ func TestWorksBehindATransactionPooler(t *testing.T) {
 	require.Equal(t, http.StatusOK, two.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 }
 
-// Behind the pooler other servers are heard over a direct connection, where one
-// is named; without one, and when LISTEN goes into the pooler by mistake, the
-// watcher takes over.
+// Behind a pooler, notifications arrive over a direct connection if one is configured. Otherwise the watcher
+// finds messages.
 func TestWakeUpsBehindATransactionPooler(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
@@ -110,7 +109,7 @@ func TestWakeUpsBehindATransactionPooler(t *testing.T) {
 	}
 }
 
-// A listening connection that hears nothing is told of, so that somebody names a direct one.
+// A listening connection that receives no notifications is logged.
 func TestListeningThroughAPoolerIsReported(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)

@@ -22,7 +22,7 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// popLater starts a waiting pop and returns its answer with the time it took.
+// popLater starts a waiting pop and returns its response with the time it took.
 func (ts *testServer) popLater(target string) <-chan timed {
 	return ts.popUntil(context.Background(), target)
 }
@@ -68,8 +68,7 @@ func inLongForm[T any](short, long T) T {
 	return short
 }
 
-// enrolled counts the pops that wait, and those of them that have looked and
-// were not woken since.
+// enrolled counts the waiting pops, and those that have scanned and were not woken since.
 func (ts *testServer) enrolled() (all, idle int) {
 	for _, n := range ts.waiters.Waiting() {
 		all += n
@@ -77,7 +76,7 @@ func (ts *testServer) enrolled() (all, idle int) {
 	return all, ts.waiters.Idle()
 }
 
-// parked waits until there are n pops, and each has looked and found nothing.
+// waitForWaiters waits until n pops have scanned and found nothing.
 func (ts *testServer) parked(n int) {
 	ts.t.Helper()
 	require.Eventually(ts.t, func() bool {
@@ -86,7 +85,7 @@ func (ts *testServer) parked(n int) {
 	}, time.Minute, time.Millisecond, "%d parked pops", n)
 }
 
-func TestPopAnswersExactlyAsTheWireSays(t *testing.T) {
+func TestPopResponseFormat(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	first := ts.push(`{"items":[{"queue":"q","partition":"a \"b\"","payload":{"z":1, "a":1.50},"transactionId":"t/1"}]}`)[0]
@@ -197,7 +196,7 @@ func TestAbsurdNumbersInParameters(t *testing.T) {
 	}
 }
 
-func TestNamesInPaths_F004_F159(t *testing.T) {
+func TestNamesInPaths(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for encoded, name := range map[string]string{
@@ -266,7 +265,7 @@ func TestSeveralPartitionsShareOneLease(t *testing.T) {
 	require.Equal(t, 2, extended.Renewed)
 }
 
-func TestAutoAckDeliversAtMostOnce_F055(t *testing.T) {
+func TestAutoAckDeliversAtMostOnce(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.pushOne("q", "Default", `1`)
@@ -292,7 +291,7 @@ func TestWaitingPopEndsWithABare204(t *testing.T) {
 	})
 }
 
-func TestPushWakesAParkedPopAtOnce_F045(t *testing.T) {
+func TestPushWakesAWaitingPopAtOnce(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for round := range 10 {
@@ -312,7 +311,7 @@ func TestPushWakesAParkedPopAtOnce_F045(t *testing.T) {
 	}
 }
 
-func TestNoWakeIsLostBetweenTheEmptyCheckAndThePark_F045(t *testing.T) {
+func TestNoWakeIsLostBetweenTheEmptyCheckAndTheWait(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	other := newTestServerOn(t, ts.db)
@@ -364,7 +363,7 @@ func (ts *testServer) calm() {
 
 // Many wait, one message comes: one of them gets it, and the rest cost the
 // database next to nothing.
-func TestOneMessageWakesNoHerd(t *testing.T) {
+func TestOneMessageWakesOnePop(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	var waiting []<-chan timed
@@ -441,7 +440,7 @@ func TestExpiredLeaseIsFoundByTheWatcher(t *testing.T) {
 	require.Equal(t, 2, second.Messages[0].DeliveryAttempt)
 }
 
-func TestDelayedMessageAppearsByItself_F051(t *testing.T) {
+func TestDelayedMessageAppearsByItself(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	require.Equal(t, http.StatusOK, ts.post("/api/v1/configure", `{"queue":"q","options":{"delayedProcessing":2}}`).Status)
@@ -457,7 +456,7 @@ func TestDelayedMessageAppearsByItself_F051(t *testing.T) {
 	})
 }
 
-func TestStaleWaiterTakesNothing_F047(t *testing.T) {
+func TestStaleWaiterTakesNothing(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ctx, leave := context.WithCancel(t.Context())
@@ -473,12 +472,12 @@ func TestStaleWaiterTakesNothing_F047(t *testing.T) {
 	require.Equal(t, 1, got.Messages[0].DeliveryAttempt)
 }
 
-// brokenWriter is a client that is gone when the answer is written.
+// brokenWriter is a client that is gone when the response is written.
 type brokenWriter struct{ http.ResponseWriter }
 
 func (brokenWriter) Write([]byte) (int, error) { return 0, errors.New("connection reset") }
 
-func TestAnswerThatCannotBeWrittenGivesTheMessagesBack_F047(t *testing.T) {
+func TestResponseThatCannotBeWrittenGivesTheMessagesBack(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.pushOne("q", "p1", `1`)
@@ -497,7 +496,7 @@ func TestAnswerThatCannotBeWrittenGivesTheMessagesBack_F047(t *testing.T) {
 	require.Len(t, ts.pop("q", "").Messages, 1, "gone between the claim and the answer")
 }
 
-// cutAfterClaim lets the claim happen and the client go before the answer.
+// cutAfterClaim lets the claim happen and the client go before the response.
 func (ts *testServer) cutAfterClaim(t *testing.T, target string) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -515,7 +514,7 @@ func (ts *testServer) cutAfterClaim(t *testing.T, target string) {
 	require.Equal(t, before+1, after, "the message was claimed")
 }
 
-func TestParkedPopsHoldNoConnection_F048(t *testing.T) {
+func TestWaitingPopsHoldNoConnection(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, func(c *Config) { c.PoolSize = 4 })
 	ctx, leave := context.WithCancel(t.Context())
@@ -543,7 +542,7 @@ func TestParkedPopsHoldNoConnection_F048(t *testing.T) {
 	ts.parked(0)
 }
 
-func TestIdleParkedPopsCostNextToNothing_F049(t *testing.T) {
+func TestIdleWaitingPopsCostNextToNothing(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ctx, leave := context.WithCancel(t.Context())
@@ -571,7 +570,7 @@ func TestIdleParkedPopsCostNextToNothing_F049(t *testing.T) {
 	require.Equal(t, before, ts.pool.Pgx().Stat().AcquireCount(), "nothing while nobody is parked")
 }
 
-func TestBrokenListenerReconnectsAndRechecks_F046(t *testing.T) {
+func TestBrokenListenerReconnectsAndRechecks(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	other := newTestServerOn(t, ts.db)
@@ -594,7 +593,7 @@ func TestBrokenListenerReconnectsAndRechecks_F046(t *testing.T) {
 	}, 20*time.Second, 20*time.Millisecond, "both listen again")
 }
 
-func TestAnotherServerIsToldFast_F195(t *testing.T) {
+func TestAnotherServerIsNotified(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	other := newTestServerOn(t, ts.db)
@@ -614,7 +613,7 @@ func TestAnotherServerIsToldFast_F195(t *testing.T) {
 	}
 }
 
-func TestNobodyIsNotifiedWhileAlone_F195(t *testing.T) {
+func TestNobodyIsNotifiedWhileAlone(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	conn, err := ts.db.Pool.Acquire(context.Background())
@@ -638,7 +637,7 @@ func TestNobodyIsNotifiedWhileAlone_F195(t *testing.T) {
 	require.NoError(t, err)
 }
 
-func TestMinPopWaitTimeHoldsForAFullerBatch_O24(t *testing.T) {
+func TestMinPopWaitTimeHoldsForAFullerBatch(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	require.Equal(t, http.StatusOK, ts.post("/api/v1/configure", `{"queue":"q","options":{"minPopWaitTime":600}}`).Status)
@@ -677,7 +676,7 @@ func TestMinPopWaitTimeHoldsForAFullerBatch_O24(t *testing.T) {
 	})
 }
 
-func TestStopSendsParkedPopsHome(t *testing.T) {
+func TestStopEndsWaitingPops(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	waiting := ts.popLater("/api/v1/pop/queue/q?wait=true&timeout=60000")

@@ -57,10 +57,9 @@ func TestPopsShareACall(t *testing.T) {
 	require.Len(t, leases, lanes, "a lease for each")
 }
 
-// Pops of several partitions that ask for the same have a call each, in turns: each
-// takes all that it can under one lease, and the first that finds nothing speaks for
-// those behind it. One whose client has gone takes nothing (F047).
-func TestPopsOfSeveralPartitionsTakeTurns_F047(t *testing.T) {
+// Identical multi-partition pops run in turn, and an empty result applies to those queued behind it. A cancelled
+// pop claims nothing.
+func TestPopsOfSeveralPartitionsTakeTurns(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	const lanes, pops = 12, 30
@@ -120,9 +119,9 @@ func TestPopOfSeveralPartitionsOutlivesItsTimeout(t *testing.T) {
 	require.Len(t, got.Messages, 2)
 }
 
-// Pops in line end in time, and are no longer in line. The one whose call runs has
-// what that finds, however late; when its client has gone, it is given back (F047).
-func TestPopsBehindASlowCall_F047(t *testing.T) {
+// Queued pops time out and leave the queue. The running one returns its result however late, or releases it if
+// its client has left.
+func TestPopsBehindASlowCall(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, func(c *Config) { c.AcquireTimeout, c.LockTimeout = 20*time.Second, 20*time.Second })
 	const target, waiting = "/api/v1/pop/queue/q?batch=10&partitions=5", "&wait=true&timeout=100"
@@ -166,8 +165,8 @@ func TestPopsBehindASlowCall_F047(t *testing.T) {
 	require.Equal(t, 0, ts.count(`SELECT sum(batch_retry_count)::int FROM queen.log_consumers`), "no retry was charged")
 }
 
-// A pop that was woken and ends in line has not looked: the next one is woken.
-func TestPopThatEndsInLinePassesItsWakeOn_F045(t *testing.T) {
+// If a woken pop times out before it scans, the next one is woken.
+func TestPopThatEndsInLinePassesItsWakeOn(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ctx, leave := context.WithCancel(t.Context())
@@ -184,9 +183,8 @@ func TestPopThatEndsInLinePassesItsWakeOn_F045(t *testing.T) {
 	require.Eventually(t, func() bool { return ts.open() == 1 }, 20*time.Second, time.Millisecond)
 }
 
-// What is pushed while the first pop of a group holds back for a fuller batch is new
-// to the group (O-14, O-24).
-func TestPopThatHoldsBackIsSubscribed_O24(t *testing.T) {
+// What is pushed while the first pop of a group holds back for a fuller batch is new to the group.
+func TestPopThatHoldsBackIsSubscribed(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"q","options":{"minPopWaitTime":60000}}`)
@@ -204,8 +202,8 @@ func TestPopThatHoldsBackIsSubscribed_O24(t *testing.T) {
 	require.NotContains(t, string(r.Body), `"old"`)
 }
 
-// A client that sent a body with its GET is missed, too, when it goes (F047).
-func TestPopWithABodyWhoseClientGoes_F047(t *testing.T) {
+// A disconnect is also detected for a GET with a body.
+func TestPopWithABodyWhoseClientGoes(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for _, body := range []string{"", "null"} {
@@ -247,7 +245,7 @@ func (ts *testServer) popRuns() {
 	}, 20*time.Second, 5*time.Millisecond)
 }
 
-// open counts the shared pops in line that somebody waits for.
+// open counts the shared pops in line that a user waits for.
 func (ts *testServer) open() int {
 	_, n := ts.consumer.QueuedPops()
 	return n
@@ -264,9 +262,8 @@ func (ts *testServer) popCalls() int64 {
 	return n
 }
 
-// A push tells a parked pop where to look, and the pop takes it from there
-// without a search; one that is told of nothing, or of what others took, searches.
-func TestPopsLookWhereSomethingCame(t *testing.T) {
+// A push gives a waiting pop a partition hint. Without a usable hint, the pop searches.
+func TestPopsUsePartitionHints(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.pushOne("q", "a", `1`)
@@ -304,7 +301,7 @@ func TestPopsLookWhereSomethingCame(t *testing.T) {
 	require.Empty(t, hints(), "it comes again with its ack")
 	ts.sql(`SELECT queen.push_v1('q', '4', 'b')`)
 	require.Equal(t, []string{"4"}, take(true), "nobody told of it")
-	// What a lease kept from the others is told of with the ack.
+	// An ack that releases a partition gives a hint too.
 	ts.post("/api/v1/ack", fmt.Sprintf(`{"consumerGroup":"g","partitionId":"%s","leaseId":"%s","transactionId":"%s"}`,
 		leased.PartitionID, leased.LeaseID, leased.IDBase))
 	require.Equal(t, []uuid.UUID{leased.PartitionID}, hints())

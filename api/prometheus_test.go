@@ -29,7 +29,7 @@ var update = flag.Bool("update", false, "write the golden files")
 
 var seriesGolden = filepath.Join("..", "testdata", "golden", "prometheus-series.txt")
 
-// scraped is the answer of a scrape, as the library of Prometheus reads it.
+// scraped is the response of a scrape, as the library of Prometheus reads it.
 func (ts *testServer) scraped() map[string]*dto.MetricFamily {
 	ts.t.Helper()
 	r := ts.get("/metrics/prometheus")
@@ -63,8 +63,7 @@ func (ts *testServer) fresh() *testServer {
 	return ts
 }
 
-// Every name, its type and its labels, in a golden file, as a running server has
-// them, and each with its help (spec 9).
+// Every name, its type and its labels, in a golden file, as a running server has them, and each with its help.
 func TestSeriesOfPrometheus(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t).fresh()
@@ -123,8 +122,8 @@ func TestSeriesOfPrometheus(t *testing.T) {
 	require.EqualValues(t, 7, value(t, families, "queen_task_runs_total", "task=late"))
 	require.EqualValues(t, 1.5, value(t, families, "queen_task_duration_seconds", "task=late"))
 	require.GreaterOrEqual(t, value(t, families, "queen_task_overdue_seconds", "task=late"), 3600.0)
-	require.EqualValues(t, 0, value(t, families, "queen_task_overdue_seconds", "task=paused"), "S-9")
-	require.EqualValues(t, 0, value(t, families, "queen_task_enabled", "task=paused"), "S-9")
+	require.EqualValues(t, 0, value(t, families, "queen_task_overdue_seconds", "task=paused"))
+	require.EqualValues(t, 0, value(t, families, "queen_task_enabled", "task=paused"))
 	require.EqualValues(t, 2, value(t, families, "queen_cluster_push_messages_total", "scope=cluster"))
 	require.EqualValues(t, 1, value(t, families, "queen_cluster_dlq_total", "scope=cluster"))
 	require.EqualValues(t, 2, value(t, families, "queen_batches_fired_total", "op=push"))
@@ -159,14 +158,13 @@ func TestSeriesByQueue(t *testing.T) {
 	require.Len(t, families["queen_queue_push_messages_per_minute"].Metric, 2, "q0 is quiet")
 	require.Len(t, families["queen_group_lag_messages"].Metric, 2)
 	require.EqualValues(t, 2, value(t, families, "queen_group_lag_messages", "queue=q2", "group=g"))
-	require.EqualValues(t, 2, value(t, families, "queen_group_lag_messages", "queue=q1", "group=g"), "C-24: r, which g has not touched, is owed too")
+	require.EqualValues(t, 2, value(t, families, "queen_group_lag_messages", "queue=q1", "group=g"), "r, which g has not touched, is owed too")
 	require.EqualValues(t, 1, value(t, families, "queen_lag_series_hidden", "of=group"))
 	require.Less(t, value(t, families, "queen_queue_metrics_age_seconds", "queue=q1"), 120.0)
 }
 
-// Spec 9: without the database the series of the process remain. F129: scrapers
-// that come together ask the database once.
-func TestScrapeWithoutTheDatabaseAndInCrowds_F129(t *testing.T) {
+// Without the database the series of the process remain. Scrapers that come together ask the database once.
+func TestScrapeWithoutTheDatabaseAndInCrowds(t *testing.T) {
 	t.Parallel()
 	ts, wire := newCutServer(t)
 	ts.exporter.SetMaxAge(time.Hour) // a second, but for a slow machine
@@ -216,7 +214,7 @@ func TestMinutesAreReadBehindTheScrape(t *testing.T) {
 	}, 20*time.Second, time.Millisecond, "the totals alone; others may ask now and then")
 }
 
-// TestMetricsOfTheProcess: the JSON answer of /metrics (spec 5.1).
+// TestMetricsOfTheProcess: the JSON response of /metrics.
 func TestMetricsOfTheProcess(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -382,7 +380,7 @@ func TestDashboard(t *testing.T) {
 	require.Greater(t, len(board.Panels), 20)
 }
 
-// BenchmarkScrape is the row "/metrics/prometheus at 10,000 queues" of perf.md 4.
+// BenchmarkScrape measures /metrics/prometheus with 10,000 queues.
 func BenchmarkScrape(b *testing.B) {
 	ts := newTestServer(b)
 	ts.fresh()

@@ -19,7 +19,7 @@ func (ts *testServer) stored() int {
 	return ts.count(`SELECT coalesce(sum(frames), 0) FROM queen.log_segments`)
 }
 
-func TestPushAnswersHaveExactlyTheKeysOfTheWire(t *testing.T) {
+func TestPushResponseFormat(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 
@@ -37,7 +37,7 @@ func TestPushAnswersHaveExactlyTheKeysOfTheWire(t *testing.T) {
 	}
 }
 
-func TestPayloadsComeBackByteForByte_F003(t *testing.T) {
+func TestPayloadsComeBackByteForByte(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	sent := []string{
@@ -65,7 +65,7 @@ func TestPayloadsComeBackByteForByte_F003(t *testing.T) {
 	}
 }
 
-func TestBadPushesAreRefusedByFieldAndStoreNothing_F004_F005_F019_F023_F025(t *testing.T) {
+func TestBadPushesAreRejectedByFieldAndStoreNothing(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	item := func(rest string) string { return `{"items":[{"queue":"good","payload":1},{` + rest + `}]}` }
@@ -118,13 +118,13 @@ func TestBadPushesAreRefusedByFieldAndStoreNothing_F004_F005_F019_F023_F025(t *t
 	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues`))
 }
 
-func TestAcceptedPushesOfOddShape_F025(t *testing.T) {
+func TestAcceptedPushesOfOddShape(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	r := ts.post("/api/v1/push", `{"items":[]}`)
 	require.Equal(t, http.StatusCreated, r.Status)
 	require.Equal(t, "[]", string(r.Body))
-	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues`), "F025: an empty push makes nothing")
+	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues`), "an empty push makes nothing")
 
 	results := ts.push(`{"later":[1],"items":[
 		{"queue":"q","partition":"","payload":1,"traceId":5,"producerSub":{"a":[]},"bufferMs":20},
@@ -158,7 +158,7 @@ func TestBodyOverTheLimitIs413(t *testing.T) {
 	require.Equal(t, 1, ts.stored())
 }
 
-func TestRepeatInOneRequestFollowsTheFirst_F011_P2(t *testing.T) {
+func TestRepeatInOneRequestFollowsTheFirst(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	results := ts.push(`{"items":[
@@ -178,7 +178,7 @@ func TestRepeatInOneRequestFollowsTheFirst_F011_P2(t *testing.T) {
 	}
 }
 
-func TestDuplicateNamesTheOriginal_F013(t *testing.T) {
+func TestDuplicateNamesTheOriginal(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	first := ts.push(`{"items":[{"queue":"q","payload":"A","transactionId":"X"}]}`)
@@ -195,7 +195,7 @@ func TestDuplicateNamesTheOriginal_F013(t *testing.T) {
 	require.Equal(t, "00000000-0000-0000-0000-000000000000", third[0].MessageID, "the original is unreadable")
 }
 
-func TestWindowIsFixedFromTheFirst_F015(t *testing.T) {
+func TestWindowIsFixedFromTheFirst(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	require.Equal(t, http.StatusOK, ts.post("/api/v1/configure", `{"queue":"q","options":{"dedupWindowSeconds":3000}}`).Status)
@@ -215,7 +215,7 @@ func TestWindowIsFixedFromTheFirst_F015(t *testing.T) {
 	require.Equal(t, "duplicate", push(), "6000 s")
 }
 
-func TestDedupScopeIsThePartition_F017(t *testing.T) {
+func TestDedupScopeIsThePartition(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	one := func(queue, partition string) string {
@@ -232,7 +232,7 @@ func TestDedupScopeIsThePartition_F017(t *testing.T) {
 	}
 }
 
-func TestRefusedGroupFailsAlone(t *testing.T) {
+func TestRejectedGroupFailsAlone(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	require.Equal(t, http.StatusOK, ts.post("/api/v1/configure", `{"queue":"sealed","options":{"encryptionEnabled":true}}`).Status)
@@ -353,9 +353,9 @@ func concurrentRepeats(t *testing.T, ts *testServer, queue string) (statuses map
 	return statuses, ids
 }
 
-// Producers that each push in sequence see their own order, and every answer
-// names the message that is stored under it, however calls are merged.
-func TestCoalescedPushesKeepOrderAndIdentity_F001_P6(t *testing.T) {
+// Producers that each push in sequence see their own order, and every response names the message that is stored
+// under it, however calls are merged.
+func TestCoalescedPushesKeepOrderAndIdentity(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	const producers, rounds = 16, 12

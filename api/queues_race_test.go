@@ -44,7 +44,7 @@ func (r race) number(t *testing.T, query string) int64 {
 func (r race) nothingLeft(t *testing.T) {
 	t.Helper()
 	r.fixed.Exec(t, reclaim)
-	require.Zero(t, r.number(t, orphans), "W-15: orphans")
+	require.Zero(t, r.number(t, orphans), "orphans")
 	require.Zero(t, r.number(t, `SELECT count(*) FROM queen.queues`))
 	require.Zero(t, r.number(t, `SELECT count(*) FROM queen.log_segments`))
 }
@@ -56,10 +56,9 @@ func sqlstate(err error) string {
 	return ""
 }
 
-// A push that is open while its queue is deleted came before the delete: it holds
-// the delete up for no moment, and its messages, and the partition that it made,
-// go when it has committed.
-func TestDeleteTakesWhatAnOpenPushStores_W15(t *testing.T) {
+// An open push does not block the deletion of its queue. Its messages and partition are removed after it
+// commits.
+func TestDeleteTakesWhatAnOpenPushStores(t *testing.T) {
 	t.Parallel()
 	for name, push := range map[string]string{
 		"into a partition": `SELECT queen.push_v1('q', '2', 'p1', 'id')`,
@@ -81,7 +80,7 @@ func TestDeleteTakesWhatAnOpenPushStores_W15(t *testing.T) {
 
 // A push that waited for a delete goes into a new queue, at once or when it is
 // told to come again; never into the one that is gone.
-func TestPushBehindADeleteMakesANewQueue_W15_F143(t *testing.T) {
+func TestPushBehindADeleteMakesANewQueue(t *testing.T) {
 	t.Parallel()
 	for name, push := range map[string]string{
 		"into a partition that goes": `SELECT queen.push_v1('q', '2', 'p1', 'id')`,
@@ -124,7 +123,7 @@ func TestRolledBackDeleteChangesNothing(t *testing.T) {
 }
 
 // A cursor and a dead letter that another session is about to commit go too.
-func TestReclaimTakesCursorsAndDeadLettersUnderWay_W15(t *testing.T) {
+func TestReclaimTakesCursorsAndDeadLettersUnderWay(t *testing.T) {
 	t.Parallel()
 	r := newRace(t)
 	r.fixed.Exec(t, `INSERT INTO queen.log_consumers (partition_id, consumer_group) SELECT id, 'g' FROM queen.log_partitions`)
@@ -155,7 +154,7 @@ func TestReclaimTakesCursorsAndDeadLettersUnderWay_W15(t *testing.T) {
 
 // The second edit merges onto the first one's result, and a configure that
 // waited for a delete creates.
-func TestConfigureWaitsForTheRow_C7_F139(t *testing.T) {
+func TestConfigureWaitsForTheRow(t *testing.T) {
 	t.Parallel()
 	r := newRace(t)
 	r.a.Exec(t, `BEGIN`)
@@ -174,7 +173,7 @@ func TestConfigureWaitsForTheRow_C7_F139(t *testing.T) {
 	r.b.WaitBlocked(t)
 	r.a.Exec(t, `COMMIT`)
 	require.NoError(t, r.b.Wait(t))
-	require.EqualValues(t, 1, r.number(t, `SELECT count(*) FROM queen.queues WHERE lease_time = 300 AND ttl = 3600 AND priority = 1`), "F143: created from defaults")
+	require.EqualValues(t, 1, r.number(t, `SELECT count(*) FROM queen.queues WHERE lease_time = 300 AND ttl = 3600 AND priority = 1`), "created from defaults")
 
 	r.a.Exec(t, `BEGIN`)
 	r.a.Exec(t, `SELECT queen.configure_queue_v1('n', '{"leaseTime": 5}')`)
@@ -182,12 +181,11 @@ func TestConfigureWaitsForTheRow_C7_F139(t *testing.T) {
 	r.b.WaitBlocked(t)
 	r.a.Exec(t, `COMMIT`)
 	require.NoError(t, r.b.Wait(t))
-	require.EqualValues(t, 1, r.number(t, `SELECT count(*) FROM queen.queues WHERE name = 'n' AND lease_time = 5 AND ttl = 6`), "C-7: a lost create merges")
+	require.EqualValues(t, 1, r.number(t, `SELECT count(*) FROM queen.queues WHERE name = 'n' AND lease_time = 5 AND ttl = 6`), "a lost create merges")
 }
 
-// An application that idles with the queue's row locked, as an open configure
-// does, stops a delete for five seconds, not for ever, and then the delete has done
-// nothing. One that idles with a push stops nobody.
+// A lock on the queue row makes a delete fail after five seconds without changes. An open push does not block
+// it.
 func TestDeleteGivesUpOnAnIdleHolder(t *testing.T) {
 	t.Parallel()
 	r := newRace(t)
@@ -200,7 +198,7 @@ func TestDeleteGivesUpOnAnIdleHolder(t *testing.T) {
 }
 
 // Of two deletes at once exactly one says that it deleted.
-func TestOneOfTwoDeletesDeletes_F143(t *testing.T) {
+func TestOneOfTwoDeletesDeletes(t *testing.T) {
 	t.Parallel()
 	r := newRace(t)
 	r.a.Exec(t, `BEGIN`)

@@ -51,7 +51,7 @@ func parsed(t testing.TB, document string) map[string]any {
 	return value
 }
 
-func TestConfigureCreatesFromDefaults_C12(t *testing.T) {
+func TestConfigureCreatesFromDefaults(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 
@@ -74,36 +74,36 @@ func TestConfigureCreatesFromDefaults_C12(t *testing.T) {
 	}, got)
 }
 
-func TestConfigureMergesUnlessToldToReplace_F133_F134(t *testing.T) {
+func TestConfigureMergesUnlessToldToReplace(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	full := parsed(t, optionValues)
 	ts.configure(`{"queue":"q","options":` + optionValues + `}`)
-	require.Equal(t, full, ts.options("q"), "C-1, C-20")
+	require.Equal(t, full, ts.options("q"))
 
 	ts.configure(`{"queue":"q","options":{"leaseTime":60}}`)
 	full["leaseTime"] = 60.0
-	require.Equal(t, full, ts.options("q"), "C-1: the rest is kept")
+	require.Equal(t, full, ts.options("q"), "the rest is kept")
 	ts.configure(`{"queue":"q","leaseTime":0}`)
 	full["leaseTime"] = 0.0
-	require.Equal(t, full, ts.options("q"), "C-5: options at the top level; zero is a value")
+	require.Equal(t, full, ts.options("q"), "options at the top level; zero is a value")
 	ts.configure(`{"queue":"q","options":{"leaseTime":null,"retentionEnabled":null,"retentionSinkHold":null},"mode":null}`)
 	full["leaseTime"], full["retentionEnabled"], full["retentionSinkHold"] = 300.0, false, ""
-	require.Equal(t, full, ts.options("q"), "C-1: null is the default")
+	require.Equal(t, full, ts.options("q"), "null is the default")
 	ts.configure(`{"queue":"q","options":{}}`)
 	ts.configure(`{"queue":"q"}`)
-	require.Equal(t, full, ts.options("q"), "C-9")
+	require.Equal(t, full, ts.options("q"))
 	ts.configure(`{"queue":"q","mode":"replace","options":{"ttl":1,"replace":false}}`)
 	want := parsed(t, optionDefaults)
 	want["ttl"] = 1.0
-	require.Equal(t, want, ts.options("q"), "C-1, C-4")
+	require.Equal(t, want, ts.options("q"))
 	body, err := json.Marshal(map[string]any{"queue": "copy", "options": full})
 	require.NoError(t, err)
 	ts.configure(string(body))
-	require.Equal(t, full, ts.options("copy"), "C-20: what is shown can be sent back")
+	require.Equal(t, full, ts.options("copy"), "what is shown can be sent back")
 }
 
-func TestConfigureBuildsTheBag_C5(t *testing.T) {
+func TestConfigureCollectsOptions(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for _, c := range []struct{ name, body, namespace, task string }{
@@ -126,7 +126,7 @@ func TestConfigureBuildsTheBag_C5(t *testing.T) {
 	require.Equal(t, before, ts.options("q"), "beside an options object other top-level keys are not options")
 }
 
-func TestConfigureIgnoresWhatItDoesNotKnow_F135(t *testing.T) {
+func TestConfigureIgnoresWhatItDoesNotKnow(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"q","options":` + optionValues + `}`)
@@ -146,7 +146,7 @@ func TestConfigureIgnoresWhatItDoesNotKnow_F135(t *testing.T) {
 	}
 }
 
-func TestConfigureRefusals_F135_F137_F141(t *testing.T) {
+func TestConfigureErrors(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"q","options":{"leaseTime":77}}`)
@@ -196,7 +196,7 @@ func TestConfigureRefusals_F135_F137_F141(t *testing.T) {
 		require.Equal(t, c.invalid, e.Invalid, c.body)
 		require.Equal(t, "QN400", e.Code, c.body)
 	}
-	require.Equal(t, before, ts.options("q"), "C-3, C-11: nothing is written")
+	require.Equal(t, before, ts.options("q"), "nothing is written")
 	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues WHERE name <> 'q'`))
 	r := newTestServerOn(t, ts.db, func(c *Config) { c.MaxBodyBytes = 100 }).post("/api/v1/configure", `{"queue":"`+strings.Repeat("x", 100)+`"}`)
 	require.Equal(t, http.StatusRequestEntityTooLarge, r.Status)
@@ -204,7 +204,7 @@ func TestConfigureRefusals_F135_F137_F141(t *testing.T) {
 
 // Every option that is a number, and numbers from the edge of 32 bits to what
 // PostgreSQL cannot hold at all.
-func TestAbsurdNumbersAreRefusedByOption_F135(t *testing.T) {
+func TestAbsurdNumbersAreRejectedByOption(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"q","options":` + optionValues + `}`)
@@ -231,7 +231,7 @@ func TestAbsurdNumbersAreRefusedByOption_F135(t *testing.T) {
 			require.Contains(t, e.Text, option+" must be")
 		}
 	}
-	require.Equal(t, before, ts.options("q"), "C-11: nothing is written")
+	require.Equal(t, before, ts.options("q"), "nothing is written")
 	ts.configure(`{"queue":"q","options":{"ttl":3.0e1,"priority":-0.0,"leaseTime":45` + strings.Repeat("0", 50) + `e-50}}`)
 	require.Equal(t, []any{30.0, 0.0, 45.0}, []any{ts.options("q")["ttl"], ts.options("q")["priority"], ts.options("q")["leaseTime"]}, "whole numbers in other words")
 }
@@ -258,7 +258,7 @@ func TestQueueNamesInPaths(t *testing.T) {
 		ts.send("DELETE", "/api/v1/resources/queues/"+encoded, "").into(t, &gone)
 		require.True(t, gone.Deleted, name)
 	}
-	require.Equal(t, "", ts.configure(`{"queue":""}`).Queue, "C-6: the empty name is legal")
+	require.Equal(t, "", ts.configure(`{"queue":""}`).Queue, "the empty name is legal")
 
 	for _, bad := range []string{"%FF", "a%00b", "a%0Ab", "%7F", strings.Repeat("x", 256)} {
 		for _, c := range []struct{ method, tail string }{{"GET", ""}, {"GET", "/depth"}, {"DELETE", ""}} {
@@ -282,7 +282,7 @@ func TestUnknownQueueIs404(t *testing.T) {
 	}
 }
 
-func TestDeleteQueueAlwaysAnswers_F143(t *testing.T) {
+func TestDeleteQueueAlwaysResponds(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	first := ts.configure(`{"queue":"q","options":{"leaseTime":5}}`)
@@ -301,7 +301,7 @@ func TestDeleteQueueAlwaysAnswers_F143(t *testing.T) {
 	require.Equal(t, 1, ts.count(`SELECT count(*) FROM queen.push_v1('q', '{"a":1}', p_transaction_id => 'once') WHERE status = 'queued'`), "and with an empty memory of ids")
 }
 
-func TestEveryRouteTellsTheSameCounts_F131(t *testing.T) {
+func TestEveryRouteTellsTheSameCounts(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.sql(`SET TimeZone = 'America/St_Johns'`)
@@ -321,35 +321,35 @@ func TestEveryRouteTellsTheSameCounts_F131(t *testing.T) {
 	require.Equal(t, http.StatusOK, r.Status)
 	r.into(t, &list)
 	require.Len(t, list.Queues, 2)
-	require.Equal(t, []string{"q", "older"}, []string{list.Queues[0].Name, list.Queues[1].Name}, "C-16: newest first")
+	require.Equal(t, []string{"q", "older"}, []string{list.Queues[0].Name, list.Queues[1].Name}, "newest first")
 	q := list.Queues[0]
-	require.Equal(t, QueueTotalsList{Total: 10, Pending: 4, Processing: 2}, q.Messages, "design 5: pending counts in processing")
+	require.Equal(t, QueueTotalsList{Total: 10, Pending: 4, Processing: 2}, q.Messages, "pending counts in processing")
 	require.EqualValues(t, 2, q.Partitions)
 
 	var detail QueueDetail
 	ts.get("/api/v1/resources/queues/q").into(t, &detail)
-	require.Equal(t, QueueCounts{Total: 10, Pending: 4, Processing: 2, Completed: 6}, detail.Totals, "C-20")
+	require.Equal(t, QueueCounts{Total: 10, Pending: 4, Processing: 2, Completed: 6}, detail.Totals)
 	require.Equal(t, q.Segments, detail.Segments)
 	require.Equal(t, q.RetainedBytes, detail.RetainedBytes)
 	require.Equal(t, q.CreatedAt, detail.CreatedAt)
 	require.Len(t, detail.Partitions, 2)
 	require.NotNil(t, detail.Partitions[0].OldestMessage)
-	require.Nil(t, detail.Partitions[1].OldestMessage, "C-21: nothing pending")
+	require.Nil(t, detail.Partitions[1].OldestMessage, "nothing pending")
 
 	var depth QueueDepth
 	ts.get("/api/v1/resources/queues/q/depth").into(t, &depth)
 	require.Nil(t, depth.Group)
-	require.Equal(t, []PartitionDepth{{"a", 4, 2, 2}, {"b", 0, 0, 0}}, depth.Partitions, "C-25")
+	require.Equal(t, []PartitionDepth{{"a", 4, 2, 2}, {"b", 0, 0, 0}}, depth.Partitions)
 	require.EqualValues(t, []int64{4, 2, 2, 1, 1, 4, 2}, []int64{depth.Pending, depth.Processing, depth.Ready,
 		depth.PartitionsPending, depth.PartitionsReady, depth.EffectivePending, depth.EffectiveReady})
 	ts.get("/api/v1/resources/queues/q/depth?group=fast").into(t, &depth)
 	require.Equal(t, "fast", *depth.Group)
 	require.Zero(t, depth.Pending)
 	ts.get("/api/v1/resources/queues/q/depth?group=new").into(t, &depth)
-	require.EqualValues(t, 10, depth.Pending, "C-24: no cursor owes all")
+	require.EqualValues(t, 10, depth.Pending, "no cursor owes all")
 }
 
-func TestConcurrentEditsAreAllKept_F139(t *testing.T) {
+func TestConcurrentEditsAreAllKept(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for round := range 30 {

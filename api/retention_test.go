@@ -7,9 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestRetentionPreviewAndSeries: what the next sweep would delete, what a dry run
-// of configure would bring, and the series of what went (issue 4 items 6 and 9,
-// http-api 5.5, R-23, F101).
+// The retention preview, a configure dry run and the retention history agree.
 func TestRetentionPreviewAndSeries(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -24,7 +22,7 @@ func TestRetentionPreviewAndSeries(t *testing.T) {
 	exec(`UPDATE queen.log_partitions SET oldest_live_at = oldest_live_at - interval '2 hours'`)
 	const path = "/api/v1/resources/queues/ns.task/retention-preview"
 	got := ts.document(path)
-	require.Equal(t, []any{}, got["wouldDelete"], "R-1: opt-in")
+	require.Equal(t, []any{}, got["wouldDelete"], "opt-in")
 
 	r := ts.post("/api/v1/configure", `{"queue":"ns.task","dryRun":true,"options":{"retentionEnabled":true,"retentionSeconds":3600}}`)
 	require.Equal(t, http.StatusOK, r.Status, string(r.Body))

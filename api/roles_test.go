@@ -17,8 +17,7 @@ import (
 	"regent.local/regent/workers"
 )
 
-// login makes a login role that is a member of one role of the house, and
-// returns its connection string.
+// login creates a member of one predefined role and returns its connection string.
 func login(t *testing.T, on *dbtest.Database, member string) (name, dsn string) {
 	t.Helper()
 	name = "regent_test_" + strings.ToLower(rand.Text()[:12])
@@ -36,7 +35,7 @@ func login(t *testing.T, on *dbtest.Database, member string) (name, dsn string) 
 
 // A server's whole work as a role that is a member of queen_server and nothing
 // else: it owns nothing and reads no table of messages.
-func TestQueenServerIsEnoughForAServer_F189(t *testing.T) {
+func TestQueenServerIsEnoughForAServer(t *testing.T) {
 	t.Parallel()
 	on := dbtest.New(t)
 	for range 2 { // it may be repeated
@@ -95,7 +94,7 @@ func TestQueenServerIsEnoughForAServer_F189(t *testing.T) {
 }
 
 // What each of the other roles may call, and that it may not name a tenant.
-func TestRolesOfPeople(t *testing.T) {
+func TestApplicationRoles(t *testing.T) {
 	t.Parallel()
 	on := dbtest.New(t)
 	require.NoError(t, migrate.Roles(t.Context(), on.DSN, nil))
@@ -131,10 +130,9 @@ func TestRolesOfPeople(t *testing.T) {
 	}
 }
 
-// Nothing that a user may make is found before what is meant: temporary tables,
-// functions and operators of his own, and operators on the path of who calls the
-// one procedure, which has no path of its own.
-func TestNobodysObjectsStandIn(t *testing.T) {
+// A user's temporary tables, functions and operators cannot shadow ours, even in the procedure, which has no
+// search_path.
+func TestUserObjectsCannotShadowOurs(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	require.NoError(t, migrate.Roles(t.Context(), ts.db.DSN, nil))

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestUnknownRoutesAreJSONAndNeverRedirect_F159(t *testing.T) {
+func TestUnknownRoutesAreJSONAndNeverRedirect(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for _, c := range []struct {
@@ -57,7 +57,7 @@ func TestDocumentsAreServedOffline(t *testing.T) {
 	require.Contains(t, page.Header.Get("Content-Security-Policy"), "default-src 'none'")
 }
 
-func TestContentTypeIsIgnored_F157(t *testing.T) {
+func TestContentTypeIsIgnored(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for _, kind := range []string{"", "text/plain", "application/x-www-form-urlencoded", "application/json; charset=latin1", "multipart/form-data", "nonsense"} {
@@ -79,7 +79,7 @@ func TestContentTypeIsIgnored_F157(t *testing.T) {
 	}
 }
 
-func TestOnlyLargeColdAnswersArePacked(t *testing.T) {
+func TestOnlyLargeColdResponsesArePacked(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.pushOne("q", "p", `"`+strings.Repeat("x", 50_000)+`"`)
@@ -104,8 +104,8 @@ func TestOnlyLargeColdAnswersArePacked(t *testing.T) {
 	require.Empty(t, packed("/metrics/prometheus"), "nor is a scrape")
 }
 
-// Every JSON answer is one line; a bare one stays bare.
-func TestJSONAnswersEndWithANewline(t *testing.T) {
+// Every JSON response is one line; a bare one stays bare.
+func TestJSONResponsesEndWithANewline(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	push := ts.post("/api/v1/push", `{"items":[{"queue":"q","transactionId":"a","payload":{"n": 1}}]}`)

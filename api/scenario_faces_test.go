@@ -32,7 +32,7 @@ func quoted(text string) string {
 // httpFace reaches the engine through the REST API.
 type httpFace struct{ *testServer }
 
-// tree decodes an answer; a refusal becomes its code and text.
+// tree decodes a response; an error becomes its code and text.
 func (f httpFace) tree(r reply) any {
 	f.t.Helper()
 	if r.Status >= http.StatusBadRequest {
@@ -191,8 +191,8 @@ func (f httpFace) ack(a scenarioArgs) any {
 	return out
 }
 
-// ackVerdict is one answer of an ack; its short form is the error, or ok, noop
-// or dlq, and whether the lease was released.
+// ackVerdict is one response of an ack; its short form is the error, or ok, noop or dlq, and whether the lease
+// was released.
 func ackVerdict(success bool, text *string, released, dlq, noop bool) map[string]any {
 	v := map[string]any{"success": success, "error": nil, "released": released, "dlq": dlq, "noop": noop}
 	word := "ok"
@@ -269,7 +269,7 @@ func (f sqlFace) refusal(err error) any {
 	return map[string]any{"code": pgErr.Code, "error": pgErr.Message}
 }
 
-// document is the answer of a function that returns one.
+// document is the response of a function that returns one.
 func (f sqlFace) document(sql string, args ...any) any {
 	f.t.Helper()
 	var text string
@@ -281,7 +281,7 @@ func (f sqlFace) document(sql string, args ...any) any {
 	return value
 }
 
-// rows collects the rows of a function, or its refusal.
+// rows collects the rows of a function, or its error.
 func (f sqlFace) rows(each func(row pgx.CollectableRow) (map[string]any, error), sql string, args ...any) any {
 	f.t.Helper()
 	rows, err := f.db.Pool.Query(context.Background(), sql, args...)

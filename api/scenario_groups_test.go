@@ -8,7 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// groupFace is what a face can do with consumer groups.
+// groupFace is what a driver can do with consumer groups.
 type groupFace interface {
 	discover(a scenarioArgs) any
 	groups() any
@@ -23,21 +23,21 @@ type groupFace interface {
 func (r *scenarioRun) actOnGroup(step scenarioStep) (any, bool) {
 	switch {
 	case step.Discover != nil:
-		got := r.face.discover(r.args(step.Discover))
+		got := r.driver.discover(r.args(step.Discover))
 		r.remember(got)
 		return got, true
 	case step.Groups != nil:
-		return r.face.groups(), true
+		return r.driver.groups(), true
 	case step.Lagging != nil:
-		return r.face.lagging(r.args(step.Lagging)), true
+		return r.driver.lagging(r.args(step.Lagging)), true
 	case step.Group != nil:
-		return r.face.group(r.args(step.Group)), true
+		return r.driver.group(r.args(step.Group)), true
 	case step.Subscribe != nil:
-		return r.face.subscribe(r.args(step.Subscribe)), true
+		return r.driver.subscribe(r.args(step.Subscribe)), true
 	case step.Seek != nil:
-		return r.face.seek(r.args(step.Seek)), true
+		return r.driver.seek(r.args(step.Seek)), true
 	case step.Leave != nil:
-		return r.face.leave(r.args(step.Leave)), true
+		return r.driver.leave(r.args(step.Leave)), true
 	}
 	return nil, false
 }

@@ -13,7 +13,7 @@ import (
 	"regent.local/regent/api/internal/codec"
 )
 
-// letterFace is the part of a face that is about dead letters.
+// letterFace is the part of a driver that is about dead letters.
 type letterFace interface {
 	dead(a scenarioArgs) any
 	replay(a scenarioArgs) any

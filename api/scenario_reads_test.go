@@ -14,9 +14,9 @@ import (
 	"regent.local/regent/db"
 )
 
-// The faces of scenarios for reads without a group. An entry without an error is
-// its records or partitions with the keys of the wire; one with an error has it
-// as its short form. A record's short form is its payload, a partition's its name.
+// The drivers of scenarios for reads without a group. An entry without an error is its records or partitions
+// with the keys of the API; one with an error has it as its short form. A record's short form is its payload, a
+// partition's its name.
 
 func (f httpFace) fetch(a scenarioArgs) any {
 	entries := make([]string, 0, len(a.Reads))
@@ -86,7 +86,7 @@ func readEntry(fault any, entry map[string]any) map[string]any {
 	return entry
 }
 
-// withoutPlace cuts a refusal down to what the functions say, which know no body.
+// withoutPlace cuts an error down to what the functions say, which know no body.
 func withoutPlace(refused any) any {
 	m := refused.(map[string]any)
 	if text := m["error"].(string); strings.HasPrefix(text, "entries[") {
@@ -134,7 +134,7 @@ func (f sqlFace) fetch(a scenarioArgs) any {
 	return out
 }
 
-// changed uses the face for people where there is one queue, else the server's.
+// changed uses the application function for one queue, and the server function otherwise.
 func (f sqlFace) changed(a scenarioArgs) any {
 	args := db.PartitionsChangedParams{Queues: []string{}, Sinces: []*string{}, Afters: []*string{}, Limits: []int32{}, TenantID: scenarioTenant}
 	for _, read := range a.Reads {

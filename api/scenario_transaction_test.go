@@ -15,8 +15,8 @@ import (
 	"regent.local/regent/db"
 )
 
-// A transaction pushes the items of a step to its queue and acknowledges its acks
-// for its group. The answer is a map: what became of each, or why nothing did.
+// A transaction pushes the items of a step to its queue and acknowledges its acks for its group. The response is
+// a map: what became of each, or why nothing did.
 
 func (f httpFace) transact(a scenarioArgs) any {
 	operations := []map[string]any{}

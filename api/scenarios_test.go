@@ -27,9 +27,9 @@ type scenario struct {
 	Steps []scenarioStep
 }
 
-// scenarioStep is one act. Only restricts it to one face, "http" or "sql";
-// loose says that the two faces need not answer alike, and why stands in the
-// note. SQL runs a statement past both faces, Query answers one text.
+// scenarioStep is one act. Only restricts it to one driver, "http" or "sql"; loose says that the two drivers
+// need not answer alike, and why stands in the note. SQL runs a statement past both drivers, Query returns one
+// text.
 type scenarioStep struct {
 	Note   string
 	Only   string
@@ -120,9 +120,9 @@ type scenarioAck struct {
 	Partition  string
 }
 
-// face is one way to reach the engine. Answers are trees of maps, lists and
-// scalars; a refusal is a map with code and error.
-type face interface {
+// driver is one way to reach the engine. Responses are trees of maps, lists and scalars; an error is a map with
+// code and error.
+type driver interface {
 	configure(a scenarioArgs) any
 	push(a scenarioArgs) any
 	pop(a scenarioArgs) any
@@ -164,24 +164,23 @@ func TestScenarios(t *testing.T) {
 	}
 }
 
-// scenarioRun is one run through one face.
+// scenarioRun is one run through one driver.
 type scenarioRun struct {
-	t    *testing.T
-	ts   *testServer
-	face face
-	vars map[string]string
+	t      *testing.T
+	ts     *testServer
+	driver driver
+	vars   map[string]string
 	// from is the partition of a delivered id; "" is that of the last one.
 	from map[string]string
 }
 
-// runScenario answers what every step answered, with what must differ between
-// two runs taken out.
+// runScenario returns what every step answered, with what must differ between two runs taken out.
 func runScenario(t *testing.T, s scenario, name string) []any {
 	ts := newTestServer(t)
 	r := &scenarioRun{t: t, ts: ts, vars: map[string]string{}, from: map[string]string{}}
-	r.face = httpFace{ts}
+	r.driver = httpFace{ts}
 	if name == "sql" {
-		r.face = sqlFace{ts}
+		r.driver = sqlFace{ts}
 	}
 	values := s.Each
 	if len(values) == 0 {
@@ -218,49 +217,49 @@ func (r *scenarioRun) act(step scenarioStep) any {
 		require.NoError(r.t, r.ts.db.Pool.QueryRow(context.Background(), step.Query).Scan(&text), step.Query)
 		return text
 	case step.Configure != nil:
-		return r.face.configure(r.args(step.Configure))
+		return r.driver.configure(r.args(step.Configure))
 	case step.Push != nil:
-		return r.face.push(r.args(step.Push))
+		return r.driver.push(r.args(step.Push))
 	case step.Pop != nil:
-		got := r.face.pop(r.args(step.Pop))
+		got := r.driver.pop(r.args(step.Pop))
 		r.remember(got)
 		return got
 	case step.Ack != nil:
-		return r.face.ack(r.args(step.Ack))
+		return r.driver.ack(r.args(step.Ack))
 	case step.Tx != nil:
-		return r.face.transact(r.args(step.Tx))
+		return r.driver.transact(r.args(step.Tx))
 	case step.Extend != nil:
-		return r.face.extend(r.args(step.Extend))
+		return r.driver.extend(r.args(step.Extend))
 	case step.Depth != nil:
-		return r.face.depth(r.args(step.Depth))
+		return r.driver.depth(r.args(step.Depth))
 	case step.Detail != nil:
-		return r.face.detail(r.args(step.Detail))
+		return r.driver.detail(r.args(step.Detail))
 	case step.List != nil:
-		return r.face.list()
+		return r.driver.list()
 	case step.Delete != nil:
-		return r.face.remove(r.args(step.Delete))
+		return r.driver.remove(r.args(step.Delete))
 	case step.Dead != nil:
-		return r.face.dead(r.args(step.Dead))
+		return r.driver.dead(r.args(step.Dead))
 	case step.Replay != nil:
-		return r.face.replay(r.args(step.Replay))
+		return r.driver.replay(r.args(step.Replay))
 	case step.Retry != nil:
-		return r.face.retry(r.args(step.Retry), r.from[""])
+		return r.driver.retry(r.args(step.Retry), r.from[""])
 	case step.Forget != nil:
-		return r.face.forget(r.args(step.Forget), r.from[""])
+		return r.driver.forget(r.args(step.Forget), r.from[""])
 	case step.Bury != nil:
-		return r.face.bury(r.args(step.Bury))
+		return r.driver.bury(r.args(step.Bury))
 	case step.Browse != nil:
-		return r.face.browse(r.args(step.Browse))
+		return r.driver.browse(r.args(step.Browse))
 	case step.Look != nil:
-		return r.face.look(r.args(step.Look), r.from[""])
+		return r.driver.look(r.args(step.Look), r.from[""])
 	case step.Trace != nil:
-		return r.face.trace(r.args(step.Trace), r.from[""])
+		return r.driver.trace(r.args(step.Trace), r.from[""])
 	case step.Traces != nil:
-		return r.face.traces(r.args(step.Traces))
+		return r.driver.traces(r.args(step.Traces))
 	case step.Fetch != nil:
-		return r.face.fetch(r.args(step.Fetch))
+		return r.driver.fetch(r.args(step.Fetch))
 	case step.Changed != nil:
-		return r.face.changed(r.args(step.Changed))
+		return r.driver.changed(r.args(step.Changed))
 	}
 	if got, done := r.actOnGroup(step); done {
 		return got
@@ -336,7 +335,7 @@ func (r *scenarioRun) args(given *scenarioArgs) scenarioArgs {
 	return a
 }
 
-// match holds an answer against an expectation.
+// match holds a response against an expectation.
 func (r *scenarioRun) match(want, got any, path string) {
 	r.t.Helper()
 	switch want := want.(type) {
@@ -392,7 +391,7 @@ func (r *scenarioRun) matchText(want string, got any, path string) {
 var drawn = []string{"id", "partitionId", "queueId", "lease", "createdAt", "oldestMessage", "newestMessage", "ts", "next", "lastWriteAt", "retainedBytes",
 	"subscriptionTimestamp", "subscriptionCreatedAt", "partition_id", "oldest_unconsumed_at", "workerId", "worker_id", "time_lag_seconds", "timeLagSeconds", "maxTimeLag"}
 
-// settled replaces every value that was drawn, so that answers can be compared.
+// settled replaces every value that was drawn, so that returns can be compared.
 func settled(answer any) any {
 	switch value := answer.(type) {
 	case []any:

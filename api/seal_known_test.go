@@ -15,8 +15,8 @@ import (
 	"regent.local/regent/db"
 )
 
-// neverSpooled pushes to a queue that is encrypted by now: the push is refused, and
-// nothing of it is on the disk.
+// neverSpooled pushes to a queue that is encrypted by now: the push is rejected, and nothing of it is on the
+// disk.
 func (ts *testServer) neverSpooled(queue, text string) {
 	ts.t.Helper()
 	r := ts.post("/api/v1/push", fmt.Sprintf(`{"items":[{"queue":%q,"partition":"p","payload":"hush"}]}`, queue))
@@ -47,8 +47,7 @@ func (ts *testServer) failOnePush() {
 	ts.sql(`DROP FUNCTION disk_full CASCADE`)
 }
 
-// steppedLook is a querier where something happens between the answer to a look
-// and its arrival.
+// steppedRead runs a callback between reading the encrypted queues and returning them.
 type steppedLook struct {
 	db.Querier
 	between func()
@@ -60,10 +59,8 @@ func (q steppedLook) ListEncryptedQueues(ctx context.Context) ([]db.EncryptedQue
 	return rows, err
 }
 
-// Issue 3 items 7 and 8: what a server without a key could know of a queue's
-// encryption before the database went away, it knows. No case waits for the look
-// that it takes twice a second.
-func TestEncryptionIsKnownBeforeTheNextLook(t *testing.T) {
+// A server without a key learns that a queue is encrypted without waiting for the periodic refresh.
+func TestEncryptionIsKnownBeforeTheNextRefresh(t *testing.T) {
 	t.Parallel()
 	const on = `{"queue":"secret","options":{"encryptionEnabled":true}}`
 	byPsql := func(ts *testServer) {
@@ -148,7 +145,7 @@ func TestEncryptionIsKnownBeforeTheNextLook(t *testing.T) {
 }
 
 // A push reloads the encrypted queues once the database is back, before replay notices.
-func TestLooksBeforeSpoolingWhileAway(t *testing.T) {
+func TestRefreshesBeforeSpoolingWhileUnavailable(t *testing.T) {
 	t.Parallel()
 	ts, wire := newSpoolServer(t, t.TempDir())
 	wire.set(true)
@@ -162,8 +159,8 @@ func TestLooksBeforeSpoolingWhileAway(t *testing.T) {
 	ts.buffer("open", "p", "1")
 }
 
-// A configure call that never reached the database leaves no doubt behind.
-func TestConfigureThatNeverLeftLeavesNoDoubt(t *testing.T) {
+// A configure call that never reached the database leaves no stale entry.
+func TestConfigureThatNeverLeftLeavesNoStaleEntry(t *testing.T) {
 	t.Parallel()
 	ts, wire := newSpoolServer(t, t.TempDir())
 	wire.set(true)
@@ -172,8 +169,8 @@ func TestConfigureThatNeverLeftLeavesNoDoubt(t *testing.T) {
 	ts.buffer("q", "p", "1")
 }
 
-// A listening connection that is back tells nothing of what it missed.
-func TestReconnectedListenerLooksWhileAway(t *testing.T) {
+// A reconnected listener may have missed notifications.
+func TestReconnectedListenerRefreshesWhileUnavailable(t *testing.T) {
 	t.Parallel()
 	ts, wire := newSpoolServer(t, t.TempDir(), func(cfg *Config) { cfg.Listen = true })
 	wire.set(true)
@@ -183,8 +180,8 @@ func TestReconnectedListenerLooksWhileAway(t *testing.T) {
 	require.Eventually(t, func() bool { return ts.keyring.Queues.IsEncrypted(queueKey("secret")) }, 20*time.Second, time.Millisecond)
 }
 
-// A look that waits for a lock is not waited for much longer than one for a connection.
-func TestLooksThatHangEnd(t *testing.T) {
+// A refresh that waits for a lock times out.
+func TestRefreshesThatHangEnd(t *testing.T) {
 	t.Parallel()
 	ts, _ := newSpoolServer(t, t.TempDir(), func(cfg *Config) { cfg.LockTimeout = 10 * time.Second })
 	tx, err := ts.db.Pool.Begin(t.Context())
@@ -196,9 +193,8 @@ func TestLooksThatHangEnd(t *testing.T) {
 	require.NoError(t, ts.pause.Read(t.Context()))
 }
 
-// What is set aside for people to read is not shown when its queue is encrypted,
-// whether this run has heard of that or not, and whether it was sealed in the spool.
-func TestRefusedRecordOfAnEncryptedQueueIsSealed(t *testing.T) {
+// Failed records of an encrypted queue are never written as plaintext.
+func TestRejectedRecordOfAnEncryptedQueueIsEncrypted(t *testing.T) {
 	t.Parallel()
 	ts, _ := newSpoolServer(t, t.TempDir())
 	ts.turnSwitch(pushSwitch, true)

@@ -87,7 +87,7 @@ func (ts *testServer) pushTexts(queue string, payloads ...string) []string {
 	return statuses
 }
 
-// openByHand opens an envelope as spec/http-api.md 7.4 describes it, without our code.
+// openByHand decrypts an envelope independently of the server's code.
 func openByHand(t testing.TB, key, stored string) (text, kid string) {
 	t.Helper()
 	var parts map[string]string
@@ -112,7 +112,7 @@ func openByHand(t testing.TB, key, stored string) (text, kid string) {
 	return string(plain), parts["kid"]
 }
 
-func TestSealedPayloadsComeBackByteForByte(t *testing.T) {
+func TestEncryptedPayloadsComeBackByteForByte(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, ""))
 	ts.encrypt("q", true)
@@ -168,7 +168,7 @@ func TestEncryptionIsSeenByTheNextPushEverywhere(t *testing.T) {
 	require.Equal(t, sent, one.data("q", "h"))
 }
 
-func TestSealedQueuesKeepOrderAndNeighbours(t *testing.T) {
+func TestEncryptedQueuesKeepOrderAndNeighbours(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, ""))
 	ts.encrypt("secret", true)
@@ -317,7 +317,7 @@ func TestDamagedEnvelopesAreDeliveredAsTheyAre(t *testing.T) {
 	require.NotContains(t, log.String(), kid, "what looks like an envelope may be anybody's payload")
 }
 
-func TestPayloadsThatLookSealedComeBackAsSent(t *testing.T) {
+func TestPayloadsThatLookEncryptedComeBackAsSent(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, "old:"+keyB))
 	ours, old := ts.keyring.Encrypt(`"inner"`), testSealer(t, keyB, "old:"+keyB).Encrypt(`"inner"`)
@@ -340,7 +340,7 @@ func TestPayloadsThatLookSealedComeBackAsSent(t *testing.T) {
 	require.Equal(t, []string{old}, reader.data("plain", "g"))
 }
 
-func TestSealedMessagesAreDeduplicated(t *testing.T) {
+func TestEncryptedMessagesAreDeduplicated(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, ""))
 	ts.encrypt("q", true)
@@ -383,9 +383,9 @@ func TestDeadLettersOfAnEncryptedQueueAreShownOpen(t *testing.T) {
 	require.Equal(t, []string{`{"card": "4111"}`}, ts.data("q", "again")[1:])
 }
 
-// A queue was encrypted after its messages died: the server seals them on their
-// way back, or says that it cannot, and from SQL nothing plain gets in.
-func TestReplayIntoAnEncryptedQueueSeals(t *testing.T) {
+// A queue was encrypted after its messages died: the server encrypts them on their way back, or says that it
+// cannot, and from SQL nothing plain gets in.
+func TestReplayIntoAnEncryptedQueueEncrypts(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, ""))
 	keyless := newTestServerOn(t, ts.db)
@@ -396,7 +396,7 @@ func TestReplayIntoAnEncryptedQueueSeals(t *testing.T) {
 	bodies := []string{"", "", `{"queue":"vault"}`}
 	for i, target := range targets {
 		r := keyless.post(target, bodies[i])
-		require.Equal(t, http.StatusInternalServerError, r.Status, "spec 4.8: refused and kept: %s", r.Body)
+		require.Equal(t, http.StatusInternalServerError, r.Status, "refused and kept: %s", r.Body)
 		require.Equal(t, []any{"QN503", false, "failed"}, []any{r.failure(t).Code, parsed(t, string(r.Body))["dlqRowRemoved"], parsed(t, string(r.Body))["result"]})
 		require.Contains(t, r.failure(t).Text, "no usable encryption key")
 	}
@@ -416,9 +416,9 @@ func TestReplayIntoAnEncryptedQueueSeals(t *testing.T) {
 	require.Equal(t, []string{`{"n": 3}`}, ts.data("vault", "g"))
 }
 
-// Encryption was switched off after messages died: they stay sealed, as those in
-// the log do, and come back open. A replay is no way to write them out in plain.
-func TestReplayOfASealedLetterStaysSealed(t *testing.T) {
+// Encryption was switched off after messages died: they stay encrypted, as those in the log do, and come back
+// open. A replay is no way to write them out in plain.
+func TestReplayOfAnEncryptedLetterStaysEncrypted(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, ""))
 	ts.encrypt("q", true)
@@ -436,7 +436,7 @@ func TestReplayOfASealedLetterStaysSealed(t *testing.T) {
 	}
 }
 
-func TestFetchOpensWhatIsSealed(t *testing.T) {
+func TestFetchDecryptsWhatIsEncrypted(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, ""))
 	ts.pushTexts("q", `"before"`)

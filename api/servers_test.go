@@ -27,8 +27,7 @@ func (ts *testServer) asked(n int64) {
 	require.Eventually(ts.t, func() bool { return ts.pool.Pgx().Stat().AcquireCount() >= before+n }, 10*time.Second, 5*time.Millisecond)
 }
 
-// A push at one server wakes a pop that is parked at the other, whether they hear
-// each other or only their watchers look.
+// A push on one server wakes a waiting pop on another, with or without notifications.
 func TestPushAtOneServerWakesAPopAtTheOther(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string][]func(*Config){"listening": nil, "by the watcher": {deaf}} {
@@ -57,9 +56,9 @@ func TestPushAtOneServerWakesAPopAtTheOther(t *testing.T) {
 	}
 }
 
-// A queue that is deleted at one server ends the pops parked at the other, and
-// they do not make it again; where servers cannot hear each other they just wait.
-func TestPopsParkedElsewhereDoNotMakeADeletedQueueAgain_F143(t *testing.T) {
+// A queue that is deleted at one server ends the pops waiting at the other, and they do not make it again; where
+// servers cannot hear each other they just wait.
+func TestPopsWaitingElsewhereDoNotMakeADeletedQueueAgain(t *testing.T) {
 	t.Parallel()
 	t.Run("listening", func(t *testing.T) {
 		t.Parallel()
@@ -93,7 +92,7 @@ func TestPopsParkedElsewhereDoNotMakeADeletedQueueAgain_F143(t *testing.T) {
 }
 
 // A pop that waits for what is new of a partition gets the push that makes it.
-func TestParkedPinnedPopGetsThePushThatMakesItsPartition(t *testing.T) {
+func TestWaitingPinnedPopGetsThePushThatMakesItsPartition(t *testing.T) {
 	t.Parallel()
 	one, two := twoServers(t)
 	one.configure(`{"queue":"q"}`)
@@ -171,9 +170,9 @@ func TestConfigurationCountsAtOnceEverywhere(t *testing.T) {
 	})
 }
 
-// What one server's group has read goes no sooner than the group that waits at the other has it, also while the queue holds it back: the
-// parked pop makes the cursor that retention waits for, long before it is due (R-3, O-20).
-func TestSweepWaitsForAGroupParkedElsewhereBehindAGate(t *testing.T) {
+// Retention waits for a group whose pop is waiting on another server, even while delivery is delayed: the pop
+// creates its cursor early.
+func TestSweepWaitsForAGroupWaitingElsewhereBehindAGate(t *testing.T) {
 	t.Parallel()
 	one, two := twoServers(t, deaf)
 	one.configure(`{"queue":"q","options":{"delayedProcessing":3600,"retentionEnabled":true,"completedRetentionSeconds":1}}`)

@@ -192,7 +192,7 @@ func TestDamagedFilesOfTwoRunsAreBothKept(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, kept, 2)
 	require.Equal(t, []string{"2", "2"}, ts.storedIn("q"))
-	// Its own files are no trouble of the database's: the drain says so, and goes on when they are mended.
+	// A file error is reported separately from database errors, and replay continues once it is fixed.
 	ts.turnSwitch(pushSwitch, true)
 	ts.buffer("q", "p", "3")
 	ts.turnSwitch(pushSwitch, false)

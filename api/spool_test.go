@@ -23,8 +23,8 @@ import (
 // Lengths of the first line of a spool file and of the head of a record.
 const preambleLen, headLen = 52, 39
 
-// newSpoolServer is a server with a spool in dir, whose database can be taken
-// away. Nothing drains unless the test does.
+// newSpoolServer is a server with a spool in dir, whose database can be made unavailable. Nothing drains unless
+// the test does.
 func newSpoolServer(t *testing.T, dir string, change ...func(*Config)) (*testServer, *cable) {
 	t.Helper()
 	return newCutServer(t, append([]func(*Config){func(c *Config) { c.BufferDir, c.Listen = dir, false }}, change...)...)
@@ -48,7 +48,7 @@ func files(t testing.TB, dir, pattern string) []string {
 	return found
 }
 
-// buffer pushes one message a payload, which must be buffered.
+// buffer pushes one message per payload, which must be buffered.
 func (ts *testServer) buffer(queue, partition string, payloads ...string) {
 	ts.t.Helper()
 	for _, payload := range payloads {
@@ -74,9 +74,8 @@ func (ts *testServer) halt() {
 	require.NoError(ts.t, ts.Stop(ctx))
 }
 
-// P-34, design 3.1: answered buffered, replayed oldest first under the ids that
-// were answered.
-func TestPushIsBufferedWhileTheDatabaseIsAway_P34(t *testing.T) {
+// Answered buffered, replayed oldest first under the ids that were answered.
+func TestPushIsBufferedWhileTheDatabaseIsUnavailable(t *testing.T) {
 	t.Parallel()
 	ts, wire := newSpoolServer(t, t.TempDir())
 	ts.pushOne("q", "p", `"before"`)
@@ -105,7 +104,7 @@ func TestPushIsBufferedWhileTheDatabaseIsAway_P34(t *testing.T) {
 	wire.set(false)
 	waiting := ts.popLater("/api/v1/pop/queue/new.one?wait=true&timeout=15000")
 	ts.emptySpool()
-	require.Equal(t, http.StatusOK, (<-waiting).Status, "P-36: replay wakes")
+	require.Equal(t, http.StatusOK, (<-waiting).Status, "replay wakes")
 	messages := ts.popMessages("q", "p")
 	require.Len(t, messages, 3)
 	require.Equal(t, "T", messages[1].TransactionID)
@@ -116,8 +115,8 @@ func TestPushIsBufferedWhileTheDatabaseIsAway_P34(t *testing.T) {
 	require.Equal(t, "duplicate", ts.push(`{"items":[{"queue":"q","partition":"p","payload":1,"transactionId":"T"}]}`)[0].Status)
 }
 
-// P-5: in push maintenance nothing reaches the database, and nothing is replayed.
-func TestPausedPushIsBuffered_P5(t *testing.T) {
+// In push maintenance nothing reaches the database, and nothing is replayed.
+func TestPausedPushIsBuffered(t *testing.T) {
 	t.Parallel()
 	ts, _ := newSpoolServer(t, t.TempDir())
 	on := ts.turnSwitch(pushSwitch, true)
@@ -134,8 +133,8 @@ func TestPausedPushIsBuffered_P5(t *testing.T) {
 	require.Equal(t, "queued", ts.pushOne("q", "p", "3").Status)
 }
 
-// Order inside a partition is the order of arrival (design 6): a push waits for
-// older ones of its partition that are still in the spool; others do not wait.
+// Order inside a partition is the order of arrival: a push waits for older ones of its partition that are still
+// in the spool; others do not wait.
 func TestPushDoesNotOvertakeTheSpool(t *testing.T) {
 	t.Parallel()
 	ts, wire := newSpoolServer(t, t.TempDir(), func(c *Config) { c.BufferBatch, c.AcquireTimeout = 1, 20*time.Second })
@@ -176,9 +175,8 @@ func TestPushThatWaitedTooLongJoinsTheSpool(t *testing.T) {
 	require.Equal(t, []string{"1", "2", "3"}, ts.storedIn("q"))
 }
 
-// Replay is exactly once without a dedup window, also when the answer to it is
-// lost (issue 3 item 7).
-func TestReplayWithLostAnswerIsExactlyOnce_P35(t *testing.T) {
+// Replay is exactly once without a dedup window, also when the response to it is lost.
+func TestReplayWithLostResponseIsExactlyOnce(t *testing.T) {
 	t.Parallel()
 	for _, steal := range []string{"answer", "call"} {
 		t.Run(steal, func(t *testing.T) {
@@ -200,15 +198,13 @@ func TestReplayWithLostAnswerIsExactlyOnce_P35(t *testing.T) {
 	}
 }
 
-// quiet keeps the server from looking at the switches, so that a thief meets the
-// test's own call.
+// quiet stops the polling of the pause flags, so that an injected fault hits the test's own call.
 func (ts *testServer) quiet() {
 	ts.pause.ExpireAfter(time.Hour)
 }
 
-// A push that may have been committed when the database went away is buffered
-// with its doubt, and stored once in both cases (design 3.1).
-func TestPushInDoubtIsBufferedAndStoredOnce(t *testing.T) {
+// A push with an unknown commit outcome is spooled, and stored once whether or not it had committed.
+func TestPushWithUnknownOutcomeIsBufferedAndStoredOnce(t *testing.T) {
 	t.Parallel()
 	for _, steal := range []string{"answer", "call"} {
 		t.Run(steal, func(t *testing.T) {
@@ -324,8 +320,8 @@ func TestUnusableFolder(t *testing.T) {
 	require.ErrorContains(t, err, "FILE_BUFFER_DIR "+cfg.BufferDir)
 }
 
-// A restart in the middle goes on where the database says the file stands,
-// whatever the dedup window; pushes wait for what an earlier process left.
+// A restart in the middle continues where the database says the file stands, whatever the dedup window; pushes
+// wait for what an earlier process left.
 func TestRestartGoesOnInTheMiddle(t *testing.T) {
 	t.Parallel()
 	ts, _ := newSpoolServer(t, t.TempDir(), func(c *Config) { c.BufferBatch, c.BufferEvents = 1, 3 })
@@ -413,9 +409,8 @@ func TestDamagedSpoolFiles(t *testing.T) {
 	}
 }
 
-// What the database refuses for good is set aside, visible and kept; its
-// neighbours are stored, in order (P-34).
-func TestRefusedRecordIsSetAside_P34(t *testing.T) {
+// What the database rejects permanently is set aside, visible and kept; its neighbours are stored, in order.
+func TestRejectedRecordIsSetAside(t *testing.T) {
 	t.Parallel()
 	log := &lockedBuffer{}
 	ts := newLoggedServer(t, log, func(c *Config) { c.BufferDir = t.TempDir() })
@@ -442,10 +437,8 @@ func TestRefusedRecordIsSetAside_P34(t *testing.T) {
 	require.EqualValues(t, 2, ts.restart().maintenance().BufferStats.FailedCount, "counted after a restart, too")
 }
 
-// Issue 3 items 7 and 8: what a server without a key keeps for a queue that turns
-// out to be encrypted is neither lost, nor stored as plaintext, nor in the way of
-// others: it is held, counted as waiting, and stored once, sealed and in order by a
-// start with the key. A crash between the two steps of holding changes nothing.
+// Spooled messages for a queue that turns out to be encrypted are held without blocking others. A restart with
+// the key stores them once, encrypted and in order, even after a crash.
 func TestSpooledPushWaitsForTheKey(t *testing.T) {
 	t.Parallel()
 	ts, _ := newSpoolServer(t, t.TempDir())
@@ -496,9 +489,8 @@ func TestSpooledPushWaitsForTheKey(t *testing.T) {
 	require.Zero(t, sealed.count(`SELECT count(*) FROM queen.spool_files`))
 }
 
-// Issue 3 items 7 and 8: a server without a key learns from the database which
-// queues are encrypted before that goes away, and never spools for one; one that
-// could not ask spools for none.
+// A server without a key learns from the database which queues are encrypted before that goes away, and never
+// spools for one; one that could not ask spools for none.
 func TestServerWithoutKeySpoolsNothingForEncryptedQueues(t *testing.T) {
 	t.Parallel()
 	ts, wire := newSpoolServer(t, t.TempDir(), deaf)
@@ -594,11 +586,10 @@ func TestFlappingDatabaseKeepsOrderAndCount(t *testing.T) {
 	counts.Range(func(what, _ any) bool { t.Log(what); return true })
 }
 
-// A server with a key seals what it keeps on disk, for whatever queue. Another
-// run opens it with the keys that it has, old ones too, and stores each payload as
-// its queue wants it. What was sealed under a key that is gone is held until the
-// key is back.
-func TestSpoolIsSealedWhereThereIsAKey(t *testing.T) {
+// A server with a key encrypts what it keeps on disk, for whatever queue. Another run opens it with the keys
+// that it has, old ones too, and stores each payload as its queue wants it. What was encrypted under a key that
+// is gone is held until the key is back.
+func TestSpoolIsEncryptedWhereThereIsAKey(t *testing.T) {
 	t.Parallel()
 	first, _ := newSpoolServer(t, t.TempDir(), withKeys(keyA, ""))
 	first.encrypt("secret", true)

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// document reads a JSON answer of 200.
+// document reads a JSON response of 200.
 func (ts *testServer) document(target string) map[string]any {
 	ts.t.Helper()
 	r := ts.get(target)
@@ -21,9 +21,7 @@ func (ts *testServer) document(target string) map[string]any {
 	return got
 }
 
-// TestStatsRoutes: every route that shows numbers, before and after they are
-// counted, with the keys of the wire (C-16, C-19, C-23, C-30, C-31, S-28, S-42,
-// S-43, F131).
+// TestStatsRoutes: every route that shows numbers, before and after they are counted, with the keys of the API.
 func TestStatsRoutes(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
@@ -34,7 +32,7 @@ func TestStatsRoutes(t *testing.T) {
 	ts.pushOne("plain", "p", `1`)
 	require.Equal(t, http.StatusOK, ts.get("/api/v1/pop/queue/shop.cart/partition/a?batch=2&consumerGroup=g&subscriptionMode=all").Status)
 
-	require.EqualValues(t, -1, ts.document("/api/v1/resources/overview")["statsAge"], "S-43: never counted")
+	require.EqualValues(t, -1, ts.document("/api/v1/resources/overview")["statsAge"], "never counted")
 	queue := func(target, name string) map[string]any {
 		for _, one := range ts.document(target)["queues"].([]any) {
 			if one.(map[string]any)["name"] == name {
@@ -44,8 +42,8 @@ func TestStatsRoutes(t *testing.T) {
 		t.Fatalf("%s has no queue %s", target, name)
 		return nil
 	}
-	require.Equal(t, map[string]any{"total": 4., "pending": 0., "processing": 0.}, queue("/api/v1/resources/queues", "shop.cart")["messages"], "C-17, S-42: pending is counted by the reconciler")
-	require.Equal(t, map[string]any{"total": 0., "pending": 0., "processing": 0.}, queue("/api/v1/resources/queues?stats=cached", "shop.cart")["messages"], "C-19: nothing is live")
+	require.Equal(t, map[string]any{"total": 4., "pending": 0., "processing": 0.}, queue("/api/v1/resources/queues", "shop.cart")["messages"], "pending is counted by the reconciler")
+	require.Equal(t, map[string]any{"total": 0., "pending": 0., "processing": 0.}, queue("/api/v1/resources/queues?stats=cached", "shop.cart")["messages"], "nothing is live")
 
 	r := ts.post("/api/v1/stats/refresh", "")
 	require.Equal(t, http.StatusOK, r.Status)
@@ -53,12 +51,12 @@ func TestStatsRoutes(t *testing.T) {
 	r.into(t, &summary)
 	delete(summary, "refreshedAt")
 	require.Equal(t, map[string]any{"engine": "segments", "queuesUpdated": 2., "queuesChanged": 2., "segPartitions": 3., "namespaces": map[string]any{"namespacesUpdated": 2.},
-		"tasks": map[string]any{"tasksUpdated": 1.}, "system": map[string]any{"systemUpdated": 1.}}, summary, "S-28")
+		"tasks": map[string]any{"tasksUpdated": 1.}, "system": map[string]any{"systemUpdated": 1.}}, summary)
 
 	counts := map[string]any{"total": 4., "pending": 4., "processing": 2.}
 	require.Equal(t, counts, queue("/api/v1/resources/queues", "shop.cart")["messages"])
 	require.Equal(t, counts, queue("/api/v1/resources/queues?stats=cached", "shop.cart")["messages"])
-	require.Equal(t, map[string]any{"segments": 0., "messages": 4.}, queue("/api/v1/resources/queues", "shop.cart")["segments"], "S-29, S-32: not measured by a refresh")
+	require.Equal(t, map[string]any{"segments": 0., "messages": 4.}, queue("/api/v1/resources/queues", "shop.cart")["segments"], "not measured by a refresh")
 	ts.sql("SELECT queen.log_refresh_retained_bytes_v1()")
 	require.Equal(t, map[string]any{"segments": 4., "messages": 4.}, queue("/api/v1/resources/queues", "shop.cart")["segments"])
 
@@ -69,10 +67,10 @@ func TestStatsRoutes(t *testing.T) {
 	require.Equal(t, map[string]any{"namespaces": []any{
 		map[string]any{"namespace": "plain", "queues": 1., "partitions": 1., "messages": map[string]any{"total": 1., "pending": 1.}},
 		map[string]any{"namespace": "shop", "queues": 1., "partitions": 2., "messages": map[string]any{"total": 4., "pending": 4.}},
-	}}, ts.document("/api/v1/resources/namespaces"), "C-31")
+	}}, ts.document("/api/v1/resources/namespaces"))
 	require.Equal(t, map[string]any{"tasks": []any{
 		map[string]any{"task": "cart", "queues": 1., "partitions": 2., "messages": map[string]any{"total": 4., "pending": 4.}},
-	}}, ts.document("/api/v1/resources/tasks"), "C-31")
+	}}, ts.document("/api/v1/resources/tasks"))
 
 	stored := map[string]any{"total": 4., "pending": 4., "processing": 2., "completed": 0., "deadLetter": 0.}
 	require.Equal(t, stored, queue("/api/v1/status/queues?namespace=shop", "shop.cart")["messages"])
@@ -80,10 +78,10 @@ func TestStatsRoutes(t *testing.T) {
 	require.Equal(t, http.StatusBadRequest, ts.get("/api/v1/status/queues?limit=-1").Status)
 	live := ts.document("/api/v1/status/queues/shop.cart")
 	six := map[string]any{"total": 4., "pending": 4., "processing": 2., "completed": 0., "failed": nil, "deadLetter": 0.}
-	require.Equal(t, map[string]any{"messages": six}, live["totals"], "C-23, F131")
-	require.Equal(t, ts.document("/api/v1/resources/queues/shop.cart")["totals"], six, "F131")
+	require.Equal(t, map[string]any{"messages": six}, live["totals"])
+	require.Equal(t, ts.document("/api/v1/resources/queues/shop.cart")["totals"], six)
 	partition := live["partitions"].([]any)[0].(map[string]any)
-	require.NotNil(t, partition["lastActivity"], "C-23: leased just now")
+	require.NotNil(t, partition["lastActivity"], "leased just now")
 	require.Equal(t, map[string]any{"totalConsumed": 0., "batchesConsumed": 0.}, partition["cursor"])
 	missing := ts.get("/api/v1/status/queues/nope")
 	require.Equal(t, http.StatusNotFound, missing.Status)
@@ -113,12 +111,12 @@ func TestStatsRoutes(t *testing.T) {
 	require.Equal(t, map[string]any{"status": "ok", "engine": "segments-rust"}, ts.document("/status"))
 	require.Equal(t, map[string]any{"pending": 0., "failed": 0., "dbHealthy": true, "worker": 0.}, ts.document("/api/v1/status/buffers"))
 	for _, target := range []string{"/api/v1/status/queues/%00", "/api/v1/status/queues?queue=%00", "/api/v1/status/analytics?task=%1f"} {
-		require.Equal(t, http.StatusBadRequest, ts.get(target).Status, "F004: %s", target)
+		require.Equal(t, http.StatusBadRequest, ts.get(target).Status, "%s", target)
 	}
 }
 
-// TestManyRefreshesAtOnce: while one is counting, callers wait their turn without
-// a connection, and are refused when it takes too long (F129).
+// TestManyRefreshesAtOnce: while one is counting, callers wait their turn without a connection, and are rejected
+// when it takes too long.
 func TestManyRefreshesAtOnce(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, func(cfg *Config) { cfg.PoolSize, cfg.AcquireTimeout, cfg.LockTimeout = 4, 2*time.Second, 0 })

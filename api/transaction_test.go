@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// transacted is an answer of a transaction.
+// transacted is a response of a transaction.
 type transacted struct {
 	TransactionID string
 	Success       bool
@@ -21,7 +21,7 @@ type transacted struct {
 	Results       []TransactionResult
 }
 
-// transact sends a transaction whose answer must be a 200.
+// transact sends a transaction whose response must be a 200.
 func (ts *testServer) transact(body string) transacted {
 	ts.t.Helper()
 	r := ts.post("/api/v1/transaction", body)
@@ -38,8 +38,8 @@ func ackOp(m PoppedMessage, group, more string) string {
 	return fmt.Sprintf(`{"type":"ack","transactionId":%q,"partitionId":%q,"consumerGroup":%q%s}`, m.TransactionID, m.PartitionID, group, more)
 }
 
-// A-30..A-35, http-api 3.5: the shapes of the answers, byte for byte.
-func TestTransactionAnswersExactlyAsTheWireSays(t *testing.T) {
+// The shapes of the responses, byte for byte.
+func TestTransactionResponseFormat(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.push(`{"items":[{"queue":"in","payload":1,"transactionId":"i1"},{"queue":"in","payload":2,"transactionId":"i2"},{"queue":"in","payload":3,"transactionId":"i3"}]}`)
@@ -77,15 +77,15 @@ func TestTransactionAnswersExactlyAsTheWireSays(t *testing.T) {
 	r.into(t, &answer)
 	require.Equal(t, fmt.Sprintf(`{"transactionId":%q,"success":false,"reason":"duplicate",`+
 		`"error":"QDUP: a pushed transaction id exists in its partition already (operations[1].items[1])","results":[]}`, answer.TransactionID), string(r.Body))
-	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues WHERE name = 'new'`), "A-30: nothing happened")
+	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues WHERE name = 'new'`), "nothing happened")
 
 	refused := ts.transact(`{"operations":[{"type":"push","queue":"new","payload":1},` + ackOp(other, "nobody", "") + `]}`)
 	require.Equal(t, transacted{TransactionID: refused.TransactionID, Reason: "ack_rejected", Error: "QTXN: consumer not found (operations[1])", Results: []TransactionResult{}}, refused)
 	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues WHERE name = 'new'`))
 }
 
-// http-api 3.5, design 7: what is wrong in the body is a 400 that names it; nothing happens.
-func TestBadTransactionsAre400_F157(t *testing.T) {
+// What is wrong in the body is a 400 that names it; nothing happens.
+func TestBadTransactionsAre400(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	good := `{"type":"push","queue":"q"}`
@@ -131,8 +131,8 @@ func TestBadTransactionsAre400_F157(t *testing.T) {
 	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues`), "decided before any SQL")
 }
 
-// A-30: pushes and acks of one call wake who waits for either.
-func TestTransactionWakesParkedPops_F045(t *testing.T) {
+// Pushes and acks of one call wake who waits for either.
+func TestTransactionWakesWaitingPops(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, func(c *Config) { c.LockTimeout = 2 * time.Second })
 	ts.push(`{"items":[{"queue":"in","payload":1},{"queue":"in","payload":2}]}`)
@@ -149,8 +149,8 @@ func TestTransactionWakesParkedPops_F045(t *testing.T) {
 	}
 }
 
-// Design 3.3: an application that pushed and idles holds up transactions of its
-// own partition only, and those on a part of the pool only.
+// An application that pushed and idles holds up transactions of its own partition only, and those on a part of
+// the pool only.
 func TestHeldPartitionDelaysOnlyItsTransactions(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, func(c *Config) { c.LockTimeout, c.AcquireTimeout = 700*time.Millisecond, 5*time.Second })
@@ -179,9 +179,9 @@ func TestHeldPartitionDelaysOnlyItsTransactions(t *testing.T) {
 	require.True(t, ts.transact(`{"operations":[{"type":"push","queue":"q","partition":"held","payload":1}]}`).Success)
 }
 
-// Design 4: a transaction seals what encrypted queues get, also those that this
-// server has not heard of; without a key nothing happens.
-func TestTransactionSeals(t *testing.T) {
+// A transaction encrypts what encrypted queues get, also those that this server has not heard of; without a key
+// nothing happens.
+func TestTransactionEncrypts(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, ""))
 	ts.encrypt("s1", true)
@@ -205,9 +205,9 @@ func TestTransactionSeals(t *testing.T) {
 	require.Equal(t, before, ts.count(`SELECT count(*) FROM queen.log_segments`))
 }
 
-// A-35, http-api 1.8: a call that the database ended is a 503 that may be repeated;
-// with ids on its pushes it happens once, however often it is sent.
-func TestTransactionCutOffMayBeRepeated_F164(t *testing.T) {
+// A call that the database ended is a 503 that may be repeated; with ids on its pushes it happens once, however
+// often it is sent.
+func TestTransactionCutOffMayBeRepeated(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.pushOne("q", "p", `0`)
@@ -229,7 +229,7 @@ func TestTransactionCutOffMayBeRepeated_F164(t *testing.T) {
 	var got transacted
 	r.into(t, &got)
 	require.Equal(t, transacted{TransactionID: got.TransactionID, Reason: "db_error", Error: "the database is not available", Results: []TransactionResult{}}, got)
-	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues WHERE name = 'other'`), "A-30: nothing happened")
+	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues WHERE name = 'other'`), "nothing happened")
 	release()
 	require.True(t, ts.transact(body).Success)
 	require.Equal(t, "duplicate", ts.transact(body).Reason)

@@ -24,9 +24,9 @@ import (
 	"regent.local/regent/db"
 )
 
-// Trials of the list of faults that no other test makes.
+// Tests of delivery guarantees under concurrency, damaged rows and invalid input.
 
-// together runs n calls at once and counts the answers by status.
+// together runs n calls at once and counts the responses by status.
 func (ts *testServer) together(n int, call func(i int) (method, target, body string)) map[int]int {
 	ts.t.Helper()
 	var mu sync.Mutex
@@ -54,7 +54,7 @@ func item(queue, partition, payload string) string {
 
 func items(all ...string) string { return `{"items":[` + strings.Join(all, ",") + `]}` }
 
-func TestOpenPushIsNeverOvertaken_F001(t *testing.T) {
+func TestOpenPushIsNeverOvertaken(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.pop("q", "consumerGroup=g&subscriptionMode=all")
@@ -69,7 +69,7 @@ func TestOpenPushIsNeverOvertaken_F001(t *testing.T) {
 	require.Equal(t, []string{"held", "m2"}, payloads(ts.pop("q", "consumerGroup=g&autoAck=true")))
 }
 
-func TestOffsetsOfManyPushersAreDenseAndPoppedOnce_F001(t *testing.T) {
+func TestOffsetsOfManyPushersAreDenseAndPoppedOnce(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	got := ts.together(200, func(i int) (string, string, string) {
@@ -91,7 +91,7 @@ func TestOffsetsOfManyPushersAreDenseAndPoppedOnce_F001(t *testing.T) {
 	require.Equal(t, 200, ts.count(`SELECT max(end_offset) + 1 FROM queen.log_segments`))
 }
 
-func TestHugeNumberStaysSmall_F021(t *testing.T) {
+func TestHugeNumberStaysSmall(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	all := make([]string, 1000)
@@ -105,7 +105,7 @@ func TestHugeNumberStaysSmall_F021(t *testing.T) {
 	require.Equal(t, 500, strings.Count(string(r.Body), `"data":{"n":1e200000}`))
 }
 
-func TestNamesThatJoinAlikeStayApart_F007(t *testing.T) {
+func TestNamesThatJoinAlikeStayApart(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for _, sep := range []string{"|", ":", "/", ",", "#", "_", "."} {
@@ -128,7 +128,7 @@ func TestNamesThatJoinAlikeStayApart_F007(t *testing.T) {
 	require.Equal(t, 14, ts.count(`SELECT count(*) FROM queen.log_partitions`))
 }
 
-func TestServerLogHoldsNoPayload_F023(t *testing.T) {
+func TestServerLogHoldsNoPayload(t *testing.T) {
 	t.Parallel()
 	var out lockedBuffer
 	quiet := newTestServer(t)
@@ -167,7 +167,7 @@ func (b *lockedBuffer) String() string {
 	return b.buf.String()
 }
 
-func TestEverybodyMayBeFirst_F026(t *testing.T) {
+func TestEverybodyMayBeFirst(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for round := range 5 {
@@ -191,7 +191,7 @@ func TestEverybodyMayBeFirst_F026(t *testing.T) {
 	require.Equal(t, 5, ts.count(`SELECT count(*) FROM queen.partition_head WHERE head_offset = 39`))
 }
 
-func TestOppositeOrdersNeverDeadlock_F029(t *testing.T) {
+func TestOppositeOrdersNeverDeadlock(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"q","options":{"retentionEnabled":true,"retentionMessages":20}}`)
@@ -238,7 +238,7 @@ func TestOppositeOrdersNeverDeadlock_F029(t *testing.T) {
 	require.Zero(t, ts.count(`SELECT deadlocks FROM pg_stat_database WHERE datname = current_database()`))
 }
 
-func TestOneMessageHasOneWinner_F043(t *testing.T) {
+func TestOneMessageHasOneWinner(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	other := newTestServerOn(t, ts.db)
@@ -265,7 +265,7 @@ func TestOneMessageHasOneWinner_F043(t *testing.T) {
 	}
 }
 
-func TestFailureIsNotSkippedByALaterSuccess_F056(t *testing.T) {
+func TestFailureIsNotSkippedByALaterSuccess(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	for name, order := range map[string][]int{"forward": {0, 1, 2}, "backward": {2, 1, 0}} {
@@ -277,7 +277,7 @@ func TestFailureIsNotSkippedByALaterSuccess_F056(t *testing.T) {
 				acks[i] = fmt.Sprintf(`{"transactionId":"m%d","partitionId":%q,"leaseId":%q,"status":%q}`, at, got.PartitionID, got.LeaseID, []string{"completed", "failed", "completed"}[at])
 			}
 			if apart && name == "backward" {
-				continue // an ack of the last of a batch completes it (W-2): nothing is left to fail
+				continue // an ack of the last of a batch completes it: nothing is left to fail
 			}
 			if apart {
 				for _, ack := range acks {
@@ -291,7 +291,7 @@ func TestFailureIsNotSkippedByALaterSuccess_F056(t *testing.T) {
 	}
 }
 
-func TestAckWorksWithoutADedupWindow_F059(t *testing.T) {
+func TestAckWorksWithoutADedupWindow(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"q","options":{"dedupWindowSeconds":0}}`)
@@ -304,7 +304,7 @@ func TestAckWorksWithoutADedupWindow_F059(t *testing.T) {
 	require.Empty(t, ts.pop("q", "").Messages)
 }
 
-func TestAckPastTheBatchIsRefused_F061(t *testing.T) {
+func TestAckPastTheBatchIsRejected(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	all := make([]string, 10)
@@ -322,7 +322,7 @@ func TestAckPastTheBatchIsRefused_F061(t *testing.T) {
 	require.Equal(t, []string{"3", "4", "5", "6", "7", "8", "9"}, payloads(ts.pop("q", "")))
 }
 
-func TestDeadLettersEqualWhatWasPushed_F067(t *testing.T) {
+func TestDeadLettersEqualWhatWasPushed(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	messages := inLongForm(120, 500)
@@ -368,7 +368,7 @@ func TestDeadLettersEqualWhatWasPushed_F067(t *testing.T) {
 	require.Positive(t, ts.count(`SELECT coalesce(sum(log_start), 0) FROM queen.log_partitions`), "it was swept meanwhile")
 }
 
-func TestForgedAckStoresNothingOfItsOwn_F069_F075(t *testing.T) {
+func TestForgedAckStoresNothingOfItsOwn(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	one, two := ts.take("q1", 1), ts.take("q2", 1)
@@ -384,7 +384,7 @@ func TestForgedAckStoresNothingOfItsOwn_F069_F075(t *testing.T) {
 	require.Equal(t, 1, ts.count(`SELECT count(*) FROM queen.log_dlq WHERE payload = '0' AND retry_count = 0 AND partition_id = $1`, one.PartitionID))
 }
 
-func TestAckCostsTheSameAfterMuchHistory_F077(t *testing.T) {
+func TestAckCostsTheSameAfterMuchHistory(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	// Rows read by one ack, from the statistics of its own transaction.
@@ -407,7 +407,7 @@ func TestAckCostsTheSameAfterMuchHistory_F077(t *testing.T) {
 	require.LessOrEqual(t, cost("full"), empty+20, "no scan of what is retained")
 }
 
-func TestDamagedRowsAreReportedAndPassedOver_F079(t *testing.T) {
+func TestDamagedRowsAreReportedAndPassedOver(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		damage string
@@ -444,7 +444,7 @@ func TestDamagedRowsAreReportedAndPassedOver_F079(t *testing.T) {
 	}
 }
 
-func TestDamageAtTheTailIsNoHotLoop_F079(t *testing.T) {
+func TestDamageAtTheTailIsNoHotLoop(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.pushOne("q", "bad", "1")
@@ -456,8 +456,8 @@ func TestDamageAtTheTailIsNoHotLoop_F079(t *testing.T) {
 	require.Equal(t, []string{"2"}, payloads(ts.pop("q", "")))
 }
 
-// A column more, a function made anew: servers that run must not notice.
-func TestWarmStatementsSurviveAnUpgrade_F187(t *testing.T) {
+// A column more, a function made again: servers that run must not notice.
+func TestWarmStatementsSurviveAnUpgrade(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	round := func() {
@@ -486,7 +486,7 @@ func TestWarmStatementsSurviveAnUpgrade_F187(t *testing.T) {
 	round()
 }
 
-func TestAbsentArgumentsMeanTheDefaults_F171(t *testing.T) {
+func TestAbsentArgumentsMeanTheDefaults(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"q","options":{"leaseTime":7700}}`)
@@ -502,7 +502,7 @@ func TestAbsentArgumentsMeanTheDefaults_F171(t *testing.T) {
 	require.True(t, verdicts[0].Success, "no lease id is no lease id")
 }
 
-func TestAnothersSchemaIsNotUsed_F189(t *testing.T) {
+func TestAnothersSchemaIsNotUsed(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	tx, err := ts.db.Pool.Begin(t.Context())
@@ -530,7 +530,7 @@ func TestAnothersSchemaIsNotUsed_F189(t *testing.T) {
 	}
 }
 
-func TestEmptyPushTouchesNothing_F025(t *testing.T) {
+func TestEmptyPushTouchesNothing(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.pool.Pgx().Close()
@@ -539,7 +539,7 @@ func TestEmptyPushTouchesNothing_F025(t *testing.T) {
 	require.Equal(t, "[]", string(r.Body))
 }
 
-func TestDeleteEndsParkedPops_F143(t *testing.T) {
+func TestDeleteEndsWaitingPops(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	require.Len(t, ts.take("q", 2).Messages, 2, "an open lease")
@@ -563,7 +563,7 @@ func TestDeleteEndsParkedPops_F143(t *testing.T) {
 
 // A control character in any name, on any route, is a 400 before the database is
 // asked; nothing is made.
-func TestControlCharactersAreRefusedOnEveryRoute_F004(t *testing.T) {
+func TestControlCharactersAreRejectedOnEveryRoute(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	const id = "00000000-0000-0000-0000-000000000001"
@@ -596,10 +596,9 @@ func TestControlCharactersAreRefusedOnEveryRoute_F004(t *testing.T) {
 	require.Zero(t, ts.count(`SELECT (SELECT count(*) FROM queen.queues) + (SELECT count(*) FROM queen.consumer_groups_metadata) + (SELECT count(*) FROM queen.message_traces)`))
 }
 
-// What is no JSON document is refused alike by every route that reads one; what no
-// route knows is ignored; each status is in the document, which every answer of a
-// test is held against.
-func TestBrokenBodiesOnEveryPost_F157(t *testing.T) {
+// What is no JSON document is rejected alike by every route that reads one; what no route knows is ignored; each
+// status is in the document, which every response of a test is held against.
+func TestBrokenBodiesOnEveryPost(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	read := 0
@@ -616,7 +615,7 @@ func TestBrokenBodiesOnEveryPost_F157(t *testing.T) {
 			}
 			require.Equal(t, http.StatusBadRequest, r.Status, "%s: %s: %s", path, name, r.Body)
 			require.Equal(t, "QN400", r.failure(t).Code, "%s: %s", path, name)
-			require.Less(t, len(r.Body), 400, "F023: %s: %s", path, name)
+			require.Less(t, len(r.Body), 400, "%s: %s", path, name)
 			read++
 		}
 		require.Less(t, ts.post(filled(path), "").Status, 500, "%s: nothing", path)

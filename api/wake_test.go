@@ -13,9 +13,8 @@ func queueLine(group string) longpoll.Key {
 	return longpoll.Key{QueueKey: queueKey("q"), Group: group}
 }
 
-// A pop that is parked does nothing in the database, so its server says that
-// its group is there (design 5, groupIdleSeconds).
-func TestParkedPopsKeepTheirGroupsActive(t *testing.T) {
+// A waiting pop makes no database calls, so the server reports its group as active.
+func TestWaitingPopsKeepTheirGroupsActive(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"q","options":{"namespace":"n"}}`)

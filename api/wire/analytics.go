@@ -12,7 +12,7 @@ type QueueLagPoint struct {
 	BucketTime    time.Time `json:"bucketTime"`
 }
 
-// QueueOps is what happened on queues.
+// QueueOps is a time series of queue operations.
 type QueueOps struct {
 	TimeRange     TimeRange       `json:"timeRange"`
 	BucketMinutes int32           `json:"bucketMinutes"`
@@ -30,21 +30,21 @@ type QueueOpsPoint struct {
 	PopEmpty          int64     `json:"popEmpty" doc:"Pops that found nothing."`
 	AckRequests       int64     `json:"ackRequests"`
 	AckSuccess        int64     `json:"ackSuccess" doc:"Completed, autoAck included."`
-	AckFailed         int64     `json:"ackFailed" doc:"Refused, or anything but completed."`
+	AckFailed         int64     `json:"ackFailed" doc:"Rejected, or anything but completed."`
 	Transactions      int64     `json:"transactions"`
 	PartitionsCreated int64     `json:"partitionsCreated"`
 	PartitionsDeleted int64     `json:"partitionsDeleted"`
-	PartitionCount    int64     `json:"partitionCount" doc:"As the reconciler counted them last; 0 when it had not."`
+	PartitionCount    int64     `json:"partitionCount" doc:"From the last refresh; 0 before the first."`
 	AvgLagMs          *float64  `json:"avgLagMs" nullable:"true"`
 	MaxLagMs          *int64    `json:"maxLagMs" nullable:"true"`
 	PushPerSecond     float64   `json:"pushPerSecond"`
 	PopPerSecond      float64   `json:"popPerSecond"`
 	AckPerSecond      float64   `json:"ackPerSecond"`
 	EmptyPerSecond    float64   `json:"emptyPerSecond"`
-	ParkedCount       float64   `json:"parkedCount" doc:"Pops parked on the average, at all servers."`
+	ParkedCount       float64   `json:"parkedCount" doc:"Average number of waiting pops on all servers."`
 }
 
-// ParkedReplicas is where pops were parked.
+// ParkedReplicas is a time series of waiting pops per server.
 type ParkedReplicas struct {
 	TimeRange     TimeRange     `json:"timeRange"`
 	BucketMinutes int32         `json:"bucketMinutes"`
@@ -67,14 +67,14 @@ type Replica struct {
 	WorkerID int32  `json:"workerId"`
 }
 
-// Workload is what was done on queues and what is owed of them.
+// Workload summarizes the activity and backlog of queues.
 type Workload struct {
 	TimeRange     TimeRange     `json:"timeRange"`
 	BucketMinutes int32         `json:"bucketMinutes" example:"1"`
 	GroupBy       string        `json:"groupBy" example:"namespace"`
-	Buckets       []time.Time   `json:"buckets" doc:"Begin of each bucket in which something was counted on a queue of the tenant, oldest first."`
+	Buckets       []time.Time   `json:"buckets" doc:"Start of each bucket in which something was counted on a queue of the tenant, oldest first."`
 	Rows          []WorkloadRow `json:"rows" doc:"Most messages pushed first, then by key."`
-	Tenant        WorkloadSums  `json:"tenant" doc:"All queues of the tenant, whatever was asked for."`
+	Tenant        WorkloadSums  `json:"tenant" doc:"Totals for all queues of the tenant, regardless of filters."`
 }
 
 // WorkloadRow is one namespace, task or queue.
@@ -101,28 +101,28 @@ type WorkloadWindow struct {
 	PopEmpty          int64    `json:"popEmpty" doc:"Pops that found nothing." example:"3"`
 	AckRequests       int64    `json:"ackRequests" example:"12"`
 	AckSuccess        int64    `json:"ackSuccess" doc:"Completed, autoAck included." example:"1199"`
-	AckFailed         int64    `json:"ackFailed" doc:"Refused, or anything but completed." example:"1"`
+	AckFailed         int64    `json:"ackFailed" doc:"Rejected, or anything but completed." example:"1"`
 	Transactions      int64    `json:"transactions" example:"0"`
-	Conflated         int64    `json:"conflated" doc:"Messages passed over because a newer one of the same key stood for them." example:"0"`
+	Conflated         int64    `json:"conflated" doc:"Messages skipped by conflation." example:"0"`
 	PartitionsCreated int64    `json:"partitionsCreated" example:"4"`
 	PartitionsDeleted int64    `json:"partitionsDeleted" example:"0"`
-	ParkedAvg         float64  `json:"parkedAvg" doc:"Pops parked on the average of the range, at all servers." example:"2.5"`
+	ParkedAvg         float64  `json:"parkedAvg" doc:"Average number of waiting pops on all servers during the range." example:"2.5"`
 	AvgLagMs          *float64 `json:"avgLagMs" nullable:"true" doc:"Average age at delivery; null when nothing was delivered." example:"8.5"`
 	MaxLagMs          *int64   `json:"maxLagMs" nullable:"true" example:"40"`
 }
 
-// WorkloadSeries has one value a bucket; null where nothing was counted.
+// WorkloadSeries has one value per bucket; null where nothing was counted.
 type WorkloadSeries struct {
 	Push      []*int64   `json:"push" doc:"Messages stored."`
 	Pop       []*int64   `json:"pop" doc:"Messages delivered."`
 	PopEmpty  []*int64   `json:"popEmpty"`
 	AckFailed []*int64   `json:"ackFailed"`
-	Parked    []*float64 `json:"parked" doc:"Pops parked on the average."`
+	Parked    []*float64 `json:"parked" doc:"Average number of waiting pops."`
 	AvgLagMs  []*float64 `json:"avgLagMs"`
 	MaxLagMs  []*int64   `json:"maxLagMs"`
 }
 
-// WorkloadNow is what is there now; messages, partitions and bytes as last counted.
+// WorkloadNow is what is there now; messages, partitions and bytes from the last refresh.
 type WorkloadNow struct {
 	Pending             int64 `json:"pending" example:"10"`
 	Processing          int64 `json:"processing" example:"2"`
@@ -156,7 +156,7 @@ type SystemReplica struct {
 // SystemPoint is one bucket of time of a process.
 type SystemPoint struct {
 	Timestamp   time.Time    `json:"timestamp"`
-	SampleCount int64        `json:"sampleCount" doc:"Looks, one a second."`
+	SampleCount int64        `json:"sampleCount" doc:"Number of samples, one per second."`
 	Metrics     SystemValues `json:"metrics"`
 }
 
@@ -181,7 +181,7 @@ type SystemValues struct {
 	} `json:"shared_state"`
 }
 
-// Leaf is a value over some looks.
+// Leaf aggregates the samples of one metric.
 type Leaf struct {
 	Avg  *float64 `json:"avg" nullable:"true"`
 	Min  *float64 `json:"min" nullable:"true"`
@@ -209,11 +209,11 @@ type WorkerPoint struct {
 	PushRequests int64     `json:"pushRequests"`
 	PopRequests  int64     `json:"popRequests"`
 	AckRequests  int64     `json:"ackRequests"`
-	JobsDone     int64     `json:"jobsDone" doc:"Database calls that went well."`
+	JobsDone     int64     `json:"jobsDone" doc:"Successful database calls."`
 	PushRate     float64   `json:"pushPerSecond"`
 	PopRate      float64   `json:"popPerSecond"`
 	AckRate      float64   `json:"ackPerSecond"`
-	AvgLoopLag   float64   `json:"avgEventLoopLagMs" doc:"How late a timer of the process came."`
+	AvgLoopLag   float64   `json:"avgEventLoopLagMs" doc:"Timer delay of the process."`
 	MaxLoopLag   int64     `json:"maxEventLoopLagMs"`
 	AvgFree      float64   `json:"avgFreeSlots" doc:"Free connections of a pool."`
 	MinFree      int64     `json:"minFreeSlots"`
@@ -263,14 +263,14 @@ type WorkerSummary struct {
 	DBErrors     int64 `json:"totalDbErrors"`
 	AckFailed    int64 `json:"totalAckFailed"`
 	DLQ          int64 `json:"totalDlq"`
-	Pending      int64 `json:"pendingMessages" doc:"As the reconciler counted them last."`
+	Pending      int64 `json:"pendingMessages" doc:"From the last refresh."`
 }
 
 // DeadLetterSignatures is what the dead letters of a queue have in common.
 type DeadLetterSignatures struct {
 	Queue       string           `json:"queue"`
 	RowsNow     int64            `json:"rowsNow"`
-	Sample      int64            `json:"sample" doc:"How many of the newest were looked at for signatures and avgBytes."`
+	Sample      int64            `json:"sample" doc:"Number of recent dead letters sampled for signatures and avgBytes."`
 	RetryCounts []RetryCount     `json:"retryCounts"`
 	Groups      []GroupCount     `json:"groups"`
 	Oldest      *time.Time       `json:"oldest" nullable:"true"`
@@ -292,7 +292,7 @@ type GroupCount struct {
 	N     int64  `json:"n"`
 }
 
-// ErrorSignature is an error text without what differs.
+// ErrorSignature is an error text with its variable parts replaced.
 type ErrorSignature struct {
 	Text  string  `json:"text" doc:"Ids are <id>, dates <date>, numbers <n>."`
 	N     int64   `json:"n"`
@@ -323,7 +323,7 @@ type QueueLiveness struct {
 	Created24h int64      `json:"created24h"`
 	Oldest     *time.Time `json:"oldestWriteAt" nullable:"true"`
 	Newest     *time.Time `json:"newestWriteAt" nullable:"true"`
-	Pending    int64      `json:"pending" doc:"As the reconciler counted them last."`
+	Pending    int64      `json:"pending" doc:"From the last refresh."`
 }
 
 // PostgresStats is what PostgreSQL counts about this database.

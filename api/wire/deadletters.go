@@ -12,13 +12,13 @@ type DeadLetterList struct {
 	Total      int          `json:"total" doc:"Length of this page." example:"1"`
 }
 
-// Pagination tells which page this is.
+// Pagination reports which page this is.
 type Pagination struct {
 	Limit  int32 `json:"limit" example:"100"`
 	Offset int32 `json:"offset" example:"0"`
 }
 
-// DeadLetter is one message that a group gave up on.
+// DeadLetter is one message that a group could not process.
 type DeadLetter struct {
 	ID            string          `json:"id" format:"uuid" doc:"Id of the dead letter, not of the message." example:"0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
 	TransactionID string          `json:"transactionId" example:"order-4711"`
@@ -27,7 +27,7 @@ type DeadLetter struct {
 	Partition     string          `json:"partition" example:"customer-17"`
 	ConsumerGroup string          `json:"consumerGroup" example:"billing"`
 	ErrorMessage  *string         `json:"errorMessage" nullable:"true" doc:"Reason that the consumer gave." example:"card declined"`
-	RetryCount    int32           `json:"retryCount" doc:"Failed attempts before it was given up." example:"3"`
+	RetryCount    int32           `json:"retryCount" doc:"Failed attempts before the message became a dead letter." example:"3"`
 	Data          json.RawMessage `json:"data" doc:"The payload; null also when the message was deleted before it failed."`
 	ProducerSub   *string         `json:"producerSub" nullable:"true" doc:"Always null here; a replay keeps it."`
 	CreatedAt     time.Time       `json:"createdAt" doc:"The same as failedAt." example:"2026-07-30T09:12:44.011Z"`
@@ -35,7 +35,7 @@ type DeadLetter struct {
 	IsEncrypted   bool            `json:"isEncrypted,omitempty" doc:"Whether it is stored encrypted; absent when not."`
 }
 
-// DeleteDeadLettersResponse tells how many went.
+// DeleteDeadLettersResponse reports how many dead letters were deleted.
 type DeleteDeadLettersResponse struct {
 	Success       bool   `json:"success"`
 	Deleted       int    `json:"deleted" example:"12"`
@@ -43,42 +43,42 @@ type DeleteDeadLettersResponse struct {
 	ConsumerGroup string `json:"consumerGroup,omitempty" example:"billing"`
 }
 
-// ReplayRequest is where a dead letter goes, when not where it came from.
+// ReplayRequest optionally names another destination for a dead letter.
 type ReplayRequest struct {
-	Queue     *string `json:"queue,omitempty" nullable:"true" doc:"Another queue, created when it is missing. Trimmed; blank is refused." example:"orders-repair"`
-	Partition *string `json:"partition,omitempty" nullable:"true" doc:"Another partition, created when it is missing. Trimmed; blank is refused."`
+	Queue     *string `json:"queue,omitempty" nullable:"true" doc:"Another queue, created when it is missing. Trimmed; blank is rejected." example:"orders-repair"`
+	Partition *string `json:"partition,omitempty" nullable:"true" doc:"Another partition, created when it is missing. Trimmed; blank is rejected."`
 }
 
-// ReplayResponse is what became of a dead letter.
+// ReplayResponse is the result of a replay.
 type ReplayResponse struct {
 	Success               bool       `json:"success"`
-	Result                string     `json:"result" enum:"moved,duplicate" doc:"moved: stored anew, and no dead letter any more. duplicate: nothing was stored, the dead letter is kept."`
-	Queue                 string     `json:"queue" doc:"Queue that it went to." example:"orders"`
-	Partition             string     `json:"partition" doc:"Partition that it went to." example:"customer-17"`
-	ConsumerGroup         string     `json:"consumerGroup" doc:"Group that had given up." example:"billing"`
+	Result                string     `json:"result" enum:"moved,duplicate" doc:"moved: the message was appended and the dead letter deleted. duplicate: nothing was stored and the dead letter is kept."`
+	Queue                 string     `json:"queue" doc:"Destination queue." example:"orders"`
+	Partition             string     `json:"partition" doc:"Destination partition." example:"customer-17"`
+	ConsumerGroup         string     `json:"consumerGroup" doc:"Group that the dead letter belonged to." example:"billing"`
 	DlqID                 string     `json:"dlqId" format:"uuid" example:"0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
 	OriginalTransactionID string     `json:"originalTransactionId" example:"order-4711"`
 	ReplayedAs            ReplayedAs `json:"replayedAs"`
 	DlqRowRemoved         bool       `json:"dlqRowRemoved"`
 }
 
-// ReplayedAs is the new message, in the words of a push.
+// ReplayedAs describes the new message in the format of a push result.
 type ReplayedAs struct {
 	Index         int    `json:"index"`
 	MessageID     string `json:"message_id" format:"uuid" doc:"All zero for a duplicate."`
 	TransactionID string `json:"transaction_id" example:"dlq:0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
 	QueueName     string `json:"queueName" example:"orders"`
 	Status        string `json:"status" enum:"queued,duplicate"`
-	Offset        *int64 `json:"offset" nullable:"true" doc:"Place in the partition; of a duplicate, that of the message found." example:"17"`
+	Offset        *int64 `json:"offset" nullable:"true" doc:"Offset of the new message, or of the existing one for a duplicate." example:"17"`
 }
 
-// ReplayFailure is an answer to a replay that did not happen.
+// ReplayFailure is a response to a replay that did not happen.
 type ReplayFailure struct {
 	Error
 	Success       bool   `json:"success"`
 	Result        string `json:"result,omitempty" enum:"failed,maintenance"`
 	DlqID         string `json:"dlqId,omitempty" format:"uuid"`
-	DlqRowRemoved *bool  `json:"dlqRowRemoved" nullable:"true" doc:"false: nothing happened. null: the answer of the database was lost, and so it is not known."`
+	DlqRowRemoved *bool  `json:"dlqRowRemoved" nullable:"true" doc:"false if nothing changed; null if the outcome is unknown."`
 }
 
 // MissingDeadLetter is the 404 of a replay.

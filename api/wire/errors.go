@@ -9,10 +9,10 @@ import (
 
 // Error is the body of every error response.
 type Error struct {
-	Text      string `json:"error" doc:"What went wrong, for people. Never repeats what was sent." example:"items[3].queue is longer than 255 characters"`
-	Code      string `json:"code" doc:"What went wrong, for programs: QNxxx, an SQLSTATE, or a word." example:"QN400"`
+	Text      string `json:"error" doc:"Human-readable error message." example:"items[3].queue is longer than 255 characters"`
+	Code      string `json:"code" doc:"Machine-readable code: QNxxx, an SQLSTATE, or a keyword." example:"QN400"`
 	Retryable bool   `json:"retryable" doc:"Whether the same call may succeed later."`
-	Invalid   string `json:"invalid,omitempty" doc:"The option or argument at fault, where one is known."`
+	Invalid   string `json:"invalid,omitempty" doc:"The invalid option or argument, if known."`
 
 	status     int
 	retryAfter int // seconds; 0 means 1

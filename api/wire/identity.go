@@ -1,7 +1,6 @@
 package wire
 
-// Me says who the caller is, in the words of a console that knows of clusters: a
-// server of its own is one of which the caller is the admin.
+// Me describes the caller to a console, as the administrator of a single cluster.
 type Me struct {
 	UserID          string      `json:"user_id" example:"standalone"`
 	Email           *string     `json:"email" nullable:"true"`
@@ -28,7 +27,7 @@ type MyCluster struct {
 	CellSlug   string `json:"cell_slug,omitempty" example:"local"`
 }
 
-// LoggedOut is the answer to a logout.
+// LoggedOut is the response to a logout.
 type LoggedOut struct {
 	OK bool `json:"ok"`
 }

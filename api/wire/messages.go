@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// DeleteMessageResponse tells whose dead letters went.
+// DeleteMessageResponse identifies the message whose dead letters were deleted.
 type DeleteMessageResponse struct {
 	Success       bool   `json:"success"`
 	PartitionID   string `json:"partitionId" format:"uuid" example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
@@ -33,9 +33,9 @@ type MessageList struct {
 	Total    int              `json:"total" doc:"Length of this page." example:"1"`
 }
 
-// MessageMode tells how what was looked at is consumed.
+// MessageMode reports how the listed messages are consumed.
 type MessageMode struct {
-	HasQueueMode   bool   `json:"hasQueueMode" doc:"Whether consumers without a group took from it."`
+	HasQueueMode   bool   `json:"hasQueueMode" doc:"Whether it has consumers without a group."`
 	BusGroupsCount int64  `json:"busGroupsCount" doc:"Named groups."`
 	Type           string `json:"type" enum:"queue,bus,hybrid,none"`
 }
@@ -52,7 +52,7 @@ type BrowsedMessage struct {
 	Namespace        string          `json:"namespace"`
 	Task             string          `json:"task"`
 	Status           string          `json:"status" enum:"pending,processing,completed,dead_letter"`
-	QueueStatus      string          `json:"queueStatus" enum:"pending,processing,completed" doc:"By the consumers without a group."`
+	QueueStatus      string          `json:"queueStatus" enum:"pending,processing,completed" doc:"Status for consumers without a group."`
 	BusStatus        BusStatus       `json:"busStatus"`
 	TraceID          *string         `json:"traceId" nullable:"true"`
 	ProducerSub      *string         `json:"producerSub" nullable:"true"`
@@ -65,7 +65,7 @@ type BrowsedMessage struct {
 	IsEncrypted      bool            `json:"isEncrypted,omitempty" doc:"Whether it is stored encrypted; absent when not."`
 }
 
-// BusStatus tells how many named groups are past a message.
+// BusStatus reports how many named groups are past a message.
 type BusStatus struct {
 	ConsumedBy  int32 `json:"consumedBy"`
 	TotalGroups int32 `json:"totalGroups"`
@@ -85,7 +85,7 @@ type MessageDetail struct {
 	Payload        json.RawMessage   `json:"payload" doc:"The same as data."`
 	TraceID        *string           `json:"traceId" nullable:"true"`
 	ProducerSub    *string           `json:"producerSub" nullable:"true"`
-	CreatedAt      time.Time         `json:"createdAt" doc:"When it was stored; of a message that only its dead letter is left of, when it failed."`
+	CreatedAt      time.Time         `json:"createdAt" doc:"When the message was stored, or when it failed if only its dead letter remains."`
 	PartitionID    string            `json:"partitionId" format:"uuid"`
 	Partition      string            `json:"partition" example:"customer-17"`
 	IsEncrypted    bool              `json:"isEncrypted" doc:"Whether it is stored encrypted."`
@@ -102,7 +102,7 @@ type MessageDetail struct {
 	QueueConfig    QueueOptions      `json:"queueConfig"`
 }
 
-// MessageConsumer is where one group stands with a message.
+// MessageConsumer is the position of one group for a message.
 type MessageConsumer struct {
 	Name           string     `json:"name" example:"billing"`
 	Group          string     `json:"group" doc:"The same as name." example:"billing"`

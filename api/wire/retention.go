@@ -1,30 +1,30 @@
 package wire
 
-// RetentionPreview is what the next sweep would delete from a queue.
+// RetentionPreview is what the next retention run would delete from a queue.
 type RetentionPreview struct {
 	Queue       string             `json:"queue" example:"orders"`
-	At          string             `json:"at" format:"date-time" doc:"The reading of the clock that all times of rules come from." example:"2026-07-30T09:00:00.000Z"`
+	At          string             `json:"at" format:"date-time" doc:"The time from which the cutoffs are computed." example:"2026-07-30T09:00:00.000Z"`
 	Rules       RetentionRules     `json:"rules"`
-	WouldDelete []RetentionRuleSum `json:"wouldDelete" doc:"Sums by rule; none when nothing would go."`
+	WouldDelete []RetentionRuleSum `json:"wouldDelete" doc:"Totals by rule; empty if nothing would be deleted."`
 	Totals      RetentionSums      `json:"totals"`
-	Hashes      RetentionHashes    `json:"hashes" doc:"Old transaction ids that would be forgotten; no message goes by that."`
-	Partitions  []RetentionCut     `json:"partitions" doc:"At most 1000 of the runs that would go, by partition."`
-	Complete    bool               `json:"complete" doc:"False when there is more than the preview looked at: 10000 partitions, 100000 segments in each."`
+	Hashes      RetentionHashes    `json:"hashes" doc:"Expired deduplication entries that would be deleted. Their messages stay."`
+	Partitions  []RetentionCut     `json:"partitions" doc:"At most 1000 of the ranges that would be deleted, by partition."`
+	Complete    bool               `json:"complete" doc:"False if the preview reached its limit of 10000 partitions or 100000 segments per partition."`
 }
 
 // RetentionRules are the limits in force now; null is off.
 type RetentionRules struct {
-	AgeBefore       *string `json:"ageBefore" nullable:"true" format:"date-time" doc:"retentionSeconds: older messages go, read or not."`
-	CompletedBefore *string `json:"completedBefore" nullable:"true" format:"date-time" doc:"completedRetentionSeconds: older messages go that every group has consumed."`
-	EvictBefore     *string `json:"evictBefore" nullable:"true" format:"date-time" doc:"maxWaitTimeSeconds: older messages go, whatever holds them."`
-	HashesBefore    *string `json:"hashesBefore" nullable:"true" format:"date-time" doc:"Older transaction ids are forgotten."`
+	AgeBefore       *string `json:"ageBefore" nullable:"true" format:"date-time" doc:"Cutoff of retentionSeconds: older messages are deleted, consumed or not."`
+	CompletedBefore *string `json:"completedBefore" nullable:"true" format:"date-time" doc:"Cutoff of completedRetentionSeconds: older messages are deleted if every group has consumed them."`
+	EvictBefore     *string `json:"evictBefore" nullable:"true" format:"date-time" doc:"Cutoff of maxWaitTimeSeconds: older messages are deleted unconditionally."`
+	HashesBefore    *string `json:"hashesBefore" nullable:"true" format:"date-time" doc:"Cutoff for deduplication entries."`
 	MaxBytes        *int64  `json:"maxBytes" nullable:"true" doc:"retentionBytes."`
 	MaxMessages     *int64  `json:"maxMessages" nullable:"true" doc:"retentionMessages."`
-	HoldBefore      *string `json:"holdBefore" nullable:"true" format:"date-time" doc:"How far a sink lets the first two rules go."`
-	Hold            *string `json:"hold" nullable:"true" doc:"What decides that: pointer or cap."`
+	HoldBefore      *string `json:"holdBefore" nullable:"true" format:"date-time" doc:"The latest cutoff that the sink hold allows for the two retention ages."`
+	Hold            *string `json:"hold" nullable:"true" doc:"Source of that cutoff: pointer or cap."`
 }
 
-// RetentionSums add up what would go.
+// RetentionSums add up what would be deleted.
 type RetentionSums struct {
 	Partitions int64 `json:"partitions" example:"3"`
 	Segments   int64 `json:"segments" example:"12"`
@@ -39,13 +39,13 @@ type RetentionRuleSum struct {
 	RetentionSums
 }
 
-// RetentionHashes are hash rows that would go.
+// RetentionHashes are hash rows that would be deleted.
 type RetentionHashes struct {
 	Partitions int64 `json:"partitions" example:"3"`
 	Rows       int64 `json:"rows" example:"12"`
 }
 
-// RetentionCut is a run of whole segments that would go.
+// RetentionCut is a run of whole segments that would be deleted.
 type RetentionCut struct {
 	Partition   string `json:"partition" example:"customer-7"`
 	PartitionID string `json:"partitionId" format:"uuid" example:"0198c0de-0000-7000-8000-000000000001"`
@@ -67,7 +67,7 @@ type RetentionSeries struct {
 	Rows          []RetentionGrouped `json:"rows,omitempty" doc:"With groupBy: most messages first."`
 }
 
-// RetentionRange is the range that an answer covers.
+// RetentionRange is the range that a response covers.
 type RetentionRange struct {
 	From string `json:"from" format:"date-time" example:"2026-07-30T08:00:00.000Z"`
 	To   string `json:"to" format:"date-time" example:"2026-07-30T09:00:00.000Z"`

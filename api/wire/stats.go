@@ -17,18 +17,18 @@ type Overview struct {
 
 // OverviewMessages counts messages over queues.
 type OverviewMessages struct {
-	Total      int64 `json:"total" doc:"Pushed since the beginning; for another tenant than the default one, kept." example:"1290400"`
-	Pending    int64 `json:"pending" doc:"Owed to the slowest group of each partition, those being processed included." example:"310"`
+	Total      int64 `json:"total" doc:"Pushed since installation; for another tenant than the default one, kept." example:"1290400"`
+	Pending    int64 `json:"pending" doc:"Pending for the slowest group of each partition, including those being processed." example:"310"`
 	Processing int64 `json:"processing" doc:"Under a live lease." example:"24"`
-	Completed  int64 `json:"completed" doc:"Acknowledged since the beginning; for another tenant, total without pending and dead letters." example:"1290090"`
-	Failed     int64 `json:"failed" doc:"Acks that said failed since the beginning; for another tenant 0." example:"7"`
-	DeadLetter int64 `json:"deadLetter" doc:"Dead-lettered since the beginning; for another tenant, dead letters now." example:"0"`
+	Completed  int64 `json:"completed" doc:"Acknowledged since installation; for another tenant, total without pending and dead letters." example:"1290090"`
+	Failed     int64 `json:"failed" doc:"Acks with status failed since installation; for another tenant 0." example:"7"`
+	DeadLetter int64 `json:"deadLetter" doc:"Dead-lettered since installation; for another tenant, dead letters now." example:"0"`
 }
 
-// OverviewLag tells how far consumers are behind.
+// OverviewLag reports how far consumers are behind.
 type OverviewLag struct {
 	Time   LagNumbers `json:"time" doc:"Seconds."`
-	Offset LagNumbers `json:"offset" doc:"Messages a queue."`
+	Offset LagNumbers `json:"offset" doc:"Messages per queue."`
 }
 
 // LagNumbers sum up a lag.
@@ -39,10 +39,10 @@ type LagNumbers struct {
 	Max    float64 `json:"max" example:"0.8"`
 }
 
-// OverviewThroughput is what happened a second over the last five minutes.
+// OverviewThroughput is what happened per second over the last five minutes.
 type OverviewThroughput struct {
-	IngestedPerSecond  float64 `json:"ingestedPerSecond" doc:"Messages pushed a second." example:"41.5"`
-	ProcessedPerSecond float64 `json:"processedPerSecond" doc:"Messages acknowledged a second." example:"41.5"`
+	IngestedPerSecond  float64 `json:"ingestedPerSecond" doc:"Messages pushed per second." example:"41.5"`
+	ProcessedPerSecond float64 `json:"processedPerSecond" doc:"Messages acknowledged per second." example:"41.5"`
 }
 
 // NamespaceList is every namespace.
@@ -74,14 +74,14 @@ type TaskNumbers struct {
 // LabelMessages counts the messages under a label.
 type LabelMessages struct {
 	Total   int64 `json:"total" doc:"Messages kept, consumed or not." example:"12904"`
-	Pending int64 `json:"pending" doc:"Messages owed to the slowest group, those being processed included." example:"310"`
+	Pending int64 `json:"pending" doc:"Messages pending for the slowest group, including those being processed." example:"310"`
 }
 
 // StatsSummary is what a count of all queues did.
 type StatsSummary struct {
 	Engine        string `json:"engine" enum:"segments" example:"segments"`
 	QueuesUpdated int64  `json:"queuesUpdated" example:"12"`
-	QueuesChanged int64  `json:"queuesChanged" doc:"Queues of which a number is another than at the last count." example:"3"`
+	QueuesChanged int64  `json:"queuesChanged" doc:"Queues whose counts changed since the last refresh." example:"3"`
 	SegPartitions int64  `json:"segPartitions" doc:"Partitions of all queues." example:"480"`
 	Namespaces    struct {
 		NamespacesUpdated int64 `json:"namespacesUpdated" example:"3"`
@@ -95,17 +95,17 @@ type StatsSummary struct {
 	RefreshedAt time.Time `json:"refreshedAt" example:"2026-07-30T09:12:44.011Z"`
 }
 
-// ServerStatus is the answer of /status.
+// ServerStatus is the response of /status.
 type ServerStatus struct {
 	Status string `json:"status" enum:"ok" example:"ok"`
 	Engine string `json:"engine" example:"segments-rust"`
 }
 
-// Buffers tells of this server's spool.
+// Buffers describes this server's spool.
 type Buffers struct {
 	Pending   int64 `json:"pending" doc:"Messages that wait in the spool."`
-	Failed    int64 `json:"failed" doc:"Messages that the database refused for good."`
-	DBHealthy bool  `json:"dbHealthy" doc:"Whether the last call of the database went through."`
+	Failed    int64 `json:"failed" doc:"Messages that the database rejected permanently."`
+	DBHealthy bool  `json:"dbHealthy" doc:"Whether the last database call succeeded."`
 	Worker    int64 `json:"worker" doc:"Always 0."`
 }
 
@@ -129,7 +129,7 @@ type QueueStatusItem struct {
 // StoredCounts are the counts of a queue as last stored.
 type StoredCounts struct {
 	Total      int64 `json:"total" doc:"Messages kept, consumed or not." example:"12904"`
-	Pending    int64 `json:"pending" doc:"Messages owed to the slowest group, those being processed included." example:"310"`
+	Pending    int64 `json:"pending" doc:"Messages pending for the slowest group, including those being processed." example:"310"`
 	Processing int64 `json:"processing" doc:"Messages under a live lease." example:"24"`
 	Completed  int64 `json:"completed" doc:"Total without pending and dead letters." example:"12594"`
 	DeadLetter int64 `json:"deadLetter" example:"0"`
@@ -176,12 +176,12 @@ type PartitionStatus struct {
 	Messages      QueueCounts    `json:"messages"`
 	Stats         QueueCounts    `json:"stats" doc:"The same as messages."`
 	Cursor        ConsumedCursor `json:"cursor"`
-	LastActivity  *time.Time     `json:"lastActivity" nullable:"true" doc:"When anything of it was last leased." example:"2026-07-30T10:44:02.9Z"`
+	LastActivity  *time.Time     `json:"lastActivity" nullable:"true" doc:"Time of the most recent lease." example:"2026-07-30T10:44:02.9Z"`
 	OldestMessage *time.Time     `json:"oldestMessage" nullable:"true" doc:"Oldest message that is pending." example:"2026-07-30T09:12:45.1Z"`
 	NewestMessage *time.Time     `json:"newestMessage" nullable:"true" doc:"Newest message kept." example:"2026-07-30T10:44:02.9Z"`
 }
 
-// ConsumedCursor tells how much was consumed.
+// ConsumedCursor reports how much was consumed.
 type ConsumedCursor struct {
 	TotalConsumed   int64 `json:"totalConsumed" doc:"Messages that all groups together have consumed." example:"25000"`
 	BatchesConsumed int64 `json:"batchesConsumed" doc:"Always 0: batches are not counted." example:"0"`
@@ -197,6 +197,6 @@ type MessageSeries struct {
 
 // MessagePoint is one point of a series.
 type MessagePoint struct {
-	Timestamp time.Time `json:"timestamp" doc:"Begin of the interval." example:"2026-07-30T09:00:00.000Z"`
+	Timestamp time.Time `json:"timestamp" doc:"Start of the interval." example:"2026-07-30T09:00:00.000Z"`
 	Messages  int64     `json:"messages" example:"120"`
 }

@@ -2,13 +2,13 @@ package wire
 
 import "time"
 
-// Status is what all servers did, and how things stand.
+// Status summarizes all servers and queues.
 type Status struct {
 	TimeRange       TimeRange         `json:"timeRange"`
 	BucketMinutes   int64             `json:"bucketMinutes" example:"1"`
 	PointCount      int64             `json:"pointCount" example:"60"`
 	Throughput      []ThroughputPoint `json:"throughput" doc:"Newest first; times without a flush are left out."`
-	Queues          []ConsumedQueue   `json:"queues" doc:"Queues that keep messages, as last counted."`
+	Queues          []ConsumedQueue   `json:"queues" doc:"Queues that keep messages, from the last refresh."`
 	Messages        StatusMessages    `json:"messages"`
 	Leases          StatusLeases      `json:"leases"`
 	DeadLetterQueue StatusLetters     `json:"deadLetterQueue"`
@@ -25,7 +25,7 @@ type TimeRange struct {
 
 // ThroughputPoint is what happened in one bucket of time.
 type ThroughputPoint struct {
-	Timestamp          time.Time `json:"timestamp" doc:"Begin of the bucket." example:"2026-07-30T09:12:00.000Z"`
+	Timestamp          time.Time `json:"timestamp" doc:"Start of the bucket." example:"2026-07-30T09:12:00.000Z"`
 	Ingested           int64     `json:"ingested" doc:"Messages pushed." example:"1200"`
 	Processed          int64     `json:"processed" doc:"Messages acknowledged." example:"1190"`
 	PopMessages        int64     `json:"popMessages" doc:"Messages delivered." example:"1195"`
@@ -60,14 +60,14 @@ type ConsumedQueue struct {
 
 // StatusMessages counts messages over all queues.
 type StatusMessages struct {
-	Total           int64             `json:"total" doc:"Pushed since the beginning." example:"1290400"`
-	Pending         int64             `json:"pending" doc:"Owed to the slowest group of each partition, those being processed included." example:"310"`
+	Total           int64             `json:"total" doc:"Pushed since installation." example:"1290400"`
+	Pending         int64             `json:"pending" doc:"Pending for the slowest group of each partition, including those being processed." example:"310"`
 	Processing      int64             `json:"processing" doc:"Under a live lease." example:"24"`
-	Completed       int64             `json:"completed" doc:"Acknowledged since the beginning." example:"1290090"`
-	Failed          int64             `json:"failed" doc:"Acks that said failed since the beginning." example:"7"`
-	DeadLetter      int64             `json:"deadLetter" doc:"Dead-lettered since the beginning." example:"0"`
-	Requests        RequestCounts     `json:"requests" doc:"Calls since the beginning."`
-	BatchEfficiency RequestEfficiency `json:"batchEfficiency" doc:"Messages a call."`
+	Completed       int64             `json:"completed" doc:"Acknowledged since installation." example:"1290090"`
+	Failed          int64             `json:"failed" doc:"Acks with status failed since installation." example:"7"`
+	DeadLetter      int64             `json:"deadLetter" doc:"Dead-lettered since installation." example:"0"`
+	Requests        RequestCounts     `json:"requests" doc:"Calls since installation."`
+	BatchEfficiency RequestEfficiency `json:"batchEfficiency" doc:"Messages per call."`
 }
 
 // RequestCounts counts calls.
@@ -94,10 +94,10 @@ type StatusLeases struct {
 
 // StatusLetters sums up the dead letters.
 type StatusLetters struct {
-	TotalMessages      int64         `json:"totalMessages" doc:"Dead-lettered since the beginning." example:"7"`
+	TotalMessages      int64         `json:"totalMessages" doc:"Dead-lettered since installation." example:"7"`
 	CurrentMessages    int64         `json:"currentMessages" doc:"Dead letters now." example:"2"`
 	AffectedPartitions int64         `json:"affectedPartitions" example:"1"`
-	TopErrors          []LetterError `json:"topErrors" doc:"The five commonest reasons."`
+	TopErrors          []LetterError `json:"topErrors" doc:"The five most common reasons."`
 }
 
 // LetterError is a reason and how often it was given.

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// TraceRequest is what a consumer notes about a message, for the document.
+// TraceRequest is what a consumer notes about a message.
 type TraceRequest struct {
-	TransactionID string          `json:"transactionId" doc:"Of the message. Whether there is one is not checked." example:"order-4711"`
-	PartitionID   string          `json:"partitionId" format:"uuid" doc:"Of the message."`
+	TransactionID string          `json:"transactionId" doc:"Identifies the message, which need not exist." example:"order-4711"`
+	PartitionID   string          `json:"partitionId" format:"uuid" doc:"Identifies the message."`
 	Data          json.RawMessage `json:"data" doc:"Anything but null."`
 	ConsumerGroup *string         `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Default __QUEUE_MODE__." example:"billing"`
 	EventType     *string         `json:"eventType,omitempty" nullable:"true" maxLength:"255" doc:"Default info." example:"step"`
@@ -57,7 +57,7 @@ type NamedTrace struct {
 // TraceNameList is a page of the names, the one used last first.
 type TraceNameList struct {
 	TraceNames []TraceName `json:"trace_names"`
-	Total      int64       `json:"total" doc:"Names there are." example:"1"`
+	Total      int64       `json:"total" doc:"Total number of names." example:"1"`
 	Pagination Pagination  `json:"pagination"`
 }
 

@@ -65,7 +65,7 @@ const securityScheme = "token"
 func documentAccess(document *huma.OpenAPI, rules map[string]auth.Rule) {
 	document.Components.SecuritySchemes = map[string]*huma.SecurityScheme{securityScheme: {
 		Type: "http", Scheme: "bearer",
-		Description: "A JSON web token or an API key. Servers that ask for neither take every call.",
+		Description: "A JSON web token or an API key. Not required if authentication is disabled.",
 	}}
 	descriptions := map[string]string{
 		"401": "No token, or none that is accepted.",

@@ -29,7 +29,7 @@ func (h *ackHandler) register(api huma.API) {
 	result := map[string]*huma.Response{"200": jsonReply[[]wire.AckResult](api, "One element an acknowledgment, in request order.", []any{
 		map[string]any{"index": 0, "transactionId": "order-4711", "success": true, "error": nil, "leaseReleased": true, "dlq": false, "noop": false}})}
 	op := huma.Operation{Method: http.MethodPost, Tags: []string{"messages"}, SkipValidateBody: true,
-		Description: "Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely."}
+		Description: "Returns 200 with a result for each acknowledgment. The request is safe to retry."}
 	op.OperationID, op.Path, op.Summary = "ack", "/api/v1/ack", "Acknowledge one message"
 	op.RequestBody, op.Responses = jsonBody[wire.AckRequest](api, "The acknowledgment.", single), result
 	route(api, auth.ReadWrite, h.op(op), h.ackOne)

@@ -16,20 +16,20 @@ import (
 type analyticsHandler struct{ *base }
 
 type queueRangeInput struct {
-	From  string `query:"from" doc:"Begin of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	From  string `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
 	To    string `query:"to" doc:"End of the range; now by default."`
 	Queue string `query:"queue" doc:"Only this queue." example:"orders"`
 }
 
 type systemMetricsInput struct {
-	From     string `query:"from" doc:"Begin of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	From     string `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
 	To       string `query:"to" doc:"End of the range; now by default."`
 	Hostname string `query:"hostname" doc:"Only servers on this host."`
 	WorkerID string `query:"workerId" doc:"Only this worker; a server is worker 0 of its host."`
 }
 
 type workerMetricsInput struct {
-	From     string `query:"from" doc:"Begin of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	From     string `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
 	To       string `query:"to" doc:"End of the range; now by default."`
 	Queue    string `query:"queue" doc:"Only this queue, in queues." example:"orders"`
 	Hostname string `query:"hostname" doc:"Only servers on this host."`
@@ -37,9 +37,9 @@ type workerMetricsInput struct {
 }
 
 type workloadInput struct {
-	From      string `query:"from" doc:"Begin of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	From      string `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
 	To        string `query:"to" doc:"End of the range; now by default."`
-	GroupBy   string `query:"groupBy" default:"namespace" doc:"namespace, task or queue. Anything else is refused." example:"queue"`
+	GroupBy   string `query:"groupBy" default:"namespace" doc:"namespace, task or queue. Anything else is rejected." example:"queue"`
 	Namespace string `query:"namespace" doc:"Only queues with this label, in rows."`
 	Task      string `query:"task" doc:"Only queues with this label, in rows."`
 	Queue     string `query:"queue" doc:"Only this queue, in rows." example:"orders"`
@@ -47,14 +47,14 @@ type workloadInput struct {
 
 type signaturesInput struct {
 	Queue string `query:"queue" doc:"The queue; required." example:"orders"`
-	Limit int32  `query:"limit" default:"200" minimum:"1" maximum:"2147483647" doc:"How many of the newest dead letters to look at, at most 1000."`
+	Limit int32  `query:"limit" default:"200" minimum:"1" maximum:"2147483647" doc:"Number of recent dead letters to sample, at most 1000."`
 }
 
 type livenessInput struct {
 	Queue     string `query:"queue" doc:"Only this queue." example:"orders"`
 	Task      string `query:"task" doc:"Only queues with this label."`
-	Limit     int32  `query:"limit" default:"20" minimum:"1" maximum:"2147483647" doc:"How many queues, at most 200."`
-	Namespace string `query:"namespace" doc:"Only queues with this label; given and empty: queues without one."`
+	Limit     int32  `query:"limit" default:"20" minimum:"1" maximum:"2147483647" doc:"Number of queues, at most 200."`
+	Namespace string `query:"namespace" doc:"Only queues with this label. An empty value selects queues without a label."`
 
 	labelled bool // the parameter was there
 }

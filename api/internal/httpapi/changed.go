@@ -31,8 +31,9 @@ type changedInput struct {
 func (h *changedHandler) register(api huma.API) {
 	route(api, auth.ReadOnly, h.op(huma.Operation{
 		OperationID: "partitions-changed", Method: http.MethodPost, Path: "/api/v1/partitions/changed", Tags: []string{"messages"},
-		Summary:          "List partitions, all or those written since a time",
-		Description:      "To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime of this answer. A partition that is written between two pages is shown again, never missed.",
+		Summary: "List partitions, all or those written since a time",
+		Description: "To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new safeTime. A " +
+			"partition that is written between two pages is listed again.",
 		SkipValidateBody: true,
 		RequestBody: jsonBody[wire.ChangedRequest](api, "What to list.", map[string]any{"entries": []any{
 			map[string]any{"queue": "orders", "since": "2025-01-31T12:00:00.000000Z", "limit": 1000}}}),

@@ -45,7 +45,7 @@ func (h *fetchHandler) register(api huma.API) {
 	route(api, auth.ReadOnly, h.op(huma.Operation{
 		OperationID: "fetch", Method: http.MethodPost, Path: "/api/v1/fetch", Tags: []string{"messages"},
 		Summary:          "Read messages by offset",
-		Description:      "Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most 64 MiB.",
+		Description:      "Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.",
 		SkipValidateBody: true,
 		RequestBody: jsonBody[wire.FetchRequest](api, "Where to read.", map[string]any{"maxWaitMs": 5000, "entries": []any{
 			map[string]any{"queue": "orders", "partition": "customer-17", "offset": 1400}}}),

@@ -31,7 +31,7 @@ type groupInput struct {
 }
 
 type laggingInput struct {
-	MinLagSeconds string `query:"minLagSeconds" doc:"Seconds behind at least, 0 or more; 3600 when absent." example:"3600"`
+	MinLagSeconds string `query:"minLagSeconds" doc:"Minimum lag in seconds. The default is 3600." example:"3600"`
 }
 
 type subscriptionInput struct {
@@ -54,12 +54,12 @@ type seekPartitionInput struct {
 
 type deleteGroupInput struct {
 	Group          string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
-	DeleteMetadata string `query:"deleteMetadata" doc:"Whether the subscription goes, too: true, false, 1, 0, yes or no. True when absent." example:"true"`
+	DeleteMetadata string `query:"deleteMetadata" doc:"Whether to delete the subscription too: true (the default), false, 1, 0, yes or no." example:"true"`
 }
 
 type deleteGroupOnQueueInput struct {
 	Group          string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
-	DeleteMetadata string `query:"deleteMetadata" doc:"Whether the subscription goes, too: true, false, 1, 0, yes or no. True when absent." example:"true"`
+	DeleteMetadata string `query:"deleteMetadata" doc:"Whether to delete the subscription too: true (the default), false, 1, 0, yes or no." example:"true"`
 	Queue          string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
 }
 
@@ -69,32 +69,33 @@ func (h *groupHandler) register(api huma.API) {
 	route(api, auth.ReadOnly, h.groupsOp(huma.Operation{
 		OperationID: "list-consumer-groups", Method: http.MethodGet, Path: root,
 		Summary:     "List all consumer groups, once for each queue",
-		Description: "Every group that has a cursor on a partition, with how far it is behind. All numbers are of this moment.",
+		Description: "Returns every group that has a cursor, with its current lag.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[[]wire.ConsumerGroup](api, "By group and queue.", []wire.ConsumerGroup{groupExample()})},
 	}), h.listGroups)
 	route(api, auth.ReadOnly, h.groupsOp(huma.Operation{
 		OperationID: "list-lagging-partitions", Method: http.MethodGet, Path: root + "/lagging",
 		Summary:     "List the partitions on which a group is far behind",
-		Description: "Of all groups: partitions whose oldest unfinished message is older than minLagSeconds.",
+		Description: "Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[[]wire.LaggingPartition](api, "The longest lag first.", nil)},
 	}, http.StatusBadRequest), h.listLagging)
 	route(api, auth.ReadOnly, h.groupsOp(huma.Operation{
 		OperationID: "get-consumer-group", Method: http.MethodGet, Path: root + "/{group}",
-		Summary:     "One consumer group in detail, by queue and partition",
-		Description: "Where the group stands on each partition that it has a cursor on, and who holds the lease. A group that nobody knows is an empty object, no 404.",
-		Responses:   map[string]*huma.Response{"200": jsonReply[wire.ConsumerGroupDetail](api, "By queue; empty for a group without a cursor.", nil)},
+		Summary: "Get a consumer group",
+		Description: "Returns the group's position and lease for each partition in which it has a cursor. An unknown group returns " +
+			"an empty object.",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.ConsumerGroupDetail](api, "By queue; empty for a group without a cursor.", nil)},
 	}, http.StatusBadRequest), h.getGroup)
 	route(api, auth.ReadWrite, h.groupsOp(huma.Operation{
 		OperationID: "update-subscription", Method: http.MethodPost, Path: root + "/{group}/subscription",
-		Summary:     "Change where a group begins on partitions it has not touched yet",
-		Description: "Moves no cursor; seek does.",
+		Summary:     "Change where a group starts in partitions it has not read",
+		Description: "Does not move existing cursors. Use a seek for that.",
 		RequestBody: jsonBody[wire.SubscriptionRequest](api, "The instant.", wire.SubscriptionRequest{SubscriptionTimestamp: "2026-07-30T09:00:00Z"}),
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.SubscriptionResponse](api, "What was moved.", nil)},
 	}, http.StatusBadRequest), h.updateSubscription)
 	route(api, auth.ReadWrite, h.groupsOp(huma.Operation{
 		OperationID: "seek-queue", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/seek",
 		Summary:     "Move a group on all partitions of a queue, to the end or to a time",
-		Description: "The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and its acknowledgment is refused.",
+		Description: "Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.",
 		RequestBody: jsonBody[wire.SeekRequest](api, "Where to.", seekExample()),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.SeekResponse](api, "What was moved.",
 			wire.SeekResponse{Success: true, ConsumerGroup: "billing", QueueName: "orders", TargetTimestamp: exampleTime(), PartitionsUpdated: 8})},
@@ -102,21 +103,21 @@ func (h *groupHandler) register(api huma.API) {
 	route(api, auth.ReadWrite, h.groupsOp(huma.Operation{
 		OperationID: "seek-partition", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/partitions/{partition}/seek",
 		Summary:     "Move a group on one partition, to the end or to a time",
-		Description: "Without a body: to the end.",
+		Description: "Without a body, moves the group to the end.",
 		RequestBody: where,
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.SeekPartitionResponse](api, "What was moved.", nil)},
 	}, http.StatusBadRequest, http.StatusNotFound), h.seekPartition)
 	where.Required = false
 	route(api, auth.Admin, h.groupsOp(huma.Operation{
 		OperationID: "delete-consumer-group", Method: http.MethodDelete, Path: root + "/{group}",
-		Summary:     "Forget a consumer group on every queue",
-		Description: "Also 200 when there is no such group. If it pops again it begins as a new one.",
+		Summary:     "Delete a consumer group from every queue",
+		Description: "Returns 200 even if the group does not exist. Its next pop starts a new group.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteGroupResponse](api, "What was forgotten.", nil)},
 	}, http.StatusBadRequest), h.deleteGroup)
 	route(api, auth.Admin, h.groupsOp(huma.Operation{
 		OperationID: "delete-consumer-group-on-queue", Method: http.MethodDelete, Path: root + "/{group}/queues/{queue}",
-		Summary:     "Forget a consumer group on one queue",
-		Description: "Also 200 when there is no such group or queue.",
+		Summary:     "Delete a consumer group from one queue",
+		Description: "Returns 200 even if the group or queue does not exist.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteGroupResponse](api, "What was forgotten.", nil)},
 	}, http.StatusBadRequest), h.deleteGroupOnQueue)
 }

@@ -34,17 +34,17 @@ type probeReply struct {
 
 func (h *healthHandler) register(api huma.API) {
 	route(api, auth.Public, probeOp(huma.Operation{
-		OperationID: "get-health", Path: "/health", Summary: "Health of the process and of its database",
-		Description: "Makes a round trip to the database. 503 when it is away or takes no writes.",
+		OperationID: "get-health", Path: "/health", Summary: "Check the server and its database",
+		Description: "Queries the database. Returns 503 if it is unavailable or read-only.",
 		Responses:   map[string]*huma.Response{"503": jsonReply[wire.Health](api, "The database is away or takes no writes.", nil)},
 	}), h.getHealth)
 	route(api, auth.Public, probeOp(huma.Operation{
-		OperationID: "get-livez", Path: "/livez", Summary: "Is the process alive",
-		Description: "Never touches the database.",
+		OperationID: "get-livez", Path: "/livez", Summary: "Check liveness",
+		Description: "Does not query the database.",
 	}), h.getLivez)
 	route(api, auth.Public, probeOp(huma.Operation{
-		OperationID: "get-readyz", Path: "/readyz", Summary: "Should this process get traffic",
-		Description: "503 while the database is away or takes no writes, and while the process stops.",
+		OperationID: "get-readyz", Path: "/readyz", Summary: "Check readiness",
+		Description: "Returns 503 while the database is unavailable or read-only, and during shutdown.",
 		Responses:   map[string]*huma.Response{"503": jsonReply[wire.Probe](api, "Not ready.", nil)},
 	}), h.getReadyz)
 }

@@ -119,10 +119,10 @@ func newAPI(cfg Config, mux *http.ServeMux) huma.API {
 	config.Tags = []*huma.Tag{
 		{Name: "messages", Description: "Push, pop, acknowledge."},
 		{Name: "queues", Description: "Configure, list and delete queues."},
-		{Name: "browse", Description: "Look at single messages without taking them, and at what was noted about them."},
-		{Name: "dead letters", Description: "Look at what was given up, move it back, or delete it."},
-		{Name: "groups", Description: "Consumer groups: where they stand, and moving them."},
-		{Name: "numbers", Description: "What is kept, what is owed, and how fast it moves, each with its age."},
+		{Name: "browse", Description: "Read messages and their traces without consuming them."},
+		{Name: "dead letters", Description: "List, replay and delete dead letters."},
+		{Name: "groups", Description: "Inspect, move and delete consumer groups."},
+		{Name: "numbers", Description: "Message counts, backlog and throughput."},
 		{Name: "operations", Description: "Health of this process and of its database."},
 	}
 	config.CreateHooks, config.Transformers = nil, nil

@@ -32,20 +32,20 @@ const loginPage = `<!doctype html><html lang="en"><meta charset="utf-8"><title>R
 func (h *identityHandler) register(api huma.API) {
 	route(api, auth.Public, huma.Operation{
 		OperationID: "get-me", Method: http.MethodGet, Path: "/auth/me", Tags: []string{"operations"},
-		Summary: "Who am I", Description: "A server that asks for no token answers with its one user. One that does answers 401: it keeps no sessions.",
+		Summary: "Get the current user", Description: "Returns a fixed user if authentication is disabled. Otherwise returns 401, because the server has no sessions.",
 		Errors: []int{http.StatusUnauthorized},
 	}, h.getMe)
 	route(api, auth.Public, huma.Operation{
 		OperationID: "login", Method: http.MethodGet, Path: "/auth/login", Tags: []string{"operations"},
-		Summary: "Log in with a browser", Description: "Leads to / where no token is asked for; otherwise a page that says how to send one.",
+		Summary: "Log in with a browser", Description: "Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.",
 		Responses: map[string]*huma.Response{
 			"200": {Description: "A page.", Content: map[string]*huma.MediaType{"text/html": {Schema: &huma.Schema{Type: "string"}}}},
-			"302": {Description: "No token is asked for."},
+			"302": {Description: "Authentication is disabled."},
 		},
 	}, h.login)
 	route(api, auth.Public, huma.Operation{
 		OperationID: "logout", Method: http.MethodPost, Path: "/auth/logout", Tags: []string{"operations"},
-		Summary: "Log out", Description: "There is no session to end: always ok.",
+		Summary: "Log out", Description: "Always succeeds, because the server has no sessions.",
 	}, h.logout)
 }
 

@@ -29,9 +29,9 @@ type latestInput struct {
 func (h *latestHandler) register(api huma.API) {
 	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
 		OperationID: "get-latest", Method: http.MethodGet, Path: "/api/v1/messages/latest",
-		Summary: "The newest message of a key",
-		Description: "Of one partition of a queue whose cleanupPolicy is compact or compact,delete; of another queue it is a 409. " +
-			"What is pushed is found at once, whether or not compaction has come by. A key that was never pushed, or whose newest message is a null (which deletes it), is a 404.",
+		Summary: "Get the newest message of a key",
+		Description: "Reads one partition of a compacted queue; other queues return 409. The result does not depend on whether " +
+			"compaction has run. Returns 404 if the key has no message or its newest payload is null.",
 		Errors:    []int{http.StatusNotFound, http.StatusConflict},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.LatestMessage](api, "The message.", nil)},
 	}), h.getLatest)

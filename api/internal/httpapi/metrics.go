@@ -19,13 +19,13 @@ type metricsReply struct{ Body wire.ProcessMetrics }
 
 func (h *metricsHandler) register(api huma.API) {
 	route(api, auth.Public, probeOp(huma.Operation{
-		OperationID: "get-metrics", Path: "/metrics", Summary: "What this process did since it started",
-		Description: "Counters of this process alone, without a look at the database; get-worker-metrics shows all servers.",
+		OperationID: "get-metrics", Path: "/metrics", Summary: "Get the counters of this server",
+		Description: "Does not query the database. get-worker-metrics covers all servers.",
 	}), h.getMetrics)
 	route(api, auth.Public, probeOp(huma.Operation{
-		OperationID: "get-prometheus-metrics", Path: "/metrics/prometheus", Summary: "All series for Prometheus",
-		Description: "queen_process_ series are of this process, queen_cluster_ series lifetime totals of all servers, which every server shows alike; the rest are gauges. " +
-			"While the database is away its part is missing and the answer is still 200.",
+		OperationID: "get-prometheus-metrics", Path: "/metrics/prometheus", Summary: "Get Prometheus metrics",
+		Description: "queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. " +
+			"The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.",
 		Responses: map[string]*huma.Response{"200": {Description: "The text format 0.0.4.", Content: map[string]*huma.MediaType{"text/plain": {Schema: &huma.Schema{Type: huma.TypeString}}}}},
 	}), h.getPrometheus)
 }

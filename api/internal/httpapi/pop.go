@@ -58,8 +58,8 @@ func (h *popHandler) register(api huma.API) {
 	op := func(id, path, summary string, labels bool) huma.Operation {
 		return h.op(huma.Operation{
 			OperationID: id, Method: http.MethodGet, Path: path, Tags: []string{"messages"}, Summary: summary,
-			Description: "Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. " +
-				"Nothing to deliver is a bare 204; with wait=true that comes after the timeout.",
+			Description: "Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered " +
+				"again. Returns 204 if there are none; with wait=true, after the timeout.",
 			Parameters: popParameters(labels),
 			Responses: map[string]*huma.Response{
 				"200": jsonReply[wire.PopResponse](api, "Messages; none, when there is only a word about conflation.", popExample()),

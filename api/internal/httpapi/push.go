@@ -26,9 +26,9 @@ func (h *pushHandler) register(api huma.API) {
 	route(api, auth.WriteOnly, h.op(huma.Operation{
 		OperationID: "push", Method: http.MethodPost, Path: "/api/v1/push", DefaultStatus: http.StatusCreated, Tags: []string{"messages"},
 		Summary: "Store messages",
-		Description: "Each item is stored or refused on its own; the answer has one element an item, in request order. " +
-			"An error status means that nothing was stored; only when the database was lost during the commit and stays away is that not known. With a transactionId the call may be repeated safely. " +
-			"A server with a spool answers buffered while the database is away or pushes are paused.",
+		Description: "Returns one result per item, in request order. An error status means that nothing was stored, unless the " +
+			"outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A server with a " +
+			"spool returns the status buffered while the database is unavailable or pushes are paused.",
 		SkipValidateBody: true,
 		RequestBody: jsonBody[wire.PushRequest](api, "The messages.", map[string]any{"items": []any{
 			map[string]any{"queue": "orders", "partition": "customer-17", "transactionId": "order-4711", "payload": map[string]any{"total": 12.5}}}}),

@@ -30,7 +30,7 @@ type configureInput struct {
 }
 
 type listQueuesInput struct {
-	Stats string `query:"stats" doc:"cached: all numbers as they were last stored. Otherwise partitions and messages.total are of this moment." example:"cached"`
+	Stats string `query:"stats" doc:"With cached, all counts come from the last refresh. Otherwise partitions and messages.total are current." example:"cached"`
 }
 
 type queueInput struct {
@@ -46,33 +46,34 @@ func (h *queueHandler) register(api huma.API) {
 	route(api, auth.ReadWrite, queuesOp(huma.Operation{
 		OperationID: "configure-queue", Method: http.MethodPost, Path: "/api/v1/configure",
 		Summary:      "Create a queue or edit its options",
-		Description:  "An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is refused, with the option in invalid, and nothing is changed.",
+		Description:  "An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is rejected, with the option in invalid, and nothing is changed.",
 		RequestBody:  jsonBody[wire.ConfigureRequest](api, "The queue and the options to set.", configureExample()),
 		MaxBodyBytes: h.cfg.MaxBodyBytes, BodyReadTimeout: h.cfg.BodyTimeout, SkipValidateBody: true,
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.ConfigureResponse](api, "The whole configuration as it now stands.", nil)},
 	}, http.StatusBadRequest, http.StatusRequestEntityTooLarge), h.configureQueue)
 	route(api, auth.ReadOnly, queuesOp(huma.Operation{
 		OperationID: "list-queues", Method: http.MethodGet, Path: "/api/v1/resources/queues",
-		Summary:     "List all queues with their counts, newest first",
-		Description: "Three clocks: partitions and messages.total are of this moment; pending and processing as last counted (STATS_INTERVAL_MS); retainedBytes and segments as last measured (RETAINED_BYTES_INTERVAL_MS), 0 for a queue that is newer.",
-		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueList](api, "All queues.", queuesExample())},
+		Summary: "List all queues with their counts, newest first",
+		Description: "partitions and messages.total are current. pending and processing are refreshed every STATS_INTERVAL_MS. " +
+			"retainedBytes and segments are refreshed every RETAINED_BYTES_INTERVAL_MS, and are 0 until then.",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.QueueList](api, "All queues.", queuesExample())},
 	}), h.listQueues)
 	route(api, auth.ReadOnly, queuesOp(huma.Operation{
 		OperationID: "get-queue", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}",
-		Summary:     "One queue in detail: options, partitions, totals",
-		Description: "All numbers are of this moment, counted over every partition: for a queue with many ask get-queue-depth or get-queue-status.",
+		Summary:     "Get a queue with its options, partitions and totals",
+		Description: "Computes current counts for every partition. With many partitions, prefer get-queue-depth.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueDetail](api, "The queue.", nil)},
 	}, http.StatusBadRequest, http.StatusNotFound), h.getQueue)
 	route(api, auth.ReadOnly, queuesOp(huma.Operation{
 		OperationID: "get-queue-depth", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}/depth",
-		Summary:     "How much work waits in a queue",
-		Description: "Always live. pending is all that is owed, processing the part under a live lease, ready the rest.",
+		Summary:     "Get the backlog of a queue",
+		Description: "Returns current counts. pending is the sum of processing (under a live lease) and ready.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueDepth](api, "The backlog.", depthExample())},
 	}, http.StatusBadRequest, http.StatusNotFound), h.getQueueDepth)
 	route(api, auth.Admin, queuesOp(huma.Operation{
 		OperationID: "delete-queue", Method: http.MethodDelete, Path: "/api/v1/resources/queues/{queue}",
 		Summary:     "Delete a queue with its messages, cursors and dead letters",
-		Description: "Also 200 when there is no such queue: look at deleted.",
+		Description: "Returns 200 even if the queue does not exist; check the field deleted.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteQueueResponse](api, "What was done.", wire.DeleteQueueResponse{Deleted: true, Queue: "orders", Existed: true})},
 	}, http.StatusBadRequest), h.deleteQueue)
 }

@@ -15,21 +15,21 @@ import (
 type retentionHandler struct{ *base }
 
 type retentionSeriesInput struct {
-	From    string `query:"from" doc:"Begin of the range; an hour ago by default." example:"2026-07-30T08:00:00Z"`
+	From    string `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T08:00:00Z"`
 	To      string `query:"to" doc:"End of the range; now by default."`
 	Queue   string `query:"queue" doc:"Only this queue." example:"orders"`
-	GroupBy string `query:"groupBy" doc:"namespace, task or queue: adds rows. Anything else is refused." example:"queue"`
+	GroupBy string `query:"groupBy" doc:"namespace, task or queue: adds rows. Anything else is rejected." example:"queue"`
 }
 
 func (h *retentionHandler) register(api huma.API) {
 	route(api, auth.ReadOnly, queuesOp(huma.Operation{
 		OperationID: "get-retention-preview", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}/retention-preview",
-		Summary:     "What the next sweep would delete from a queue, and by which rule",
-		Description: "Deletes nothing. What an edit would bring: configure with dryRun.",
+		Summary:     "Preview what retention would delete",
+		Description: "Deletes nothing. To preview a change of options, configure the queue with dryRun.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.RetentionPreview](api, "The preview.", nil)},
 	}, http.StatusBadRequest, http.StatusNotFound), h.getRetentionPreview)
 	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "get-retention-series", Path: "/api/v1/analytics/retention", Summary: "Messages that retention deleted, by rule, over time",
+		OperationID: "get-retention-series", Path: "/api/v1/analytics/retention", Summary: "Get retention history by rule",
 		Description: "Counts are messages, not segments. Goes back METRICS_RETENTION_DAYS.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.RetentionSeries](api, "The series.", nil)},
 	}, http.StatusBadRequest), h.getRetentionSeries)

@@ -19,25 +19,28 @@ type statsHandler struct {
 
 func (h *statsHandler) register(api huma.API) {
 	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "get-overview", Path: "/api/v1/resources/overview", Summary: "Queues, messages, lag and throughput in one document",
-		Description: "Counted every STATS_INTERVAL_MS; statsAge tells how old the numbers are. The default tenant sees all tenants, and for total, completed, failed and deadLetter what the servers counted since the beginning; another tenant sees what it keeps. " +
-			"lag.time is the age of messages when they were delivered in the last five minutes, or without deliveries the age of what waits.",
+		OperationID: "get-overview", Path: "/api/v1/resources/overview", Summary: "Get an overview of queues, messages, lag and throughput",
+		Description: "Refreshed every STATS_INTERVAL_MS; statsAge is the age. For the default tenant it covers all tenants, and " +
+			"total, completed, failed and deadLetter are lifetime counts. Other tenants get counts of their retained " +
+			"messages. lag.time is the age of messages at delivery in the last five minutes, or the age of the backlog if " +
+			"none were delivered.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.Overview](api, "The whole at a glance.", nil)},
 	}), h.getOverview)
 	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "list-namespaces", Path: "/api/v1/resources/namespaces", Summary: "Every namespace with its queues and messages",
-		Description: "Partitions are of this moment, messages as last counted.",
+		OperationID: "list-namespaces", Path: "/api/v1/resources/namespaces", Summary: "List namespaces",
+		Description: "Partition counts are current. Message counts come from the last refresh.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.NamespaceList](api, "By name; queues without one are left out.", nil)},
 	}), h.listNamespaces)
 	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "list-tasks", Path: "/api/v1/resources/tasks", Summary: "Every task with its queues and messages",
-		Description: "Partitions are of this moment, messages as last counted.",
+		OperationID: "list-tasks", Path: "/api/v1/resources/tasks", Summary: "List tasks",
+		Description: "Partition counts are current. Message counts come from the last refresh.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.TaskList](api, "By name; queues without one are left out.", nil)},
 	}), h.listTasks)
 	refresh := statsOp(huma.Operation{
-		OperationID: "refresh-stats", Path: "/api/v1/stats/refresh", Summary: "Count all queues now",
-		Description: "Runs the cycle that runs every STATS_INTERVAL_MS anyway and does not move its schedule. Bytes and segments are not measured by it. A rate over less than three seconds is 0.",
-		Responses:   map[string]*huma.Response{"200": jsonReply[wire.StatsSummary](api, "What was counted.", nil)},
+		OperationID: "refresh-stats", Path: "/api/v1/stats/refresh", Summary: "Refresh queue statistics",
+		Description: "Runs the periodic refresh now, without changing its schedule. Does not measure bytes or segments. A rate over " +
+			"less than three seconds is 0.",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.StatsSummary](api, "What was counted.", nil)},
 	})
 	refresh.Method = http.MethodPost
 	route(api, auth.Admin.ServerWide(), refresh, h.refreshStats)

@@ -24,14 +24,14 @@ type queueStatusInput struct {
 	Queue     string `query:"queue" doc:"Only this queue." example:"orders"`
 	Namespace string `query:"namespace" doc:"Only queues with this label."`
 	Task      string `query:"task" doc:"Only queues with this label."`
-	From      string `query:"from" doc:"Without effect: the numbers are those of the last count."`
-	To        string `query:"to" doc:"Without effect."`
-	Limit     int32  `query:"limit" default:"100" minimum:"0" maximum:"2147483647" doc:"Length of the page, at most 1000."`
-	Offset    int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"How many to pass over."`
+	From      string `query:"from" doc:"Ignored: counts come from the last refresh."`
+	To        string `query:"to" doc:"Ignored."`
+	Limit     int32  `query:"limit" default:"100" minimum:"0" maximum:"2147483647" doc:"Page size, at most 1000."`
+	Offset    int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"Number of rows to skip."`
 }
 
 type seriesInput struct {
-	From      string `query:"from" doc:"Begin of the range; 24 hours ago by default." example:"2026-07-30T09:00:00Z"`
+	From      string `query:"from" doc:"Start of the range; 24 hours ago by default." example:"2026-07-30T09:00:00Z"`
 	To        string `query:"to" doc:"End of the range; now by default."`
 	Interval  string `query:"interval" doc:"minute, hour or day; anything else is hour. At most 100000 points." example:"hour"`
 	Queue     string `query:"queue" doc:"Only of this queue." example:"orders"`
@@ -40,7 +40,7 @@ type seriesInput struct {
 }
 
 type statusInput struct {
-	From      string `query:"from" doc:"Begin of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	From      string `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
 	To        string `query:"to" doc:"End of the range; now by default."`
 	Queue     string `query:"queue" doc:"Only this queue, in throughput and queues." example:"orders"`
 	Namespace string `query:"namespace" doc:"Only queues with this label, in throughput and queues."`
@@ -53,30 +53,32 @@ type buffersReply struct{ Body wire.Buffers }
 
 func (h *statusHandler) register(api huma.API) {
 	route(api, auth.ReadOnly.ServerWide(), statsOp(huma.Operation{
-		OperationID: "get-server-status", Path: "/status", Summary: "Is the server up", Description: "Never touches the database.",
+		OperationID: "get-server-status", Path: "/status", Summary: "Get the server status", Description: "Does not query the database.",
 	}), h.getServerStatus)
 	route(api, auth.ReadOnly.ServerWide(), statsOp(huma.Operation{
-		OperationID: "get-status", Path: "/api/v1/status", Summary: "What all servers did, and how queues, leases and dead letters stand",
-		Description: "Over all tenants. A point a minute up to an hour, then 5 (6 hours), 15 (a day), 60 (a week) and 360 minutes. What servers did is known up to their last flush (METRICS_FLUSH_MS); with a filter, throughput is that of the queues that match.",
-		Responses:   map[string]*huma.Response{"200": jsonReply[wire.Status](api, "The status.", nil)},
+		OperationID: "get-status", Path: "/api/v1/status", Summary: "Get the status of all servers, queues, leases and dead letters",
+		Description: "Covers all tenants. Points are 1 minute apart for a range of up to an hour, 5 up to 6 hours, 15 up to a day, " +
+			"60 up to a week, and otherwise 360. Server counters are written every METRICS_FLUSH_MS. With a filter, " +
+			"throughput covers the matching queues.",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.Status](api, "The status.", nil)},
 	}, http.StatusBadRequest), h.getStatus)
 	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "list-queue-status", Path: "/api/v1/status/queues", Summary: "Queues with their stored counts, newest first",
-		Description: "All numbers as last counted (STATS_INTERVAL_MS).",
+		OperationID: "list-queue-status", Path: "/api/v1/status/queues", Summary: "List queues with their cached counts, newest first",
+		Description: "All numbers from the last refresh (STATS_INTERVAL_MS).",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueStatusList](api, "A page of queues.", nil)},
 	}, http.StatusBadRequest), h.listQueueStatus)
 	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "get-queue-status", Path: "/api/v1/status/queues/{queue}", Summary: "One queue and how far it was consumed", Description: "Counted now.",
+		OperationID: "get-queue-status", Path: "/api/v1/status/queues/{queue}", Summary: "Get the consumption progress of a queue", Description: "Returns current counts.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.QueueStatus](api, "The queue.", nil)},
 	}, http.StatusBadRequest, http.StatusNotFound), h.getQueueStatus)
 	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "get-message-series", Path: "/api/v1/status/analytics", Summary: "How many of the messages kept were stored when",
-		Description: "Counts what is still there: retention and compaction lower it.",
+		OperationID: "get-message-series", Path: "/api/v1/status/analytics", Summary: "Count retained messages by time",
+		Description: "Messages removed by retention or compaction are not counted.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.MessageSeries](api, "A point each interval, in UTC, zeros included.", nil)},
 	}, http.StatusBadRequest), h.getMessageSeries)
 	route(api, auth.ReadOnly.ServerWide(), statsOp(huma.Operation{
-		OperationID: "get-buffers", Path: "/api/v1/status/buffers", Summary: "This server's spool",
-		Description: "What pushes wait in the files of this server for the database, and what could not be stored. All zero without a spool (FILE_BUFFER_DIR).",
+		OperationID: "get-buffers", Path: "/api/v1/status/buffers", Summary: "Get the status of this server's spool",
+		Description: "Counts spooled messages and those that could not be stored. All counts are 0 without FILE_BUFFER_DIR.",
 	}), h.getBuffers)
 }
 

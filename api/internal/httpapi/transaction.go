@@ -29,9 +29,9 @@ func (h *transactionHandler) register(api huma.API) {
 	route(api, auth.ReadWrite, h.op(huma.Operation{
 		OperationID: "transaction", Method: http.MethodPost, Path: "/api/v1/transaction", Tags: []string{"messages"},
 		Summary: "Store and acknowledge messages, all or nothing",
-		Description: "One database transaction over any queues, partitions and groups. A call that was rolled back is a 200 with success false. " +
-			"An error status means that nothing happened; only when the database was lost during the commit is that not known. " +
-			"With a transactionId on every message the call may be repeated safely: if it had happened, the answer is duplicate.",
+		Description: "Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success " +
+			"false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A " +
+			"retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.",
 		SkipValidateBody: true,
 		RequestBody: jsonBody[wire.TransactionRequest](api, "The operations.", map[string]any{
 			"operations": []any{
