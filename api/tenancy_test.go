@@ -247,7 +247,7 @@ var walkArguments = map[string]string{
 	"p_queue": `'{queue}'`, "p_partition": `'{partition}'`, "p_group": `'{group}'`, "p_consumer_group": `'{group}'`, "p_partition_id": `'{partitionId}'`,
 	"p_transaction_id": `'{transactionId}'`, "p_transaction_ids": `ARRAY['{transactionId}']`, "p_lease_id": `'{leaseId}'`, "p_id": `'{id}'`,
 	"p_trace_name": `'{traceName}'`, "p_trace_names": `ARRAY['{traceName}']`, "p_namespace": `'{namespace}'`, "p_name": `'{name}'`,
-	"p_payload": `'1'`, "p_payloads": `ARRAY['1']::json[]`, "p_data": `'{"b":1}'`, "p_timestamp": `'2030-01-01T00:00:00Z'`, "p_role": `'admin'`,
+	"p_payload": `'1'`, "p_payloads": `'{1}'`, "p_data": `'{"b":1}'`, "p_timestamp": `'2030-01-01T00:00:00Z'`, "p_role": `'admin'`,
 	"p_sha256": `sha256('{name}')`, "p_mode": `'merge'`, "p_key": `'kk7'`, "p_value": `'1'`, "p_partition_ids": `ARRAY['{partitionId}']::uuid[]`,
 	"p_before": `now()`, "p_from": `'2030-01-01'`, "p_to": `'2030-01-02'`, "p_offset": `0`, "p_task": `'t'`, "p_period_ms": `1`, "p_holder": `'h'`, "p_fence": `1`, "p_succeeded": `true`,
 }

@@ -84,7 +84,7 @@ func TestAcksOfOneCursor(t *testing.T) {
 		"upward":       {"m0", "m1", []any{"ok"}, 1},
 		"downward":     {"m1", "m0", []any{"ok"}, 1}, // a noop
 		"same ack":     {"m0,m1", "m0,m1", []any{"ok", "ok"}, 1},
-		"past the end": {"m0,m1,m2", "m1", []any{invalidLease}, 2},
+		"past the end": {"m0,m1,m2", "m1", []any{"ok"}, 2}, // a noop
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newAckRace(t)

@@ -11,7 +11,7 @@ import (
 // The floor of the candidate search, raised by hand: a pop raises it only after
 // it passed many partitions.
 const (
-	raiseFloor = `SELECT queen._raise_floor((SELECT id FROM queen.queues WHERE name = 'q'), 'g')`
+	raiseFloor = `SELECT queen._advance_watermark((SELECT id FROM queen.queues WHERE name = 'q'), 'g')`
 	// A mark that no running transaction is older than, whatever other tests do.
 	quietMark = `INSERT INTO queen.clock_marks SELECT clock_timestamp(), '3'::xid8`
 	// aheadMark makes a floor that all that was written so far lies below.

@@ -124,7 +124,7 @@ func (q *Queries) PendingDiscovery(ctx context.Context, arg PendingDiscoveryPara
 }
 
 const popDiscovery = `-- name: PopDiscovery :many
-SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict FROM queen.log_pop_discovery_v1(
+SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict, skipped FROM queen.log_pop_discovery_v1(
     p_namespace => $1::text,
     p_task => $2::text,
     p_consumer_group => $3::text,
@@ -197,6 +197,7 @@ func (q *Queries) PopDiscovery(ctx context.Context, arg PopDiscoveryParams) ([]P
 			&i.Offsets,
 			&i.Conflation,
 			&i.ConflationConflict,
+			&i.Skipped,
 		); err != nil {
 			return nil, err
 		}

@@ -13,7 +13,7 @@ import (
 )
 
 const ack = `-- name: Ack :many
-SELECT item, success, error, lease_released, dlq, noop, conflated FROM queen.log_ack_v1(
+SELECT item, success, error, lease_released, dlq, noop, conflated FROM queen.log_ack_v2(
     p_partition_ids => $1::uuid[],
     p_consumer_groups => $2::text[],
     p_lease_ids => ($3::queen.opt_text[])::text[],
@@ -23,20 +23,24 @@ SELECT item, success, error, lease_released, dlq, noop, conflated FROM queen.log
     p_errors => ($7::queen.opt_text[])::text[],
     p_require_lease => $8::boolean,
     p_tenant_id => $9::uuid,
-    p_skip_locked => $10::boolean)
+    p_skip_locked => $10::boolean,
+    p_retry_after_ms => $11::integer[],
+    p_default_retry_after_ms => $12::integer[])
 `
 
 type AckParams struct {
-	PartitionIds   []uuid.UUID
-	ConsumerGroups []string
-	LeaseIds       []*string
-	Counts         []int32
-	TransactionIds []string
-	Statuses       []string
-	Errors         []*string
-	RequireLease   bool
-	TenantID       uuid.UUID
-	SkipLocked     bool
+	PartitionIds        []uuid.UUID
+	ConsumerGroups      []string
+	LeaseIds            []*string
+	Counts              []int32
+	TransactionIds      []string
+	Statuses            []string
+	Errors              []*string
+	RequireLease        bool
+	TenantID            uuid.UUID
+	SkipLocked          bool
+	RetryAfterMs        []int32
+	DefaultRetryAfterMs []int32
 }
 
 // Ack acknowledges messages by transaction id. Group g is Counts[g] consecutive items with the same partition,
@@ -53,6 +57,8 @@ func (q *Queries) Ack(ctx context.Context, arg AckParams) ([]AckRow, error) {
 		arg.RequireLease,
 		arg.TenantID,
 		arg.SkipLocked,
+		arg.RetryAfterMs,
+		arg.DefaultRetryAfterMs,
 	)
 	if err != nil {
 		return nil, err
@@ -406,7 +412,7 @@ func (q *Queries) Pending(ctx context.Context, arg PendingParams) ([]int32, erro
 }
 
 const pop = `-- name: Pop :many
-SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict FROM queen.log_pop_v1(
+SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict, skipped FROM queen.log_pop_v1(
     p_queue => $1::text,
     p_partition => $2::text,
     p_consumer_group => $3::text,
@@ -484,6 +490,7 @@ func (q *Queries) Pop(ctx context.Context, arg PopParams) ([]PopRow, error) {
 			&i.Offsets,
 			&i.Conflation,
 			&i.ConflationConflict,
+			&i.Skipped,
 		); err != nil {
 			return nil, err
 		}
@@ -527,7 +534,7 @@ func (q *Queries) PopFill(ctx context.Context, arg PopFillParams) (PopFillRow, e
 }
 
 const popLanes = `-- name: PopLanes :many
-SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict FROM queen.log_pop_lanes_v1(
+SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict, skipped FROM queen.log_pop_lanes_v1(
     p_queue => $1::text,
     p_partition_ids => $2::uuid[],
     p_consumer_group => $3::text,
@@ -584,6 +591,7 @@ func (q *Queries) PopLanes(ctx context.Context, arg PopLanesParams) ([]PopRow, e
 			&i.Offsets,
 			&i.Conflation,
 			&i.ConflationConflict,
+			&i.Skipped,
 		); err != nil {
 			return nil, err
 		}

@@ -80,10 +80,29 @@ func (c *modelCursor) rejectionReason(lease *string, requireLease bool) string {
 	return ""
 }
 
+// isRepeat reports whether the items only complete again what the cursor's last completed lease left behind it.
+func (p *modelPart) isRepeat(c *modelCursor, lease *string, items []modelAck) bool {
+	if c == nil || lease == nil || *lease == "" || *lease != c.completedLease {
+		return false
+	}
+	for _, item := range items {
+		if rank[item.status] > 0 || p.find(item.id, p.txnsStart, c.committed) < 0 {
+			return false
+		}
+	}
+	return true
+}
+
 // ack applies the acks of one (partition, group, lease).
 func (m *model) ack(p *modelPart, group string, lease *string, items []modelAck, requireLease bool) []modelAckResult {
 	results := make([]modelAckResult, len(items))
 	c := p.cursors[group]
+	if p.isRepeat(c, lease, items) {
+		for i := range results {
+			results[i] = modelAckResult{success: true, noop: true}
+		}
+		return results
+	}
 	if rejection := c.rejectionReason(lease, requireLease); rejection != "" {
 		for i := range results {
 			results[i].err = rejection
@@ -102,6 +121,12 @@ func (m *model) ack(p *modelPart, group string, lease *string, items []modelAck,
 	var released, filed bool
 	if hadBatch {
 		released, filed, cursor = m.settle(p, group, items, at, poison, cursor)
+	}
+	if released && poison < 0 {
+		c.completedLease = ""
+		if lease != nil {
+			c.completedLease = *lease
+		}
 	}
 	c.consumed += cursor - c.committed
 	c.committed = cursor
@@ -201,7 +226,7 @@ func (p *modelPart) ackUpto(group, lease string, upto int64, ok bool) modelAckRe
 		c.committed = upto
 	}
 	if a.released {
-		*c = modelCursor{committed: c.committed, consumed: c.consumed, batchEnd: -1, attemptOffset: -1}
+		*c = modelCursor{committed: c.committed, consumed: c.consumed, batchEnd: -1, attemptOffset: -1, completedLease: lease}
 	}
 	return a
 }

@@ -142,7 +142,7 @@ func (r *modelRun) advanceWatermarks() {
 	r.note("advance the scan watermarks, with a mark %v ahead", ahead)
 	r.exec("INSERT INTO queen.clock_marks VALUES (clock_timestamp() + $1, '3') ON CONFLICT DO NOTHING", ahead)
 	r.exec("UPDATE queen.consumer_watermarks SET updated_at = 'epoch'")
-	r.exec(`SELECT queen._raise_floor(q.id, g) FROM queen.queues q, unnest($1::text[]) g WHERE q.deleted_at IS NULL`, []string{queueMode, "g", "H", "L"})
+	r.exec(`SELECT queen._advance_watermark(q.id, g) FROM queen.queues q, unnest($1::text[]) g WHERE q.deleted_at IS NULL`, []string{queueMode, "g", "H", "L"})
 }
 
 // readSafeTime records the time below which nothing may be stored any more.

@@ -73,6 +73,8 @@ type modelSegment struct {
 // without an attempt.
 type modelCursor struct {
 	committed, batchEnd, attemptOffset, consumed int64
+	attemptEnd                                   int64
+	completedLease                               string
 	lease                                        string
 	live, conflated                              bool
 	retries, attempts                            int
@@ -321,11 +323,13 @@ func (p *modelPart) deliver(group string, wish modelSub, budget int64, autoAck b
 		c.consumed += took
 		return first, last, 1
 	}
-	if c.attemptOffset != anchor {
+	if c.attemptOffset < 0 || anchor > c.attemptEnd {
 		c.attempts = 0
+	} else if anchor != c.attemptOffset {
+		c.attempts = 1
 	}
 	c.attempts++
-	c.attemptOffset, c.batchEnd, c.live = anchor, last, true
+	c.attemptOffset, c.attemptEnd, c.batchEnd, c.live = anchor, last, last, true
 	return first, last, c.attempts
 }
 

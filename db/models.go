@@ -21,7 +21,7 @@ type APIKeyRow struct {
 	RevokedAt  *time.Time
 }
 
-// Verdict on one item of an ack, item = its position in the call, from 0. success means the instruction was carried out, not that the message is done. conflated, at the message that completed a last-value batch: positions that were retired without delivery.
+// The result of one ack item; item is its position in the call, from 0. success means that the ack was applied, whatever its status. conflated counts the offsets that a conflated lease completed without delivering them.
 type AckRow struct {
 	Item          int32
 	Success       bool
@@ -216,7 +216,7 @@ type PopFillRow struct {
 	Available      int64
 }
 
-// A slice of one segment, in offset order. Frame i of the slice is at offset first_offset + i (offsets[i] after compaction) and has the id id_base + (offset - segment_base). lease_id is empty with autoAck. One more row, without payloads, comes first when the group conflates or the pop asked for another policy than the group has: conflation is the policy in force.
+// A slice of one segment. Frame i has the offset first_offset + i, or offsets[i] after compaction, and the id id_base + (offset - segment_base). lease_id is empty with autoAck. skipped, on the first slice of a partition, counts the offsets that retention deleted unread. If the group conflates or the pop asked it to, a first row without payloads reports the setting in effect.
 type PopRow struct {
 	PartitionID        uuid.UUID
 	Partition          string
@@ -236,6 +236,7 @@ type PopRow struct {
 	Offsets            []int64
 	Conflation         *bool
 	ConflationConflict *bool
+	Skipped            *int64
 }
 
 // One delivered message, for psql and applications.
@@ -253,7 +254,7 @@ type PoppedMessage struct {
 	DeliveryAttempt int32
 }
 
-// One row a stored segment (queued), or a refusal of a group or of some of its items (duplicate, busy, failed). Items are positions inside the group, from 0; items null means frames items from first_item on. Item k of a queued row has the id id_base + k.
+// A stored segment (queued), or items of a group that were not stored (duplicate, busy, failed). items are positions in the group, from 0; NULL means frames items from first_item on. Item k of a queued row has the id id_base + k.
 type PushRow struct {
 	Grp         int32
 	Status      string
@@ -270,7 +271,7 @@ type PushRow struct {
 	Error       *string
 }
 
-// Verdict on one pushed message: queued, or duplicate with the id and offset of the original (all-zero id when it is gone).
+// The result of pushing one message: queued, or duplicate with the id and offset of the original. The id is the nil UUID if the original has been deleted.
 type PushedMessage struct {
 	Item          int32
 	Status        string
@@ -426,7 +427,7 @@ type TaskClaimRow struct {
 	LeaseMs int64
 }
 
-// What a transaction did with one item, item = its position among the pushed items (kind push) or among the acks (kind ack), from 0. duplicate: it repeats an earlier item of the same call, whose id and offset it has. An ack without success was passed by the cursor before.
+// The result of one transaction item; item is its position among the pushes or the acks, from 0. A duplicate repeats an earlier item of the call and has its id and offset. An ack is unsuccessful if the cursor had already passed it.
 type TransactionRow struct {
 	Kind          string
 	Item          int32

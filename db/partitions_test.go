@@ -64,7 +64,7 @@ func TestManyPartitions(t *testing.T) {
 	require.Eventually(t, func() bool {
 		exec("SELECT queen.log_mark_clock_v1()")
 		exec("SELECT queen.log_settle_heads_step_v1()")
-		exec("SELECT queen._raise_floor(id, 'g') FROM queen.queues WHERE name = 'many'")
+		exec("SELECT queen._advance_watermark(id, 'g') FROM queen.queues WHERE name = 'many'")
 		var done bool
 		require.NoError(t, conn.QueryRow(ctx, `SELECT coalesce(bool_or(last_empty_scan_at > $1::timestamptz + interval '2 seconds'), false)
 			FROM queen.consumer_watermarks w JOIN queen.queues q ON q.id = w.queue_id WHERE q.name = 'many'`, old).Scan(&done))

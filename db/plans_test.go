@@ -146,3 +146,40 @@ func rowsRead(t *testing.T, conn *pgx.Conn, sql string) int {
 	require.Positive(t, tag.RowsAffected(), sql)
 	return read() - before
 }
+
+// The rows read per message stay constant while one connection fills and drains a queue, whatever the statistics were
+// when it planned its statements.
+func TestCostIsLinear(t *testing.T) {
+	t.Parallel()
+	const (
+		messages = 500
+		each     = ` FROM generate_series(1, 500) i`
+		first    = `SELECT queen.push_v1('q', '1'), queen.pop_v1('q', p_auto_ack => true);`
+		spread   = `SELECT queen.push_v1('q', '1', i::text)` + each
+	)
+	steps := []string{
+		`SELECT queen.push_v1('q', '1', 'p', md5(i::text))` + each,
+		spread,
+		`SELECT queen.push_many_v1('q', '{1,2}', ARRAY['p', 'w' || i], ARRAY[md5('w' || i), 'a'])` + each,
+		`SELECT queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id)` + each + `, queen.pop_v1('q', i / i) m`,
+		`SELECT queen.ack_lease_v1(m.lease_id)` + each + `, queen.pop_v1('q', i / i, 'g') m`,
+	}
+	for name, setup := range map[string]string{
+		"none":    first,
+		"empty":   `VACUUM ANALYZE`,
+		"tiny":    first + `ANALYZE`,
+		"current": first + spread + `; ANALYZE`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			conn := dbtest.New(t).Conn(t)
+			_, err := conn.Exec(t.Context(), setup)
+			require.NoError(t, err)
+			for _, sql := range steps {
+				assert.Less(t, rowsRead(t, conn, sql), 60*messages, sql)
+				_, err = conn.Exec(t.Context(), sql)
+				require.NoError(t, err)
+			}
+		})
+	}
+}

@@ -15,9 +15,6 @@ import (
 // messagePath lists the folders of push, pop and ack, and of their shared helpers.
 var messagePath = []string{"000_lib", "015_log", "020_push", "030_pop", "040_ack"}
 
-// numberedFolders are exempt from the file naming rule.
-var numberedFolders = []string{"020_push", "030_pop", "040_ack"}
-
 var (
 	commentOrString = regexp.MustCompile(`(?s)/\*.*?\*/|--[^\n]*|'[^']*'`)
 	definition      = regexp.MustCompile(`CREATE OR REPLACE (?:FUNCTION|PROCEDURE) queen\.(\w+)`)
@@ -85,9 +82,6 @@ func TestMessagePathCallsNoHigherFolder(t *testing.T) {
 // A file of several private functions may be named after their topic.
 func TestFilesAreNamedAfterTheirFunction(t *testing.T) {
 	for _, f := range readFunctionFiles(t) {
-		if slices.Contains(numberedFolders, f.folder) {
-			continue
-		}
 		fileName := loadOrderPrefix.ReplaceAllString(strings.TrimSuffix(path.Base(f.path), ".sql"), "")
 		for _, function := range f.defines {
 			name, private := strings.CutPrefix(function, "_")

@@ -80,7 +80,7 @@ SELECT * FROM queen.log_pop_fill_v1(
 -- name: Ack :many
 -- Ack acknowledges messages by transaction id. Group g is Counts[g] consecutive items with the same partition,
 -- consumer group and lease.
-SELECT * FROM queen.log_ack_v1(
+SELECT * FROM queen.log_ack_v2(
     p_partition_ids => @partition_ids::uuid[],
     p_consumer_groups => @consumer_groups::text[],
     p_lease_ids => (@lease_ids::queen.opt_text[])::text[],
@@ -90,7 +90,9 @@ SELECT * FROM queen.log_ack_v1(
     p_errors => (@errors::queen.opt_text[])::text[],
     p_require_lease => @require_lease::boolean,
     p_tenant_id => @tenant_id::uuid,
-    p_skip_locked => @skip_locked::boolean);
+    p_skip_locked => @skip_locked::boolean,
+    p_retry_after_ms => @retry_after_ms::integer[],
+    p_default_retry_after_ms => @default_retry_after_ms::integer[]);
 
 -- name: Transaction :many
 -- Transaction applies pushes and acks atomically, grouped as in Push and Ack. LockTimeoutMs 0 keeps the

@@ -21,7 +21,7 @@ BEGIN
     ASSERT pg_temp.row('done') = '4 5 L 0 3 1 5', 'A-14, A-15: the cursor is at the highest completed: ' || pg_temp.row('done');
     ASSERT pg_temp.ack('done', v, '3c') = 'n', 'A-14: what is below is done already';
     ASSERT pg_temp.ack('done', v, '5c') = '+R' AND pg_temp.row('done') = '5 - - 0 - 0 6', 'A-13: the rest can be acked: ' || pg_temp.row('done');
-    ASSERT pg_temp.ack('done', v, '5c') = 'invalid' AND pg_temp.row('done') = '5 - - 0 - 0 6', 'F057, A-6: twice under a lease that ended';
+    ASSERT pg_temp.ack('done', v, '5c') = 'n' AND pg_temp.row('done') = '5 - - 0 - 0 6', 'F057, A-6: twice under a lease that ended';
     ASSERT pg_temp.ack('done', NULL, '5c 0c') = 'n n', 'F057: twice without a lease id is a noop';
 
     -- Order does not matter; a status twice neither.

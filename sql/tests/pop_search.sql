@@ -64,43 +64,6 @@ BEGIN
     END LOOP;
 END $$;
 
--- Of the newest second those come first that were pushed to last; then what is behind it, and it is told whether that is all.
-DO $$
-DECLARE
-    v_queue uuid := pg_temp.make('newest', 100, '0');
-    c_first CONSTANT uuid := '00000000-0000-0000-0000-000000000000';
-    r record;
-BEGIN
-    PERFORM pg_temp.write('newest', '0', '50', '51');
-    PERFORM pg_temp.write('newest', '9 s', '1');
-    r := queen._newest_free(v_queue, 'g', 0, 0, '-infinity', c_first, 2);
-    ASSERT cardinality(r.ids) = 2 AND r.seen = 99 AND r.newest = date_trunc('second', now()) AND NOT r.complete, 'two of 99: ' || r::text;
-    PERFORM pg_temp.write('newest', '0', '60');
-    BEGIN -- under a transaction id of its own, as the push before would have had
-        UPDATE queen.log_partitions p SET last_stamp = last_stamp - interval '1 minute' WHERE p.queue_id = v_queue AND p.name = '60';
-    EXCEPTION WHEN no_data_found THEN RAISE;
-    END;
-    PERFORM FROM queen.log_partitions p WHERE p.queue_id = v_queue AND p.name = '60' FOR NO KEY UPDATE; -- all that a push does which is not noted
-    r := queen._newest_free(v_queue, 'g', 0, 0, '-infinity', c_first, 2);
-    ASSERT cardinality(r.ids) = 2 AND r.seen = 99, 'no more than two: ' || r::text;
-    UPDATE queen.log_consumers c SET committed = 1 FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue AND p.name = '50';
-    r := queen._newest_free(v_queue, 'g', 0, 0, '-infinity', c_first, 2);
-    ASSERT cardinality(r.ids) = 2 AND r.seen = 99, 'what was not noted, too: ' || r::text;
-    r := queen._newest_free(v_queue, 'g', 0, 0, '-infinity', c_first, 100);
-    ASSERT cardinality(r.ids) = 3 AND r.seen = 100 AND NOT r.complete, 'all: ' || r::text;
-    r := queen._newest_free(v_queue, 'g', 0, 0, '-infinity', c_first, 101);
-    ASSERT cardinality(r.ids) = 3 AND r.seen = 100 AND r.complete, 'and no more: ' || r::text;
-    r := queen._newest_free(v_queue, 'g', 0, 0, date_trunc('second', now()), c_first, 100);
-    ASSERT cardinality(r.ids) = 2 AND r.seen = 99 AND r.complete, 'above the floor: ' || r::text;
-    r := queen._newest_free(v_queue, 'g', 0, 0, date_trunc('second', now()), 'ffffffff-ffff-ffff-ffff-ffffffffffff', 50);
-    ASSERT r.ids = '{}' AND r.seen = 0 AND r.complete, 'none in the second of the floor: ' || r::text;
-    r := queen._walk_above(v_queue, 'g', 0, 0, '-infinity', c_first, 64, false);
-    ASSERT cardinality(r.ids) >= 2 AND r.seen = 99 + 16, 'it ends there, and at a random place: ' || r::text;
-    UPDATE queen.log_partitions p SET last_write_at = p.last_write_at - interval '5 s' WHERE p.queue_id = v_queue AND p.name NOT IN ('50', '51', '60');
-    r := queen._newest_free(v_queue, 'g', 0, 0, '-infinity', c_first, 10);
-    ASSERT cardinality(r.ids) = 2 AND r.seen = 10 AND NOT r.complete, 'behind a second of three: ' || r::text;
-END $$;
-
 -- Among many that are not due one pop finds the one that is: not written for long, written all the time, or held (O-20, O-23, W-3).
 DO $$
 DECLARE
@@ -123,13 +86,10 @@ BEGIN
         FOR v_gate IN 1..2 LOOP
             UPDATE queen.queues q SET delayed_processing = CASE v_gate WHEN 1 THEN 3600 ELSE 0 END, window_buffer = CASE v_gate WHEN 2 THEN 3600 ELSE 0 END WHERE q.id = v_queue;
             v_cap := CASE v_gate WHEN 1 THEN 1 ELSE 10 END;
-            PERFORM set_config('queen.lane', '', true); -- no hint
             ASSERT pg_temp.pop('sparse', v_cap) = '7', format('%s, gate %s, cap %s', v_place, v_gate, v_cap);
             ASSERT v_gate = 2 OR NOT EXISTS (SELECT FROM queen.log_pending_v1('{sparse}', '{NULL}', '{g}', '{NULL}')), 'O-51: the others, to the probe';
             UPDATE queen.log_consumers c SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL WHERE c.partition_id = v_due;
             ASSERT v_gate = 2 OR EXISTS (SELECT FROM queen.log_pending_v1('{sparse}', '{NULL}', '{g}', '{NULL}')), 'O-51: it, to the probe';
-            ASSERT v_place <> 'cold' OR (SELECT w.seen < 1500 FROM queen.queues q, queen._walk_above(q.id, 'g', q.window_buffer, q.delayed_processing, '-infinity', q.id, 64, false) w WHERE q.id = v_queue),
-                'without a look at all of them';
         END LOOP;
     END LOOP;
     ASSERT pg_temp.pop('sparse', 10) = '7' AND pg_temp.pop('sparse', 10) = '', 'the others are not due';
@@ -149,30 +109,6 @@ BEGIN
         ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v1('shut', NULL, v_group, 5)), 'O-20: not due';
         ASSERT (SELECT c.committed FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id
                 WHERE q.name = 'shut' AND c.consumer_group = v_group) = -1, 'the cursor of ' || v_group;
-    END LOOP;
-END $$;
-
--- The partition that a session took from before is no candidate while a gate holds back what is left of it (O-20, O-23).
-DO $$
-DECLARE
-    v_queue uuid;
-    v_lane uuid;
-    v_gate text;
-BEGIN
-    PERFORM queen.push_many_v1('lane', '{1,2}', '{p}');
-    PERFORM queen._register_unless_busy('lane', queen._tenant(NULL), 'g', 'all', NULL);
-    SELECT q.id, p.id INTO v_queue, v_lane FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id WHERE q.name = 'lane';
-    PERFORM queen._keep_lane(v_lane, 0);
-    ASSERT queen._own_lane(v_queue, 'g') = ARRAY[v_lane], 'no gate';
-    FOREACH v_gate IN ARRAY '{delay,window}'::text[] LOOP
-        UPDATE queen.queues q SET delayed_processing = CASE v_gate WHEN 'delay' THEN 3600 ELSE 0 END, window_buffer = CASE v_gate WHEN 'window' THEN 3600 ELSE 0 END WHERE q.id = v_queue;
-        ASSERT queen._own_lane(v_queue, 'g') = '{}', v_gate;
-        FOR i IN 1..20 LOOP
-            ASSERT NOT EXISTS (SELECT FROM queen._candidates(v_queue, 'g', 1, true)), v_gate || ': a candidate that is not due';
-        END LOOP;
-        UPDATE queen.log_segments s SET created_at = s.created_at - interval '2 h' WHERE s.partition_id = v_lane;
-        ASSERT queen._own_lane(v_queue, 'g') = ARRAY[v_lane], v_gate || ': it is over';
-        UPDATE queen.log_segments s SET created_at = s.created_at + interval '2 h' WHERE s.partition_id = v_lane;
     END LOOP;
 END $$;
 
@@ -197,12 +133,12 @@ BEGIN
     PERFORM pg_temp.write('stops', '10 s', VARIADIC ARRAY(SELECT i::text FROM generate_series(1, 40, 7) i));
     INSERT INTO queen.clock_marks (marked_at, xid) VALUES (now(), '3') ON CONFLICT DO NOTHING;
     LOOP
-        PERFORM queen._raise_floor(v_queue, 'g', 6);
+        PERFORM queen._advance_watermark(v_queue, 'g', 6);
         v_steps := v_steps + 1;
         SELECT * INTO r_mark FROM queen.consumer_watermarks w WHERE w.queue_id = v_queue;
-        SELECT string_agg(s.name, ' ') INTO v_lost FROM queen._standing('g') s
-        WHERE s.queue_id = v_queue AND s.owed AND s.id <> ALL (r_mark.held)
-          AND (s.last_write_at, s.id) <= (queen._floor_bound(r_mark.last_empty_scan_at), r_mark.last_empty_scan_id);
+        SELECT string_agg(s.name, ' ') INTO v_lost FROM queen._pending('g') s
+        WHERE s.queue_id = v_queue AND s.pending AND s.id <> ALL (r_mark.held)
+          AND (s.last_write_at, s.id) <= (queen._watermark_bound(r_mark.last_empty_scan_at), r_mark.last_empty_scan_id);
         ASSERT v_lost IS NULL, format('step %s lost %s', v_steps, v_lost);
         ASSERT pg_temp.pop('stops', 50) = '1 8 15 22 29 36', 'O-10: all are found, step ' || v_steps;
         PERFORM pg_temp.free('stops');
@@ -215,7 +151,7 @@ BEGIN
     -- What is done goes out of held, and what is owed above comes in.
     UPDATE queen.log_consumers c SET committed = 1 FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue AND p.name <> '8';
     UPDATE queen.consumer_watermarks w SET updated_at = 'epoch' WHERE w.queue_id = v_queue;
-    PERFORM queen._raise_floor(v_queue, 'g', 6);
+    PERFORM queen._advance_watermark(v_queue, 'g', 6);
     ASSERT (SELECT w.held = ARRAY[p.id] FROM queen.consumer_watermarks w JOIN queen.log_partitions p ON p.queue_id = w.queue_id WHERE w.queue_id = v_queue AND p.name = '8'), 'pruned';
     ASSERT pg_temp.pop('stops', 50) = '8';
 END $$;
@@ -230,24 +166,11 @@ BEGIN
     INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, held, updated_at)
     SELECT v_queue, 'g', array_agg(p.id), 'epoch' FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'sparse' AND p.name::integer <= 998;
     UPDATE queen.log_consumers c SET committed = -1 FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE p.id = c.partition_id AND q.name = 'sparse' AND p.name::integer <= 998;
-    PERFORM queen._raise_floor(v_queue, 'g');
+    PERFORM queen._advance_watermark(v_queue, 'g');
     ASSERT (SELECT cardinality(w.held) = 1000 FROM queen.consumer_watermarks w WHERE w.queue_id = v_queue), 'O-10';
     SELECT p.id INTO v_next FROM queen.log_partitions p WHERE p.queue_id = v_queue ORDER BY p.id LIMIT 1 OFFSET 1;
-    ASSERT (SELECT (w.last_empty_scan_id, queen._floor_bound(w.last_empty_scan_at)) = (v_next, date_trunc('second', now()) - interval '10 s') FROM queen.consumer_watermarks w WHERE w.queue_id = v_queue),
+    ASSERT (SELECT (w.last_empty_scan_id, queen._watermark_bound(w.last_empty_scan_at)) = (v_next, date_trunc('second', now()) - interval '10 s') FROM queen.consumer_watermarks w WHERE w.queue_id = v_queue),
         'the third one is above it';
-END $$;
-
--- Of the candidates the first is claimed that nobody has, and one that is new to the group counts as such (O-25, O-26).
-DO $$
-DECLARE
-    v_queue uuid := pg_temp.make('lockable', 4, '0');
-    v_ids uuid[] := ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = v_queue ORDER BY p.name);
-BEGIN
-    UPDATE queen.log_consumers c SET worker_id = 'w', lease_expires_at = clock_timestamp() + interval '1 h' WHERE c.partition_id = ANY (v_ids[1:2]);
-    UPDATE queen.log_consumers c SET worker_id = 'w', lease_expires_at = clock_timestamp() WHERE c.partition_id = v_ids[3];
-    ASSERT queen._first_lockable(v_ids, 'g') = 3, 'a lease that ended';
-    ASSERT queen._first_lockable(v_ids[1:2] || v_ids[4], 'g') = 3 AND queen._first_lockable(v_ids, 'other') = 1, 'no lease, no cursor';
-    ASSERT queen._first_lockable(v_ids[1:2], 'g') IS NULL AND queen._first_lockable('{}', 'g') IS NULL AND queen._first_lockable(NULL, 'g') IS NULL, 'none';
 END $$;
 
 -- The short form of what is owed says what the long one does: settled or not, in the middle of a segment, behind the log start,
@@ -266,44 +189,19 @@ BEGIN
     PERFORM queen._move_log_start(p.id, 100) FROM queen.log_partitions p WHERE p.queue_id = v_queue AND p.name IN ('2', '8');
     UPDATE queen.log_partitions p SET settled = true, last_offset = 0 WHERE p.queue_id = v_queue AND p.name IN ('9', '10');
     UPDATE queen.log_consumers c SET committed = -1, worker_id = 'w', lease_expires_at = now() + interval '1 h' FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue AND p.name IN ('10', '11');
-    ASSERT (SELECT count(*) = 12 AND count(*) FILTER (WHERE o.owed) BETWEEN 4 AND 8 FROM queen._owing('g') o WHERE o.queue_id = v_queue), 'some are, some are not';
+    ASSERT (SELECT count(*) = 12 AND count(*) FILTER (WHERE o.pending) BETWEEN 4 AND 8 FROM queen._pending('g') o WHERE o.queue_id = v_queue), 'some are, some are not';
     ASSERT NOT EXISTS (
-        SELECT FROM queen._standing('g') s JOIN queen._owing('g') o USING (id)
-        WHERE (o.owed, o.queue_id, o.last_write_at) <> (s.owed, s.queue_id, s.last_write_at) OR (o.leased_until, o.committed) IS DISTINCT FROM (s.leased_until, s.committed)), 'O-6';
-END $$;
-
--- One partition that was written long ago does not draw every random look away from what is hot: within a bounded number of
--- pops, all of which find something, whatever is owed has its turn.
-DO $$
-DECLARE
-    v_queue uuid := pg_temp.make('burst', 200, '0');
-    v_at integer := 0;
-    v_served text[] := '{}';
-BEGIN
-    UPDATE queen.log_partitions p SET last_write_at = p.last_write_at - interval '30 days' WHERE p.queue_id = v_queue AND p.name = '1';
-    PERFORM queen.log_push_v1(array_fill('burst'::text, ARRAY[199]), ARRAY(SELECT i::text FROM generate_series(2, 200) i), array_fill(100, ARRAY[199]), array_fill('2'::text, ARRAY[19900]));
-    UPDATE queen.log_partitions p SET last_write_at = date_trunc('second', now()) WHERE p.queue_id = v_queue AND p.name <> '1';
-    FOR i IN 1..2000 LOOP
-        v_served := v_served || ARRAY(SELECT r.partition FROM queen.log_pop_v1('burst', NULL, 'g', 1, 1, 60, true) r);
-    END LOOP;
-    ASSERT (SELECT count(DISTINCT u) > 102 FROM unnest(v_served) u), 'of one second: ' || (SELECT count(DISTINCT u) FROM unnest(v_served) u);
-    -- A session keeps to its partition nine times in ten, so that these were some 200 looks.
-    -- An owed one among hot ones that are written anew all the time.
-    UPDATE queen.log_partitions p SET last_write_at = date_trunc('second', now()) - make_interval(secs => p.name::integer % 20) WHERE p.queue_id = v_queue AND p.name <> '1';
-    DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = v_queue; -- no floor knows of that
-    UPDATE queen.log_consumers c SET committed = CASE p.name WHEN '19' THEN 99 ELSE 0 END FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue AND p.name <> '1';
-    LOOP
-        EXIT WHEN EXISTS (SELECT FROM queen.log_pop_v1('burst', NULL, 'g', 1, 1, 60, true) r WHERE r.partition = '19');
-        v_at := v_at + 1;
-        ASSERT v_at < 6000, 'a cold one never has its turn';
-    END LOOP;
+        SELECT FROM queen._pending('g') o JOIN queen.partition_head h USING (id)
+        LEFT JOIN queen.log_consumers c ON c.partition_id = o.id AND c.consumer_group = 'g'
+        WHERE o.pending <> (h.head_offset > coalesce(c.committed, -1))
+           OR (o.blocked_until, o.committed) IS DISTINCT FROM (c.lease_expires_at, c.committed));
 END $$;
 
 -- A floor from the future, after a clock that stepped back, is raised all the same, once a second.
 DO $$
 BEGIN
-    ASSERT queen._floor_is_due(clock_timestamp() + interval '1 hour') AND queen._floor_is_due(NULL) AND queen._floor_is_due(clock_timestamp() - interval '2 s'), 'due';
-    ASSERT NOT queen._floor_is_due(clock_timestamp() - interval '0.1 s'), 'once a second';
+    ASSERT queen._watermark_is_due(clock_timestamp() + interval '1 hour') AND queen._watermark_is_due(NULL) AND queen._watermark_is_due(clock_timestamp() - interval '2 s'), 'due';
+    ASSERT NOT queen._watermark_is_due(clock_timestamp() - interval '0.1 s'), 'once a second';
 END $$;
 
 -- Named partitions of a group that is deleted meanwhile are not begun anew from the start (E-29, C-21).
@@ -314,7 +212,7 @@ DECLARE
 BEGIN
     PERFORM queen.delete_consumer_group_v1('g');
     ASSERT NOT EXISTS (
-        SELECT FROM queen.queues q, queen._pop_apart(v_ids, 2, q, 'g', 1, 60, 'registered', NULL) WHERE q.id = v_queue), 'nothing is delivered';
+        SELECT FROM queen.queues q, queen._pop_queue(q, 'g', 1, 2, 60, false, 'registered', NULL, false, true, v_ids) WHERE q.id = v_queue), 'nothing is delivered';
     ASSERT NOT EXISTS (SELECT FROM queen.log_consumers c WHERE c.partition_id = ANY (v_ids)), 'no cursor is made';
 END $$;
 

@@ -1,4 +1,4 @@
--- A pop of several partitions: what many cursors give in a few statements is what they give one by one (_pop_together).
+-- A pop of several partitions: what many cursors give in a few statements is what they give one by one.
 -- Run with: psql -v ON_ERROR_STOP=1 -f sql/tests/pop_together.sql (on a migrated database).
 BEGIN;
 
@@ -86,9 +86,9 @@ BEGIN
 
     -- A lease of one partition is found by its id alone, whatever the call looked at first.
     SELECT t.lease_id, count(*) AS lanes INTO r_got
-    FROM queen._pop_together(ARRAY(
+    FROM queen._pop_queue((SELECT q FROM queen.queues q WHERE q.name = 'together'), 'g', 9, 9, 30, false, 'all', NULL, false, false, ARRAY(
         SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
-        WHERE q.name = 'together' AND p.name IN ('leased', 'done', 'one') ORDER BY p.name), 9, 'g', 9, NULL, 30) t
+        WHERE q.name = 'together' AND p.name IN ('leased', 'done', 'one') ORDER BY p.name)) t
     GROUP BY 1;
     ASSERT r_got.lanes = 1 AND (SELECT l.renewed = 1 FROM queen.log_extend_lease_v1(r_got.lease_id, 60) l), 'I-31: the lease is found by its id: ' || r_got;
     PERFORM pg_temp.free();

@@ -15,5 +15,5 @@ steps:
     expect: {pending: 1}
   - note: SQL rejects an unknown status
     only: sql
-    ack: {group: g, lease: $l, acks: [{id: a, status: Completed}]}
+    ack: {group: g, lease: $l, acks: [{id: a, status: finished}]}
     expect: {code: QN400, error: "a status must be *"}

@@ -9,7 +9,7 @@ steps:
   - dead: {}
     expect: []
   - pop: {queue: q, group: g, batch: 3}
-    expect: [{_: b, lease: $l2, attempt: 1}, c]
+    expect: [{_: b, lease: $l2, attempt: 2}, c]
   - note: retryLimit 1 is one redelivery; now the budget is used
     ack: {group: g, lease: $l2, acks: [{id: b, status: failed, error: boom}]}
     expect: [dlq released]

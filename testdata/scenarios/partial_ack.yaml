@@ -12,4 +12,4 @@ steps:
   - ack: {group: g, lease: $l, acks: [{id: d}]}
     expect: [ok released]
   - ack: {group: g, lease: $l, acks: [{id: d}]}
-    expect: [invalid or expired lease]
+    expect: [noop]

@@ -6,6 +6,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         VALUES
             ('int', 'number', -2147483648, 2147483647, NULL, 'a whole number of 32 bits'),
             ('age', 'number', 0, 2147483647, NULL, 'a whole number of seconds from 0 to 2147483647'),
+            ('count', 'number', 0, 2147483647, NULL, 'a whole number from 0 to 2147483647'),
             ('size', 'number', 0, 9223372036854775807, NULL, 'a whole number from 0 to 9223372036854775807'),
             -- A long-polling group reports activity well within five minutes. A shorter limit could mistake it for an
             -- idle group.
@@ -52,7 +53,10 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         (25, 'cleanupPolicy', 'cleanup_policy', 'policy', '"delete"', NULL, NULL),
         (26, 'deleteRetentionSeconds', 'delete_retention_seconds', 'age', '86400', NULL, NULL),
         (27, 'minCompactionLagSeconds', 'min_compaction_lag_seconds', 'age', '0', NULL, NULL),
-        (28, 'groupIdleSeconds', 'group_idle_seconds', 'idle', '0', NULL, NULL)
+        (28, 'groupIdleSeconds', 'group_idle_seconds', 'idle', '0', NULL, NULL),
+        (29, 'retryBackoffMs', 'retry_backoff_ms', 'count', '0', NULL, NULL),
+        (30, 'retryBackoffMaxMs', 'retry_backoff_max_ms', 'count', '60000', NULL, NULL),
+        (31, 'maxDeliveries', 'max_deliveries', 'count', '0', NULL, NULL)
     ) AS o (pos, key, column_name, kind, default_value, clamp_below, clamp_above)
     JOIN kind k ON k.name = o.kind
 $$;

@@ -18,7 +18,8 @@ LANGUAGE sql VOLATILE AS $$
         max_wait_time_seconds, min_pop_wait_time, dedup_window_seconds,
         retention_sink_hold, retention_sink_hold_max_seconds, dead_letter_retention_seconds,
         retention_bytes, retention_messages, cleanup_policy, delete_retention_seconds, min_compaction_lag_seconds,
-        group_idle_seconds
+        group_idle_seconds,
+        retry_backoff_ms, retry_backoff_max_ms, max_deliveries
     ) = (
         SELECT
             coalesce(n.namespace, ''), coalesce(n.task, ''), n.priority, n.lease_time, n.retry_limit, n.retry_delay,
@@ -27,7 +28,8 @@ LANGUAGE sql VOLATILE AS $$
             n.encryption_enabled, n.max_wait_time_seconds, n.min_pop_wait_time, n.dedup_window_seconds,
             n.retention_sink_hold, n.retention_sink_hold_max_seconds, n.dead_letter_retention_seconds,
             n.retention_bytes, n.retention_messages, n.cleanup_policy, n.delete_retention_seconds,
-            n.min_compaction_lag_seconds, n.group_idle_seconds
+            n.min_compaction_lag_seconds, n.group_idle_seconds,
+            n.retry_backoff_ms, n.retry_backoff_max_ms, n.max_deliveries
         FROM jsonb_populate_record(p_queue, p_columns) n
     )
     WHERE q.id = p_queue.id

@@ -120,7 +120,8 @@ BEGIN
             ORDER BY s.base_offset
             LIMIT 1), h.head_offset) END,
         batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
-        batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0
+        batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
+        isolated_to = NULL, expired_offset = NULL, skipped = NULL
     FROM queen.partition_head h
     WHERE h.id = ANY (v_ids) AND c.partition_id = h.id AND c.consumer_group = p_group;
     GET DIAGNOSTICS v_count = ROW_COUNT;
@@ -133,7 +134,7 @@ BEGIN
     ELSE
         DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
         IF p_since IS NULL AND v_count > 0 THEN
-            PERFORM queen._start_at_floor(p_queue_id, p_group, v_watermark);
+            PERFORM queen._start_watermark(p_queue_id, p_group, v_watermark);
         END IF;
     END IF;
     RETURN v_count;

@@ -19,6 +19,8 @@ LANGUAGE sql STABLE AS $$
                 'replay_dead_letter_v1', 'redrive_dead_letters_step_v1', 'delete_message_v1', 'retry_message_v1',
                 'log_purge_dead_letters_step_v1', 'list_messages_v1', 'message_mode_v1', 'get_message_v1',
                 'record_trace_v1', 'list_traces_v1', 'list_traces_by_name_v1', 'list_trace_names_v1']),
+            ('queen_writer', ARRAY['push_jsonb_v1', 'push_many_jsonb_v1', 'ack_lease_v1', 'nack_v1']),
+            ('queen_admin', ARRAY['push_jsonb_v1', 'push_many_jsonb_v1', 'ack_lease_v1', 'nack_v1']),
             ('queen_reader', ARRAY['get_latest_v1']),
             ('queen_writer', ARRAY['get_latest_v1']),
             ('queen_admin', ARRAY['get_latest_v1', 'log_compact_step_v1', 'log_compact_due_v1',

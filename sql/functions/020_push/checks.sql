@@ -1,0 +1,102 @@
+-- Returns true, or raises QN400 if the arrays of a push do not match or a trace id is not a UUID. Subqueries are in
+-- nested conditions, because a condition that contains one always starts the executor.
+CREATE OR REPLACE FUNCTION queen._check_push(
+    p_queues text[],
+    p_partitions text[],
+    p_counts integer[],
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[],
+    p_trace_ids text[],
+    p_producer_subs text[],
+    p_nonces bigint[],
+    p_sealed boolean[]
+) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_items integer := cardinality(p_payloads);
+    v_groups integer := cardinality(p_queues);
+    v_total bigint := 0;
+BEGIN
+    FOR i IN 1..coalesce(cardinality(p_counts), 0) LOOP
+        v_total := v_total + p_counts[i];
+    END LOOP;
+    IF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_counts)
+        AND queen._is_list(p_payloads)
+        AND queen._is_list(p_ids) AND queen._is_list(p_keys) AND queen._is_list(p_trace_ids)
+        AND queen._is_list(p_producer_subs)
+        AND queen._is_list(p_nonces) AND queen._is_list(p_sealed)) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_payloads');
+    ELSIF cardinality(p_partitions) IS DISTINCT FROM v_groups OR cardinality(p_counts) IS DISTINCT FROM v_groups
+       OR cardinality(p_nonces) <> v_groups THEN
+        PERFORM queen._raise('QN400', 'p_queues, p_partitions, p_counts and p_nonces must have one element a group',
+            'p_counts');
+    ELSIF cardinality(p_sealed) <> v_groups THEN
+        PERFORM queen._raise('QN400', 'p_sealed must have one element a group', 'p_sealed');
+    ELSIF (v_items = v_total) IS NOT TRUE OR 0 > ANY (p_counts) THEN
+        PERFORM queen._raise('QN400', 'p_counts must add up to the number of payloads', 'p_counts');
+    ELSIF cardinality(p_ids) <> v_items OR cardinality(p_keys) <> v_items
+       OR cardinality(p_trace_ids) <> v_items OR cardinality(p_producer_subs) <> v_items THEN
+        PERFORM queen._raise('QN400', 'every array of items must have one element a payload', 'p_transaction_ids');
+    ELSIF array_position(p_payloads, NULL) IS NOT NULL THEN
+        PERFORM queen._raise('QN400', 'a payload must not be null; write the JSON null', 'p_payloads');
+    ELSIF p_trace_ids IS NOT NULL THEN
+        PERFORM queen._raise('QN400', 'a trace id must be a UUID', 'p_trace_ids')
+        FROM unnest(p_trace_ids) t
+        WHERE t !~* '^([0-9a-f]{4}-?){7}[0-9a-f]{4}$|^\{([0-9a-f]{4}-?){7}[0-9a-f]{4}\}$';
+    END IF;
+    RETURN true;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_push(text[], text[], integer[], text[], text[], text[], text[], text[], bigint[],
+    boolean[]) FROM PUBLIC;
+
+-- Raises QN400 for a transaction id over 65535 bytes, a key over 1024 bytes, or a control character in either.
+CREATE OR REPLACE FUNCTION queen._check_items(
+    p_ids text[],
+    p_keys text[]
+) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF EXISTS (SELECT FROM unnest(p_ids) i WHERE octet_length(i) > 65535) THEN
+        PERFORM queen._raise('QN400', 'a transaction id is longer than 65535 bytes', 'transaction_id');
+    ELSIF array_to_string(p_ids, '') COLLATE "C" ~ '[\x01-\x1f\x7f]' THEN
+        PERFORM queen._raise('QN400', 'a transaction id holds a control character', 'transaction_id');
+    ELSIF EXISTS (SELECT FROM unnest(p_keys) k WHERE octet_length(k) > 1024) THEN
+        PERFORM queen._raise('QN400', 'a key is longer than 1024 bytes', 'key');
+    ELSIF array_to_string(p_keys, '') COLLATE "C" ~ '[\x01-\x1f\x7f]' THEN
+        PERFORM queen._raise('QN400', 'a key holds a control character', 'key');
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_items(text[], text[]) FROM PUBLIC;
+
+-- Raises QN400 if a payload contains an unpaired surrogate escape, which the json type accepts but is not valid
+-- Unicode.
+CREATE OR REPLACE FUNCTION queen._check_surrogates(p_payloads json[]) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    -- Remove escaped backslashes, then complete pairs. Any remaining surrogate is unpaired.
+    IF EXISTS (
+        SELECT FROM unnest(p_payloads) p
+        WHERE strpos(p::text, '\u') > 0
+          AND regexp_replace(replace(p::text, '\\', ' '), '\\u[dD][89abAB][0-9a-fA-F]{2}\\u[dD][c-fC-F][0-9a-fA-F]{2}',
+              ' ', 'g') COLLATE "C"
+            ~ '\\u[dD][89a-fA-F]') THEN
+        PERFORM queen._raise('QN400', 'a payload holds half of a surrogate pair', 'payload');
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_surrogates(json[]) FROM PUBLIC;
+
+-- Reports whether every payload is an encryption envelope: an object with exactly the keys encrypted, iv, authTag and
+-- kid.
+CREATE OR REPLACE FUNCTION queen._are_envelopes(p_payloads text[]) RETURNS boolean
+LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE AS $$
+BEGIN
+    -- A SQL function of this size would not be inlined, and would be planned on every call.
+    RETURN (
+        SELECT coalesce(bool_and(CASE WHEN json_typeof(x::json) = 'object' THEN (
+            SELECT array_agg(k COLLATE "C" ORDER BY k COLLATE "C") = ARRAY['authTag', 'encrypted', 'iv', 'kid']
+            FROM json_object_keys(x::json) k
+        ) ELSE false END), false)
+        FROM unnest(p_payloads) x);
+END $$;
+REVOKE ALL ON FUNCTION queen._are_envelopes(text[]) FROM PUBLIC;

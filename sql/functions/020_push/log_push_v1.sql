@@ -1,0 +1,58 @@
+/*
+ * Pushes groups of messages for a server. Group g is p_counts[g] consecutive items for (p_queues[g], p_partitions[g]).
+ * Missing queues and partitions are created. A group never stores a transaction id twice; across groups and calls, the
+ * queue's deduplication window applies. p_nonces (42 random bits per group) lets log_find_push_v1 resolve an unknown
+ * commit outcome.
+ *
+ * A group fails with QN409 if it has plaintext for an encrypted queue, or if p_sealed disagrees with the queue. Without
+ * p_sealed, any payload shaped like an envelope counts as one.
+ *
+ * Locks:     missing queues in name order, missing partitions, then partitions in id order, FOR NO KEY UPDATE.
+ * Isolation: any; above READ COMMITTED, a concurrent push causes 40001.
+ * Raises:    QN400 for mismatched arrays or invalid names; 40001 if a partition is deleted concurrently.
+ */
+CREATE OR REPLACE FUNCTION queen.log_push_v1(
+    p_queues text[],
+    p_partitions text[],
+    p_counts integer[],
+    p_payloads text[],
+    p_transaction_ids text[] DEFAULT NULL,
+    p_keys text[] DEFAULT NULL,
+    p_nonces bigint[] DEFAULT NULL,
+    p_skip_locked boolean DEFAULT false,
+    p_tenant_id uuid DEFAULT NULL,
+    p_trace_ids text[] DEFAULT NULL,
+    p_producer_subs text[] DEFAULT NULL,
+    p_sealed boolean[] DEFAULT NULL
+) RETURNS SETOF queen.push_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_sort = off
+SET jit = off
+AS $$
+DECLARE
+    r_row queen.push_row;
+    v_rows queen.push_row[];
+BEGIN
+    IF cardinality(p_queues) = 1 AND p_counts[1] > 0 AND p_sealed[1] IS NOT TRUE
+       AND queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
+           p_producer_subs, p_nonces, p_sealed) THEN
+        v_rows := queen._push_partition(queen._tenant(p_tenant_id), p_queues[1], p_partitions[1], p_payloads,
+            queen._unless_all_null(p_transaction_ids), p_keys, p_nonces[1], p_skip_locked, p_trace_ids,
+            p_producer_subs, p_sealed[1]);
+    ELSE
+        v_rows := queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces,
+            p_skip_locked, queen._tenant(p_tenant_id), p_trace_ids, p_producer_subs, p_sealed);
+    END IF;
+    FOREACH r_row IN ARRAY coalesce(v_rows, '{}') LOOP
+        RETURN NEXT r_row;
+    END LOOP;
+END $$;
+COMMENT ON FUNCTION queen.log_push_v1(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,
+    text[], text[], boolean[]) IS
+'Pushes groups of messages to partitions in one call. Returns one row per stored segment and one for the duplicates '
+'of each group.';
+REVOKE ALL ON FUNCTION queen.log_push_v1(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,
+    text[], text[], boolean[]) FROM PUBLIC;

@@ -1,0 +1,42 @@
+-- Validates and stores groups of messages at any isolation level. Above READ COMMITTED the last segment may be
+-- invisible; the insert then collides with it, which is reported as 40001. READ COMMITTED needs no exception block and
+-- so no subtransaction. Arguments, locks and errors are those of log_push_v1.
+CREATE OR REPLACE FUNCTION queen._push(
+    p_queues text[],
+    p_partitions text[],
+    p_counts integer[],
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[],
+    p_nonces bigint[],
+    p_skip_locked boolean,
+    p_tenant_id uuid,
+    p_trace_ids text[],
+    p_producer_subs text[],
+    p_sealed boolean[] DEFAULT NULL
+) RETURNS queen.push_row[]
+LANGUAGE plpgsql VOLATILE
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_sort = off
+SET jit = off
+AS $$
+BEGIN
+    IF coalesce(greatest(cardinality(p_queues), cardinality(p_payloads), cardinality(p_counts)), 0) = 0
+       OR NOT queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_trace_ids,
+           p_producer_subs, p_nonces, p_sealed) THEN
+        RETURN NULL;
+    ELSIF current_setting('transaction_isolation') = 'read committed' THEN
+        RETURN queen._push_groups(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_nonces,
+            p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, p_sealed);
+    END IF;
+    BEGIN
+        RETURN queen._push_groups(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_nonces,
+            p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, p_sealed);
+    EXCEPTION WHEN unique_violation THEN
+        PERFORM queen._raise('40001', 'another push came first; retry the transaction');
+    END;
+    RETURN NULL;
+END $$;
+REVOKE ALL ON FUNCTION queen._push(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid, text[],
+    text[], boolean[]) FROM PUBLIC;

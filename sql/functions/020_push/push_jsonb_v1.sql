@@ -1,0 +1,17 @@
+-- Calls push_v1 with a jsonb payload. An overload would make untyped literals ambiguous.
+CREATE OR REPLACE FUNCTION queen.push_jsonb_v1(
+    p_queue text,
+    p_payload jsonb,
+    p_partition text DEFAULT 'Default',
+    p_transaction_id text DEFAULT NULL,
+    p_key text DEFAULT NULL
+) RETURNS SETOF queen.pushed_message
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+AS $$
+BEGIN
+    RETURN QUERY SELECT * FROM queen.push_v1(p_queue, p_payload::json, p_partition, p_transaction_id, p_key);
+END $$;
+COMMENT ON FUNCTION queen.push_jsonb_v1(text, jsonb, text, text, text) IS
+'Like push_v1, for a jsonb payload such as to_jsonb(NEW) in a trigger.';
+REVOKE ALL ON FUNCTION queen.push_jsonb_v1(text, jsonb, text, text, text) FROM PUBLIC;

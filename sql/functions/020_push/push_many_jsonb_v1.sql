@@ -1,0 +1,17 @@
+-- Calls push_many_v1 with jsonb payloads.
+CREATE OR REPLACE FUNCTION queen.push_many_jsonb_v1(
+    p_queue text,
+    p_payloads jsonb[],
+    p_partitions text[] DEFAULT NULL,
+    p_transaction_ids text[] DEFAULT NULL,
+    p_keys text[] DEFAULT NULL
+) RETURNS SETOF queen.pushed_message
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+AS $$
+BEGIN
+    RETURN QUERY SELECT * FROM queen.push_many_v1(p_queue, p_payloads::json[], p_partitions, p_transaction_ids, p_keys);
+END $$;
+COMMENT ON FUNCTION queen.push_many_jsonb_v1(text, jsonb[], text[], text[], text[]) IS
+'Like push_many_v1, for jsonb payloads.';
+REVOKE ALL ON FUNCTION queen.push_many_jsonb_v1(text, jsonb[], text[], text[], text[]) FROM PUBLIC;

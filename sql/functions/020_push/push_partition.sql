@@ -1,0 +1,42 @@
+-- Stores one group of unencrypted messages in the named partition. If the partition is missing or busy, the queue is
+-- encrypted or the isolation level is not READ COMMITTED, _push handles the call. Locks and errors are those of
+-- log_push_v1.
+CREATE OR REPLACE FUNCTION queen._push_partition(
+    p_tenant_id uuid,
+    p_queue text,
+    p_partition text,
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[],
+    p_nonce bigint DEFAULT NULL,
+    p_skip_locked boolean DEFAULT false,
+    p_trace_ids text[] DEFAULT NULL,
+    p_producer_subs text[] DEFAULT NULL,
+    p_sealed boolean DEFAULT NULL
+) RETURNS queen.push_row[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_queue_id uuid;
+    v_window integer;
+    r_part queen.log_partitions;
+BEGIN
+    SELECT q.id, q.dedup_window_seconds INTO v_queue_id, v_window FROM queen.queues q
+    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled;
+    -- An ordered range forces the name index.
+    IF p_skip_locked THEN
+        SELECT * INTO r_part FROM queen.log_partitions p
+        WHERE p.queue_id = v_queue_id AND p.name BETWEEN p_partition AND p_partition
+        ORDER BY p.name FOR NO KEY UPDATE SKIP LOCKED;
+    ELSE
+        SELECT * INTO r_part FROM queen.log_partitions p
+        WHERE p.queue_id = v_queue_id AND p.name BETWEEN p_partition AND p_partition
+        ORDER BY p.name FOR NO KEY UPDATE;
+    END IF;
+    IF FOUND AND current_setting('transaction_isolation') = 'read committed' THEN
+        RETURN queen._push_group(0, r_part, v_window, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_nonce);
+    END IF;
+    RETURN queen._push(ARRAY[p_queue], ARRAY[p_partition], ARRAY[cardinality(p_payloads)], p_payloads, p_ids, p_keys,
+        ARRAY[p_nonce], p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, ARRAY[p_sealed]);
+END $$;
+REVOKE ALL ON FUNCTION queen._push_partition(uuid, text, text, text[], text[], text[], bigint, boolean, text[], text[],
+    boolean) FROM PUBLIC;

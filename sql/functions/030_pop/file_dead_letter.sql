@@ -1,0 +1,41 @@
+-- Copies one message to the dead letters. It may read below the log start. If the message has been deleted, the payload
+-- is NULL and the error says so. The caller holds the cursor.
+CREATE OR REPLACE FUNCTION queen._file_dead_letter(
+    p_partition_id uuid,
+    p_group text,
+    p_offset bigint,
+    p_transaction_id text,
+    p_error text,
+    p_retry_count integer
+) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_seg queen.log_segments;
+    v_pos integer;
+    v_payload text;
+    v_error text := coalesce(nullif(p_error, ''), 'Retries exhausted');
+BEGIN
+    SELECT * INTO r_seg FROM queen.log_segments s
+    WHERE s.partition_id = p_partition_id AND s.base_offset <= p_offset
+    ORDER BY s.base_offset DESC
+    LIMIT 1;
+    v_pos := CASE WHEN r_seg.end_offset >= p_offset THEN
+        CASE WHEN r_seg.offsets IS NULL THEN p_offset - r_seg.base_offset + 1
+            ELSE array_position(r_seg.offsets, p_offset) END END;
+    v_payload := r_seg.payloads[v_pos];
+    IF v_payload IS NULL THEN
+        v_error := v_error || ' (the message was already deleted, its payload is lost)';
+    END IF;
+    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload, error,
+        retry_count, key, trace_id, producer_sub)
+    VALUES (
+        p_partition_id, p_group, p_offset,
+        CASE WHEN v_payload IS NULL THEN '00000000-0000-0000-0000-000000000000'
+             ELSE queen._frame_id(r_seg.id_base, p_offset - r_seg.base_offset) END,
+        coalesce(r_seg.transaction_ids[v_pos],
+                 CASE WHEN v_payload IS NOT NULL THEN queen._frame_id(r_seg.id_base,
+                     p_offset - r_seg.base_offset)::text END,
+                 p_transaction_id),
+        v_payload, v_error, p_retry_count, r_seg.keys[v_pos], r_seg.trace_ids[v_pos], r_seg.producer_subs[v_pos]);
+END $$;
+REVOKE ALL ON FUNCTION queen._file_dead_letter(uuid, text, bigint, text, text, integer) FROM PUBLIC;

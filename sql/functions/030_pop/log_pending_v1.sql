@@ -1,0 +1,61 @@
+/*
+ * Tells waiting pops which (queue, partition or NULL, group) entries may have messages to deliver now. It may report
+ * false positives.
+ *
+ * Bounds:    per entry, the held partitions and those above the scan watermark, up to the first that is ready.
+ * Raises:    QN400 for mismatched arrays.
+ */
+CREATE OR REPLACE FUNCTION queen.log_pending_v1(
+    p_queues text[],
+    p_partitions text[],
+    p_consumer_groups text[],
+    p_tenant_ids uuid[]
+) RETURNS SETOF integer
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
+SET jit = off
+AS $$
+BEGIN
+    IF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_consumer_groups)
+        AND queen._is_list(p_tenant_ids)) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_queues');
+    ELSIF cardinality(p_partitions) <> cardinality(p_queues) OR cardinality(p_consumer_groups) <> cardinality(p_queues)
+       OR cardinality(p_tenant_ids) <> cardinality(p_queues) THEN
+        PERFORM queen._raise('QN400', 'the arrays must be equally long', 'p_queues');
+    END IF;
+    RETURN QUERY
+    SELECT (w.ord - 1)::integer
+    FROM unnest(p_queues, p_partitions, p_consumer_groups, p_tenant_ids)
+        WITH ORDINALITY w (queue, part, grp, tenant, ord)
+    CROSS JOIN LATERAL queen._named_queue(queen._tenant(w.tenant), w.queue) q
+    LEFT JOIN LATERAL (
+        SELECT * FROM queen.consumer_watermarks x WHERE x.queue_id = q.id AND x.consumer_group = w.grp OFFSET 0
+    ) m ON true
+    WHERE (
+        SELECT true FROM (
+            (SELECT o.* FROM queen._pending(w.grp) o
+             WHERE o.queue_id = q.id AND o.name COLLATE "C" BETWEEN w.part AND w.part ORDER BY o.name COLLATE "C")
+            UNION ALL
+            (SELECT o.* FROM queen._pending(w.grp) o
+             WHERE w.part IS NULL AND o.queue_id = q.id
+               AND o.last_write_at >= queen._watermark_bound(m.last_empty_scan_at)
+             ORDER BY o.last_write_at DESC)
+            UNION ALL
+            SELECT o.* FROM unnest(m.held) u (id)
+            CROSS JOIN LATERAL (SELECT * FROM queen._pending(w.grp) x WHERE x.id = u.id OFFSET 0) o
+            WHERE w.part IS NULL
+            OFFSET 0
+        ) s
+        WHERE CASE WHEN s.pending AND coalesce(s.blocked_until <= clock_timestamp(), true) THEN
+            queen._is_due(q.window_buffer, q.delayed_processing, s.id, s.log_start, s.committed)
+            AND (SELECT h.head_offset >= h.log_start FROM queen.partition_head h WHERE h.id = s.id) END
+        LIMIT 1)
+    ORDER BY w.ord;
+END $$;
+COMMENT ON FUNCTION queen.log_pending_v1(text[], text[], text[], uuid[]) IS
+'Returns the positions of the (queue, partition, group) entries that may have messages to deliver. Takes no lease.';
+REVOKE ALL ON FUNCTION queen.log_pending_v1(text[], text[], text[], uuid[]) FROM PUBLIC;

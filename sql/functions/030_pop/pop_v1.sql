@@ -1,0 +1,39 @@
+-- Calls log_pop_v1 and returns one row per message. If the transaction rolls back, so does the lease. A caller that
+-- polls passes the time since its first call as p_waited_ms.
+CREATE OR REPLACE FUNCTION queen.pop_v1(
+    p_queue text,
+    p_batch integer DEFAULT 1,
+    p_group text DEFAULT NULL,
+    p_partition text DEFAULT NULL,
+    p_lease_seconds integer DEFAULT NULL,
+    p_auto_ack boolean DEFAULT false,
+    p_max_partitions integer DEFAULT NULL,
+    p_subscription_mode text DEFAULT 'all',
+    p_subscription_from text DEFAULT NULL,
+    p_conflation boolean DEFAULT false,
+    p_waited_ms integer DEFAULT NULL
+) RETURNS SETOF queen.popped_message
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET jit = off
+AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+BEGIN
+    RETURN QUERY
+    SELECT m.*
+    FROM queen.log_pop_v1(p_queue, p_partition, p_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack,
+        p_subscription_mode, p_subscription_from, NULL, p_conflation, p_waited_ms) r
+    CROSS JOIN LATERAL queen._messages(r.partition_id, r.partition, r.lease_id, r.lease_expires_at, r.delivery_attempt,
+        r.created_at, r.id_base, r.segment_base, r.first_offset, r.payloads, r.transaction_ids, r.keys, r.offsets) m
+    WHERE r.skipped IS NULL OR queen._report_skipped(r.partition, r.skipped);
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+END $$;
+COMMENT ON FUNCTION queen.pop_v1(text, integer, text, text, integer, boolean, integer, text, text, boolean, integer) IS
+'Leases the next messages of a queue for a consumer group, or in queue mode if there is none. Acknowledge them with '
+'ack_lease_v1 or ack_v1 before the lease expires, or they are redelivered. With p_conflation, which a group''s first '
+'pop decides, returns only the last message of each partition. A NOTICE reports messages that retention deleted '
+'unread.';
+REVOKE ALL ON FUNCTION queen.pop_v1(text, integer, text, text, integer, boolean, integer, text, text, boolean, integer)
+    FROM PUBLIC;

@@ -1,0 +1,95 @@
+-- Reports whether a cursor has neither an active lease nor a retry back-off at p_now.
+CREATE OR REPLACE FUNCTION queen._is_free(
+    p_lease_id text,
+    p_expires_at timestamptz,
+    p_retry_at timestamptz,
+    p_now timestamptz
+) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT (CASE WHEN p_lease_id IS NULL THEN p_retry_at ELSE p_expires_at END > p_now) IS NOT TRUE
+$$;
+REVOKE ALL ON FUNCTION queen._is_free(text, timestamptz, timestamptz, timestamptz) FROM PUBLIC;
+
+/*
+ * Returns every partition with a group's state in it, for the caller to filter; the function is inlined. committed is
+ * NULL without a cursor. blocked_until is the end of the lease or retry back-off.
+ *
+ * Bounds:    one index lookup per row, and a second if the partition row does not tell whether messages are pending.
+ */
+CREATE OR REPLACE FUNCTION queen._pending(p_group text) RETURNS TABLE (
+    id uuid, queue_id uuid, name text, created_at timestamptz, last_write_at timestamptz, last_stamp timestamptz,
+    log_start bigint, committed bigint, claimed_at timestamptz, blocked_until timestamptz, pending boolean
+)
+LANGUAGE sql STABLE AS $$
+    SELECT p.id, p.queue_id, p.name, p.created_at, p.last_write_at, p.last_stamp, p.log_start,
+           c.committed, c.claimed_at, c.blocked_until,
+           CASE WHEN p.last_offset > coalesce(c.committed, -1) THEN true
+                WHEN p.settled THEN false
+                ELSE coalesce((
+                    SELECT s.end_offset FROM queen.log_segments s
+                    WHERE s.partition_id = p.id AND s.base_offset >= greatest(p.last_offset + 1, p.log_start)
+                    ORDER BY s.base_offset DESC LIMIT 1) > coalesce(c.committed, -1), false) END
+    FROM queen.log_partitions p
+    LEFT JOIN LATERAL (
+        SELECT x.committed, x.claimed_at,
+               CASE WHEN x.worker_id IS NULL THEN x.retry_at ELSE x.lease_expires_at END AS blocked_until
+        FROM queen.log_consumers x
+        WHERE x.partition_id = p.id AND x.consumer_group = p_group
+        OFFSET 0 -- one lookup per partition, whatever the statistics say
+    ) c ON true
+$$;
+REVOKE ALL ON FUNCTION queen._pending(text) FROM PUBLIC;
+
+-- Returns the time p_seconds before now.
+CREATE OR REPLACE FUNCTION queen._seconds_ago(p_seconds integer) RETURNS timestamptz
+LANGUAGE sql VOLATILE AS $$
+    SELECT clock_timestamp() - make_interval(secs => p_seconds)
+$$;
+REVOKE ALL ON FUNCTION queen._seconds_ago(integer) FROM PUBLIC;
+
+-- Reports whether a timestamp lies within windowBuffer. One that is more than 5 s ahead of the clock counts as old.
+CREATE OR REPLACE FUNCTION queen._is_in_window(
+    p_window integer,
+    p_newest timestamptz
+) RETURNS boolean
+LANGUAGE sql VOLATILE AS $$
+    SELECT p_window > 0
+       AND p_newest > queen._seconds_ago(p_window)
+       AND p_newest <= queen._seconds_ago(-5)
+$$;
+REVOKE ALL ON FUNCTION queen._is_in_window(integer, timestamptz) FROM PUBLIC;
+
+/*
+ * Reports whether delayedProcessing and windowBuffer allow delivery from a partition. The window applies only while
+ * both the newest and the oldest unread segment lie in it, so continuous writes cannot starve a partition.
+ *
+ * A partition without a cursor is due, so that a pop creates the cursor and retention waits for the group. An emptied
+ * partition is due, so that a pop advances its cursor.
+ */
+CREATE OR REPLACE FUNCTION queen._is_due(
+    p_window integer,
+    p_delay integer,
+    p_partition_id uuid,
+    p_log_start bigint,
+    p_committed bigint
+) RETURNS boolean
+LANGUAGE plpgsql VOLATILE COST 1000 AS $$
+DECLARE
+    v_oldest timestamptz;
+BEGIN
+    IF p_committed IS NULL OR coalesce(p_window, 0) <= 0 AND coalesce(p_delay, 0) <= 0 THEN
+        RETURN true;
+    END IF;
+    -- No segment spans more than 1000 offsets.
+    SELECT s.created_at INTO v_oldest FROM queen.log_segments s
+    WHERE s.partition_id = p_partition_id AND s.base_offset >= greatest(p_log_start, p_committed - 999)
+      AND s.end_offset > p_committed AND queen._last_offset(s) > p_committed
+    ORDER BY s.base_offset LIMIT 1;
+    IF p_delay > 0 AND v_oldest > queen._seconds_ago(p_delay) THEN
+        RETURN false;
+    END IF;
+    RETURN (queen._is_in_window(p_window, v_oldest)
+            AND queen._is_in_window(p_window,
+                (SELECT h.head_stamp FROM queen.partition_head h WHERE h.id = p_partition_id))) IS NOT TRUE;
+END $$;
+REVOKE ALL ON FUNCTION queen._is_due(integer, integer, uuid, bigint, bigint) FROM PUBLIC;

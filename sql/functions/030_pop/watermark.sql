@@ -1,0 +1,142 @@
+/*
+ * Advances a group's scan watermark to the newest clock mark that precedes every running transaction. A push that is
+ * still invisible has a later timestamp, so its partition stays above the watermark. Partitions below it with pending
+ * messages are listed in held. The watermark stops early at 1000 held partitions, or after p_rows partitions.
+ *
+ * Locks:     as _mark_clock; the group's watermark lock, which a seek also takes; then the watermark row, or the queue
+ *            row if there is none. Never waits.
+ * Isolation: READ COMMITTED: the mark is chosen first, and everything else is read after the lock.
+ * Bounds:    runs at most once a second per group, unless it stopped after p_rows.
+ */
+CREATE OR REPLACE FUNCTION queen._advance_watermark(
+    p_queue_id uuid,
+    p_group text,
+    p_rows integer DEFAULT NULL
+) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_mark queen.consumer_watermarks;
+    c_first CONSTANT uuid := '00000000-0000-0000-0000-000000000000';
+    v_low timestamptz;
+    v_low_id uuid;
+    v_high timestamptz;
+    v_high_id uuid := c_first;
+    v_held uuid[] := '{}'::uuid[];
+    v_stopped boolean;
+    v_mark timestamptz := queen._quiet_mark(); -- first, while this transaction may still have no id
+    r record;
+BEGIN
+    IF NOT pg_try_advisory_xact_lock(queen._floor_lock(p_queue_id, p_group)) THEN
+        RETURN;
+    END IF;
+    -- An uncommitted queue deletion holds the watermark row, or else the queue row.
+    PERFORM FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id
+        AND w.consumer_group = p_group FOR NO KEY UPDATE SKIP LOCKED;
+    IF NOT FOUND THEN
+        PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR KEY SHARE SKIP LOCKED;
+        IF NOT FOUND THEN
+            RETURN;
+        END IF;
+    END IF;
+    SELECT * INTO r_mark FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
+    IF NOT queen._watermark_is_due(r_mark.updated_at) THEN
+        RETURN;
+    END IF;
+    v_low := queen._watermark_bound(r_mark.last_empty_scan_at);
+    v_low_id := coalesce(r_mark.last_empty_scan_id, c_first);
+    v_high := queen._watermark_bound(greatest(r_mark.last_empty_scan_at, v_mark, 'epoch'));
+    IF r_mark.held <> '{}' THEN
+        v_held := ARRAY(
+            SELECT u.id FROM unnest(r_mark.held) u (id)
+            WHERE (SELECT s.pending FROM queen._pending(p_group) s WHERE s.id = u.id));
+    END IF;
+    SELECT p.last_write_at, p.id INTO r FROM queen.log_partitions p
+    WHERE p_rows IS NOT NULL
+      AND p.queue_id = p_queue_id AND (p.last_write_at, p.id) > (v_low, v_low_id)
+      AND (p.last_write_at, p.id) <= (v_high, v_high_id)
+    ORDER BY p.last_write_at, p.id
+    OFFSET p_rows LIMIT 1;
+    v_stopped := FOUND;
+    IF v_stopped THEN
+        v_high := r.last_write_at;
+        v_high_id := r.id;
+    END IF;
+    -- A loop, so that it can stop when held is full.
+    FOR r IN
+        SELECT s.id, s.last_write_at
+        FROM queen._pending(p_group) s
+        WHERE s.queue_id = p_queue_id AND (s.last_write_at, s.id) > (v_low, v_low_id)
+            AND (s.last_write_at, s.id) <= (v_high, v_high_id) AND s.pending
+        ORDER BY s.last_write_at, s.id
+    LOOP
+        CONTINUE WHEN r.id = ANY (v_held);
+        IF cardinality(v_held) >= 1000 THEN
+            v_high := v_low; -- stop after the last held partition
+            v_high_id := v_low_id;
+            v_stopped := false;
+            EXIT;
+        END IF;
+        v_held := v_held || r.id;
+        v_low := r.last_write_at;
+        v_low_id := r.id;
+    END LOOP;
+    INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, last_empty_scan_at, last_empty_scan_id, held,
+        updated_at)
+    VALUES (p_queue_id, p_group, v_high + interval '1 second', v_high_id, v_held,
+        clock_timestamp() - make_interval(secs => v_stopped::integer))
+    ON CONFLICT (queue_id, consumer_group) DO UPDATE
+    SET last_empty_scan_at = excluded.last_empty_scan_at, last_empty_scan_id = excluded.last_empty_scan_id,
+        held = excluded.held,
+        updated_at = excluded.updated_at;
+END $$;
+REVOKE ALL ON FUNCTION queen._advance_watermark(uuid, text, integer) FROM PUBLIC;
+
+-- Sets the first watermark of a group that has nothing pending. The caller holds the group's watermark lock, and took
+-- p_watermark from _quiet_mark before it set the cursors.
+CREATE OR REPLACE FUNCTION queen._start_watermark(
+    p_queue_id uuid,
+    p_group text,
+    p_watermark timestamptz
+) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, last_empty_scan_at)
+    SELECT p_queue_id, p_group, p_watermark
+    WHERE p_watermark IS NOT NULL
+    ON CONFLICT (queue_id, consumer_group) DO NOTHING;
+END $$;
+REVOKE ALL ON FUNCTION queen._start_watermark(uuid, text, timestamptz) FROM PUBLIC;
+
+-- Returns the newest clock mark that precedes every running transaction, or NULL. Also records a mark if there has been
+-- none for a second and this transaction has no id yet.
+CREATE OR REPLACE FUNCTION queen._quiet_mark() RETURNS timestamptz
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_mark timestamptz;
+BEGIN
+    SELECT m.marked_at INTO v_mark FROM queen.clock_marks m
+    WHERE m.xid < pg_snapshot_xmin(pg_current_snapshot())
+    ORDER BY m.marked_at DESC
+    LIMIT 1;
+    IF pg_current_xact_id_if_assigned() IS NULL
+       AND NOT EXISTS (SELECT FROM queen.clock_marks m WHERE m.marked_at > clock_timestamp() - interval '1 second') THEN
+        PERFORM queen._mark_clock(true);
+    END IF;
+    RETURN v_mark;
+END $$;
+REVOKE ALL ON FUNCTION queen._quiet_mark() FROM PUBLIC;
+
+-- Returns the last_write_at where a scan starts. That column can be up to a second older than the partition's last
+-- push.
+CREATE OR REPLACE FUNCTION queen._watermark_bound(p_watermark timestamptz) RETURNS timestamptz
+LANGUAGE sql STABLE PARALLEL SAFE AS $$
+    SELECT coalesce(p_watermark - interval '1 second', '-infinity'::timestamptz)
+$$;
+REVOKE ALL ON FUNCTION queen._watermark_bound(timestamptz) FROM PUBLIC;
+
+-- Reports whether a watermark may advance again: after a second, or if the clock has stepped back.
+CREATE OR REPLACE FUNCTION queen._watermark_is_due(p_updated_at timestamptz) RETURNS boolean
+LANGUAGE sql VOLATILE AS $$
+    SELECT coalesce(p_updated_at NOT BETWEEN clock_timestamp() - interval '1 second' AND clock_timestamp(), true)
+$$;
+REVOKE ALL ON FUNCTION queen._watermark_is_due(timestamptz) FROM PUBLIC;

@@ -1,0 +1,45 @@
+/*
+ * Acknowledges messages of one partition in the caller's transaction.
+ *
+ * Locks:     the cursor, FOR UPDATE; waits at most 5 s, or the caller's lock_timeout if that is shorter.
+ * Isolation: READ COMMITTED only.
+ * Raises:    QN400 for an unknown status or another isolation level.
+ */
+CREATE OR REPLACE FUNCTION queen.ack_v1(
+    p_partition_id uuid,
+    p_transaction_ids text[],
+    p_lease_id text DEFAULT NULL,
+    p_group text DEFAULT NULL,
+    p_status text DEFAULT 'completed',
+    p_error text DEFAULT NULL
+) RETURNS SETOF queen.ack_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_sort = off
+SET jit = off
+SET enable_bitmapscan = off
+AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    v_count integer := coalesce(cardinality(p_transaction_ids), 0);
+    v_group text := coalesce(p_group, '__QUEUE_MODE__');
+BEGIN
+    IF (p_status = 'completed') IS TRUE AND v_count > 0 AND queen._is_list(p_transaction_ids)
+       AND current_setting('transaction_isolation') = 'read committed'
+       AND queen._complete_batch(queen._current_tenant(), p_partition_id, v_group, p_lease_id, p_transaction_ids) THEN
+        FOR i IN 0..v_count - 1 LOOP
+            RETURN NEXT ROW(i, true, NULL, true, false, false, NULL)::queen.ack_row;
+        END LOOP;
+    ELSE
+        RETURN QUERY SELECT * FROM queen.log_ack_v2(ARRAY[p_partition_id], ARRAY[v_group], ARRAY[p_lease_id],
+            ARRAY[v_count], p_transaction_ids, array_fill(p_status, ARRAY[v_count]),
+            array_fill(p_error, ARRAY[v_count]));
+    END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+END $$;
+COMMENT ON FUNCTION queen.ack_v1(uuid, text[], text, text, text, text) IS
+'Acknowledges delivered messages of one partition by transaction id: completed, failed (counts against retryLimit), '
+'retry (does not count) or dlq. Returns one result per id.';
+REVOKE ALL ON FUNCTION queen.ack_v1(uuid, text[], text, text, text, text) FROM PUBLIC;

@@ -1,0 +1,75 @@
+-- Raises QN400 if the arrays of an ack do not match or a status is unknown.
+CREATE OR REPLACE FUNCTION queen._check_ack(
+    p_partition_ids uuid[],
+    p_consumer_groups text[],
+    p_lease_ids text[],
+    p_counts integer[],
+    p_transaction_ids text[],
+    p_statuses text[],
+    p_errors text[]
+) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_items integer := coalesce(cardinality(p_transaction_ids), 0);
+    v_groups integer := coalesce(cardinality(p_partition_ids), 0);
+BEGIN
+    IF NOT (queen._is_list(p_partition_ids) AND queen._is_list(p_consumer_groups) AND queen._is_list(p_lease_ids)
+        AND queen._is_list(p_counts)
+        AND queen._is_list(p_transaction_ids) AND queen._is_list(p_statuses) AND queen._is_list(p_errors)) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_transaction_ids');
+    ELSIF coalesce(cardinality(p_consumer_groups), 0) <> v_groups OR cardinality(p_lease_ids) <> v_groups
+       OR coalesce(cardinality(p_counts), 0) <> v_groups OR array_position(p_counts, NULL) IS NOT NULL
+       OR 0 > ANY (p_counts) THEN
+        PERFORM queen._raise('QN400', 'partitions, groups, leases and counts must have one element a group',
+            'p_counts');
+    ELSIF coalesce(cardinality(p_statuses), 0) <> v_items OR cardinality(p_errors) <> v_items
+       OR coalesce((SELECT sum(c) FROM unnest(p_counts) c), 0) <> v_items THEN
+        PERFORM queen._raise('QN400', 'p_counts must add up to the number of items', 'p_counts');
+    ELSIF array_position(p_consumer_groups, NULL) IS NOT NULL THEN
+        PERFORM queen._raise('QN400', 'a consumer group must not be null', 'p_consumer_groups');
+    ELSIF array_position(p_transaction_ids, NULL) IS NOT NULL THEN
+        PERFORM queen._raise('QN400', 'a transaction id must not be null', 'p_transaction_ids');
+    ELSIF NOT p_statuses <@ '{completed}' AND NOT queen._lower_all(p_statuses) <@ '{completed,failed,retry,dlq}' THEN
+        PERFORM queen._raise('QN400', 'a status must be completed, failed, retry or dlq', 'p_statuses');
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_ack(uuid[], text[], text[], integer[], text[], text[], text[]) FROM PUBLIC;
+
+-- Raises QN400 unless p_delays is NULL or has one valid delay per item.
+CREATE OR REPLACE FUNCTION queen._check_delays(p_delays integer[], p_items integer, p_field text) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF NOT queen._is_list(p_delays) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', p_field);
+    ELSIF cardinality(p_delays) <> p_items OR -1 > ANY (p_delays) THEN
+        PERFORM queen._raise('QN400', format('%s needs one value of -1 or more per item', p_field), p_field);
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_delays(integer[], integer, text) FROM PUBLIC;
+
+-- Converts the ASCII letters of every element to lower case.
+CREATE OR REPLACE FUNCTION queen._lower_all(p_texts text[]) RETURNS text[]
+LANGUAGE sql STABLE AS $$
+    SELECT lower(p_texts::text COLLATE "C")::text[]
+$$;
+REVOKE ALL ON FUNCTION queen._lower_all(text[]) FROM PUBLIC;
+
+-- Reports whether a tenant may acknowledge in a partition. For the default tenant it returns true for a missing
+-- partition, and NULL for one of a deleted queue or another tenant; callers report both as an unknown consumer.
+CREATE OR REPLACE FUNCTION queen._owns_partition(
+    p_tenant_id uuid,
+    p_partition_id uuid
+) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_owner uuid;
+BEGIN
+    SELECT o.tenant_id INTO v_owner FROM queen._owner(p_partition_id) o;
+    IF v_owner = p_tenant_id THEN
+        RETURN true;
+    ELSIF p_tenant_id <> '00000000-0000-0000-0000-000000000001' THEN
+        RETURN false;
+    END IF;
+    RETURN CASE WHEN NOT FOUND THEN true END;
+END $$;
+REVOKE ALL ON FUNCTION queen._owns_partition(uuid, uuid) FROM PUBLIC;

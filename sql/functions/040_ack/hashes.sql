@@ -1,0 +1,91 @@
+-- Returns the hashes of transaction ids in a partition, in input order.
+CREATE OR REPLACE FUNCTION queen._id_hashes(
+    p_partition_id uuid,
+    p_ids text[]
+) RETURNS bigint[]
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    v_seed bigint := queen._id_seed(p_partition_id);
+    v_hashes bigint[];
+    v_id text;
+BEGIN
+    FOREACH v_id IN ARRAY p_ids LOOP
+        v_hashes := array_append(v_hashes, hashtextextended(v_id COLLATE "C", v_seed));
+    END LOOP;
+    RETURN v_hashes;
+END $$;
+REVOKE ALL ON FUNCTION queen._id_hashes(uuid, text[]) FROM PUBLIC;
+
+-- Returns the hashes of offsets p_from to p_to in order, or fewer if sidecar rows have been purged. The function is
+-- inlined.
+CREATE OR REPLACE FUNCTION queen._span_hashes(
+    p_partition_id uuid,
+    p_from bigint,
+    p_to bigint
+) RETURNS TABLE (hash bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT unnest(x.hashes[p_from - x.base_offset + 1 : p_to - x.base_offset + 1])
+    FROM queen.log_txns x
+    WHERE x.partition_id = p_partition_id AND x.base_offset <= p_to AND x.base_offset >= (
+        SELECT y.base_offset FROM queen.log_txns y
+        WHERE y.partition_id = p_partition_id AND y.base_offset BETWEEN p_from - 999 AND p_from
+        ORDER BY y.base_offset DESC LIMIT 1)
+    ORDER BY x.base_offset
+$$;
+REVOKE ALL ON FUNCTION queen._span_hashes(uuid, bigint, bigint) FROM PUBLIC;
+
+-- Returns every hash and offset of a leased batch, from the sidecar or, where that is purged, from the segments.
+-- Without a lease it covers 1000 sidecar rows above the cursor. gone marks frames removed by compaction.
+CREATE OR REPLACE FUNCTION queen._span_occurrences(
+    p_partition_id uuid,
+    p_committed bigint,
+    p_batch_end bigint
+) RETURNS TABLE (hash bigint, at bigint, gone boolean)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_seed bigint := queen._id_seed(p_partition_id);
+    v_first bigint;
+    v_gaps boolean := (SELECT p.removed_frames > 0 FROM queen.log_partitions p WHERE p.id = p_partition_id);
+BEGIN
+    v_first := (
+        SELECT c.base_offset FROM queen.log_txns c
+        WHERE c.partition_id = p_partition_id AND c.base_offset <= p_committed + 1
+        ORDER BY c.base_offset DESC LIMIT 1);
+    RETURN QUERY
+    SELECT o.h, t.base_offset + o.ord - 1, coalesce(t.base_offset + o.ord - 1 <> ALL (t.kept), false)
+    FROM (
+        SELECT x.base_offset, x.hashes, CASE WHEN v_gaps THEN (
+                   SELECT s.offsets FROM queen.log_segments s WHERE s.partition_id = x.partition_id
+                       AND s.base_offset = x.base_offset) END AS kept
+        FROM queen.log_txns x
+        WHERE x.partition_id = p_partition_id
+          AND x.base_offset >= coalesce(v_first, p_committed + 1)
+          AND x.base_offset <= coalesce(p_batch_end, 9223372036854775807)
+        ORDER BY x.base_offset
+        LIMIT CASE WHEN p_batch_end IS NULL THEN 1000 END
+    ) t
+    CROSS JOIN LATERAL unnest(t.hashes) WITH ORDINALITY o (h, ord)
+    WHERE t.base_offset + o.ord - 1 > p_committed
+      AND (p_batch_end IS NULL OR t.base_offset + o.ord - 1 <= p_batch_end);
+    IF p_batch_end IS NULL THEN
+        RETURN;
+    END IF;
+    RETURN QUERY
+    SELECT hashtextextended(coalesce(f.txn, queen._frame_id(s.id_base, f.off - s.base_offset)::text) COLLATE "C",
+        v_seed), f.off, false
+    FROM queen.log_segments s
+    CROSS JOIN LATERAL (
+        SELECT u.txn, coalesce(u.off, s.base_offset + u.ord - 1) AS off
+        FROM unnest(s.payloads, s.transaction_ids, s.offsets) WITH ORDINALITY u (payload, txn, off, ord)
+    ) f
+    WHERE s.partition_id = p_partition_id
+      AND s.base_offset >= coalesce((
+            SELECT c.base_offset FROM queen.log_segments c
+            WHERE c.partition_id = p_partition_id AND c.base_offset <= p_committed + 1
+            ORDER BY c.base_offset DESC LIMIT 1), p_committed + 1)
+      AND s.base_offset <= p_batch_end
+      AND f.off > p_committed AND f.off <= p_batch_end
+      AND NOT EXISTS (SELECT FROM queen.log_txns t WHERE t.partition_id = s.partition_id
+      AND t.base_offset = s.base_offset);
+END $$;
+REVOKE ALL ON FUNCTION queen._span_occurrences(uuid, bigint, bigint) FROM PUBLIC;

@@ -1,0 +1,107 @@
+/*
+ * Acknowledges messages by transaction id for a server. Group g is p_counts[g] consecutive items for
+ * (p_partition_ids[g], p_consumer_groups[g], p_lease_ids[g]); a NULL or empty lease id means none. With p_skip_locked,
+ * groups whose cursor is locked return no rows and must be sent again.
+ *
+ * Locks:     cursors in (partition, group) order, FOR UPDATE; never a partition row.
+ * Isolation: READ COMMITTED only.
+ * Raises:    QN400 for mismatched arrays, an unknown status or an invalid delay.
+ */
+CREATE OR REPLACE FUNCTION queen.log_ack_v2(
+    p_partition_ids uuid[],
+    p_consumer_groups text[],
+    p_lease_ids text[],
+    p_counts integer[],
+    p_transaction_ids text[],
+    p_statuses text[],
+    p_errors text[] DEFAULT NULL,
+    p_require_lease boolean DEFAULT false,
+    p_tenant_id uuid DEFAULT NULL,
+    p_skip_locked boolean DEFAULT false,
+    p_retry_after_ms integer[] DEFAULT NULL,
+    p_default_retry_after_ms integer[] DEFAULT NULL
+) RETURNS SETOF queen.ack_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+AS $$
+DECLARE
+    r_grp record;
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    v_items integer := cardinality(p_transaction_ids);
+    v_ends integer[];
+    v_busy_id uuid;
+    v_busy_group text;
+    v_touched_ids uuid[] := '{}'::uuid[];
+    v_touched_groups text[] := '{}'::text[];
+    v_done integer[] := '{}'::integer[];
+BEGIN
+    PERFORM queen._require_read_committed();
+    PERFORM queen._check_ack(p_partition_ids, p_consumer_groups, p_lease_ids, p_counts, p_transaction_ids, p_statuses,
+        p_errors);
+    IF coalesce(p_retry_after_ms, p_default_retry_after_ms) IS NOT NULL THEN
+        PERFORM queen._check_delays(p_retry_after_ms, v_items, 'p_retry_after_ms'),
+                queen._check_delays(p_default_retry_after_ms, v_items, 'p_default_retry_after_ms');
+    END IF;
+    v_ends := queen._running_sums(p_counts);
+    IF cardinality(p_partition_ids) = 1 AND v_items > 0 AND 'completed' = ALL (p_statuses) THEN
+        IF queen._complete_batch(v_tenant, p_partition_ids[1], p_consumer_groups[1], p_lease_ids[1],
+            p_transaction_ids) THEN
+            RETURN QUERY SELECT g, true, NULL::text, true, false, false, NULL::bigint
+                FROM generate_series(0, v_items - 1) g;
+            RETURN;
+        END IF;
+    ELSIF p_skip_locked AND cardinality(p_partition_ids) > 1 THEN
+        v_done := queen._complete_batches(v_tenant, p_partition_ids, p_consumer_groups, p_lease_ids, p_counts,
+            p_transaction_ids, p_statuses);
+        RETURN QUERY
+        SELECT generate_series(v_ends[d] - p_counts[d], v_ends[d] - 1), true, NULL::text, true, false, false,
+            NULL::bigint
+        FROM unnest(v_done) d;
+        IF cardinality(v_done) = cardinality(p_partition_ids) THEN
+            RETURN;
+        END IF;
+    END IF;
+    FOR r_grp IN
+        SELECT u.id, u.grp, u.lease, u.upto - u.cnt AS start, u.upto, queen._owns_partition(v_tenant, u.id) AS owned
+        FROM unnest(p_partition_ids, p_consumer_groups, p_lease_ids, p_counts, v_ends)
+            WITH ORDINALITY u (id, grp, lease, cnt, upto, ord)
+        WHERE u.ord <> ALL (v_done)
+        ORDER BY u.id, u.grp COLLATE "C", u.ord
+    LOOP
+        -- Apply all groups of a cursor or none, so that a later one cannot overtake a skipped one.
+        CONTINUE WHEN r_grp.start = r_grp.upto OR (r_grp.id = v_busy_id AND r_grp.grp = v_busy_group COLLATE "C");
+        IF NOT r_grp.owned THEN
+            RETURN QUERY SELECT g, false, 'partition not owned by tenant', false, false, false, NULL::bigint
+            FROM generate_series(r_grp.start, r_grp.upto - 1) g;
+            CONTINUE;
+        ELSIF r_grp.owned IS NULL THEN
+            RETURN QUERY SELECT g, false, queen._lease_error(NULL, r_grp.lease, p_require_lease), false, false, false,
+                NULL::bigint
+            FROM generate_series(r_grp.start, r_grp.upto - 1) g;
+            CONTINUE;
+        END IF;
+        v_touched_ids := v_touched_ids || r_grp.id;
+        v_touched_groups := v_touched_groups || r_grp.grp;
+        RETURN QUERY
+        SELECT a.item + r_grp.start, a.success, a.error, a.lease_released, a.dlq, a.noop, a.conflated
+        FROM queen._ack_group(r_grp.id, r_grp.grp, r_grp.lease, p_transaction_ids[r_grp.start + 1 : r_grp.upto],
+            p_statuses[r_grp.start + 1 : r_grp.upto], p_errors[r_grp.start + 1 : r_grp.upto], p_require_lease,
+            p_skip_locked, p_retry_after_ms[r_grp.start + 1 : r_grp.upto],
+            p_default_retry_after_ms[r_grp.start + 1 : r_grp.upto], true) a;
+        IF NOT FOUND THEN
+            v_busy_id := r_grp.id;
+            v_busy_group := r_grp.grp;
+        END IF;
+    END LOOP;
+    PERFORM queen._touch_lanes(v_touched_ids, v_touched_groups);
+END $$;
+COMMENT ON FUNCTION queen.log_ack_v2(uuid[], text[], text[], integer[], text[], text[], text[], boolean, uuid, boolean,
+    integer[], integer[]) IS
+'Acknowledges delivered messages by transaction id as completed, failed, retry or dlq. Returns one result per item. '
+'p_retry_after_ms gives each item''s delay before redelivery; NULL or -1 uses the queue''s back-off, or '
+'p_default_retry_after_ms if that does not apply.';
+REVOKE ALL ON FUNCTION queen.log_ack_v2(uuid[], text[], text[], integer[], text[], text[], text[], boolean, uuid,
+    boolean, integer[], integer[]) FROM PUBLIC;

@@ -1,0 +1,97 @@
+/*
+ * Returns the offset of each transaction id within the span: the leased batch, or without a lease the messages above
+ * the cursor. The kth repetition of an id matches its kth occurrence. For an id outside the span, at is NULL and below
+ * tells whether the cursor has passed it.
+ *
+ * Locks:     the caller holds the cursor.
+ * Bounds:    as _span_occurrences; if an id is missing, also 1000 sidecar rows below the cursor.
+ */
+CREATE OR REPLACE FUNCTION queen._resolve_ids(
+    p_partition_id uuid,
+    p_committed bigint,
+    p_batch_end bigint,
+    p_ids text[],
+    OUT at bigint[],
+    OUT below boolean[]
+)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_hashes bigint[] := queen._id_hashes(p_partition_id, p_ids);
+    v_span bigint[];
+    v_found bigint[];
+    v_below bigint[];
+BEGIN
+    IF p_batch_end - p_committed = cardinality(p_ids) THEN
+        -- The whole batch in delivery order needs only one comparison.
+        v_span := ARRAY(SELECT s.hash FROM queen._span_hashes(p_partition_id, p_committed + 1, p_batch_end) s);
+        IF v_span = v_hashes THEN
+            at := ARRAY(SELECT p_committed + g FROM generate_series(1, cardinality(p_ids)) g);
+            below := array_fill(false, ARRAY[cardinality(p_ids)]);
+            RETURN;
+        END IF;
+    END IF;
+
+    SELECT array_agg(m.at ORDER BY m.ord) INTO v_found
+    FROM (
+        SELECT w.ord, o.at
+        FROM (
+            SELECT u.ord, u.hash, row_number() OVER (PARTITION BY u.hash ORDER BY u.ord) AS k
+            FROM unnest(v_hashes) WITH ORDINALITY u (hash, ord)
+        ) w
+        LEFT JOIN LATERAL (
+            SELECT s.hash, s.at, row_number() OVER (PARTITION BY s.hash ORDER BY s.at) AS k,
+                count(*) OVER (PARTITION BY s.hash) AS n
+            FROM (
+                -- Prefer occurrences that compaction has kept.
+                SELECT x.hash, x.at, x.gone, bool_and(x.gone) OVER (PARTITION BY x.hash) AS all_gone
+                FROM queen._span_occurrences(p_partition_id, p_committed, p_batch_end) x
+                WHERE x.hash = ANY (v_hashes)
+            ) s
+            WHERE s.all_gone OR NOT s.gone
+        ) o ON o.hash = w.hash AND o.k = least(w.k, o.n)
+    ) m;
+    IF array_position(v_found, NULL) IS NOT NULL THEN
+        SELECT array_agg(DISTINCT b.hash) INTO v_below
+        FROM (
+            -- The row that contains the cursor counts only up to the cursor.
+            SELECT t.hashes[1 : least(t.end_offset, p_committed) - t.base_offset + 1] AS hashes FROM queen.log_txns t
+            WHERE t.partition_id = p_partition_id AND t.base_offset <= p_committed
+            ORDER BY t.base_offset DESC
+            LIMIT 1000
+        ) x
+        CROSS JOIN LATERAL unnest(x.hashes) b (hash)
+        WHERE b.hash = ANY (v_hashes);
+    END IF;
+    at := v_found;
+    below := ARRAY(
+        SELECT u.at IS NULL AND u.hash = ANY (coalesce(v_below, '{}'))
+        FROM unnest(v_found, v_hashes) WITH ORDINALITY u (at, hash, ord)
+        ORDER BY u.ord);
+END $$;
+REVOKE ALL ON FUNCTION queen._resolve_ids(uuid, bigint, bigint, text[]) FROM PUBLIC;
+
+-- Works like _resolve_ids for a conflated lease, where only the last message of the span was delivered. The span may be
+-- as long as the partition and contain the same id many times.
+CREATE OR REPLACE FUNCTION queen._resolve_latest(
+    p_partition_id uuid,
+    p_committed bigint,
+    p_batch_end bigint,
+    p_ids text[],
+    OUT at bigint[],
+    OUT below boolean[]
+)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_last record := queen._resolve_ids(p_partition_id, p_batch_end - 1, p_batch_end, p_ids);
+    r_past record;
+BEGIN
+    at := r_last.at;
+    below := r_last.below;
+    IF array_position(at, NULL) IS NOT NULL THEN
+        r_past := queen._resolve_ids(p_partition_id, p_committed, p_committed, p_ids);
+        below := ARRAY(
+            SELECT u.at IS NULL AND u.below FROM unnest(r_last.at, r_past.below) WITH ORDINALITY u (at, below, ord)
+            ORDER BY u.ord);
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._resolve_latest(uuid, bigint, bigint, text[]) FROM PUBLIC;
