@@ -99,7 +99,7 @@ func TestSeekAgainstScanWatermark(t *testing.T) {
 			t.Run(name+" waits for a watermark update", func(t *testing.T) {
 				r := setup(t, floored)
 				r.a.Exec(t, begin)
-				r.a.Exec(t, raiseFloor)
+				r.a.Exec(t, advanceWatermark)
 				r.blocked(r.b, seek)
 				r.a.Exec(t, commit)
 				r.done(r.b)
@@ -110,7 +110,7 @@ func TestSeekAgainstScanWatermark(t *testing.T) {
 				r := setup(t, floored)
 				r.b.Exec(t, begin)
 				r.b.Exec(t, seek)
-				r.a.Exec(t, raiseFloor)
+				r.a.Exec(t, advanceWatermark)
 				r.b.Exec(t, commit)
 				r.wants(r.a, popWide, int64(0))
 				r.check()
@@ -157,7 +157,7 @@ func TestSeekAgainstOpenPush(t *testing.T) {
 	r.wants(r.a, pushNext, int64(1))
 	r.a.Exec(t, "SELECT queen.push_v1('q', '1', 'r')")
 	r.wants(r.b, seekEnd, int64(1))
-	require.NotZero(t, r.floor().Unix(), "a group at the end has a scan watermark")
+	require.NotZero(t, r.watermark().Unix(), "a group at the end has a scan watermark")
 	r.wants(r.b, popWide)
 	r.a.Exec(t, commit)
 	r.b.Exec(t, popWide)
@@ -237,7 +237,7 @@ func TestDeleteGroupAgainstPop(t *testing.T) {
 func TestGroupsUnderLoad(t *testing.T) {
 	r := newRace(t, `SELECT queen.push_many_v1('q', ARRAY(SELECT '1'::json FROM generate_series(1, 40)), ARRAY(SELECT 'p' || i % 8 FROM generate_series(1, 40) i))`)
 	statements := []string{
-		seekBack, seekEnd, deleteGroup, raiseFloor, popWide, popWide,
+		seekBack, seekEnd, deleteGroup, advanceWatermark, popWide, popWide,
 		`SELECT queen.seek_consumer_group_v1('q', 'g', p_timestamp => '2020-01-01', p_partition => 'p3')`,
 		`SELECT queen.pop_v1('q', 3, 'g', p_subscription_mode => 'new', p_max_partitions => 4)`,
 		`SELECT a.* FROM queen.pop_v1('q', 5, 'g') p CROSS JOIN LATERAL queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, 'g') a`,

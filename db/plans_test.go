@@ -12,8 +12,7 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// crowded is 100 queues with one partition, and one with 4,000, nearly all idle,
-// with the statistics of that.
+// crowded creates and analyzes 100 queues with one partition and one queue with 4,000 mostly idle partitions.
 var crowded = []string{
 	`SELECT queen.configure_queue_v1('small' || i) FROM generate_series(1, 100) i`,
 	`SELECT queen.configure_queue_v1('big')`,
@@ -26,10 +25,8 @@ var crowded = []string{
 	`ANALYZE queen.queues, queen.log_partitions, queen.log_consumers, queen.log_segments, queen.log_txns, queen.stats`,
 }
 
-// F191: on one connection a hot statement touches as much after its fifth run,
-// when PostgreSQL may take a plan for any parameters, as before, and under
-// plan_cache_mode = force_generic_plan; for a small queue and a big one.
-func TestPlansDoNotFlip_F191(t *testing.T) {
+// Frequent statements touch about as many buffers with generic plans as with custom plans, on small and large queues.
+func TestPlansDoNotFlip(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
 	loader := db.Conn(t)
@@ -71,12 +68,11 @@ func TestPlansDoNotFlip_F191(t *testing.T) {
 	}
 }
 
-// F191: a connection keeps the plans that it made while the tables were all but
-// empty, until somebody analyses them. They must go by keys even so: a hot call
-// reads no more rows when queues, partitions and groups have become many.
-func TestEarlyPlansGoByKeys_F191(t *testing.T) {
+// A connection keeps the plans that it made while the tables were nearly empty. They must still use keys when queues,
+// partitions and groups have multiplied.
+func TestEarlyPlansGoByKeys(t *testing.T) {
 	t.Parallel()
-	const apart = `queen.log_pop_lanes_v1('q', '$lanes', 'g', 1, 3) p`
+	const apart = `queen.log_pop_lanes_v1('q', '$partitions', 'g', 1, 3) p`
 	const one = `queen.log_pop_v1('q', 'x', 'g', 1) p`
 	const ack = `SELECT queen.log_ack_v1(array_agg(p.partition_id), array_agg('g'::text), array_agg(p.lease_id), array_agg(1),
 		array_agg(p.id_base::text), array_agg('completed'::text), p_skip_locked => true) FROM `
@@ -85,17 +81,17 @@ func TestEarlyPlansGoByKeys_F191(t *testing.T) {
 		"push of one":         `SELECT queen.push_v1('q', '1', 'x')`,
 		"push of many":        `SELECT queen.push_many_v1('q', '{1,2}', '{x}')`,
 		"push of a group":     `SELECT queen.log_push_v1('{q}', '{x}', '{1}', '{1}', p_skip_locked => true)`,
-		"push of a bundle":    `SELECT queen.log_push_v1('{q,q}', '{x,y}', '{1,1}', '{1,2}', p_skip_locked => true)`,
+		"push of a batch":     `SELECT queen.log_push_v1('{q,q}', '{x,y}', '{1,1}', '{1,2}', p_skip_locked => true)`,
 		"push to a new one":   `SELECT queen.push_v1('q', '1', 'new')`,
 		"pop of a partition":  `SELECT FROM ` + one,
 		"pop of any":          `SELECT queen.log_pop_v1('few', NULL, 'g', 1)`,
 		"pop of several":      `SELECT queen.log_pop_v1('few', NULL, 'g', 3, 3)`,
-		"pop that was woken":  `SELECT queen.log_pop_lanes_v1('q', ('$lanes'::uuid[])[:1], 'g', 1)`,
+		"pop that was woken":  `SELECT queen.log_pop_lanes_v1('q', ('$partitions'::uuid[])[:1], 'g', 1)`,
 		"pops that share one": `SELECT FROM ` + apart,
 		"ack":                 ack + one,
 		"ack that failed":     strings.Replace(ack, "completed", "failed", 1) + one,
 		"probe":               `SELECT queen.log_pending_v1('{few}', '{NULL}', '{g}', '{NULL}')`,
-		"ack of a bundle":     ack + apart,
+		"ack of a batch":      ack + apart,
 		"ack by position":     upto + one,
 		"acks by position":    upto + apart,
 	}
@@ -108,10 +104,10 @@ func TestEarlyPlansGoByKeys_F191(t *testing.T) {
 				SELECT queen.push_many_v1(q, '{1,2,3,4,5,6}', '{x,y,z,x,y,z}') FROM unnest('{q,few}'::text[]) q;
 				SELECT queen._register_unless_busy(q, queen._tenant(NULL), 'g', 'all', NULL) FROM unnest('{q,few}'::text[]) q;`+statistics)
 			require.NoError(t, err)
-			lanes := scalar[string](t, db, `SELECT array_agg(p.id)::text FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'q'`)
+			partitions := scalar[string](t, db, `SELECT array_agg(p.id)::text FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'q'`)
 			early := map[string]int{}
 			for name, sql := range calls {
-				early[name] = rowsRead(t, conn, strings.ReplaceAll(sql, "$lanes", lanes))
+				early[name] = rowsRead(t, conn, strings.ReplaceAll(sql, "$partitions", partitions))
 			}
 			_, err = conn.Exec(t.Context(), `
 				INSERT INTO queen.queues (name, namespace) SELECT 'a' || i, 'a' FROM generate_series(1, 1000) i;
@@ -122,14 +118,14 @@ func TestEarlyPlansGoByKeys_F191(t *testing.T) {
 				INSERT INTO queen.log_consumers (partition_id, consumer_group) SELECT id, 'g' FROM queen.log_partitions WHERE name LIKE 'a%'`)
 			require.NoError(t, err)
 			for name, sql := range calls {
-				assert.LessOrEqual(t, rowsRead(t, conn, strings.ReplaceAll(sql, "$lanes", lanes)), early[name]+200, name)
+				assert.LessOrEqual(t, rowsRead(t, conn, strings.ReplaceAll(sql, "$partitions", partitions)), early[name]+200, name)
 			}
 		})
 	}
 }
 
 // rowsRead counts the rows and index entries that a statement reads in schema
-// queen. The statement must answer a row, and is rolled back.
+// queen. The statement must return a row, and is rolled back.
 func rowsRead(t *testing.T, conn *pgx.Conn, sql string) int {
 	t.Helper()
 	tx, err := conn.Begin(t.Context())

@@ -7,7 +7,7 @@ CREATE FUNCTION pg_temp.check_delay(
     p_queue text, p_status text, p_low integer, p_high integer, p_after integer DEFAULT NULL, p_default integer DEFAULT NULL
 ) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
-    v_id uuid := pg_temp.lane(p_queue);
+    v_id uuid := pg_temp.partition_id(p_queue);
     v_before timestamptz := clock_timestamp();
     v_at timestamptz;
 BEGIN
@@ -38,7 +38,7 @@ BEGIN
     PERFORM pg_temp.check_delay('plain', 'Retry', 500, 500, 500000);
     PERFORM pg_temp.check_delay('plain', 'failed', 700, 700, p_default => 700000);
 
-    PERFORM queen.nack_v1(pg_temp.lane('plain'), '{0}', pg_temp.lease('plain', 1), 'g', p_retry_after_ms => 500000);
+    PERFORM queen.nack_v1(pg_temp.partition_id('plain'), '{0}', pg_temp.lease('plain', 1), 'g', p_retry_after_ms => 500000);
     PERFORM queen.push_v1('plain', '1', 'other');
     ASSERT ARRAY(SELECT partition FROM queen.pop_v1('plain', 9, 'g', p_max_partitions => 0)) = '{other}';
     ASSERT pg_temp.lease('plain', 1, 'h') IS NOT NULL, 'other groups do not wait';

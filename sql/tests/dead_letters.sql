@@ -11,7 +11,7 @@ DECLARE
 BEGIN
     FOR i IN 1 .. p_count LOOP
         v_lease := pg_temp.lease(p_queue, 1, p_group);
-        SELECT c.committed + 1 INTO v_next FROM queen.log_consumers c WHERE c.partition_id = pg_temp.lane(p_queue) AND c.consumer_group = p_group;
+        SELECT c.committed + 1 INTO v_next FROM queen.log_consumers c WHERE c.partition_id = pg_temp.partition_id(p_queue) AND c.consumer_group = p_group;
         PERFORM pg_temp.ack(p_queue, v_lease, v_next || 'd', false, p_group);
     END LOOP;
 END $$;
@@ -51,7 +51,7 @@ BEGIN
     ASSERT (SELECT string_agg(d.transaction_id, ' ') FROM queen.list_dead_letters_v1('list', NULL, 2, 1) d) = '2 1', 'a page';
     ASSERT (SELECT count(*) = 0 FROM queen.list_dead_letters_v1('list', NULL, 0)), 'an empty page';
     SELECT * INTO r FROM queen.list_dead_letters_v1('list', 'g') LIMIT 1;
-    ASSERT (r.queue, r.partition, r.partition_id, r.consumer_group, r.error, r.retry_count, r.payload, r."offset") = ('list', 'p', pg_temp.lane('list'), 'g', 'why 2d', 0, '{"n": 2}', 2)
+    ASSERT (r.queue, r.partition, r.partition_id, r.consumer_group, r.error, r.retry_count, r.payload, r."offset") = ('list', 'p', pg_temp.partition_id('list'), 'g', 'why 2d', 0, '{"n": 2}', 2)
         AND r.message_id = (SELECT x.id FROM queen.read_v1('list', 'p', 2, 1) x), 'what it shows: ' || r::text;
     ASSERT pg_temp.error_of('SELECT queen.list_dead_letters_v1(NULL, NULL, -1)') = 'QN400' AND pg_temp.error_of('SELECT queen.list_dead_letters_v1(NULL, NULL, 1, -1)') = 'QN400', 'an invalid page';
     ASSERT (SELECT count(*) = 0 FROM queen.list_dead_letters_v1(NULL, p_tenant_id => '00000000-0000-0000-0000-000000000002')), 'of another tenant';
@@ -67,14 +67,14 @@ BEGIN
     PERFORM pg_temp.push('del', 4);
     PERFORM pg_temp.kill('del', 4);
     PERFORM pg_temp.kill('del', 2, 'h');
-    ASSERT queen.delete_message_v1(pg_temp.lane('del'), '1') = 2 AND pg_temp.dead('del') = '0 3 2 0', 'of one message, every group';
-    ASSERT queen.delete_message_v1(pg_temp.lane('del'), '1') = 0 AND queen.delete_message_v1(gen_random_uuid(), '0') = 0, 'none left, no such partition';
-    ASSERT queen.delete_message_v1(pg_temp.lane('del'), '0', '00000000-0000-0000-0000-000000000002') = 0, 'of another tenant';
+    ASSERT queen.delete_message_v1(pg_temp.partition_id('del'), '1') = 2 AND pg_temp.dead('del') = '0 3 2 0', 'of one message, every group';
+    ASSERT queen.delete_message_v1(pg_temp.partition_id('del'), '1') = 0 AND queen.delete_message_v1(gen_random_uuid(), '0') = 0, 'none left, no such partition';
+    ASSERT queen.delete_message_v1(pg_temp.partition_id('del'), '0', '00000000-0000-0000-0000-000000000002') = 0, 'of another tenant';
     ASSERT queen.delete_dead_letters_v1('del', 'h') = 1 AND pg_temp.dead('del') = '3 2 0', 'of one group';
     ASSERT queen.delete_dead_letters_v1('del', NULL, 2) = 2 AND queen.delete_dead_letters_v1('del', NULL, 2) = 1 AND queen.delete_dead_letters_v1('del', NULL, 2) = 0, 'in steps';
     ASSERT queen.delete_dead_letters_v1('nowhere') = 0, 'no such queue is not an error';
     ASSERT pg_temp.error_of('SELECT queen.delete_dead_letters_v1(NULL)') = 'QN400' AND pg_temp.error_of('SELECT queen.delete_dead_letters_v1(''del'', NULL, 0)') = 'QN400', 'refused';
-    ASSERT (SELECT d.log_start = 0 AND d.head_offset = 3 FROM queen.partition_head d WHERE d.id = pg_temp.lane('del')), 'the log is as it was';
+    ASSERT (SELECT d.log_start = 0 AND d.head_offset = 3 FROM queen.partition_head d WHERE d.id = pg_temp.partition_id('del')), 'the log is as it was';
 END $$;
 
 -- Replay appends a new message with the id dlq:<id> and deletes the dead letter.
@@ -126,7 +126,7 @@ DECLARE
     v_got text;
 BEGIN
     PERFORM queen.log_push_v1('{life}', '{p}', '{4}', v_sent, '{0,1,2,3}', '{k0,NULL,k2,NULL}', p_trace_ids => v_traces, p_producer_subs => '{ann,key:bob,NULL,NULL}');
-    v_partition_id := pg_temp.lane('life');
+    v_partition_id := pg_temp.partition_id('life');
     PERFORM pg_temp.kill('life', 4);
     v_ids := ARRAY(SELECT d.id FROM queen.list_dead_letters_v1('life') d ORDER BY d."offset");
     v_want := (SELECT string_agg(concat_ws(' ', p, coalesce(k, '-'), coalesce(t, '-'), coalesce(s, '-')), E'\n' ORDER BY ord)
@@ -193,12 +193,12 @@ BEGIN
     PERFORM pg_temp.push('again', 1);
     PERFORM pg_temp.kill('again', 1);
     PERFORM pg_temp.kill('again', 1, 'h');
-    SELECT * INTO r FROM queen.retry_message_v1(pg_temp.lane('again'), '0');
+    SELECT * INTO r FROM queen.retry_message_v1(pg_temp.partition_id('again'), '0');
     ASSERT (r.result, r.consumer_group, r."offset") = ('moved', 'h', 1) AND pg_temp.dead('again', 'g') = '0', 'the newest one: ' || r::text;
-    SELECT * INTO r FROM queen.retry_message_v1(pg_temp.lane('again'), '0');
+    SELECT * INTO r FROM queen.retry_message_v1(pg_temp.partition_id('again'), '0');
     ASSERT (r.result, r.consumer_group, r."offset") = ('moved', 'g', 2), 'then the other';
-    ASSERT (SELECT count(*) = 0 FROM queen.retry_message_v1(pg_temp.lane('again'), '0')), 'then none';
-    ASSERT (SELECT count(*) = 0 FROM queen.retry_message_v1(pg_temp.lane('again'), '0', v_tenant));
+    ASSERT (SELECT count(*) = 0 FROM queen.retry_message_v1(pg_temp.partition_id('again'), '0')), 'then none';
+    ASSERT (SELECT count(*) = 0 FROM queen.retry_message_v1(pg_temp.partition_id('again'), '0', v_tenant));
 END $$;
 
 -- Replay between plain and encrypted queues. An envelope supplied by the server replaces plaintext only for an
@@ -274,9 +274,9 @@ BEGIN
     -- A step ends at 4 MiB of payload.
     PERFORM pg_temp.push('big', 4);
     PERFORM pg_temp.kill('big', 4);
-    UPDATE queen.log_dlq d SET payload = '"' || repeat('x', 2000000) || '"' WHERE d.partition_id = pg_temp.lane('big');
+    UPDATE queen.log_dlq d SET payload = '"' || repeat('x', 2000000) || '"' WHERE d.partition_id = pg_temp.partition_id('big');
     ASSERT pg_temp.outcomes($q$queen.redrive_dead_letters_step_v1('big')$q$) = 'big:0:moved:4 big:1:moved:5', 'bounded by bytes';
-    UPDATE queen.log_dlq d SET payload = '"' || repeat('x', 5000000) || '"' WHERE d.partition_id = pg_temp.lane('big');
+    UPDATE queen.log_dlq d SET payload = '"' || repeat('x', 5000000) || '"' WHERE d.partition_id = pg_temp.partition_id('big');
     ASSERT pg_temp.outcomes($q$queen.redrive_dead_letters_step_v1('big')$q$) = 'big:2:moved:6', 'an oversized payload gets its own step';
 
     -- When one of two queues is deleted, only the other's dead letters move and the deleted queue is not recreated.
@@ -306,7 +306,7 @@ BEGIN
     PERFORM queen.configure_queue_v1('old', '{"deadLetterRetentionSeconds": 600}');
     s := queen.log_purge_dead_letters_step_v1(1000, clock_timestamp() + interval '9 minutes');
     ASSERT s.worked = 0, 'not old enough';
-    UPDATE queen.log_dlq d SET failed_at = v_now WHERE d.partition_id = pg_temp.lane('old') AND d."offset" = 4;
+    UPDATE queen.log_dlq d SET failed_at = v_now WHERE d.partition_id = pg_temp.partition_id('old') AND d."offset" = 4;
     s := queen.log_purge_dead_letters_step_v1(3, v_now);
     ASSERT (s.worked, s.done) = (3, false) AND pg_temp.dead('old') = '4 3', 'the oldest first, bounded: ' || pg_temp.dead('old');
     s := queen.log_purge_dead_letters_step_v1(3, v_now);

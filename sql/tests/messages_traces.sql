@@ -39,7 +39,7 @@ BEGIN
     PERFORM pg_temp.expire('b');
     ASSERT pg_temp.page('b', 'processing') = '' AND pg_temp.page('b', 'pending') = '5:pending 4:pending 3:pending 2:pending', 'a lease that ended';
     -- What is below the log start is not shown; other queues, labels, tenants.
-    PERFORM queen._move_log_start(pg_temp.lane('b'), 3);
+    PERFORM queen._move_log_start(pg_temp.partition_id('b'), 3);
     ASSERT pg_temp.page('b') = '5:pending 4:pending 3:pending' AND pg_temp.page('b', 'completed') = '' AND pg_temp.page('b', 'dead_letter') = '', 'below the log start';
     ASSERT pg_temp.page('nowhere') = '' AND pg_temp.page('b', p_partition => 'x') = '', 'none';
     ASSERT (SELECT count(*) = 0 FROM queen.list_messages_v1('b', p_tenant_id => '00000000-0000-0000-0000-000000000002'));
@@ -58,8 +58,8 @@ DECLARE
     v_day timestamptz := date_trunc('minute', now()) - interval '1 day';
 BEGIN
     PERFORM pg_temp.push('t', 40);
-    UPDATE queen.log_segments SET created_at = v_day + base_offset * interval '1 minute' WHERE partition_id = pg_temp.lane('t');
-    UPDATE queen.log_partitions SET last_stamp = v_day + interval '39 minutes', oldest_live_at = v_day, settled = true, last_offset = 39 WHERE id = pg_temp.lane('t');
+    UPDATE queen.log_segments SET created_at = v_day + base_offset * interval '1 minute' WHERE partition_id = pg_temp.partition_id('t');
+    UPDATE queen.log_partitions SET last_stamp = v_day + interval '39 minutes', oldest_live_at = v_day, settled = true, last_offset = 39 WHERE id = pg_temp.partition_id('t');
     ASSERT pg_temp.page('t') = '', 'the last hour by default';
     ASSERT pg_temp.page('t', NULL, 200, 0, v_day + interval '10 minutes', v_day + interval '12 minutes 30 seconds') = '12:pending 11:pending 10:pending', 'a span: '
         || pg_temp.page('t', NULL, 200, 0, v_day + interval '10 minutes', v_day + interval '12 minutes 30 seconds');
@@ -67,8 +67,8 @@ BEGIN
     ASSERT pg_temp.page('t', NULL, 200, 0, v_day + interval '38 minutes 1 second', v_day + interval '1 year') = '39:pending', 'to long after';
     ASSERT pg_temp.page('t', NULL, 200, 0, v_day - interval '2 years', v_day - interval '1 year') = '' AND pg_temp.page('t', NULL, 200, 0, v_day + interval '2 hours') = '', 'nothing there';
     FOR i IN -1..40 LOOP
-        ASSERT queen._first_base_since(pg_temp.lane('t'), 0, 39, v_day + i * interval '1 minute') IS NOT DISTINCT FROM CASE WHEN i < 40 THEN greatest(i, 0) END, 'binary search ' || i;
-        ASSERT queen._first_base_since(pg_temp.lane('t'), 7, 39, v_day + i * interval '1 minute') IS NOT DISTINCT FROM CASE WHEN i < 40 THEN greatest(i, 7) END, 'binary search from 7 ' || i;
+        ASSERT queen._first_base_since(pg_temp.partition_id('t'), 0, 39, v_day + i * interval '1 minute') IS NOT DISTINCT FROM CASE WHEN i < 40 THEN greatest(i, 0) END, 'binary search ' || i;
+        ASSERT queen._first_base_since(pg_temp.partition_id('t'), 7, 39, v_day + i * interval '1 minute') IS NOT DISTINCT FROM CASE WHEN i < 40 THEN greatest(i, 7) END, 'binary search from 7 ' || i;
     END LOOP;
 END $$;
 
@@ -90,32 +90,32 @@ BEGIN
     v_ids := ARRAY(SELECT r.transaction_id FROM queen.read_v1('d', 'p', 0) r ORDER BY r."offset");
     FOR v_round IN 1..2 LOOP
         FOR i IN 1..7 LOOP
-            m := queen.get_message_v1(pg_temp.lane('d'), v_ids[i]);
+            m := queen.get_message_v1(pg_temp.partition_id('d'), v_ids[i]);
             ASSERT (m.transaction_id, m."offset") = (v_ids[i], CASE i WHEN 2 THEN 4 ELSE i - 1 END), format('round %s, %s: %s', v_round, v_ids[i], m);
             ASSERT m.id = (SELECT r.id FROM queen.read_v1('d', 'p', m."offset") r LIMIT 1) AND m.payload = (SELECT r.payload::text FROM queen.read_v1('d', 'p', m."offset") r LIMIT 1), 'message fields';
         END LOOP;
         FOREACH v_id IN ARRAY ARRAY['nothing', '', 'A', left(v_ids[6], 31) || 'fffff', gen_random_uuid()::text] LOOP
-            ASSERT (SELECT count(*) = 0 FROM queen.get_message_v1(pg_temp.lane('d'), v_id)), 'no such id: ' || v_id;
+            ASSERT (SELECT count(*) = 0 FROM queen.get_message_v1(pg_temp.partition_id('d'), v_id)), 'no such id: ' || v_id;
         END LOOP;
         -- The second round uses only the segments.
-        DELETE FROM queen.log_txns WHERE partition_id = pg_temp.lane('d');
+        DELETE FROM queen.log_txns WHERE partition_id = pg_temp.partition_id('d');
     END LOOP;
-    ASSERT (SELECT count(*) = 0 FROM queen.get_message_v1(gen_random_uuid(), 'a')) AND (SELECT count(*) = 0 FROM queen.get_message_v1(pg_temp.lane('d'), 'a', '00000000-0000-0000-0000-000000000002'));
+    ASSERT (SELECT count(*) = 0 FROM queen.get_message_v1(gen_random_uuid(), 'a')) AND (SELECT count(*) = 0 FROM queen.get_message_v1(pg_temp.partition_id('d'), 'a', '00000000-0000-0000-0000-000000000002'));
 
-    m := queen.get_message_v1(pg_temp.lane('d'), 'z');
+    m := queen.get_message_v1(pg_temp.partition_id('d'), 'z');
     ASSERT (m.status, m.retry_count, m.error, m.groups::text, m.options ->> 'leaseTime') IS NOT DISTINCT FROM ('pending', 0, NULL::text, '[]', '60'), 'never delivered: ' || m::text;
     PERFORM pg_temp.lease('d', 1, 'h');
     PERFORM pg_temp.lease('d', 1);
-    PERFORM queen.ack_v1(pg_temp.lane('d'), '{z}', (SELECT worker_id FROM queen.log_consumers WHERE consumer_group = 'g' AND partition_id = pg_temp.lane('d')), 'g', 'dlq', 'boom');
-    m := queen.get_message_v1(pg_temp.lane('d'), 'z');
+    PERFORM queen.ack_v1(pg_temp.partition_id('d'), '{z}', (SELECT worker_id FROM queen.log_consumers WHERE consumer_group = 'g' AND partition_id = pg_temp.partition_id('d')), 'g', 'dlq', 'boom');
+    m := queen.get_message_v1(pg_temp.partition_id('d'), 'z');
     ASSERT (m.status, m.queue_status, m.error, m.total_groups, m.has_queue_mode) = ('dead_letter', 'pending', 'boom', 2, false) AND m.lease_expires_at > now(), 'dead for one, leased by another: ' || m::text;
     ASSERT m.groups -> 0 ->> 'name' = 'g' AND (m.groups -> 0 ->> 'consumed')::boolean AND m.groups -> 0 ->> 'leaseExpiresAt' IS NULL
         AND m.groups -> 1 ->> 'group' = 'h' AND NOT (m.groups -> 1 ->> 'consumed')::boolean AND m.groups -> 1 ->> 'leaseExpiresAt' IS NOT NULL, 'its groups: ' || m.groups::text;
-    PERFORM queen._move_log_start(pg_temp.lane('d'), 1);
-    m := queen.get_message_v1(pg_temp.lane('d'), 'z');
+    PERFORM queen._move_log_start(pg_temp.partition_id('d'), 1);
+    m := queen.get_message_v1(pg_temp.partition_id('d'), 'z');
     ASSERT (m.status, m.error, m.payload, m."offset") = ('dead_letter', 'boom', '0', 0), 'only the dead letter is left: ' || m::text;
-    PERFORM queen.delete_message_v1(pg_temp.lane('d'), 'z');
-    ASSERT (SELECT count(*) = 0 FROM queen.get_message_v1(pg_temp.lane('d'), 'z')), 'gone';
+    PERFORM queen.delete_message_v1(pg_temp.partition_id('d'), 'z');
+    ASSERT (SELECT count(*) = 0 FROM queen.get_message_v1(pg_temp.partition_id('d'), 'z')), 'gone';
 END $$;
 
 -- Traces: of a message, of a name; they outlive the queue; data as sent.
@@ -126,7 +126,7 @@ DECLARE
     v_doc json;
 BEGIN
     PERFORM pg_temp.push('tr', 2);
-    v_partition_id := pg_temp.lane('tr');
+    v_partition_id := pg_temp.partition_id('tr');
     v_ids := ARRAY[
         queen.record_trace_v1(v_partition_id, '0', '{"z":1, "a":1.50}', 'g', 'start', ARRAY['order 1', 'b', '', 'b']),
         queen.record_trace_v1(v_partition_id, '0', '2', p_trace_names => ARRAY['order 1']),
@@ -157,7 +157,7 @@ BEGIN
     ASSERT json_array_length(queen.list_traces_v1(v_partition_id, '0') -> 'traces') = 2;
     PERFORM queen.push_v1('other tenant', '1');
     UPDATE queen.queues SET tenant_id = '00000000-0000-0000-0000-000000000002' WHERE name = 'other tenant';
-    PERFORM queen.record_trace_v1(pg_temp.lane('other tenant', 'Default'), 'foreign', '1');
+    PERFORM queen.record_trace_v1(pg_temp.partition_id('other tenant', 'Default'), 'foreign', '1');
     ASSERT (SELECT count(*) = 1 AND bool_and(queue_name IS NULL AND partition_name IS NULL) FROM queen.message_traces WHERE transaction_id = 'foreign'),
         'a partition of another tenant is not found';
     ASSERT (SELECT count(*) = 0 FROM queen.message_traces WHERE tenant_id = '00000000-0000-0000-0000-000000000002'), 'and gets no trace';

@@ -2,7 +2,7 @@
 -- Run with: psql -v ON_ERROR_STOP=1 -f sql/tests/pop_delivery.sql (on a migrated database).
 BEGIN;
 
-CREATE FUNCTION pg_temp.lane(p_queue text, p_partition text DEFAULT 'p') RETURNS uuid LANGUAGE sql AS $$
+CREATE FUNCTION pg_temp.partition_id(p_queue text, p_partition text DEFAULT 'p') RETURNS uuid LANGUAGE sql AS $$
     SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = p_queue AND p.name = p_partition
 $$;
 -- p_calls segments of p_count frames each; payload = offset.
@@ -11,7 +11,7 @@ DECLARE
     v_head bigint;
 BEGIN
     FOR i IN 1..p_calls LOOP
-        SELECT h.head_offset INTO v_head FROM queen.partition_head h WHERE h.id = pg_temp.lane(p_queue, p_partition);
+        SELECT h.head_offset INTO v_head FROM queen.partition_head h WHERE h.id = pg_temp.partition_id(p_queue, p_partition);
         PERFORM queen.log_push_v1(ARRAY[p_queue], ARRAY[p_partition], ARRAY[p_count], ARRAY(SELECT (coalesce(v_head, -1) + k)::text FROM generate_series(1, p_count) k));
     END LOOP;
 END $$;
@@ -23,17 +23,17 @@ RETURNS queen.pop_row[] LANGUAGE sql AS $$
     SELECT coalesce(array_agg(r), '{}') FROM queen.log_pop_v1(p_queue, p_partition, p_group, p_batch, p_max, p_lease, p_auto, 'all') r
 $$;
 CREATE FUNCTION pg_temp.cursor(p_queue text, p_group text DEFAULT 'g', p_partition text DEFAULT 'p') RETURNS queen.log_consumers LANGUAGE sql AS $$
-    SELECT * FROM queen.log_consumers c WHERE c.partition_id = pg_temp.lane(p_queue, p_partition) AND c.consumer_group = p_group
+    SELECT * FROM queen.log_consumers c WHERE c.partition_id = pg_temp.partition_id(p_queue, p_partition) AND c.consumer_group = p_group
 $$;
 CREATE FUNCTION pg_temp.expire(p_queue text) RETURNS void LANGUAGE sql AS $$
     UPDATE queen.log_consumers c SET lease_expires_at = clock_timestamp() FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
     WHERE p.id = c.partition_id AND q.name = p_queue AND c.worker_id IS NOT NULL
 $$;
 CREATE FUNCTION pg_temp.ack(p_queue text, p_upto bigint, p_lease text) RETURNS boolean LANGUAGE sql AS $$
-    SELECT a.success FROM queen.log_ack_upto_v1(ARRAY[pg_temp.lane(p_queue)], '{g}', ARRAY[p_lease], ARRAY[p_upto]) a
+    SELECT a.success FROM queen.log_ack_upto_v1(ARRAY[pg_temp.partition_id(p_queue)], '{g}', ARRAY[p_lease], ARRAY[p_upto]) a
 $$;
 
--- Batch, cut inside a segment, resume mid-segment; every column of every slice (O-30..O-34, O-37).
+-- Batch, cut inside a segment, resume mid-segment; every column of every slice.
 DO $$
 DECLARE
     r queen.pop_row[];
@@ -45,22 +45,22 @@ BEGIN
     PERFORM pg_temp.push('cut', 2, 3);
     r := pg_temp.pop('cut', 3);
     c := pg_temp.cursor('cut');
-    SELECT * INTO v_seg FROM queen.log_segments s WHERE s.partition_id = pg_temp.lane('cut') AND s.base_offset = 0;
-    ASSERT pg_temp.shape(r) = 'p:0-2', 'O-34: the budget cuts inside a segment: ' || r::text;
-    ASSERT (r[1].partition_id, r[1].created_at, r[1].id_base, r[1].segment_base) = (v_seg.partition_id, v_seg.created_at, v_seg.id_base, 0), 'O-31: the segment';
+    SELECT * INTO v_seg FROM queen.log_segments s WHERE s.partition_id = pg_temp.partition_id('cut') AND s.base_offset = 0;
+    ASSERT pg_temp.shape(r) = 'p:0-2', 'the budget cuts inside a segment: ' || r::text;
+    ASSERT (r[1].partition_id, r[1].created_at, r[1].id_base, r[1].segment_base) = (v_seg.partition_id, v_seg.created_at, v_seg.id_base, 0), 'the segment';
     ASSERT (r[1].payloads, r[1].transaction_ids, r[1].keys, r[1].trace_ids, r[1].producer_subs) = ('{0,1,2}'::text[], '{t0,NULL,t2}'::text[], '{k0,k1,NULL}'::text[],
-        ARRAY[NULL, NULL, '0192f3a4-0000-7000-8000-000000000002'], '{s0,s1,s2}'::text[]), 'O-31: the columns are cut alike: ' || r::text;
-    ASSERT (c.committed, c.batch_end, c.worker_id, c.lease_expires_at, c.attempt_offset, c.attempt_count, c.total_consumed) = (-1, 2, r[1].lease_id, r[1].lease_expires_at, 0, 1, 0), 'O-37: ' || c::text;
-    ASSERT c.lease_acquired_at BETWEEN now() AND clock_timestamp() AND c.lease_expires_at BETWEEN c.lease_acquired_at + interval '59 s' AND clock_timestamp() + interval '60 s', 'O-37: queue lease, 60 s';
-    ASSERT r[1].delivery_attempt = 1 AND r[1].lease_id::uuid IS NOT NULL, 'O-38, O-1';
-    ASSERT pg_temp.pop('cut', 100) = '{}', 'O-26: leased, nothing';
-    ASSERT pg_temp.shape(pg_temp.pop('cut', 100, 'other')) = 'p:0-3 p:4-6 p:7-9', 'E-29: another group has its own lease';
+        ARRAY[NULL, NULL, '0192f3a4-0000-7000-8000-000000000002'], '{s0,s1,s2}'::text[]), 'the columns are cut alike: ' || r::text;
+    ASSERT (c.committed, c.batch_end, c.worker_id, c.lease_expires_at, c.attempt_offset, c.attempt_count, c.total_consumed) = (-1, 2, r[1].lease_id, r[1].lease_expires_at, 0, 1, 0), 'got ' || c::text;
+    ASSERT c.lease_acquired_at BETWEEN now() AND clock_timestamp() AND c.lease_expires_at BETWEEN c.lease_acquired_at + interval '59 s' AND clock_timestamp() + interval '60 s', 'queue lease, 60 s';
+    ASSERT r[1].delivery_attempt = 1 AND r[1].lease_id::uuid IS NOT NULL;
+    ASSERT pg_temp.pop('cut', 100) = '{}', 'leased, nothing';
+    ASSERT pg_temp.shape(pg_temp.pop('cut', 100, 'other')) = 'p:0-3 p:4-6 p:7-9', 'another group has its own lease';
 
     ASSERT pg_temp.ack('cut', 2, r[1].lease_id), 'acked';
     r := pg_temp.pop('cut', 3);
-    ASSERT pg_temp.shape(r) = 'p:3-3 p:4-5', 'O-31, O-32: resume inside a segment, go on in the next: ' || pg_temp.shape(r);
-    ASSERT (r[1].payloads, r[1].transaction_ids, r[1].segment_base, r[2].segment_base) = ('{3}'::text[], '{t3}'::text[], 0, 4) AND r[2].payloads = '{4,5}' AND r[2].transaction_ids IS NULL, 'O-31: ' || r::text;
-    ASSERT r[1].lease_id = r[2].lease_id AND (SELECT (x.batch_end, x.attempt_offset) = (5, 3) FROM pg_temp.cursor('cut') x), 'O-34: start and end of the batch';
+    ASSERT pg_temp.shape(r) = 'p:3-3 p:4-5', 'resume inside a segment, go on in the next: ' || pg_temp.shape(r);
+    ASSERT (r[1].payloads, r[1].transaction_ids, r[1].segment_base, r[2].segment_base) = ('{3}'::text[], '{t3}'::text[], 0, 4) AND r[2].payloads = '{4,5}' AND r[2].transaction_ids IS NULL, 'got ' || r::text;
+    ASSERT r[1].lease_id = r[2].lease_id AND (SELECT (x.batch_end, x.attempt_offset) = (5, 3) FROM pg_temp.cursor('cut') x), 'start and end of the batch';
     ASSERT pg_temp.ack('cut', 4, r[1].lease_id) AND (SELECT x.batch_end = 5 FROM pg_temp.cursor('cut') x), 'partial';
     PERFORM pg_temp.expire('cut');
     ASSERT pg_temp.shape(pg_temp.pop('cut', 0)) = 'p:5-5', 'batch below 1 acts as 1';
@@ -70,7 +70,7 @@ BEGIN
     ASSERT pg_temp.shape(pg_temp.pop('cut', 2147483647)) = 'p:5-6 p:7-9', 'the largest batch';
 END $$;
 
--- Attempts count deliveries of the same start; an expired lease is taken over (O-29, O-37, O-38, F053).
+-- Attempts count deliveries of the same start; an expired lease is taken over.
 DO $$
 DECLARE
     r queen.pop_row[];
@@ -80,18 +80,18 @@ BEGIN
     v_lease := (pg_temp.pop('try', 2))[1].lease_id;
     PERFORM pg_temp.expire('try');
     r := pg_temp.pop('try', 3);
-    ASSERT pg_temp.shape(r) = 'p:0-0 p:1-1 p:2-2' AND (SELECT bool_and(v.delivery_attempt = 2) FROM unnest(r) v) AND r[1].lease_id <> v_lease, 'O-29, O-38: taken over, second attempt of one start';
-    ASSERT (SELECT (c.batch_retry_count, c.attempt_count, c.committed) = (0, 2, -1) FROM pg_temp.cursor('try') c), 'F053, A-18: expiry charges nothing';
-    ASSERT NOT pg_temp.ack('try', 1, v_lease), 'F058: the late one is refused';
+    ASSERT pg_temp.shape(r) = 'p:0-0 p:1-1 p:2-2' AND (SELECT bool_and(v.delivery_attempt = 2) FROM unnest(r) v) AND r[1].lease_id <> v_lease, 'taken over, second attempt of one start';
+    ASSERT (SELECT (c.batch_retry_count, c.attempt_count, c.committed) = (0, 2, -1) FROM pg_temp.cursor('try') c), 'expiry charges nothing';
+    ASSERT NOT pg_temp.ack('try', 1, v_lease), 'the late one is refused';
     ASSERT pg_temp.ack('try', 0, r[1].lease_id), 'partial';
     PERFORM pg_temp.expire('try');
     ASSERT (pg_temp.pop('try', 3))[1].delivery_attempt = 2, 'the rest of a batch has been delivered before';
     PERFORM pg_temp.expire('try');
     r := pg_temp.pop('try', 3, p_auto => true);
-    ASSERT pg_temp.shape(r) = 'p:1-1 p:2-2 p:3-3' AND r[1].delivery_attempt = 1, 'O-38: always 1 with autoAck';
+    ASSERT pg_temp.shape(r) = 'p:1-1 p:2-2 p:3-3' AND r[1].delivery_attempt = 1, 'always 1 with autoAck';
 END $$;
 
--- autoAck commits inside the pop: no lease, no lease fields, counters as O-36 says; over an expired lease too.
+-- autoAck commits within the pop and leaves no lease, even after an expired one.
 DO $$
 DECLARE
     r queen.pop_row[];
@@ -100,15 +100,15 @@ BEGIN
     PERFORM pg_temp.push('auto', 2, 3);
     r := pg_temp.pop('auto', 4, p_auto => true);
     c := pg_temp.cursor('auto');
-    ASSERT pg_temp.shape(r) = 'p:0-2 p:3-3' AND r[1].lease_id = '' AND r[1].lease_expires_at IS NULL, 'O-36: no lease: ' || r::text;
+    ASSERT pg_temp.shape(r) = 'p:0-2 p:3-3' AND r[1].lease_id = '' AND r[1].lease_expires_at IS NULL, 'no lease: ' || r::text;
     ASSERT (c.committed, c.total_consumed, c.attempt_count) = (3, 4, 0) AND (c.batch_end, c.worker_id, c.lease_expires_at, c.lease_acquired_at, c.attempt_offset) IS NOT DISTINCT FROM (NULL::bigint, NULL::text, NULL::timestamptz, NULL::timestamptz, NULL::bigint),
-        'O-36: ' || c::text;
+        'got ' || c::text;
     PERFORM pg_temp.pop('auto', 1);
     PERFORM pg_temp.expire('auto');
     PERFORM pg_temp.pop('auto', 10, p_auto => true);
     c := pg_temp.cursor('auto');
-    ASSERT (c.committed, c.total_consumed) = (5, 6) AND (c.batch_end, c.worker_id, c.lease_expires_at) IS NOT DISTINCT FROM (NULL::bigint, NULL::text, NULL::timestamptz), 'O-36: over an expired lease';
-    ASSERT pg_temp.pop('auto', 10, p_auto => true) = '{}' AND (SELECT x.committed = 5 FROM pg_temp.cursor('auto') x), 'F033: empty moves nothing';
+    ASSERT (c.committed, c.total_consumed) = (5, 6) AND (c.batch_end, c.worker_id, c.lease_expires_at) IS NOT DISTINCT FROM (NULL::bigint, NULL::text, NULL::timestamptz), 'over an expired lease';
+    ASSERT pg_temp.pop('auto', 10, p_auto => true) = '{}' AND (SELECT x.committed = 5 FROM pg_temp.cursor('auto') x), 'empty moves nothing';
 END $$;
 
 -- Lease length: the request's, else the queue's, else 60 s; zero and less count as absent.
@@ -129,67 +129,67 @@ BEGIN
     ASSERT v_left BETWEEN 59 AND 60, 'spec 4.1, design 7: no usable queue lease, 60 s';
 END $$;
 
--- Several partitions share one budget and one lease id; caps; members of the lease (O-1, O-9, O-39).
+-- Several partitions share one budget and one lease id; caps; members of the lease.
 DO $$
 DECLARE
     r queen.pop_row[];
-    v_lanes uuid[];
+    v_parts uuid[];
 BEGIN
     PERFORM pg_temp.push('multi', 1, 3, part) FROM unnest('{a,b,c,d}'::text[]) part;
     r := pg_temp.pop('multi', 100, p_partition => NULL, p_max => 2);
-    ASSERT cardinality(r) = 2 AND r[1].partition <> r[2].partition AND r[1].lease_id = r[2].lease_id, 'O-9, O-1: two partitions, one lease: ' || pg_temp.shape(r);
+    ASSERT cardinality(r) = 2 AND r[1].partition <> r[2].partition AND r[1].lease_id = r[2].lease_id, 'two partitions, one lease: ' || pg_temp.shape(r);
     ASSERT (SELECT m.partition_ids @> ARRAY[r[1].partition_id, r[2].partition_id] AND cardinality(m.partition_ids) = 2 AND m.expires_at >= r[1].lease_expires_at FROM queen.log_lease_members m WHERE m.lease_id = r[1].lease_id),
-        'I-31: its members';
+        'its members';
     r := pg_temp.pop('multi', 4, p_partition => NULL, p_max => 0);
-    ASSERT (SELECT sum(cardinality(v.payloads)) = 4 AND count(DISTINCT v.partition) = 2 FROM unnest(r) v), 'O-2, O-9: the budget is shared: ' || pg_temp.shape(r);
+    ASSERT (SELECT sum(cardinality(v.payloads)) = 4 AND count(DISTINCT v.partition) = 2 FROM unnest(r) v), 'the budget is shared: ' || pg_temp.shape(r);
     ASSERT (SELECT count(*) = 4 FROM queen.log_consumers c WHERE c.consumer_group = 'g' AND c.partition_id IN (SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'multi') AND c.batch_end IS NOT NULL), 'all leased';
     ASSERT pg_temp.pop('multi', 4, p_partition => NULL, p_max => 0) = '{}', 'nothing left';
     PERFORM pg_temp.expire('multi');
     r := pg_temp.pop('multi', 100, p_partition => NULL, p_max => -3);
     ASSERT pg_temp.shape(r) = 'a:0-2 b:0-2 c:0-2 d:0-2', 'spec 4.1: zero or negative is no cap';
-    ASSERT (SELECT bool_and(c.worker_id = r[1].lease_id) FROM queen.log_consumers c WHERE c.partition_id = ANY (SELECT v.partition_id FROM unnest(r) v) AND c.consumer_group = 'g'), 'O-1';
-    SELECT m.partition_ids INTO v_lanes FROM queen.log_lease_members m WHERE m.lease_id = r[1].lease_id;
-    ASSERT cardinality(v_lanes) = 4, 'I-31: four members';
+    ASSERT (SELECT bool_and(c.worker_id = r[1].lease_id) FROM queen.log_consumers c WHERE c.partition_id = ANY (SELECT v.partition_id FROM unnest(r) v) AND c.consumer_group = 'g');
+    SELECT m.partition_ids INTO v_parts FROM queen.log_lease_members m WHERE m.lease_id = r[1].lease_id;
+    ASSERT cardinality(v_parts) = 4, 'four members';
     PERFORM pg_temp.expire('multi');
     r := pg_temp.pop('multi', 100, p_partition => NULL, p_auto => true, p_max => 0);
-    ASSERT pg_temp.shape(r) = 'a:0-2 b:0-2 c:0-2 d:0-2' AND (SELECT bool_and(v.lease_id = '') FROM unnest(r) v), 'O-36: many, autoAck';
+    ASSERT pg_temp.shape(r) = 'a:0-2 b:0-2 c:0-2 d:0-2' AND (SELECT bool_and(v.lease_id = '') FROM unnest(r) v), 'many, autoAck';
     ASSERT (SELECT count(*) = 3 FROM queen.log_lease_members), 'autoAck has no members, a lease on one partition neither';
     -- A lease that is made of one partition can be found by its id alone.
     PERFORM pg_temp.push('multi', 1, 1, 'a');
     r := pg_temp.pop('multi', 100, p_partition => NULL);
-    ASSERT right(r[1].lease_id, 10) = left(replace(r[1].partition_id::text, '-', ''), 10), 'I-31: the tail of the id names the partition';
-    ASSERT (SELECT count(*) = 3 FROM queen.log_lease_members), 'I-31: and needs no row';
+    ASSERT right(r[1].lease_id, 10) = left(replace(r[1].partition_id::text, '-', ''), 10), 'the tail of the id names the partition';
+    ASSERT (SELECT count(*) = 3 FROM queen.log_lease_members), 'and needs no row';
 END $$;
 
--- delayedProcessing hides the young suffix, and never more (O-23, F051).
+-- delayedProcessing hides the young suffix, and never more.
 DO $$
 DECLARE
     v_id uuid;
 BEGIN
     PERFORM queen.configure_queue_v1('delay', '{"delayedProcessing": 10}');
     PERFORM pg_temp.push('delay', 3, 2);
-    v_id := pg_temp.lane('delay');
-    ASSERT pg_temp.pop('delay', 10) = '{}', 'O-23: too young';
-    ASSERT (SELECT c.committed = -1 AND c.batch_end IS NULL AND c.worker_id IS NULL FROM pg_temp.cursor('delay') c), 'F033: no lease, no seal';
+    v_id := pg_temp.partition_id('delay');
+    ASSERT pg_temp.pop('delay', 10) = '{}', 'too young';
+    ASSERT (SELECT c.committed = -1 AND c.batch_end IS NULL AND c.worker_id IS NULL FROM pg_temp.cursor('delay') c), 'no lease, no seal';
     UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '9.5 s' WHERE partition_id = v_id AND base_offset <= 2;
-    ASSERT pg_temp.pop('delay', 10) = '{}', 'O-23: 9.5 s are not 10';
+    ASSERT pg_temp.pop('delay', 10) = '{}', '9.5 s are not 10';
     UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '10 s' WHERE partition_id = v_id AND base_offset <= 2;
-    ASSERT pg_temp.shape(pg_temp.pop('delay', 10)) = 'p:0-1 p:2-3', 'O-23: what is old enough';
+    ASSERT pg_temp.shape(pg_temp.pop('delay', 10)) = 'p:0-1 p:2-3', 'what is old enough';
     PERFORM pg_temp.expire('delay');
-    ASSERT pg_temp.shape(pg_temp.pop('delay', 10, p_auto => true)) = 'p:0-1 p:2-3' AND pg_temp.pop('delay', 10, p_auto => true) = '{}', 'O-23: never bypassed';
+    ASSERT pg_temp.shape(pg_temp.pop('delay', 10, p_auto => true)) = 'p:0-1 p:2-3' AND pg_temp.pop('delay', 10, p_auto => true) = '{}', 'never bypassed';
     UPDATE queen.queues SET delayed_processing = -5 WHERE name = 'delay';
-    ASSERT pg_temp.shape(pg_temp.pop('delay', 10)) = 'p:4-5', 'F082: a gate below zero is open';
+    ASSERT pg_temp.shape(pg_temp.pop('delay', 10)) = 'p:4-5', 'a gate below zero is open';
     PERFORM pg_temp.expire('delay');
     UPDATE queen.queues SET delayed_processing = 2147483647, window_buffer = -2147483648 WHERE name = 'delay';
-    ASSERT pg_temp.pop('delay', 10) = '{}', 'F082: an absurd one does not fail';
-    -- A gate of zero is not evaluated: stamps from the future are delivered.
+    ASSERT pg_temp.pop('delay', 10) = '{}', 'an absurd one does not fail';
+    -- Without a delay, messages with future timestamps are delivered.
     UPDATE queen.queues SET delayed_processing = 0, window_buffer = 0 WHERE name = 'delay';
     UPDATE queen.log_segments SET created_at = clock_timestamp() + interval '1 hour' WHERE partition_id = v_id AND base_offset = 4;
-    ASSERT pg_temp.shape(pg_temp.pop('delay', 10)) = 'p:4-5', 'design 3.2 rule 6: a gate of zero is not evaluated';
+    ASSERT pg_temp.shape(pg_temp.pop('delay', 10)) = 'p:4-5', 'a gate of zero is not evaluated';
 END $$;
 
--- windowBuffer: quiet for W seconds, or nothing, unless the first that is not read is older; a stamp more than 5 s ahead counts
--- as old (O-20, W-3, design 3.2 rule 6).
+-- windowBuffer waits for a pause in writes, unless the oldest unread message is older than the window. A timestamp more
+-- than 5 s ahead counts as old.
 DO $$
 DECLARE
     v_id uuid;
@@ -197,92 +197,92 @@ DECLARE
 BEGIN
     PERFORM queen.configure_queue_v1('window', '{"windowBuffer": 30}');
     PERFORM pg_temp.push('window', 3);
-    v_id := pg_temp.lane('window');
+    v_id := pg_temp.partition_id('window');
     FOR r IN SELECT * FROM (VALUES ('29 s ago', false), ('30 s ago', true), ('1 day ago', true), ('-4 s ago', false), ('-6 s ago', true), ('-1 day ago', true)) v (age, open) LOOP
         UPDATE queen.log_segments SET created_at = clock_timestamp() - replace(r.age, ' ago', '')::interval - make_interval(secs => 0.1 * (2 - base_offset))
         WHERE partition_id = v_id;
         UPDATE queen.log_partitions SET last_stamp = NULL WHERE id = v_id;
-        ASSERT (pg_temp.pop('window', 10) <> '{}') = r.open, 'O-20, design 3.2 rule 6: newest stamp ' || r.age;
+        ASSERT (pg_temp.pop('window', 10) <> '{}') = r.open, 'newest timestamp ' || r.age;
         PERFORM pg_temp.expire('window');
     END LOOP;
-    -- Written all the time: the first that is not read is older than the window.
+    -- Continuous writes: the oldest unread message is older than the window.
     UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '1 s' WHERE partition_id = v_id;
     UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '29 s' WHERE partition_id = v_id AND base_offset = 0;
-    ASSERT pg_temp.pop('window', 10) = '{}', 'W-3: not yet';
+    ASSERT pg_temp.pop('window', 10) = '{}', 'not yet';
     UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '31 s' WHERE partition_id = v_id AND base_offset = 0;
-    ASSERT EXISTS (SELECT FROM queen.log_pending_v1('{window}', '{p}', '{g}', ARRAY[NULL::uuid])), 'W-3: the watcher sees it';
-    ASSERT pg_temp.shape(pg_temp.pop('window', 1)) = 'p:0-0', 'W-3: it does not starve';
-    ASSERT pg_temp.ack('window', 0, (pg_temp.cursor('window')).worker_id), 'W-3: acked';
-    ASSERT pg_temp.pop('window', 10) = '{}', 'W-3: what is left is young';
+    ASSERT EXISTS (SELECT FROM queen.log_pending_v1('{window}', '{p}', '{g}', ARRAY[NULL::uuid])), 'the watcher sees it';
+    ASSERT pg_temp.shape(pg_temp.pop('window', 1)) = 'p:0-0', 'it does not starve';
+    ASSERT pg_temp.ack('window', 0, (pg_temp.cursor('window')).worker_id), 'acked';
+    ASSERT pg_temp.pop('window', 10) = '{}', 'what is left is young';
     UPDATE queen.log_consumers SET committed = -1 WHERE partition_id = v_id;
-    -- Settled: the stamp of the row decides.
+    -- Settled: the timestamp of the row decides.
     UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '10 s' WHERE partition_id = v_id;
     UPDATE queen.log_partitions SET settled = true, last_offset = 2, last_stamp = clock_timestamp() - interval '10 s' WHERE id = v_id;
-    ASSERT pg_temp.pop('window', 10) = '{}', 'O-20: settled, young';
+    ASSERT pg_temp.pop('window', 10) = '{}', 'settled, young';
     UPDATE queen.log_partitions SET last_stamp = clock_timestamp() - interval '31 s' WHERE id = v_id;
-    ASSERT pg_temp.shape(pg_temp.pop('window', 10)) = 'p:0-0 p:1-1 p:2-2', 'O-20: settled, quiet; all of it';
+    ASSERT pg_temp.shape(pg_temp.pop('window', 10)) = 'p:0-0 p:1-1 p:2-2', 'settled, quiet; all of it';
     -- Another partition of the queue has its own window.
     PERFORM pg_temp.push('window', 1, 1, 'busy');
     PERFORM pg_temp.expire('window');
-    ASSERT pg_temp.shape(pg_temp.pop('window', 10, p_partition => NULL, p_max => 0)) = 'p:0-0 p:1-1 p:2-2', 'O-20: per partition';
+    ASSERT pg_temp.shape(pg_temp.pop('window', 10, p_partition => NULL, p_max => 0)) = 'p:0-0 p:1-1 p:2-2', 'per partition';
     UPDATE queen.queues SET window_buffer = 2147483647 WHERE name = 'window';
     PERFORM pg_temp.expire('window');
-    ASSERT pg_temp.pop('window', 10) = '{}', 'F082: an absurd window does not fail';
+    ASSERT pg_temp.pop('window', 10) = '{}', 'an absurd window does not fail';
 END $$;
 
--- A prefix went: delivery starts at the next live offset; rows below the start are invisible, reclaimed or not (O-33, F033, rule 5).
+-- After retention, delivery starts at the log start, whether or not the rows below it have been deleted.
 DO $$
 DECLARE
     v_id uuid;
     v_lease text;
 BEGIN
     PERFORM pg_temp.push('gap', 5, 2);
-    v_id := pg_temp.lane('gap');
+    v_id := pg_temp.partition_id('gap');
     v_lease := (pg_temp.pop('gap', 1))[1].lease_id;
     ASSERT pg_temp.ack('gap', 0, v_lease), 'offset 0 done';
     PERFORM queen._move_log_start(v_id, 4);
-    ASSERT pg_temp.shape(pg_temp.pop('gap', 3)) = 'p:4-5 p:6-6', 'O-33, design 3.2 rule 5: from the start though older rows are there';
+    ASSERT pg_temp.shape(pg_temp.pop('gap', 3)) = 'p:4-5 p:6-6', 'from the start though older rows are there';
     PERFORM pg_temp.expire('gap');
     PERFORM queen._reclaim_prefix(v_id, 10);
-    ASSERT pg_temp.shape(pg_temp.pop('gap', 3)) = 'p:4-5 p:6-6', 'O-33: and when they are gone';
-    ASSERT (SELECT (c.committed, c.attempt_offset, c.attempt_count) = (0, 4, 2) FROM pg_temp.cursor('gap') c), 'O-37';
-    -- All of it goes while it is leased, and the lease ends: sealed at the head, once (O-35).
+    ASSERT pg_temp.shape(pg_temp.pop('gap', 3)) = 'p:4-5 p:6-6', 'and when they are gone';
+    ASSERT (SELECT (c.committed, c.attempt_offset, c.attempt_count) = (0, 4, 2) FROM pg_temp.cursor('gap') c);
+    -- If everything is deleted during a lease that then expires, the cursor advances to the head.
     PERFORM queen._move_log_start(v_id, 100);
     ASSERT pg_temp.pop('gap', 3) = '{}' AND (SELECT c.committed = 0 FROM pg_temp.cursor('gap') c), 'a live lease is left alone';
     PERFORM pg_temp.expire('gap');
-    ASSERT pg_temp.pop('gap', 3) = '{}', 'F033: nothing there';
-    ASSERT (SELECT (c.committed, c.attempt_offset, c.attempt_count) = (9, 4, 2) AND c.lease_expires_at <= clock_timestamp() FROM pg_temp.cursor('gap') c), 'O-35: sealed at the head, lease and attempt fields stay: ' || (pg_temp.cursor('gap'))::text;
+    ASSERT pg_temp.pop('gap', 3) = '{}', 'nothing there';
+    ASSERT (SELECT (c.committed, c.attempt_offset, c.attempt_count) = (9, 4, 2) AND c.lease_expires_at <= clock_timestamp() FROM pg_temp.cursor('gap') c), 'sealed at the head, lease and attempt fields stay: ' || (pg_temp.cursor('gap'))::text;
     PERFORM pg_temp.push('gap', 1, 2);
-    ASSERT pg_temp.shape(pg_temp.pop('gap', 3)) = 'p:10-11', 'F033: the next message is delivered at once';
-    ASSERT pg_temp.shape(pg_temp.pop('gap', 9, 'fresh')) = 'p:10-11', 'O-15: a new group starts at the log start';
+    ASSERT pg_temp.shape(pg_temp.pop('gap', 3)) = 'p:10-11', 'the next message is delivered at once';
+    ASSERT pg_temp.shape(pg_temp.pop('gap', 9, 'fresh')) = 'p:10-11', 'a new group starts at the log start';
 END $$;
 
--- A hole inside (rows deleted by hand) is stepped over; a seal needs an empty partition, not a hidden one.
+-- Manually deleted rows are skipped. The cursor of a partition whose messages are only delayed does not advance.
 DO $$
 DECLARE
     v_id uuid;
 BEGIN
     PERFORM pg_temp.push('hole', 4, 2);
-    v_id := pg_temp.lane('hole');
+    v_id := pg_temp.partition_id('hole');
     DELETE FROM queen.log_segments WHERE partition_id = v_id AND base_offset IN (0, 4);
-    ASSERT pg_temp.shape(pg_temp.pop('hole', 10)) = 'p:2-3 p:6-7', 'O-33: no error, no stall';
-    ASSERT (SELECT c.batch_end = 7 FROM pg_temp.cursor('hole') c), 'O-34';
+    ASSERT pg_temp.shape(pg_temp.pop('hole', 10)) = 'p:2-3 p:6-7', 'no error, no stall';
+    ASSERT (SELECT c.batch_end = 7 FROM pg_temp.cursor('hole') c);
     PERFORM pg_temp.push('seal', 2);
     UPDATE queen.queues SET delayed_processing = 100 WHERE name = 'seal';
-    ASSERT pg_temp.pop('seal', 10) = '{}' AND (SELECT c.committed = -1 FROM pg_temp.cursor('seal') c), 'O-35: not sealed while segments are hidden';
+    ASSERT pg_temp.pop('seal', 10) = '{}' AND (SELECT c.committed = -1 FROM pg_temp.cursor('seal') c), 'not sealed while segments are hidden';
 END $$;
 
--- A locked-out partition yields nothing and costs the others nothing (O-8, O-26); candidates skip what is leased.
+-- A leased partition is skipped and does not affect the others.
 DO $$
 BEGIN
     PERFORM pg_temp.push('spread', 1, 1, i::text) FROM generate_series(1, 70) i;
     FOR i IN 1..70 LOOP
-        ASSERT cardinality(pg_temp.pop('spread', 10, p_partition => NULL)) = 1, 'O-8, O-9: pop ' || i || ' finds a free partition';
+        ASSERT cardinality(pg_temp.pop('spread', 10, p_partition => NULL)) = 1, 'pop ' || i || ' finds a free partition';
     END LOOP;
-    ASSERT pg_temp.pop('spread', 10, p_partition => NULL) = '{}', 'E-29: one batch in flight a partition';
+    ASSERT pg_temp.pop('spread', 10, p_partition => NULL) = '{}', 'one batch in flight a partition';
 END $$;
 
--- A call that stands for several pops: a partition, a lease and a whole budget for each, and no more than there is (E-29).
+-- With p_apart, each partition gets its own lease and budget.
 DO $$
 DECLARE
     r queen.pop_row[];
@@ -293,17 +293,16 @@ BEGIN
     ASSERT (SELECT bool_and(x.frames = 4) FROM (SELECT sum(cardinality(v.payloads)) AS frames FROM unnest(r) v GROUP BY v.partition_id) x), 'a budget for each';
     ASSERT NOT EXISTS (SELECT FROM queen.log_lease_members m WHERE m.lease_id IN (SELECT v.lease_id FROM unnest(r) v)), 'a lease on one partition has no members';
     ASSERT (SELECT bool_and(e.expires_at > clock_timestamp() + interval '50 seconds')
-            FROM unnest(r) v CROSS JOIN LATERAL queen.log_extend_lease_v1(v.lease_id, 60) e), 'A-27: each is extended by itself';
+            FROM unnest(r) v CROSS JOIN LATERAL queen.log_extend_lease_v1(v.lease_id, 60) e), 'each is extended by itself';
     SELECT array_agg(v) INTO r FROM queen.log_pop_v1('apart', NULL, 'g', 4, 5, 30, false, 'all', p_apart => true) v;
     ASSERT (SELECT count(DISTINCT v.partition_id) = 2 FROM unnest(r) v), 'the two that are left';
     ASSERT NOT EXISTS (
         SELECT FROM queen.queues q
         CROSS JOIN LATERAL queen._pop_queue(q, 'g', 4, 50, 30, false, 'all', NULL, false, true, ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = q.id))
-        WHERE q.name = 'apart'), 'O-26: what is leased is not claimed, whoever proposes it';
+        WHERE q.name = 'apart'), 'what is leased is not claimed, whoever proposes it';
 END $$;
 
--- A partition proposed twice is dealt once. What gives nothing is passed over for what does: an emptied partition, and a
--- segment whose frames behind the cursor are gone, or lost, with one after it.
+-- A partition listed twice is delivered once. Consumed partitions and compacted or lost frames are skipped.
 DO $$
 DECLARE
     r_queue queen.queues;
@@ -314,30 +313,30 @@ BEGIN
     PERFORM pg_temp.push('twice', 1, 3, i::text) FROM generate_series(1, 4) i;
     SELECT q.* INTO r_queue FROM queen.queues q WHERE q.name = 'twice';
     v_ids := ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = r_queue.id ORDER BY p.name);
-    ASSERT (SELECT count(*) = 1 AND min(v.first_offset) = 0 FROM queen._pop_queue(r_queue, 'g', 1, 9, 30, false, 'all', NULL, false, true, v_ids[1:1] || v_ids[1:1] || v_ids[1:1]) v), 'E-29: first contact';
+    ASSERT (SELECT count(*) = 1 AND min(v.first_offset) = 0 FROM queen._pop_queue(r_queue, 'g', 1, 9, 30, false, 'all', NULL, false, true, v_ids[1:1] || v_ids[1:1] || v_ids[1:1]) v), 'first contact';
     PERFORM pg_temp.pop('twice', 1, p_auto => true, p_partition => i::text) FROM generate_series(2, 4) i;
     ASSERT (SELECT count(*) = 2 AND count(DISTINCT v.partition_id) = 2 AND bool_and(v.first_offset = 1)
-            FROM queen._pop_queue(r_queue, 'g', 1, 9, 30, false, 'all', NULL, false, true, v_ids[2:3] || v_ids[2:3] || v_ids[2:2]) v), 'E-29: one batch in flight a partition';
-    ASSERT (SELECT bool_and(c.batch_end = 1) FROM queen.log_consumers c WHERE c.partition_id = ANY (v_ids[2:3])), 'E-29';
+            FROM queen._pop_queue(r_queue, 'g', 1, 9, 30, false, 'all', NULL, false, true, v_ids[2:3] || v_ids[2:3] || v_ids[2:2]) v), 'one batch in flight a partition';
+    ASSERT (SELECT bool_and(c.batch_end = 1) FROM queen.log_consumers c WHERE c.partition_id = ANY (v_ids[2:3]));
     v_full := v_ids[4];
 
     PERFORM pg_temp.push('emptied', 1, 1, i::text) FROM generate_series(1, 3) i;
     v_empty := ARRAY(SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'emptied');
     PERFORM pg_temp.pop('emptied', 1, p_auto => true, p_partition => i::text) FROM generate_series(1, 3) i;
-    ASSERT (SELECT count(*) = 1 AND min(v.partition_id::text) = v_full::text FROM queen._pop_queue(r_queue, 'g', 1, 1, 30, false, 'all', NULL, false, true, v_empty || v_full) v), 'O-8';
+    ASSERT (SELECT count(*) = 1 AND min(v.partition_id::text) = v_full::text FROM queen._pop_queue(r_queue, 'g', 1, 1, 30, false, 'all', NULL, false, true, v_empty || v_full) v);
 
     PERFORM pg_temp.push('gone', 2, 2);
-    v_ids := ARRAY[pg_temp.lane('gone')];
+    v_ids := ARRAY[pg_temp.partition_id('gone')];
     SELECT q.* INTO r_queue FROM queen.queues q WHERE q.name = 'gone';
     PERFORM pg_temp.pop('gone', 1, p_auto => true);
     UPDATE queen.log_segments s SET payloads = '{0}', offsets = '{0}', frames = 1 WHERE s.partition_id = v_ids[1] AND s.base_offset = 0;
-    ASSERT (SELECT count(*) = 1 AND min(v.first_offset) = 2 FROM queen._pop_queue(r_queue, 'g', 1, 1, 30, false, 'all', NULL, false, true, v_ids) v), 'Z-2: compacted behind the cursor';
+    ASSERT (SELECT count(*) = 1 AND min(v.first_offset) = 2 FROM queen._pop_queue(r_queue, 'g', 1, 1, 30, false, 'all', NULL, false, true, v_ids) v), 'compacted behind the cursor';
     UPDATE queen.log_consumers c SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL WHERE c.partition_id = v_ids[1];
     UPDATE queen.log_segments s SET payloads = '{0,NULL}', offsets = NULL, frames = 2 WHERE s.partition_id = v_ids[1] AND s.base_offset = 0;
-    ASSERT (SELECT count(*) = 1 AND min(v.first_offset) = 2 FROM queen._pop_queue(r_queue, 'g', 1, 1, 30, false, 'all', NULL, false, true, v_ids) v), 'F079: a lost frame';
+    ASSERT (SELECT count(*) = 1 AND min(v.first_offset) = 2 FROM queen._pop_queue(r_queue, 'g', 1, 1, 30, false, 'all', NULL, false, true, v_ids) v), 'a lost frame';
 END $$;
 
--- However many partitions one statement claims, no more is dealt behind 16 MiB (O-30).
+-- With p_apart, a call stops after 16 MiB.
 DO $$
 DECLARE
     r_queue queen.queues;
@@ -345,12 +344,11 @@ BEGIN
     PERFORM queen.push_v1('large', to_json(repeat('a', 1000000)), i::text) FROM generate_series(1, 24) i;
     SELECT q.* INTO r_queue FROM queen.queues q WHERE q.name = 'large';
     INSERT INTO queen.log_consumers (partition_id, consumer_group) SELECT p.id, 'g' FROM queen.log_partitions p WHERE p.queue_id = r_queue.id;
-    ASSERT (SELECT count(*) = 17 FROM queen._pop_queue(r_queue, 'g', 1, 24, 30, false, 'all', NULL, false, true, ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = r_queue.id))), 'O-30';
-    ASSERT (SELECT count(*) = 17 FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id WHERE p.queue_id = r_queue.id AND c.worker_id IS NOT NULL), 'O-30: and leased';
+    ASSERT (SELECT count(*) = 17 FROM queen._pop_queue(r_queue, 'g', 1, 24, 30, false, 'all', NULL, false, true, ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = r_queue.id)));
+    ASSERT (SELECT count(*) = 17 FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id WHERE p.queue_id = r_queue.id AND c.worker_id IS NOT NULL), 'and leased';
 END $$;
 
--- The bound is one for both rounds of a call, and what the first round took the second leaves alone, also with autoAck. No cap is
--- no cap, also here. The search is quick most times and chooses at random, so each is asked several times.
+-- The size limit covers the whole call, and no partition is delivered twice, also with autoAck or without a cap.
 DO $$
 DECLARE
     v_dealt text;
@@ -358,9 +356,9 @@ BEGIN
     PERFORM queen.push_v1('rounds', to_json(repeat('a', 9000000)), i::text) FROM generate_series(1, 4) i;
     PERFORM queen._register_unless_busy('rounds', queen._tenant(NULL), 'g', 'all', NULL);
     INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, held)
-    SELECT q.id, 'g', ARRAY[pg_temp.lane('rounds', '1')] FROM queen.queues q WHERE q.name = 'rounds';
+    SELECT q.id, 'g', ARRAY[pg_temp.partition_id('rounds', '1')] FROM queen.queues q WHERE q.name = 'rounds';
     FOR i IN 1 .. 6 LOOP
-        ASSERT (SELECT count(*) = 2 FROM queen.log_pop_v1('rounds', NULL, 'g', 1, 4, 30, false, 'all', p_apart => true)), 'O-30: two of 9 MB are over 16 MiB';
+        ASSERT (SELECT count(*) = 2 FROM queen.log_pop_v1('rounds', NULL, 'g', 1, 4, 30, false, 'all', p_apart => true)), 'two of 9 MB are over 16 MiB';
         PERFORM pg_temp.expire('rounds');
     END LOOP;
 
@@ -368,7 +366,7 @@ BEGIN
     FOR i IN 1 .. 6 LOOP
         SELECT string_agg(v.partition || ':' || v.first_offset || v.lease_id, ' ' ORDER BY v.partition) INTO v_dealt
         FROM queen.log_pop_v1('again twice', NULL, 'g', 1, 4, 30, true, 'all', p_apart => true) v;
-        ASSERT v_dealt = format('1:%s 2:%1$s', i - 1), 'O-36: one each, not ' || v_dealt;
+        ASSERT v_dealt = format('1:%s 2:%1$s', i - 1), 'one each, not ' || v_dealt;
     END LOOP;
     FOR i IN -1 .. 0 LOOP
         ASSERT (SELECT count(*) = 7 AND count(DISTINCT v.partition_id) = 7 AND count(DISTINCT v.lease_id) = 7
@@ -376,28 +374,28 @@ BEGIN
     END LOOP;
 END $$;
 
--- A partition below the floor is held once, however often it is sought, and however often the floor goes over it (O-10).
+-- A partition below the watermark is held only once, after any number of seeks and advances.
 DO $$
 DECLARE
-    v_lane uuid;
+    v_part uuid;
 BEGIN
     PERFORM pg_temp.push('sought', 2, 2);
-    v_lane := pg_temp.lane('sought');
+    v_part := pg_temp.partition_id('sought');
     PERFORM pg_temp.pop('sought', 1, p_auto => true);
     INSERT INTO queen.consumer_watermarks AS w (queue_id, consumer_group, last_empty_scan_at)
-    SELECT p.queue_id, 'g', clock_timestamp() FROM queen.log_partitions p WHERE p.id = v_lane
+    SELECT p.queue_id, 'g', clock_timestamp() FROM queen.log_partitions p WHERE p.id = v_part
     ON CONFLICT (queue_id, consumer_group) DO UPDATE SET last_empty_scan_at = excluded.last_empty_scan_at;
     PERFORM queen.seek_consumer_group_v1('sought', 'g', p_timestamp => '2000-01-01T00:00:00Z', p_partition => 'p') FROM generate_series(1, 3);
-    ASSERT (SELECT w.held = ARRAY[v_lane] FROM queen.consumer_watermarks w JOIN queen.queues q ON q.id = w.queue_id WHERE q.name = 'sought'), 'O-10';
-    UPDATE queen.consumer_watermarks w SET last_empty_scan_at = 'epoch', updated_at = 'epoch' WHERE w.held = ARRAY[v_lane];
-    UPDATE queen.log_partitions p SET last_write_at = now() - interval '1 hour' WHERE p.id = v_lane;
+    ASSERT (SELECT w.held = ARRAY[v_part] FROM queen.consumer_watermarks w JOIN queen.queues q ON q.id = w.queue_id WHERE q.name = 'sought');
+    UPDATE queen.consumer_watermarks w SET last_empty_scan_at = 'epoch', updated_at = 'epoch' WHERE w.held = ARRAY[v_part];
+    UPDATE queen.log_partitions p SET last_write_at = now() - interval '1 hour' WHERE p.id = v_part;
     INSERT INTO queen.clock_marks (marked_at, xid) VALUES (now() - interval '1 minute', '3');
-    PERFORM queen._advance_watermark((SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = v_lane), 'g');
-    ASSERT (SELECT w.last_empty_scan_at > now() - interval '2 minutes' AND w.held = ARRAY[v_lane] FROM queen.consumer_watermarks w JOIN queen.queues q ON q.id = w.queue_id WHERE q.name = 'sought'), 'O-10: passed by the floor';
+    PERFORM queen._advance_watermark((SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = v_part), 'g');
+    ASSERT (SELECT w.last_empty_scan_at > now() - interval '2 minutes' AND w.held = ARRAY[v_part] FROM queen.consumer_watermarks w JOIN queen.queues q ON q.id = w.queue_id WHERE q.name = 'sought'), 'passed by the watermark';
 END $$;
 
--- What such a call answers and writes is what one call for each partition does: in the middle of a segment, again after a lease
--- that ended, after frames that compaction took, for a partition that is new to the group, and over one that was emptied.
+-- A call with p_apart equals one call per partition: within a segment, after an expired lease, after compaction, and
+-- for new and emptied partitions.
 CREATE FUNCTION pg_temp.apart(p_group text, p_together boolean) RETURNS SETOF queen.pop_row LANGUAGE sql AS $$
     SELECT r.* FROM queen.log_pop_v1('twin', NULL, p_group, 3, 50, 30, false, 'all', p_apart => true) r WHERE p_together
     UNION ALL
@@ -429,11 +427,11 @@ BEGIN
             FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = (SELECT q.id FROM queen.queues q WHERE q.name = 'twin');
             PERFORM pg_temp.push('twin', 2, 2, '8');
         ELSIF v_round = 2 THEN -- compaction took the first frame of one and all of another's first segment, retention the whole of a third
-            UPDATE queen.log_segments s SET payloads = s.payloads[2 : 2], offsets = ARRAY[s.base_offset + 1], frames = 1 WHERE s.partition_id = pg_temp.lane('twin', '2') AND s.base_offset = 0;
-            UPDATE queen.log_segments s SET payloads = '{}', offsets = '{}', frames = 0 WHERE s.partition_id = pg_temp.lane('twin', '4') AND s.base_offset = 0;
-            DELETE FROM queen.log_segments s WHERE s.partition_id = pg_temp.lane('twin', '6');
-            UPDATE queen.log_partitions p SET log_start = 4, last_offset = 3, settled = true WHERE p.id = pg_temp.lane('twin', '6');
-            UPDATE queen.log_partitions p SET log_start = 2 WHERE p.id = pg_temp.lane('twin', '7');
+            UPDATE queen.log_segments s SET payloads = s.payloads[2 : 2], offsets = ARRAY[s.base_offset + 1], frames = 1 WHERE s.partition_id = pg_temp.partition_id('twin', '2') AND s.base_offset = 0;
+            UPDATE queen.log_segments s SET payloads = '{}', offsets = '{}', frames = 0 WHERE s.partition_id = pg_temp.partition_id('twin', '4') AND s.base_offset = 0;
+            DELETE FROM queen.log_segments s WHERE s.partition_id = pg_temp.partition_id('twin', '6');
+            UPDATE queen.log_partitions p SET log_start = 4, last_offset = 3, settled = true WHERE p.id = pg_temp.partition_id('twin', '6');
+            UPDATE queen.log_partitions p SET log_start = 2 WHERE p.id = pg_temp.partition_id('twin', '7');
             UPDATE queen.log_consumers c SET lease_expires_at = clock_timestamp() WHERE c.worker_id IS NOT NULL;
         ELSIF v_round = 3 THEN
             PERFORM pg_temp.push('twin', 1, 1, '9');
@@ -451,133 +449,133 @@ DECLARE
     r queen.pop_row;
     first queen.pop_row;
     c queen.log_consumers;
-    v_lane uuid;
+    v_part uuid;
     v_queue uuid;
 BEGIN
     PERFORM queen.log_push_v1('{again}', '{p}', '{4}', '{0,1,2,3}', '{t0,NULL,t2,t3}', '{k0,k1,NULL,k3}', NULL, false, NULL,
         ARRAY[NULL, NULL, '0192f3a4-0000-7000-8000-000000000002', NULL], '{s0,s1,s2,s3}');
     PERFORM pg_temp.push('again', 5, 4);
-    v_lane := pg_temp.lane('again');
+    v_part := pg_temp.partition_id('again');
     SELECT q.id INTO v_queue FROM queen.queues q WHERE q.name = 'again';
     first := (pg_temp.pop('again', 1, p_partition => NULL))[1];
     ASSERT first.first_offset = 0, 'one segment gave all';
     r := pg_temp.again('again', 2);
-    ASSERT r IS NULL, 'O-26: leased; and not again';
+    ASSERT r IS NULL, 'leased; and not again';
     ASSERT pg_temp.ack('again', 0, first.lease_id);
 
     r := pg_temp.again('again', 2);
     c := pg_temp.cursor('again');
     ASSERT (r.partition_id, r.partition, r.created_at, r.id_base, r.segment_base, r.first_offset, r.last_offset, r.delivery_attempt)
-         = (v_lane, 'p', first.created_at, first.id_base, 0, 1, 2, 1), 'O-31: ' || r::text;
+         = (v_part, 'p', first.created_at, first.id_base, 0, 1, 2, 1), 'got ' || r::text;
     ASSERT (r.payloads, r.transaction_ids, r.keys, r.trace_ids, r.producer_subs) = ('{1,2}'::text[], '{NULL,t2}'::text[], '{k1,NULL}'::text[],
-        ARRAY[NULL, '0192f3a4-0000-7000-8000-000000000002'], '{s1,s2}'::text[]) AND r.offsets IS NULL, 'O-31: ' || r::text;
+        ARRAY[NULL, '0192f3a4-0000-7000-8000-000000000002'], '{s1,s2}'::text[]) AND r.offsets IS NULL, 'got ' || r::text;
     ASSERT (c.committed, c.batch_end, c.worker_id, c.lease_expires_at, c.attempt_offset, c.attempt_count, c.total_consumed, c.lease_conflated)
-         = (0, 2, r.lease_id, r.lease_expires_at, 1, 1, 1, false), 'O-37: ' || c::text;
-    ASSERT c.lease_acquired_at BETWEEN now() AND clock_timestamp() AND c.lease_expires_at BETWEEN c.lease_acquired_at + interval '59 s' AND clock_timestamp() + interval '60 s', 'O-37: queue lease, 60 s';
-    ASSERT EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = v_queue AND a.consumer_group = 'g' AND a.leased_until >= r.lease_expires_at - interval '2 s'), 'design 5: active';
+         = (0, 2, r.lease_id, r.lease_expires_at, 1, 1, 1, false), 'got ' || c::text;
+    ASSERT c.lease_acquired_at BETWEEN now() AND clock_timestamp() AND c.lease_expires_at BETWEEN c.lease_acquired_at + interval '59 s' AND clock_timestamp() + interval '60 s', 'queue lease, 60 s';
+    ASSERT EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = v_queue AND a.consumer_group = 'g' AND a.leased_until >= r.lease_expires_at - interval '2 s'), 'active';
     PERFORM pg_temp.expire('again');
-    ASSERT (pg_temp.again('again', 3)).delivery_attempt = 2, 'O-38: the same start, again';
+    ASSERT (pg_temp.again('again', 3)).delivery_attempt = 2, 'the same start, again';
     PERFORM pg_temp.expire('again');
     UPDATE queen.group_activity a SET last_active_at = 'epoch', leased_until = 'epoch' WHERE a.queue_id = v_queue;
     r := (pg_temp.pop('again', 3, p_auto => true, p_partition => NULL))[1];
     c := pg_temp.cursor('again');
-    ASSERT r.lease_id = '' AND r.lease_expires_at IS NULL AND r.delivery_attempt = 1 AND r.last_offset = 3, 'O-36: ' || r::text;
-    ASSERT (c.committed, c.total_consumed, c.lease_conflated) = (3, 4, false) AND num_nulls(c.batch_end, c.worker_id, c.lease_expires_at, c.lease_acquired_at) = 4, 'O-36: ' || c::text;
-    ASSERT (SELECT a.last_active_at > now() AND a.leased_until < now() + interval '50 s' FROM queen.group_activity a WHERE a.queue_id = v_queue AND a.consumer_group = 'g'), 'design 5: active, without a lease';
+    ASSERT r.lease_id = '' AND r.lease_expires_at IS NULL AND r.delivery_attempt = 1 AND r.last_offset = 3, 'got ' || r::text;
+    ASSERT (c.committed, c.total_consumed, c.lease_conflated) = (3, 4, false) AND num_nulls(c.batch_end, c.worker_id, c.lease_expires_at, c.lease_acquired_at) = 4, 'got ' || c::text;
+    ASSERT (SELECT a.last_active_at > now() AND a.leased_until < now() + interval '50 s' FROM queen.group_activity a WHERE a.queue_id = v_queue AND a.consumer_group = 'g'), 'active, without a lease';
 
-    -- Rows below log_start are invisible (design 3.2 rule 5): the cursor goes on at the start.
-    UPDATE queen.log_partitions p SET log_start = 8 WHERE p.id = v_lane;
+    -- Rows below log_start are invisible: the cursor goes on at the start.
+    UPDATE queen.log_partitions p SET log_start = 8 WHERE p.id = v_part;
     r := pg_temp.again('again', 4, true);
-    ASSERT (r.segment_base, r.first_offset, r.last_offset) = (8, 8, 11), 'O-33: ' || r::text;
+    ASSERT (r.segment_base, r.first_offset, r.last_offset) = (8, 8, 11), 'got ' || r::text;
     -- Conflation, a delay, a window and minPopWaitTime take effect at once.
     UPDATE queen.consumer_groups_metadata m SET conflation = true WHERE m.queue_id = v_queue AND m.consumer_group = 'g';
-    ASSERT (SELECT array_agg(x.payloads) FROM unnest(pg_temp.pop('again', 4, p_partition => NULL)) x WHERE x.lease_id <> '') = '{{23}}', 'O-52: a group that conflates';
+    ASSERT (SELECT array_agg(x.payloads) FROM unnest(pg_temp.pop('again', 4, p_partition => NULL)) x WHERE x.lease_id <> '') = '{{23}}', 'a group that conflates';
     UPDATE queen.consumer_groups_metadata m SET conflation = false WHERE m.queue_id = v_queue AND m.consumer_group = 'g';
-    UPDATE queen.log_consumers x SET worker_id = NULL, batch_end = NULL, lease_expires_at = NULL, attempt_offset = NULL, attempt_count = 0, lease_conflated = false WHERE x.partition_id = v_lane;
+    UPDATE queen.log_consumers x SET worker_id = NULL, batch_end = NULL, lease_expires_at = NULL, attempt_offset = NULL, attempt_count = 0, lease_conflated = false WHERE x.partition_id = v_part;
     UPDATE queen.queues q SET delayed_processing = 3600 WHERE q.id = v_queue;
-    ASSERT pg_temp.pop('again', 4, p_partition => NULL) = '{}', 'O-23';
+    ASSERT pg_temp.pop('again', 4, p_partition => NULL) = '{}';
     UPDATE queen.queues q SET delayed_processing = 0, window_buffer = 3600 WHERE q.id = v_queue;
-    ASSERT pg_temp.pop('again', 4, p_partition => NULL) = '{}', 'O-20';
+    ASSERT pg_temp.pop('again', 4, p_partition => NULL) = '{}';
     UPDATE queen.queues q SET window_buffer = 0, min_pop_wait_time = 1 WHERE q.id = v_queue;
-    ASSERT (SELECT (x.payloads, x.lease_id) = ('{}'::text[], '') FROM queen.log_pop_v1('again', NULL, 'g', 4, p_hold => true) x), 'O-24';
+    ASSERT (SELECT (x.payloads, x.lease_id) = ('{}'::text[], '') FROM queen.log_pop_v1('again', NULL, 'g', 4, p_hold => true) x);
     UPDATE queen.queues q SET min_pop_wait_time = 0 WHERE q.id = v_queue;
     ASSERT (pg_temp.cursor('again')).worker_id IS NULL AND (pg_temp.cursor('again')).committed = 11, 'none of them leased';
-    -- A whole batch is acked under its own live lease, in a queue that is there (A-6, A-23, C-28).
+    -- Completing a batch requires its active lease and an existing queue.
     r := pg_temp.again('again', 2);
-    ASSERT NOT pg_temp.ack('again', 13, queen._draw_lease_id(v_lane, now())) AND NOT pg_temp.ack('again', 13, NULL), 'A-6: not under another lease, nor none';
+    ASSERT NOT pg_temp.ack('again', 13, queen._draw_lease_id(v_part, now())) AND NOT pg_temp.ack('again', 13, NULL), 'not under another lease, nor none';
     UPDATE queen.queues q SET deleted_at = now() WHERE q.id = v_queue;
-    ASSERT NOT (SELECT a.success FROM queen.log_ack_upto_v1(ARRAY[v_lane], '{g}', ARRAY[r.lease_id], '{13}') a), 'C-28: nothing is acked in a deleted queue';
-    ASSERT (SELECT (x.committed, x.worker_id, x.batch_end) = (11, r.lease_id, 13) FROM queen.log_consumers x WHERE x.partition_id = v_lane AND x.consumer_group = 'g'), 'untouched';
+    ASSERT NOT (SELECT a.success FROM queen.log_ack_upto_v1(ARRAY[v_part], '{g}', ARRAY[r.lease_id], '{13}') a), 'nothing is acked in a deleted queue';
+    ASSERT (SELECT (x.committed, x.worker_id, x.batch_end) = (11, r.lease_id, 13) FROM queen.log_consumers x WHERE x.partition_id = v_part AND x.consumer_group = 'g'), 'untouched';
     PERFORM pg_temp.expire('again');
-    ASSERT (SELECT count(*) FROM queen.log_pop_v1('again', NULL, 'g', 2, p_waited_ms => 1)) = 0, 'C-28: nor delivered';
+    ASSERT (SELECT count(*) FROM queen.log_pop_v1('again', NULL, 'g', 2, p_waited_ms => 1)) = 0, 'nor delivered';
     UPDATE queen.queues q SET deleted_at = NULL WHERE q.id = v_queue;
     r := pg_temp.again('again', 2);
-    ASSERT r.delivery_attempt = 2 AND pg_temp.ack('again', 13, r.lease_id) AND NOT pg_temp.ack('again', 13, r.lease_id), 'A-24: once';
-    -- The last segment gives what it has, and that is no reason to come back.
-    UPDATE queen.log_consumers x SET committed = 21 WHERE x.partition_id = v_lane AND x.consumer_group = 'g';
+    ASSERT r.delivery_attempt = 2 AND pg_temp.ack('again', 13, r.lease_id) AND NOT pg_temp.ack('again', 13, r.lease_id), 'once';
+    -- The last segment may hold less than the batch.
+    UPDATE queen.log_consumers x SET committed = 21 WHERE x.partition_id = v_part AND x.consumer_group = 'g';
     r := pg_temp.again('again', 2147483647);
-    ASSERT (r.payloads, r.first_offset, r.last_offset) = ('{22,23}'::text[], 22, 23), 'O-30: ' || r::text;
-    ASSERT (pg_temp.cursor('again')).batch_end = 23 AND pg_temp.ack('again', 23, r.lease_id), 'O-37: the tail';
-    ASSERT pg_temp.again('again', 2) IS NULL AND (pg_temp.cursor('again')).worker_id IS NULL, 'nothing is owed';
+    ASSERT (r.payloads, r.first_offset, r.last_offset) = ('{22,23}'::text[], 22, 23), 'got ' || r::text;
+    ASSERT (pg_temp.cursor('again')).batch_end = 23 AND pg_temp.ack('again', 23, r.lease_id), 'the tail';
+    ASSERT pg_temp.again('again', 2) IS NULL AND (pg_temp.cursor('again')).worker_id IS NULL, 'nothing is pending';
 END $$;
 
 -- A queue-wide pop skips leased and consumed partitions, and advances the cursors of emptied ones.
 DO $$
 DECLARE
     v_queue uuid;
-    v_lanes uuid[];
+    v_parts uuid[];
 BEGIN
     PERFORM pg_temp.push('around', 2, 2, i::text) FROM generate_series(1, 4) i;
     PERFORM queen.configure_queue_v1('around', '{}');
     SELECT q.id INTO v_queue FROM queen.queues q WHERE q.name = 'around';
     PERFORM pg_temp.pop('around', 4, p_auto => true, p_partition => '4');
     PERFORM pg_temp.pop('around', 1, p_auto => true, p_partition => i::text) FROM generate_series(1, 3) i;
-    ASSERT pg_temp.lane('around', '1') IS NOT NULL AND (pg_temp.pop('around', 1, p_partition => '1'))[1].lease_id <> '', 'one is leased, and 4 owes nothing';
-    v_lanes := ARRAY[pg_temp.lane('around', '2'), pg_temp.lane('around', '3')];
+    ASSERT pg_temp.partition_id('around', '1') IS NOT NULL AND (pg_temp.pop('around', 1, p_partition => '1'))[1].lease_id <> '', 'one is leased, and 4 owes nothing';
+    v_parts := ARRAY[pg_temp.partition_id('around', '2'), pg_temp.partition_id('around', '3')];
     ASSERT pg_temp.shape(pg_temp.pop('around', 1, p_auto => true, p_partition => NULL)) ~ '^[23]:1-1$';
     PERFORM pg_temp.pop('around', 1, p_auto => true, p_partition => i::text) FROM generate_series(2, 3) i WHERE (pg_temp.cursor('around', 'g', i::text)).committed = 0;
     PERFORM pg_temp.push('around', 1, 2, i::text) FROM generate_series(2, 3) i;
-    ASSERT pg_temp.shape(pg_temp.pop('around', 4, p_partition => NULL)) ~ '^([23]):2-3 \1:4-5$', 'O-30: over segments';
+    ASSERT pg_temp.shape(pg_temp.pop('around', 4, p_partition => NULL)) ~ '^([23]):2-3 \1:4-5$', 'over segments';
     ASSERT pg_temp.shape(pg_temp.pop('around', 5, p_partition => NULL)) ~ '^([23]):2-3 \1:4-5$', 'no budget was filled';
-    ASSERT pg_temp.pop('around', 5, p_partition => NULL) = '{}', 'O-26: all are leased';
+    ASSERT pg_temp.pop('around', 5, p_partition => NULL) = '{}', 'all are leased';
     PERFORM pg_temp.expire('around');
     UPDATE queen.log_consumers c SET committed = 3 FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue AND p.name = '1';
-    UPDATE queen.log_partitions p SET log_start = 6, last_offset = 5, settled = true WHERE p.id = ANY (v_lanes);
-    DELETE FROM queen.log_segments s WHERE s.partition_id = ANY (v_lanes);
+    UPDATE queen.log_partitions p SET log_start = 6, last_offset = 5, settled = true WHERE p.id = ANY (v_parts);
+    DELETE FROM queen.log_segments s WHERE s.partition_id = ANY (v_parts);
     FOR i IN 1..3 LOOP
         ASSERT pg_temp.pop('around', 5, p_partition => NULL) = '{}', 'nothing is there';
     END LOOP;
-    ASSERT (pg_temp.cursor('around', 'g', '2')).committed = 5 AND (pg_temp.cursor('around', 'g', '3')).committed = 5, 'O-35: sealed';
+    ASSERT (pg_temp.cursor('around', 'g', '2')).committed = 5 AND (pg_temp.cursor('around', 'g', '3')).committed = 5, 'sealed';
 END $$;
 
--- The human face says the same, one row a message.
+-- pop_v1 returns the same, one row per message.
 DO $$
 DECLARE
     r queen.popped_message[];
 BEGIN
     SELECT array_agg(m) INTO r FROM queen.pop_v1('cut', 100, 'human', p_lease_seconds => 5) m;
-    ASSERT (SELECT array_agg(v."offset") = ARRAY(SELECT generate_series(0, 9)::bigint) AND bool_and(v.payload::text = v."offset"::text) FROM unnest(r) v), 'design 4: in order: ' || r::text;
-    ASSERT r[1].transaction_id = 't0' AND r[2].transaction_id = r[2].id::text AND r[4].key = 'k3' AND r[5].key IS NULL, 'design 3.1: ids and keys';
+    ASSERT (SELECT array_agg(v."offset") = ARRAY(SELECT generate_series(0, 9)::bigint) AND bool_and(v.payload::text = v."offset"::text) FROM unnest(r) v), 'in order: ' || r::text;
+    ASSERT r[1].transaction_id = 't0' AND r[2].transaction_id = r[2].id::text AND r[4].key = 'k3' AND r[5].key IS NULL, 'ids and keys';
     ASSERT (SELECT bool_and(v.id = queen._frame_id(s.id_base, v."offset" - s.base_offset) AND v.created_at = s.created_at) AND count(*) = 10
-            FROM unnest(r) v JOIN queen.log_segments s ON s.partition_id = v.partition_id AND v."offset" BETWEEN s.base_offset AND s.end_offset), 'design 3.1: id_base + k';
-    ASSERT (SELECT count(DISTINCT v.lease_id) = 1 AND min(v.lease_expires_at) > clock_timestamp() AND bool_and(v.delivery_attempt = 1 AND v.partition = 'p') FROM unnest(r) v), 'design 4';
+            FROM unnest(r) v JOIN queen.log_segments s ON s.partition_id = v.partition_id AND v."offset" BETWEEN s.base_offset AND s.end_offset), 'id_base + k';
+    ASSERT (SELECT count(DISTINCT v.lease_id) = 1 AND min(v.lease_expires_at) > clock_timestamp() AND bool_and(v.delivery_attempt = 1 AND v.partition = 'p') FROM unnest(r) v);
 END $$;
 
--- A delivery is bounded by bytes too, but always has a message; what is lost at its end does not stretch the lease.
+-- A delivery is limited in bytes but has at least one message. Lost frames at its end are not leased.
 DO $$
 DECLARE
-    v_lane uuid;
+    v_part uuid;
 BEGIN
     FOR i IN 1 .. 4 LOOP
         PERFORM queen.push_v1('wide', to_json(repeat('x', 9000000)), 'p');
     END LOOP;
-    ASSERT (SELECT count(*) FROM queen.pop_v1('wide', 100, 'a', 'p', p_auto_ack => true)) = 1, 'design 6: two of 9 MB are over 16 MiB';
+    ASSERT (SELECT count(*) FROM queen.pop_v1('wide', 100, 'a', 'p', p_auto_ack => true)) = 1, 'two of 9 MB are over 16 MiB';
     ASSERT (SELECT min("offset") || '-' || max("offset") FROM queen.pop_v1('wide', 100, 'a', 'p')) = '1-1', 'the next one follows';
     PERFORM queen.push_v1('torn', '1', 'p'), queen.push_v1('torn', '2', 'p');
-    SELECT p.id INTO v_lane FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'torn';
-    UPDATE queen.log_segments SET payloads = ARRAY[NULL::text] WHERE partition_id = v_lane AND base_offset = 1;
-    ASSERT (SELECT count(*) FROM queen.pop_v1('torn', 100, 'a', 'p')) = 1, 'F079: the lost one is passed over';
-    ASSERT (SELECT batch_end FROM queen.log_consumers WHERE partition_id = v_lane) = 0, 'F079: the lease ends with what was delivered';
+    SELECT p.id INTO v_part FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'torn';
+    UPDATE queen.log_segments SET payloads = ARRAY[NULL::text] WHERE partition_id = v_part AND base_offset = 1;
+    ASSERT (SELECT count(*) FROM queen.pop_v1('torn', 100, 'a', 'p')) = 1, 'the lost one is passed over';
+    ASSERT (SELECT batch_end FROM queen.log_consumers WHERE partition_id = v_part) = 0, 'the lease ends with what was delivered';
 END $$;
 
 -- A budget that ends in a segment with lost frames: the next pop goes on there, and not in the next segment.
@@ -603,11 +601,11 @@ BEGIN
                 WHERE x.partition = 'p'), '');
             UPDATE queen.log_consumers c SET committed = coalesce(c.batch_end, c.committed), worker_id = NULL, lease_expires_at = NULL, batch_end = NULL WHERE c.consumer_group = r.g;
         END LOOP;
-        ASSERT v_seen = '0 3 4 6 7 8 10 11 ', format('F079: %s by %s at a time got %s', r.g, r.budget, v_seen);
+        ASSERT v_seen = '0 3 4 6 7 8 10 11 ', format('%s by %s at a time got %s', r.g, r.budget, v_seen);
     END LOOP;
     SELECT string_agg(array_to_string(x.payloads, ' '), ' ') INTO v_seen
     FROM queen.log_fetch_v1('{holes}', '{p}', '{1}') x;
-    ASSERT btrim(v_seen) = '3 4 6 7 8 10 11', 'F079, O-57: a fetch, too: ' || v_seen;
+    ASSERT btrim(v_seen) = '3 4 6 7 8 10 11', 'a fetch, too: ' || v_seen;
 END $$;
 
 ROLLBACK;
@@ -618,9 +616,9 @@ DECLARE
     v_text text;
 BEGIN
     PERFORM queen.pop_v1('q');
-    ASSERT false, 'design 3.3: refused above READ COMMITTED';
+    ASSERT false, 'refused above READ COMMITTED';
 EXCEPTION WHEN SQLSTATE 'QN400' THEN
     GET STACKED DIAGNOSTICS v_field = COLUMN_NAME, v_text = MESSAGE_TEXT;
-    ASSERT v_field = 'transaction_isolation' AND v_text LIKE '%SERIALIZABLE%', 'design 3.3: naming the level';
+    ASSERT v_field = 'transaction_isolation' AND v_text LIKE '%SERIALIZABLE%', 'naming the level';
 END $$;
 ROLLBACK;

@@ -1,5 +1,4 @@
--- Which partitions a pop of a whole queue looks at: the newest, some at random, all when those have nothing; and the floor
--- below which it looks at what is held only.
+-- The partition scan of a queue-wide pop, and its watermark.
 -- Run with: psql -v ON_ERROR_STOP=1 -f sql/tests/pop_search.sql (on a migrated database).
 BEGIN;
 
@@ -15,7 +14,7 @@ BEGIN
     UPDATE queen.log_partitions p SET last_write_at = date_trunc('second', now()) - p_age WHERE p.queue_id = v_queue;
     RETURN v_queue;
 END $$;
--- One more message in each of these partitions, which notes it in their rows, said to be written p_age ago.
+-- Pushes one message to each partition and backdates its last write by p_age.
 CREATE FUNCTION pg_temp.write(p_queue text, p_age interval, VARIADIC p_partitions text[]) RETURNS void LANGUAGE sql AS $$
     UPDATE queen.log_partitions p SET last_write_at = p.last_write_at - interval '1 minute'
     FROM queen.queues q WHERE q.id = p.queue_id AND q.name = p_queue AND p.name = ANY (p_partitions);
@@ -31,8 +30,7 @@ CREATE FUNCTION pg_temp.free(p_queue text) RETURNS void LANGUAGE sql AS $$
     FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE p.id = c.partition_id AND q.name = p_queue
 $$;
 
--- All that was written in the newest second is found, however many others were. So is the only one, wherever it is; and what
--- is old has its turn while something newer is always owed.
+-- A few pending partitions are found among many, whether they are the newest or the oldest.
 DO $$
 DECLARE
     v_turns integer := 0;
@@ -60,11 +58,11 @@ BEGIN
         EXIT WHEN pg_temp.pop('sparse', 10) LIKE '%7%';
         PERFORM pg_temp.free('sparse');
         v_turns := v_turns + 1;
-        ASSERT v_turns < 500, 'O-10: the oldest never had its turn';
+        ASSERT v_turns < 500, 'the oldest never had its turn';
     END LOOP;
 END $$;
 
--- Among many that are not due one pop finds the one that is: not written for long, written all the time, or held (O-20, O-23, W-3).
+-- One pop finds the only due partition among many, whether it is idle, busy or held.
 DO $$
 DECLARE
     v_queue uuid := (SELECT q.id FROM queen.queues q WHERE q.name = 'sparse');
@@ -87,9 +85,9 @@ BEGIN
             UPDATE queen.queues q SET delayed_processing = CASE v_gate WHEN 1 THEN 3600 ELSE 0 END, window_buffer = CASE v_gate WHEN 2 THEN 3600 ELSE 0 END WHERE q.id = v_queue;
             v_cap := CASE v_gate WHEN 1 THEN 1 ELSE 10 END;
             ASSERT pg_temp.pop('sparse', v_cap) = '7', format('%s, gate %s, cap %s', v_place, v_gate, v_cap);
-            ASSERT v_gate = 2 OR NOT EXISTS (SELECT FROM queen.log_pending_v1('{sparse}', '{NULL}', '{g}', '{NULL}')), 'O-51: the others, to the probe';
+            ASSERT v_gate = 2 OR NOT EXISTS (SELECT FROM queen.log_pending_v1('{sparse}', '{NULL}', '{g}', '{NULL}')), 'the others, to the probe';
             UPDATE queen.log_consumers c SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL WHERE c.partition_id = v_due;
-            ASSERT v_gate = 2 OR EXISTS (SELECT FROM queen.log_pending_v1('{sparse}', '{NULL}', '{g}', '{NULL}')), 'O-51: it, to the probe';
+            ASSERT v_gate = 2 OR EXISTS (SELECT FROM queen.log_pending_v1('{sparse}', '{NULL}', '{g}', '{NULL}')), 'it, to the probe';
         END LOOP;
     END LOOP;
     ASSERT pg_temp.pop('sparse', 10) = '7' AND pg_temp.pop('sparse', 10) = '', 'the others are not due';
@@ -97,7 +95,7 @@ BEGIN
     DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = v_queue;
 END $$;
 
--- A pop makes the cursor of a partition whose gate is shut, or retention would not wait for the group (R-3).
+-- A pop creates the cursor of a delayed partition, so that retention waits for the group.
 DO $$
 DECLARE
     v_group text;
@@ -106,23 +104,23 @@ BEGIN
     PERFORM count(*) FROM unnest('{g,h}'::text[]) g, LATERAL queen.log_pop_v1('shut', NULL, g, 5);
     PERFORM queen.push_many_v1('shut', '{1,2,3}', '{p}');
     FOREACH v_group IN ARRAY '{g,h}'::text[] LOOP
-        ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v1('shut', NULL, v_group, 5)), 'O-20: not due';
+        ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v1('shut', NULL, v_group, 5)), 'not due';
         ASSERT (SELECT c.committed FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id
                 WHERE q.name = 'shut' AND c.consumer_group = v_group) = -1, 'the cursor of ' || v_group;
     END LOOP;
 END $$;
 
--- A pop without a cap takes what fits, not a sample of it; so does one with many (O-7, O-9).
+-- A pop takes as many partitions as its cap and batch allow.
 DO $$
 BEGIN
     PERFORM queen.log_push_v1(array_fill('whole'::text, ARRAY[500]), ARRAY(SELECT i::text FROM generate_series(1, 500) i), array_fill(1, ARRAY[500]), array_fill('1'::text, ARRAY[500]));
     PERFORM queen._register_unless_busy('whole', queen._tenant(NULL), 'g', 'all', NULL);
-    ASSERT (SELECT count(*) FROM queen.log_pop_v1('whole', NULL, 'g', 200, 100, 60, false, 'all')) = 100, 'O-9: the cap';
-    ASSERT (SELECT count(*) FROM queen.log_pop_v1('whole', NULL, 'g', 10000, 0, 60, false, 'all')) = 400, 'O-9: all that is left';
+    ASSERT (SELECT count(*) FROM queen.log_pop_v1('whole', NULL, 'g', 200, 100, 60, false, 'all')) = 100, 'the cap';
+    ASSERT (SELECT count(*) FROM queen.log_pop_v1('whole', NULL, 'g', 10000, 0, 60, false, 'all')) = 400, 'all that is left';
 END $$;
 
--- The floor stops behind so many partitions, in the middle of a second, and goes on from there; at each stop all that is owed is
--- held or above it, and the search and the probe find it.
+-- The watermark can stop within a second and resume there. At each step, pops and the probe find all pending
+-- partitions.
 DO $$
 DECLARE
     v_queue uuid := pg_temp.make('stops', 40, '10 s');
@@ -140,15 +138,15 @@ BEGIN
         WHERE s.queue_id = v_queue AND s.pending AND s.id <> ALL (r_mark.held)
           AND (s.last_write_at, s.id) <= (queen._watermark_bound(r_mark.last_empty_scan_at), r_mark.last_empty_scan_id);
         ASSERT v_lost IS NULL, format('step %s lost %s', v_steps, v_lost);
-        ASSERT pg_temp.pop('stops', 50) = '1 8 15 22 29 36', 'O-10: all are found, step ' || v_steps;
+        ASSERT pg_temp.pop('stops', 50) = '1 8 15 22 29 36', 'all are found, step ' || v_steps;
         PERFORM pg_temp.free('stops');
-        ASSERT EXISTS (SELECT FROM queen.log_pending_v1('{stops}', '{NULL}', '{g}', '{NULL}')), 'O-51';
+        ASSERT EXISTS (SELECT FROM queen.log_pending_v1('{stops}', '{NULL}', '{g}', '{NULL}'));
         EXIT WHEN r_mark.last_empty_scan_at = now() OR v_steps > 20; -- the mark
     END LOOP;
     -- Seven a step: the last one has only five, and so does not stop.
     ASSERT v_steps = 6 AND cardinality(r_mark.held) = 6, format('%s steps, %s held', v_steps, cardinality(r_mark.held));
     ASSERT r_mark.last_empty_scan_id = '00000000-0000-0000-0000-000000000000', 'at the mark';
-    -- What is done goes out of held, and what is owed above comes in.
+    -- Consumed partitions leave the held list.
     UPDATE queen.log_consumers c SET committed = 1 FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue AND p.name <> '8';
     UPDATE queen.consumer_watermarks w SET updated_at = 'epoch' WHERE w.queue_id = v_queue;
     PERFORM queen._advance_watermark(v_queue, 'g', 6);
@@ -156,7 +154,7 @@ BEGIN
     ASSERT pg_temp.pop('stops', 50) = '8';
 END $$;
 
--- A floor that cannot hold more stops before the first one that it cannot hold.
+-- When the held list is full, the watermark stops before the next pending partition.
 DO $$
 DECLARE
     v_queue uuid := pg_temp.make('full', 3, '10 s');
@@ -167,14 +165,14 @@ BEGIN
     SELECT v_queue, 'g', array_agg(p.id), 'epoch' FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'sparse' AND p.name::integer <= 998;
     UPDATE queen.log_consumers c SET committed = -1 FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE p.id = c.partition_id AND q.name = 'sparse' AND p.name::integer <= 998;
     PERFORM queen._advance_watermark(v_queue, 'g');
-    ASSERT (SELECT cardinality(w.held) = 1000 FROM queen.consumer_watermarks w WHERE w.queue_id = v_queue), 'O-10';
+    ASSERT (SELECT cardinality(w.held) = 1000 FROM queen.consumer_watermarks w WHERE w.queue_id = v_queue);
     SELECT p.id INTO v_next FROM queen.log_partitions p WHERE p.queue_id = v_queue ORDER BY p.id LIMIT 1 OFFSET 1;
     ASSERT (SELECT (w.last_empty_scan_id, queen._watermark_bound(w.last_empty_scan_at)) = (v_next, date_trunc('second', now()) - interval '10 s') FROM queen.consumer_watermarks w WHERE w.queue_id = v_queue),
         'the third one is above it';
 END $$;
 
--- The short form of what is owed says what the long one does: settled or not, in the middle of a segment, behind the log start,
--- without a cursor, leased.
+-- _pending agrees with the partition head: settled or not, within a segment, below the log start, without a cursor,
+-- leased.
 DO $$
 DECLARE
     v_queue uuid := pg_temp.make('short', 12, '10 s'); -- so old that the next push writes the row
@@ -197,14 +195,14 @@ BEGIN
            OR (o.blocked_until, o.committed) IS DISTINCT FROM (c.lease_expires_at, c.committed));
 END $$;
 
--- A floor from the future, after a clock that stepped back, is raised all the same, once a second.
+-- A watermark still advances once a second after the clock has stepped back.
 DO $$
 BEGIN
     ASSERT queen._watermark_is_due(clock_timestamp() + interval '1 hour') AND queen._watermark_is_due(NULL) AND queen._watermark_is_due(clock_timestamp() - interval '2 s'), 'due';
     ASSERT NOT queen._watermark_is_due(clock_timestamp() - interval '0.1 s'), 'once a second';
 END $$;
 
--- Named partitions of a group that is deleted meanwhile are not begun anew from the start (E-29, C-21).
+-- A pop of listed partitions creates no cursors for a deleted group.
 DO $$
 DECLARE
     v_queue uuid := pg_temp.make('gone', 2, '0');

@@ -10,10 +10,10 @@ DO $$
 BEGIN
     PERFORM pg_temp.push('q', 10);
     ASSERT pg_temp.skipped(1) = '{NULL}';
-    PERFORM queen._move_log_start(pg_temp.lane('q'), 3);
+    PERFORM queen._move_log_start(pg_temp.partition_id('q'), 3);
     ASSERT pg_temp.skipped(2) = '{2,NULL}', 'on the first slice only';
     ASSERT pg_temp.skipped(1, 'late') = '{NULL}', 'a new group has missed nothing';
-    PERFORM queen._move_log_start(pg_temp.lane('q'), 10);
+    PERFORM queen._move_log_start(pg_temp.partition_id('q'), 10);
     ASSERT pg_temp.skipped(1) = '{}';
     PERFORM pg_temp.push('q', 2);
     ASSERT pg_temp.skipped(1) = '{5}', 'an emptied partition reports with its next message';

@@ -4,7 +4,7 @@ BEGIN;
 SELECT setseed(0.4711);
 SELECT queen.configure_queue_v1(q, '{"dedupWindowSeconds": 3600}') FROM unnest(ARRAY['many', 'single']) q;
 
--- Whatever is stored of a queue, but for what the clock and the dice decide.
+-- Everything stored for a queue, except timestamps and random values.
 CREATE FUNCTION pg_temp.stored(p_queue text) RETURNS TABLE (partition text, base bigint, line text) LANGUAGE sql AS $$
     SELECT p.name, s.base_offset, to_jsonb(s) - '{partition_id, created_at, id_base}'::text[] || jsonb_build_object(
         'repeats', x.out_of_order, 'ends', x.end_offset, 'hashes', cardinality(x.hashes), 'stamps', x.created_at = s.created_at AND (s.created_at > lag(s.created_at) OVER w) IS NOT FALSE,
@@ -27,7 +27,7 @@ $$;
 DO $$
 DECLARE
     v_groups integer;
-    v_lanes text[];
+    v_parts text[];
     v_counts integer[];
     v_payloads text[];
     v_ids text[];
@@ -41,7 +41,7 @@ DECLARE
 BEGIN
     FOR v_round IN 1..60 LOOP
         v_groups := 1 + floor(random() * 9);
-        v_lanes := ARRAY(SELECT 'p' || floor(random() * 8 + v_round / 20) FROM generate_series(1, v_groups));
+        v_parts := ARRAY(SELECT 'p' || floor(random() * 8 + v_round / 20) FROM generate_series(1, v_groups));
         v_counts := ARRAY(SELECT floor(random() * 4) FROM generate_series(1, v_groups));
         v_payloads := '{}'; v_ids := '{}'; v_keys := '{}'; v_subs := '{}';
         FOR v_i IN 1..v_groups LOOP
@@ -55,7 +55,7 @@ BEGIN
             END LOOP;
         END LOOP;
         CONTINUE WHEN v_payloads = '{}';
-        -- Some heads have slept, so that the push has to write them.
+        -- Some partitions are idle, so the push must update their rows.
         UPDATE queen.log_partitions SET last_write_at = last_write_at - interval '1 hour' WHERE hashtext(name || v_round) % 3 = 0;
         UPDATE queen.log_partitions p SET settled = true, last_offset = h.end_offset, last_stamp = h.created_at, last_cum = h.cum_bytes
         FROM (SELECT DISTINCT ON (partition_id) * FROM queen.log_segments ORDER BY partition_id, base_offset DESC) h
@@ -64,7 +64,7 @@ BEGIN
         SELECT array_agg(format('%s %s %s %s %s %s %s %s', r.grp, r.status, r.base_offset, r.frames, r.first_item, r.items, r.item_offsets, r.error)
             ORDER BY r.grp, r.first_item, r.status)
         INTO v_told
-        FROM queen.log_push_v1(array_fill('many'::text, ARRAY[v_groups]), v_lanes, v_counts, v_payloads, v_ids, v_keys,
+        FROM queen.log_push_v1(array_fill('many'::text, ARRAY[v_groups]), v_parts, v_counts, v_payloads, v_ids, v_keys,
             NULL, v_round % 2 = 0, NULL, NULL, v_subs) r;
         v_each := '{}';
         v_from := 1;
@@ -73,18 +73,18 @@ BEGIN
                 v_each := v_each || (
                     SELECT array_agg(format('%s %s %s %s %s %s %s %s', v_i - 1, r.status, r.base_offset, r.frames, r.first_item, r.items, r.item_offsets, r.error)
                         ORDER BY r.first_item, r.status)
-                    FROM queen.log_push_v1(ARRAY['single'], v_lanes[v_i : v_i], v_counts[v_i : v_i], v_payloads[v_from : v_from + v_counts[v_i] - 1],
+                    FROM queen.log_push_v1(ARRAY['single'], v_parts[v_i : v_i], v_counts[v_i : v_i], v_payloads[v_from : v_from + v_counts[v_i] - 1],
                         v_ids[v_from : v_from + v_counts[v_i] - 1], v_keys[v_from : v_from + v_counts[v_i] - 1],
                         NULL, false, NULL, NULL, v_subs[v_from : v_from + v_counts[v_i] - 1]) r);
             END IF;
             v_from := v_from + v_counts[v_i];
         END LOOP;
-        ASSERT v_told = v_each, format('design 3.2: round %s answers %s, and one by one %s', v_round, v_told, v_each);
+        ASSERT v_told = v_each, format('round %s answers %s, and one by one %s', v_round, v_told, v_each);
         v_wide := v_wide + cardinality(v_told);
     END LOOP;
     ASSERT v_wide > 200, 'the rounds pushed something';
     ASSERT NOT EXISTS ((SELECT * FROM pg_temp.stored('many') EXCEPT SELECT * FROM pg_temp.stored('single'))
         UNION ALL (SELECT * FROM pg_temp.stored('single') EXCEPT SELECT * FROM pg_temp.stored('many'))),
-        'design 3.1, 3.4: the same is stored, whatever was in the call besides';
+        '3.4: the same is stored, whatever was in the call besides';
 END $$;
 ROLLBACK;

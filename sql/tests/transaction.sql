@@ -22,7 +22,7 @@ BEGIN
         (SELECT array_agg(g.n ORDER BY g.f) FROM (SELECT split_part(i, '/', 1) q, split_part(split_part(i, '/', 2), '=', 1) p, min(o) f, count(*)::integer n FROM unnest(v_push) WITH ORDINALITY u (i, o) GROUP BY 1, 2) g),
         ARRAY(SELECT to_json(i)::text FROM unnest(v_push) i),
         (SELECT array_agg(nullif(split_part(i, '=', 2), '') ORDER BY o) FROM unnest(v_push) WITH ORDINALITY u (i, o)),
-        ARRAY(SELECT pg_temp.lane(split_part(a, ' ', 1)) FROM unnest(p_acks) a), ARRAY(SELECT split_part(a, ' ', 2) FROM unnest(p_acks) a),
+        ARRAY(SELECT pg_temp.partition_id(split_part(a, ' ', 1)) FROM unnest(p_acks) a), ARRAY(SELECT split_part(a, ' ', 2) FROM unnest(p_acks) a),
         ARRAY(SELECT split_part(a, ' ', 3) FROM unnest(p_acks) a), ARRAY(SELECT 1 FROM unnest(p_acks) a),
         ARRAY(SELECT split_part(a, ' ', 4) FROM unnest(p_acks) a), ARRAY(SELECT split_part(a, ' ', 5) FROM unnest(p_acks) a),
         p_required_leases => p_required, p_require_lease => p_require, p_tenant_id => p_tenant) t;
@@ -101,11 +101,11 @@ BEGIN
     ASSERT pg_temp.tx('sigout/p=3', ARRAY['sig g ' || v || ' 1 failed']) = 'new2 +RD' AND pg_temp.row('sig') LIKE '1 - - 0%', 'the dead letter is stored: ' || pg_temp.row('sig');
     v := pg_temp.lease('sig', 2);
     ASSERT pg_temp.tx('sigout/p=4', ARRAY['sig g ' || v || ' 3 dlq']) = 'new3 +RD' AND pg_temp.row('sig') LIKE '3 - - 0%', 'dlq: ' || pg_temp.row('sig');
-    ASSERT (SELECT array_agg(d.transaction_id ORDER BY d."offset") FROM queen.log_dlq d WHERE d.partition_id = pg_temp.lane('sig')) = '{1,3}', 'once each';
+    ASSERT (SELECT array_agg(d.transaction_id ORDER BY d."offset") FROM queen.log_dlq d WHERE d.partition_id = pg_temp.partition_id('sig')) = '{1,3}', 'once each';
     v := pg_temp.lease('sig', 2);
-    ASSERT pg_temp.tx('sigout/p=4', ARRAY['sig g ' || v || ' 4 dlq']) LIKE '23505%' AND (SELECT count(*) FROM queen.log_dlq d WHERE d.partition_id = pg_temp.lane('sig')) = 2, 'undone with the rest';
+    ASSERT pg_temp.tx('sigout/p=4', ARRAY['sig g ' || v || ' 4 dlq']) LIKE '23505%' AND (SELECT count(*) FROM queen.log_dlq d WHERE d.partition_id = pg_temp.partition_id('sig')) = 2, 'undone with the rest';
     PERFORM pg_temp.expire('sig');
-    PERFORM queen.log_ack_v1(ARRAY[pg_temp.lane('sig')], '{g}', '{NULL}', '{1}', '{5}', '{completed}');
+    PERFORM queen.log_ack_v1(ARRAY[pg_temp.partition_id('sig')], '{g}', '{NULL}', '{1}', '{5}', '{completed}');
     PERFORM pg_temp.push('sig', 1);
     ASSERT pg_temp.tx('sigout/p=5', ARRAY['sig g  6 failed']) = 'QN409 QTXN: no leased batch p_ack_transaction_ids[0]', 'a failure status that cannot be applied';
     ASSERT pg_temp.tx('sigout/p=5', ARRAY['sig g  6 completed']) = 'new4 +', 'without any lease';

@@ -8,18 +8,17 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The floor of the candidate search, raised by hand: a pop raises it only after
-// it passed many partitions.
+// These tests advance the scan watermark directly, because a pop does so only on a queue with many partitions.
 const (
-	raiseFloor = `SELECT queen._advance_watermark((SELECT id FROM queen.queues WHERE name = 'q'), 'g')`
+	advanceWatermark = `SELECT queen._advance_watermark((SELECT id FROM queen.queues WHERE name = 'q'), 'g')`
 	// A mark that no running transaction is older than, whatever other tests do.
 	quietMark = `INSERT INTO queen.clock_marks SELECT clock_timestamp(), '3'::xid8`
-	// aheadMark makes a floor that all that was written so far lies below.
+	// aheadMark makes a watermark that all that was written so far lies below.
 	aheadMark = `INSERT INTO queen.clock_marks SELECT clock_timestamp() + interval '1 minute', '3'::xid8`
 )
 
-// floor is the floor of group g, the epoch when it has none.
-func (r race) floor() time.Time {
+// watermark returns the watermark of group g, or the epoch if it has none.
+func (r race) watermark() time.Time {
 	r.t.Helper()
 	return scalar[time.Time](r.t, r.db, "SELECT coalesce((SELECT last_empty_scan_at FROM queen.consumer_watermarks WHERE consumer_group = 'g'), 'epoch')")
 }
@@ -29,9 +28,8 @@ func (r race) held() []uuid.UUID {
 	return column[uuid.UUID](r.t, r.db, "SELECT unnest(held) FROM queen.consumer_watermarks WHERE consumer_group = 'g'")
 }
 
-// O-10, F144: a push that is open while the floor is raised commits above it,
-// however late, and so does one of a prepared transaction (F147).
-func TestFloorWaitsForOpenPushes(t *testing.T) {
+// The watermark does not pass the push of an open or prepared transaction.
+func TestWatermarkWaitsForOpenPushes(t *testing.T) {
 	t.Parallel()
 	for name, end := range map[string][2]string{
 		"open":     {"SELECT 1", commit},
@@ -47,28 +45,27 @@ func TestFloorWaitsForOpenPushes(t *testing.T) {
 			stamp := scalar[time.Time](t, r.db, "SELECT clock_timestamp()")
 			// Marks whose ids are younger than the open push, far ahead of it.
 			r.exec(`INSERT INTO queen.clock_marks SELECT clock_timestamp() + interval '1 minute', pg_current_xact_id()`)
-			r.exec(raiseFloor)
-			require.True(t, r.floor().Before(stamp), "the floor %v passed the open push", r.floor())
+			r.exec(advanceWatermark)
+			require.True(t, r.watermark().Before(stamp), "the watermark %v passed the open push", r.watermark())
 			r.wants(r.b, popWide)
 			r.a.Exec(t, end[1])
 			r.exec(`UPDATE queen.consumer_watermarks SET updated_at = 'epoch'`)
 			r.wants(r.b, popWide, int64(1))
 			require.Eventually(t, func() bool { // the transactions of other tests hold it, too
-				r.exec(raiseFloor)
-				return r.floor().After(stamp)
-			}, 30*time.Second, 50*time.Millisecond, "nothing holds the floor any more")
+				r.exec(advanceWatermark)
+				return r.watermark().After(stamp)
+			}, 30*time.Second, 50*time.Millisecond, "nothing holds the watermark any more")
 			r.check()
 		})
 	}
 }
 
-// O-10, O-12: what was under a lease, or only not finished, when the floor was
-// raised stays a candidate without a new push.
-func TestFloorKeepsWhatIsLeased(t *testing.T) {
+// A partition with leased or unread messages is still found after the watermark has passed it.
+func TestWatermarkKeepsWhatIsLeased(t *testing.T) {
 	r := newRace(t, pushNext, "SELECT queen.push_v1('q', '1', 'r')")
 	r.wants(r.a, popAll, int64(0))
 	r.exec(aheadMark)
-	r.exec(raiseFloor)
+	r.exec(advanceWatermark)
 	require.Len(t, r.held(), 2)
 	r.wants(r.b, popWide, int64(0)) // of r
 	r.wants(r.b, popWide)
@@ -78,14 +75,12 @@ func TestFloorKeepsWhatIsLeased(t *testing.T) {
 	r.check()
 }
 
-// steppedBack is a mark of before the clock stepped back by an hour.
+// steppedBack is a mark recorded before the clock stepped back by an hour.
 const steppedBack = `INSERT INTO queen.clock_marks SELECT clock_timestamp() + interval '1 hour', '3'::xid8`
 
-// Design 3.2 rule 6, O-10: the clock steps back below a mark that made a floor, by
-// less than a push can tell from its partition. The push honours the mark, also
-// when it leaves the partition's row alone, so wide pops find it. Nothing that is
-// only not settled needs to be held, however many partitions that are.
-func TestPushStampsAboveTheFloor(t *testing.T) {
+// After the clock steps back, a push still gets a timestamp above the watermark, even if it does not update the
+// partition row. Unsettled partitions therefore need not be held.
+func TestPushTimestampIsAboveTheWatermark(t *testing.T) {
 	const ackAll = `UPDATE queen.log_consumers SET committed = batch_end, batch_end = NULL, worker_id = NULL, lease_expires_at = NULL`
 	r := newRace(t, pushNext)
 	r.wants(r.b, popWide, int64(0))
@@ -94,37 +89,35 @@ func TestPushStampsAboveTheFloor(t *testing.T) {
 		r.exec(settle)
 		r.exec(steppedBack)
 		r.exec(`UPDATE queen.consumer_watermarks SET updated_at = 'epoch'`)
-		r.exec(raiseFloor)
-		require.Empty(t, r.held(), "nothing is owed")
-		require.True(t, r.floor().After(time.Now().Add(30*time.Minute)), "the floor is the mark")
+		r.exec(advanceWatermark)
+		require.Empty(t, r.held(), "nothing is pending")
+		require.True(t, r.watermark().After(time.Now().Add(30*time.Minute)), "the watermark is the mark")
 		r.wants(r.a, pushNext, int64(next+1))
-		require.False(t, r.stamps()[next+1].Before(r.floor()), "after %s", settle)
+		require.False(t, r.stamps()[next+1].Before(r.watermark()), "after %s", settle)
 		r.wants(r.b, popWide, int64(next+1))
 	}
 	r.check()
 }
 
-// The same for the floor that a group starts at: when it registers for what
-// comes, and when it seeks to the end.
-func TestPushStampsAboveTheFirstFloor(t *testing.T) {
+// The same holds for the first watermark after subscribing to new messages or seeking to the end.
+func TestPushTimestampIsAboveTheFirstWatermark(t *testing.T) {
 	const popNew = `SELECT "offset" FROM queen.pop_v1('q', 100, 'g', p_max_partitions => 0, p_subscription_mode => 'new')`
 	r := newRace(t, pushNext, keepFresh, steppedBack)
 	r.wants(r.b, popNew)
 	r.wants(r.a, pushNext, int64(1))
-	require.False(t, r.stamps()[1].Before(r.floor()), "registered")
+	require.False(t, r.stamps()[1].Before(r.watermark()), "registered")
 	r.wants(r.b, popNew, int64(1))
 
 	r.exec(`SELECT queen.seek_consumer_group_v1('q', 'g', true)`)
 	r.wants(r.a, pushNext, int64(2))
-	require.False(t, r.stamps()[2].Before(r.floor()), "at the end")
+	require.False(t, r.stamps()[2].Before(r.watermark()), "at the end")
 	r.wants(r.b, popNew, int64(2))
 	require.Empty(t, r.held())
 	r.check()
 }
 
-// O-10: a push right after the mark of a floor leaves the row of its partition
-// alone, which then lies up to a second below the floor, and a pop finds it.
-func TestFloorLeavesWhatPushesLeaveAlone(t *testing.T) {
+// A pop finds a push that did not update the partition row, which may lie up to a second below the watermark.
+func TestWatermarkAllowsForStalePartitionRows(t *testing.T) {
 	r := newRace(t, pushNext)
 	r.wants(r.b, popWide, int64(0))
 	for next := int64(1); next <= 3; next++ {
@@ -133,52 +126,50 @@ func TestFloorLeavesWhatPushesLeaveAlone(t *testing.T) {
 		// As if the row had been written so long before the mark that the push has just time for this.
 		r.exec(`UPDATE queen.log_partitions SET last_write_at = clock_timestamp() - interval '600 ms', settled = false`)
 		r.exec(`INSERT INTO queen.clock_marks SELECT clock_timestamp(), '3'::xid8`)
-		r.exec(raiseFloor)
-		require.Empty(t, r.held(), "nothing is owed")
+		r.exec(advanceWatermark)
+		require.Empty(t, r.held(), "nothing is pending")
 		r.wants(r.a, pushNext, next)
 		r.wants(r.b, popWide, next)
 	}
 }
 
-// Design 3.2 rule 6: where nobody notes the clock, whoever raises the floor does,
-// says so, and raises it to that mark when all can see it.
-func TestFloorNotesTheClock(t *testing.T) {
+// If nothing else records clock marks, advancing the watermark does.
+func TestWatermarkRecordsClockMarks(t *testing.T) {
 	r := newRace(t, pushNext)
 	r.wants(r.b, popAll, int64(0))
 	r.exec("DELETE FROM queen.clock_marks")
-	r.exec(raiseFloor)
+	r.exec(advanceWatermark)
 	first := scalar[time.Time](t, r.db, "SELECT marked_at FROM queen.clock_marks WHERE by_search")
-	require.True(t, r.floor().Before(first), "not yet")
+	require.True(t, r.watermark().Before(first), "not yet")
 	require.Eventually(t, func() bool { // the transactions of other tests hold it, too
 		r.exec("UPDATE queen.clock_marks SET marked_at = marked_at - interval '1 second'")
 		r.exec("UPDATE queen.consumer_watermarks SET updated_at = 'epoch'")
-		r.exec(raiseFloor)
-		return r.floor().Unix() > first.Add(-time.Hour).Unix()
-	}, 30*time.Second, 50*time.Millisecond, "the floor stays where it was")
+		r.exec(advanceWatermark)
+		return r.watermark().Unix() > first.Add(-time.Hour).Unix()
+	}, 30*time.Second, 50*time.Millisecond, "the watermark stays where it was")
 	require.Zero(t, scalar[int64](t, r.db, "SELECT count(*) FROM queen.clock_marks WHERE NOT by_search"))
 	r.check()
 }
 
-// One raises the floor, the other skips it; a pop never waits for either.
-func TestFloorIsRaisedByOne(t *testing.T) {
+// Only one session advances the watermark. Other sessions and pops do not wait for it.
+func TestWatermarkIsAdvancedByOne(t *testing.T) {
 	r := newRace(t, pushNext)
 	r.wants(r.b, popWide, int64(0)) // registers
 	r.exec(endLeases)
 	r.exec(aheadMark)
 	r.a.Exec(t, begin)
-	r.a.Exec(t, raiseFloor)
-	r.b.Exec(t, raiseFloor)
+	r.a.Exec(t, advanceWatermark)
+	r.b.Exec(t, advanceWatermark)
 	r.wants(r.b, popWide, int64(0))
 	r.a.Exec(t, rollBack)
-	require.Zero(t, r.floor().Unix(), "rolled back")
+	require.Zero(t, r.watermark().Unix(), "rolled back")
 	r.check()
 }
 
-// Design 3.3: whoever would raise the floor does not wait for a deletion of the
-// queue, whether there is a floor already or not.
-func TestFloorIsNotRaisedDuringDeletion(t *testing.T) {
+// Advancing the watermark does not wait for a queue deletion.
+func TestWatermarkIsNotAdvancedDuringDeletion(t *testing.T) {
 	t.Parallel()
-	for name, before := range map[string]string{"a first floor": "SELECT 1", "a next floor": raiseFloor} {
+	for name, before := range map[string]string{"a first watermark": "SELECT 1", "a next watermark": advanceWatermark} {
 		t.Run(name, func(t *testing.T) {
 			r := newRace(t, pushNext)
 			r.wants(r.a, popWide, int64(0)) // registers
@@ -190,18 +181,16 @@ func TestFloorIsNotRaisedDuringDeletion(t *testing.T) {
 			r.b.Exec(t, begin)
 			r.b.Exec(t, reclaimAll)
 			r.a.Exec(t, "SET lock_timeout = '1ms'")
-			r.a.Exec(t, raiseFloor)
+			r.a.Exec(t, advanceWatermark)
 			r.b.Exec(t, rollBack)
-			r.a.Exec(t, raiseFloor)
+			r.a.Exec(t, advanceWatermark)
 			require.Len(t, r.held(), 1, "raised by the next one")
 			r.check()
 		})
 	}
 }
 
-// O-13, design 3.3: a push of a new partition that is open while the group
-// registers is delivered from its beginning; a group at new whose search starts
-// at a floor finds it, too (F035).
+// A partition created by a transaction that is open during registration is delivered from its start.
 func TestNewPartitionDuringRegistration(t *testing.T) {
 	r := newRace(t, pushNext, quietMark)
 	r.a.Exec(t, begin)
@@ -209,7 +198,7 @@ func TestNewPartitionDuringRegistration(t *testing.T) {
 	r.a.Exec(t, pushNext)
 	const popNew = `SELECT "offset" FROM queen.pop_v1('q', 100, 'g', p_max_partitions => 0, p_subscription_mode => 'new')`
 	r.wants(r.b, popNew)
-	require.NotZero(t, r.floor().Unix(), "registered with a floor")
+	require.NotZero(t, r.watermark().Unix(), "registered with a watermark")
 	r.a.Exec(t, commit)
 	r.b.Exec(t, popNew)
 	require.ElementsMatch(t, [][]any{{int64(0)}, {int64(1)}}, r.b.Rows())

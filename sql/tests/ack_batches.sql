@@ -1,6 +1,5 @@
--- log_ack_v1 with many cursors a call, as the server sends them: whatever shares a call, each cursor ends as if its acks had
--- come alone, and each item gets the same verdict (design 6: a bad item never fails its neighbours).
--- Run with: psql -v ON_ERROR_STOP=1 -f sql/tests/ack_bundles.sql (on a migrated database).
+-- log_ack_v1 with many cursors per call: every cursor and item gets the same result as in a call of its own.
+-- Run with: psql -v ON_ERROR_STOP=1 -f sql/tests/ack_batches.sql (on a migrated database).
 BEGIN;
 
 CREATE FUNCTION pg_temp.fill(p_queue text) RETURNS void LANGUAGE plpgsql AS $$
@@ -10,10 +9,10 @@ BEGIN
         FROM (VALUES (2), (1), (3)) x (n);
     END LOOP;
     UPDATE queen.queues SET retry_limit = 1 WHERE name = p_queue;
-    -- Three partitions of another shape: what was minted is acknowledged by the ids of the messages.
+    -- Messages without a transaction id are acknowledged by message id.
     PERFORM queen.log_push_v1(ARRAY[p_queue], ARRAY['minted' || i], '{2}', '{1,2}') FROM generate_series(1, 3) i;
 END $$;
--- Takes two of each partition; the leases by name of partition.
+-- Leases two messages of each partition and returns the leases by partition name.
 CREATE FUNCTION pg_temp.take(p_queue text) RETURNS TABLE (id uuid, name text, lease text, ids text[]) LANGUAGE sql AS $$
     SELECT r.partition_id, r.partition, max(r.lease_id),
            array_agg(coalesce(f.id, queen._frame_id(r.id_base, r.first_offset - r.segment_base + f.ord - 1)::text) ORDER BY r.first_offset, f.ord)
@@ -28,7 +27,7 @@ CREATE FUNCTION pg_temp.cursors(p_queue text) RETURNS text LANGUAGE sql AS $$
     FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id
     WHERE q.name = p_queue AND c.consumer_group = 'g'
 $$;
--- The one answer to acks of all that is leased in work.
+-- Acknowledges everything leased in queue work with one call.
 CREATE FUNCTION pg_temp.all_refused(p_tenant uuid) RETURNS text LANGUAGE plpgsql AS $$
 BEGIN
     RETURN (
@@ -56,7 +55,7 @@ BEGIN
         FROM (VALUES ('together'), ('alone')) q (queue)
         CROSS JOIN LATERAL pg_temp.take(q.queue) t
         JOIN (VALUES
-            (1, '01', 'own', '{1,2}'::int[], '{completed,completed}'::text[]),       -- as ordinary as can be
+            (1, '01', 'own', '{1,2}'::int[], '{completed,completed}'::text[]),       -- the whole batch
             (2, '02', 'own', '{1}', '{completed}'),                                   -- a part
             (3, '03', 'own', '{2,1}', '{completed,completed}'),                       -- in another order
             (4, '04', 'own', '{1,2}', '{failed,completed}'),
@@ -64,8 +63,8 @@ BEGIN
             (6, '06', 'own', '{1,2}', '{dlq,completed}'),
             (7, '07', 'wrong', '{1,2}', '{completed,completed}'),
             (8, '08', 'none', '{1,2}', '{completed,completed}'),
-            (9, '09', 'own', '{1,9}', '{completed,completed}'),                       -- an id of nobody
-            (10, '10', 'own', '{1}', '{completed}'), (11, '10', 'own', '{2}', '{completed}'), -- twice the same cursor
+            (9, '09', 'own', '{1,9}', '{completed,completed}'),                       -- an unknown id
+            (10, '10', 'own', '{1}', '{completed}'), (11, '10', 'own', '{2}', '{completed}'), -- the same cursor twice
             (12, '11', 'own', '{1,2}', '{completed,retry}'), (13, '11', 'own', '{1,2}', '{completed,completed}'),
             (14, '12', 'own', '{}', '{}'),
             (15, '13', 'own', '{1,1}', '{completed,completed}'),
@@ -100,15 +99,15 @@ BEGIN
         UPDATE queen.log_consumers c SET lease_expires_at = clock_timestamp() - interval '1 s' WHERE c.worker_id IS NOT NULL;
     END LOOP;
 
-    -- A batch that was pushed in parts is ordinary, too, in the order of delivery.
+    -- A batch that spans segments is also completed in one step, if acknowledged in delivery order.
     PERFORM queen.log_push_v1(ARRAY['parts'], ARRAY['a'], ARRAY[cardinality(x)], x, x) FROM (VALUES ('{1}'::text[]), ('{2,3}'), ('{4,5}')) v (x);
     PERFORM queen.log_pop_v1('parts', p_consumer_group => 'g', p_batch => 4, p_subscription_mode => 'all');
     SELECT queen._complete_batches('00000000-0000-0000-0000-000000000001', ARRAY[c.partition_id], '{g}', ARRAY[c.worker_id], '{4}', '{1,3,2,4}', array_fill('completed'::text, ARRAY[4])) AS swapped,
            queen._complete_batches('00000000-0000-0000-0000-000000000001', ARRAY[c.partition_id], '{g}', ARRAY[c.worker_id], '{4}', '{1,2,3,4}', array_fill('completed'::text, ARRAY[4])) AS whole
     INTO r FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'parts';
-    ASSERT r.swapped = '{}' AND r.whole = '{1}', 'A-9: ' || r;
+    ASSERT r.swapped = '{}' AND r.whole = '{1}', 'got ' || r;
 
-    -- A deleted queue, and somebody else's, are not found in a bundle either (F075).
+    -- A batched ack does not find a deleted queue or that of another tenant.
     CREATE TEMP TABLE work ON COMMIT DROP AS SELECT t.* FROM pg_temp.take('together') t;
     ASSERT (SELECT count(*) >= 2 FROM work), 'something is leased';
     ASSERT pg_temp.all_refused(gen_random_uuid()) = 'falsepartition not owned by tenant', 'another tenant';

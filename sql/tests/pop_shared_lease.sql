@@ -1,11 +1,11 @@
--- A pop of several partitions: what many cursors give in a few statements is what they give one by one.
--- Run with: psql -v ON_ERROR_STOP=1 -f sql/tests/pop_together.sql (on a migrated database).
+-- A pop of several partitions under one lease.
+-- Run with: psql -v ON_ERROR_STOP=1 -f sql/tests/pop_shared_lease.sql (on a migrated database).
 BEGIN;
 
 CREATE FUNCTION pg_temp.push(p_queue text, p_partition text, p_payloads text[], p_ids text[] DEFAULT NULL) RETURNS void LANGUAGE sql AS $$
     SELECT queen.log_push_v1(ARRAY[p_queue], ARRAY[p_partition], ARRAY[cardinality(p_payloads)], p_payloads, p_ids, p_ids)
 $$;
--- The same for two queues: all shapes that a partition can have.
+-- Fills a queue with partitions in every state.
 CREATE FUNCTION pg_temp.fill(p_queue text) RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
     v_id uuid;
@@ -62,38 +62,38 @@ DECLARE
     r_got record;
 BEGIN
     PERFORM pg_temp.fill('together'), pg_temp.fill('alone');
-    -- More than 256 at once are taken one partition after the other.
+    -- A larger batch returns the same messages.
     FOR i IN 1 .. 2 LOOP
         v_together := pg_temp.take('together', 256, 100);
         v_alone := pg_temp.take('alone', 257, 100);
-        ASSERT v_together = v_alone, format(E'O-30: the same slices:\n%s\n\nalone:\n%s', v_together, v_alone);
+        ASSERT v_together = v_alone, format(E'the same slices:\n%s\n\nalone:\n%s', v_together, v_alone);
         ASSERT v_together ~ '^compacted' AND v_together ~ 'new 0 1 #' AND v_together ~ ('several 3 3 #' || i) AND v_together !~ 'leased|done', 'all of them: ' || v_together;
-        ASSERT pg_temp.cursors('together') = pg_temp.cursors('alone'), format(E'O-26: the same cursors:\n%s\n\nalone:\n%s', pg_temp.cursors('together'), pg_temp.cursors('alone'));
+        ASSERT pg_temp.cursors('together') = pg_temp.cursors('alone'), format(E'the same cursors:\n%s\n\nalone:\n%s', pg_temp.cursors('together'), pg_temp.cursors('alone'));
         ASSERT (SELECT count(DISTINCT c.worker_id) = 2 AND count(*) = 9 FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id
-                WHERE q.name = 'together' AND c.worker_id IS NOT NULL), 'O-9: one lease, beside that of before';
-        ASSERT (SELECT bool_and(cardinality(m.partition_ids) = 8) AND count(*) = 2 * i FROM queen.log_lease_members m), 'E-8: which knows its partitions';
+                WHERE q.name = 'together' AND c.worker_id IS NOT NULL), 'one lease, beside that of before';
+        ASSERT (SELECT bool_and(cardinality(m.partition_ids) = 8) AND count(*) = 2 * i FROM queen.log_lease_members m), 'which knows its partitions';
         PERFORM pg_temp.free();
     END LOOP;
 
-    -- The budget is of all together, and the cap; the last slice is cut.
-    FOR r IN SELECT * FROM (VALUES (5, 100, NULL, 5), (4, 9, NULL, 4), (100, 3, 3, NULL), (100, 0, 8, NULL), (1, 5, 1, 1)) v (batch, cap, lanes, frames) LOOP
-        SELECT count(DISTINCT t.partition_id) AS lanes, sum(cardinality(t.payloads)) AS frames, count(DISTINCT t.lease_id) AS leases, min(t.lease_id) AS lease_id INTO r_got
+    -- The batch size and the cap apply to the whole call; the last slice is shortened.
+    FOR r IN SELECT * FROM (VALUES (5, 100, NULL, 5), (4, 9, NULL, 4), (100, 3, 3, NULL), (100, 0, 8, NULL), (1, 5, 1, 1)) v (batch, cap, parts, frames) LOOP
+        SELECT count(DISTINCT t.partition_id) AS parts, sum(cardinality(t.payloads)) AS frames, count(DISTINCT t.lease_id) AS leases, min(t.lease_id) AS lease_id INTO r_got
         FROM queen.log_pop_v1('together', NULL, 'g', r.batch, r.cap, 30, false, 'all') t;
-        ASSERT (SELECT l.renewed = r_got.lanes FROM queen.log_extend_lease_v1(r_got.lease_id, 60) l), 'O-9, I-31: the lease is found by its id: ' || r_got;
-        ASSERT r_got.leases = 1 AND r_got.lanes = coalesce(r.lanes, r_got.lanes) AND r_got.frames = coalesce(r.frames, r_got.frames), format('O-9, O-30: %s gave %s', r, r_got);
+        ASSERT (SELECT l.renewed = r_got.parts FROM queen.log_extend_lease_v1(r_got.lease_id, 60) l), 'the lease is found by its id: ' || r_got;
+        ASSERT r_got.leases = 1 AND r_got.parts = coalesce(r.parts, r_got.parts) AND r_got.frames = coalesce(r.frames, r_got.frames), format('%s gave %s', r, r_got);
         PERFORM pg_temp.free();
     END LOOP;
 
     -- A lease of one partition is found by its id alone, whatever the call looked at first.
-    SELECT t.lease_id, count(*) AS lanes INTO r_got
+    SELECT t.lease_id, count(*) AS parts INTO r_got
     FROM queen._pop_queue((SELECT q FROM queen.queues q WHERE q.name = 'together'), 'g', 9, 9, 30, false, 'all', NULL, false, false, ARRAY(
         SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
         WHERE q.name = 'together' AND p.name IN ('leased', 'done', 'one') ORDER BY p.name)) t
     GROUP BY 1;
-    ASSERT r_got.lanes = 1 AND (SELECT l.renewed = 1 FROM queen.log_extend_lease_v1(r_got.lease_id, 60) l), 'I-31: the lease is found by its id: ' || r_got;
+    ASSERT r_got.parts = 1 AND (SELECT l.renewed = 1 FROM queen.log_extend_lease_v1(r_got.lease_id, 60) l), 'the lease is found by its id: ' || r_got;
     PERFORM pg_temp.free();
 
-    -- Where each partition fills the budget, few cursors are locked in vain: they would be missing for others.
+    -- A pop locks few cursors that it does not use, because other consumers would skip them.
     PERFORM pg_temp.push('deep', i::text, '{1,2,3,4,5,6,7,8,9}') FROM generate_series(1, 40) i;
     PERFORM FROM queen.log_pop_v1('deep', NULL, 'g', 400, 40, 30, false, 'all');
     CREATE TEMP TABLE written ON COMMIT DROP AS SELECT * FROM queen.log_consumers;
@@ -102,12 +102,12 @@ BEGIN
     PERFORM pg_temp.free();
     ASSERT (SELECT count(*) = 40 FROM pg_temp.untouched()), 'nobody has locked them since: ' || (SELECT count(*) FROM pg_temp.untouched());
     PERFORM FROM queen.log_pop_v1('deep', NULL, 'g', 7, 40, 30, false, 'all');
-    ASSERT (SELECT count(*) BETWEEN 32 AND 39 FROM pg_temp.untouched()), 'O-8: locked were ' || (SELECT 40 - count(*) FROM pg_temp.untouched());
+    ASSERT (SELECT count(*) BETWEEN 32 AND 39 FROM pg_temp.untouched()), 'locked were ' || (SELECT 40 - count(*) FROM pg_temp.untouched());
     ASSERT (SELECT sum(c.batch_end - c.committed) = 7 FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id
-            JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'deep' AND c.worker_id IS NOT NULL), 'O-26: leased is what was delivered';
+            JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'deep' AND c.worker_id IS NOT NULL), 'leased is what was delivered';
 END $$;
 
--- Somebody's lease is over before the call that gave it: it is not given again in the same call.
+-- A partition whose lease expires during the call is not delivered again in it.
 CREATE FUNCTION pg_temp.end_it() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     NEW.lease_expires_at := clock_timestamp() - interval '1 ms';
@@ -120,8 +120,8 @@ DECLARE
 BEGIN
     PERFORM pg_temp.push('over', i::text, '{1,2}') FROM generate_series(1, 3) i;
     PERFORM FROM queen.log_pop_v1('over', NULL, 'g', 1, 1, 1, false, 'all');
-    SELECT count(*) AS n, count(DISTINCT t.partition_id) AS lanes INTO r FROM queen.log_pop_v1('over', NULL, 'g', 100, 0, 1, false, 'all') t;
-    ASSERT r.n = 3 AND r.lanes = 3, 'O-26: each once: ' || r;
+    SELECT count(*) AS n, count(DISTINCT t.partition_id) AS parts INTO r FROM queen.log_pop_v1('over', NULL, 'g', 100, 0, 1, false, 'all') t;
+    ASSERT r.n = 3 AND r.parts = 3, 'each once: ' || r;
 END $$;
 
 ROLLBACK;
