@@ -163,6 +163,7 @@ func (m *model) settle(p *modelPart, group string, items []modelAck, at []int64,
 	options := p.queue.options
 	switch items[poison].status {
 	case "retry":
+		c.attemptEnd = c.attemptOffset
 		free()
 		return true, false, prefix
 	case "failed":

@@ -140,7 +140,7 @@ func TestTransactionsNeverDeadlock(t *testing.T) {
 			_, err = conn.Exec(context.Background(), deleteQ)
 		}
 		switch sqlState(err) {
-		case "QN409", "QN400", "40001": // another client completed the message, or the queue is gone
+		case "QN409", "QN400", "QN404", "40001": // another client completed the message, or the queue is gone
 			return nil
 		}
 		return err

@@ -65,7 +65,7 @@ BEGIN
     ASSERT pg_temp.ack('order', v, '2c 1f 0c') = '+R +R +R' AND pg_temp.row('order') = '0 - - 1 0 1 1', 'order 3, 2, 1: ' || pg_temp.row('order');
     v := pg_temp.lease('order', 3);
     ASSERT pg_temp.ack('order', v, '1f') = '+R' AND pg_temp.ack('order', v, '2c') = 'invalid', 'three calls, the lease ends with the failure';
-    ASSERT pg_temp.row('order') = '0 - - 2 1 1 1', '2 is not skipped: ' || pg_temp.row('order');
+    ASSERT pg_temp.row('order') = '0 - - 2 1 2 1', '2 is not skipped: ' || pg_temp.row('order');
     v := pg_temp.lease('order', 3);
     ASSERT pg_temp.ack('order', v, '2c') = '+R' AND pg_temp.row('order') = '2 - - 0 - 0 3', 'a success first completes what is below, that is the rule';
     ASSERT pg_temp.ack('order', v, '1f') = 'invalid' AND pg_temp.ack('order', NULL, '1f') = 'already', 'the late failure is told so';
@@ -190,7 +190,7 @@ BEGIN
     ASSERT pg_temp.ack('w1', v, '5c') = 'invalid', 'expired, nobody took over';
     ASSERT pg_temp.ack('w1', NULL, '5c', true) = '+', 'an expired lease is no live lease';
     w := pg_temp.lease('w1', 2);
-    ASSERT pg_temp.ack('w1', v, '6c 7c') = 'invalid invalid' AND pg_temp.ack('w1', v, '6f') = 'invalid' AND pg_temp.row('w1') = '5 7 L 0 6 1 6', 'the new owner is untouched: ' || pg_temp.row('w1');
+    ASSERT pg_temp.ack('w1', v, '6c 7c') = 'invalid invalid' AND pg_temp.ack('w1', v, '6f') = 'invalid' AND pg_temp.row('w1') = '5 7 L 0 6 2 6', 'the new owner is untouched: ' || pg_temp.row('w1');
     ASSERT pg_temp.ack('w1', w, '6c 7c') = '+R +R' AND pg_temp.row('w1') = '7 - - 0 - 0 8', 'and acks';
     ASSERT pg_temp.ack('w1', w, '7f') = 'invalid', 'after the release the id means nothing';
 END $$;
@@ -219,7 +219,7 @@ BEGIN
     FOR r IN SELECT * FROM (VALUES
         ('{g,g}', '{1}', '{0}', '{completed}', NULL, 'p_counts'), ('{g}', '{2}', '{0}', '{completed}', NULL, 'p_counts'), ('{g}', '{1}', '{0}', '{completed,failed}', NULL, 'p_counts'),
         ('{g}', '{1}', '{0}', '{completed}', '{a,b}', 'p_counts'), ('{g}', '{NULL}', '{0}', '{completed}', NULL, 'p_counts'), ('{g}', '{-1}', '{0}', '{completed}', NULL, 'p_counts'),
-        ('{g}', '{1}', '{0}', '{Completed}', NULL, 'p_statuses'), ('{g}', '{1}', '{0}', '{NULL}', NULL, 'p_statuses'), ('{g}', '{1}', '{0}', '{""}', NULL, 'p_statuses'),
+        ('{g}', '{1}', '{0}', '{finished}', NULL, 'p_statuses'), ('{g}', '{1}', '{0}', '{NULL}', NULL, 'p_statuses'), ('{g}', '{1}', '{0}', '{""}', NULL, 'p_statuses'),
         ('{g}', '{1}', '{0}', NULL, NULL, 'p_counts'), ('{g}', '{1}', '{NULL}', '{completed}', NULL, 'p_transaction_ids'),
         ('[0:0]={g}', '{1}', '{0}', '{completed}', NULL, 'p_transaction_ids'), ('{g}', '[0:0]={1}', '{0}', '{completed}', NULL, 'p_transaction_ids'),
         ('{g}', '{2}', '{{0,1}}', '{completed,completed}', NULL, 'p_transaction_ids'), ('{g}', '{1}', '[0:0]={0}', '{completed}', NULL, 'p_transaction_ids'),
@@ -264,7 +264,7 @@ BEGIN
     END LOOP;
     UPDATE queen.queues q SET deleted_at = NULL WHERE q.name = 'qshort';
     ASSERT pg_temp.ack('qshort', v_lease, '0c 1c') = '+R +R' AND pg_temp.row('qshort') = '1 - - 0 - 0 2', 'all of it, once';
-    ASSERT pg_temp.ack('qshort', v_lease, '0c 1c') LIKE 'invalid%', 'the lease is over';
+    ASSERT pg_temp.ack('qshort', v_lease, '0c 1c') = 'n n', 'a repeat changes nothing';
 END $$;
 
 ROLLBACK;

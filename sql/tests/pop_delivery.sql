@@ -126,7 +126,7 @@ BEGIN
     END LOOP;
     UPDATE queen.queues SET lease_time = 0 WHERE name = 'len';
     v_left := extract(epoch FROM (pg_temp.pop('len', 1))[1].lease_expires_at - clock_timestamp());
-    ASSERT v_left BETWEEN 59 AND 60, 'spec 4.1, design 7: no usable queue lease, 60 s';
+    ASSERT v_left BETWEEN 59 AND 60, 'no usable queue lease, 60 s';
 END $$;
 
 -- Several partitions share one budget and one lease id; caps; members of the lease.

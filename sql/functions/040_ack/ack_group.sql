@@ -77,6 +77,8 @@ BEGIN
             lease_expires_at = CASE WHEN NOT r_next.released THEN c.lease_expires_at END,
             completed_lease_id = CASE WHEN r_next.finished AND r_next.poison IS NULL
                 THEN nullif(p_lease_id, '') ELSE c.completed_lease_id END,
+            -- Consumers return unprocessed messages with retry, so those do not count as attempted.
+            attempt_end = CASE WHEN p_statuses[r_next.poison_item] IS DISTINCT FROM 'retry' THEN c.attempt_end END,
             retry_at = CASE WHEN r_next.released AND NOT r_next.finished THEN clock_timestamp() + interval '1 ms'
                 * nullif(coalesce(nullif(p_retry_after_ms[r_next.poison_item], -1), nullif(r_next.backoff_ms, 0),
                                   greatest(p_default_retry_after_ms[r_next.poison_item], 0)), 0) END,
