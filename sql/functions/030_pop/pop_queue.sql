@@ -43,6 +43,10 @@ DECLARE
     v_full boolean;
     v_passed_held boolean;
 BEGIN
+    IF false THEN -- tells plpgsql_check the row type of _open_scan
+        PERFORM 'PRAGMA:TYPE: r_next (id uuid, name text, log_start bigint, cur queen.log_consumers, visited bigint, '
+            'write_at timestamptz, stamp timestamptz)';
+    END IF;
     -- Steps 1 and 2 scan the held and the other partitions of the current round; 3 and 4, those of the next round.
     FOR v_step IN 1..4 LOOP
         IF p_ids IS NULL AND v_step % 2 = 1 THEN

@@ -14,6 +14,6 @@ BEGIN
             SELECT p.id FROM queen.log_partitions p
             WHERE p.id BETWEEN rpad(v_prefix, 32, '0')::uuid AND rpad(v_prefix, 32, 'f')::uuid ORDER BY p.id);
     END IF;
-    RETURN '{}';
+    RETURN '{}'::uuid[];
 END $$;
 REVOKE ALL ON FUNCTION queen._lease_partitions(text) FROM PUBLIC;
