@@ -5,12 +5,14 @@
 package dberr
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"net"
 	"net/http"
 	"os"
+	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/puddle/v2"
@@ -219,7 +221,7 @@ func CutOff(err error) bool {
 	case err == nil, errors.As(err, &connect):
 		return false
 	case errors.As(err, &pg):
-		return len(pg.Code) == 5 && pg.Code[:4] == "57P0"
+		return sessionEnded(pg)
 	case errors.As(err, &network):
 		return !network.Timeout()
 	}
@@ -233,8 +235,13 @@ func StalePlan(err error) bool {
 	return errors.As(err, &pg) && (pg.Code == "0A000" || pg.Code == "26000")
 }
 
-// Unknown reports whether a call that was sent and failed with err may have committed. That is the case when the
-// connection or session ended before the response, but not when PostgreSQL reported that the statement failed.
+// ErrNotReplicated reports a commit that the synchronous standbys have not confirmed. It is visible now, but a failover
+// can lose it. Its kind is ErrUnavailable and its outcome is unknown.
+var ErrNotReplicated error = &Error{Message: "the database has not confirmed that the change is replicated", kind: ErrUnavailable}
+
+// Unknown classifies the outcome of a call that was sent. The call committed if err is nil. Otherwise it may have
+// committed if Unknown returns true, and certainly did not if it returns false. The outcome is unknown unless PostgreSQL
+// itself reported that the statement failed, or nothing reached it.
 func Unknown(err error) bool {
 	var pg *pgconn.PgError
 	var connect *pgconn.ConnectError
@@ -242,7 +249,14 @@ func Unknown(err error) bool {
 	case err == nil, pgconn.SafeToRetry(err), errors.As(err, &connect):
 		return false
 	case errors.As(err, &pg):
-		return pg.SeverityUnlocalized == "FATAL" || pg.SeverityUnlocalized == "PANIC"
+		return sessionEnded(pg)
 	}
 	return true
+}
+
+// sessionEnded reports whether an error is about the connection rather than the statement. Poolers report a lost server
+// connection with class 08 and send no unlocalized severity.
+func sessionEnded(pg *pgconn.PgError) bool {
+	severity := cmp.Or(pg.SeverityUnlocalized, pg.Severity)
+	return severity == "FATAL" || severity == "PANIC" || strings.HasPrefix(pg.Code, "08") || strings.HasPrefix(pg.Code, "57P0")
 }

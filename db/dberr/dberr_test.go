@@ -163,14 +163,16 @@ func TestUnknownOutcome(t *testing.T) {
 		err  error
 		open bool
 	}{
-		"none":                {nil, false},
-		"statement failed":    {&pgconn.PgError{Code: "40001", SeverityUnlocalized: "ERROR"}, false},
-		"statement timed out": {&pgconn.PgError{Code: "57014", SeverityUnlocalized: "ERROR"}, false},
-		"session ended":       {fmt.Errorf("push: %w", &pgconn.PgError{Code: "57P01", SeverityUnlocalized: "FATAL"}), true},
-		"server crashed":      {&pgconn.PgError{Code: "57P02", SeverityUnlocalized: "PANIC"}, true},
-		"cut off":             {fmt.Errorf("push: %w", io.ErrUnexpectedEOF), true},
-		"too slow":            {context.DeadlineExceeded, true},
-		"never connected":     {&pgconn.ConnectError{}, false},
+		"none":                   {nil, false},
+		"statement failed":       {&pgconn.PgError{Code: "40001", SeverityUnlocalized: "ERROR"}, false},
+		"statement timed out":    {&pgconn.PgError{Code: "57014", SeverityUnlocalized: "ERROR"}, false},
+		"session ended":          {fmt.Errorf("push: %w", &pgconn.PgError{Code: "57P01", SeverityUnlocalized: "FATAL"}), true},
+		"server crashed":         {&pgconn.PgError{Code: "57P02", SeverityUnlocalized: "PANIC"}, true},
+		"pooler lost its server": {&pgconn.PgError{Code: "08P01", Severity: "ERROR"}, true},
+		"not replicated":         {dberr.ErrNotReplicated, true},
+		"cut off":                {fmt.Errorf("push: %w", io.ErrUnexpectedEOF), true},
+		"too slow":               {context.DeadlineExceeded, true},
+		"never connected":        {&pgconn.ConnectError{}, false},
 	} {
 		require.Equal(t, c.open, dberr.Unknown(c.err), name)
 	}

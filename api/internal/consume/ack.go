@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
 
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/metrics"
@@ -58,8 +59,11 @@ func (c *Consumer) sendAck(batches []*ackBatch, wait bool) (map[*ackBatch]batch.
 	args.SkipLocked = !wait
 	var rows []db.AckRow
 	began := time.Now()
-	err := c.pool.Call(context.Background(), func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.Ack(ctx, args)
+	err := c.pool.CallConn(context.Background(), func(ctx context.Context, conn *pgx.Conn) (err error) {
+		rows, err = db.New(conn).Ack(ctx, args)
+		if err == nil && slices.ContainsFunc(rows, func(row db.AckRow) bool { return row.Noop }) {
+			return c.pool.AwaitReplication(ctx, conn) // the earlier ack may not be replicated yet
+		}
 		return err
 	})
 	if err != nil {

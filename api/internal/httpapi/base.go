@@ -46,7 +46,7 @@ func (h *base) op(op huma.Operation) huma.Operation {
 // callJSON responds with the JSON that a database call returns. what prefixes the text of a 500
 // error.
 func (h *base) callJSON(ctx context.Context, what string, fn func(context.Context, db.Querier) ([]byte, error)) (*rawReply, error) {
-	return h.reply(ctx, what, h.pool.Call, fn)
+	return h.reply(ctx, what, h.pool.Write, fn)
 }
 
 // readJSON is callJSON for a call that only reads.

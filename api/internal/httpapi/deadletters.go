@@ -97,7 +97,7 @@ func (h *deadLetterHandler) deleteDeadLetters(ctx context.Context, in *deleteDea
 	args := db.DeleteDeadLettersParams{Queue: in.Queue, ConsumerGroup: codec.NilIfEmpty(in.Group), MaxRows: deleteStep, TenantID: auth.Tenant(ctx)}
 	total, step := 0, int32(deleteStep)
 	for step == deleteStep {
-		err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		err := h.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
 			step, err = q.DeleteDeadLetters(ctx, args)
 			return err
 		})

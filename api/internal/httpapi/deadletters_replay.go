@@ -33,7 +33,7 @@ type replayer struct {
 // replay makes one call that moves a dead letter. After a failure, dlqRowRemoved is false, or null
 // if the outcome is unknown.
 func (h *replayer) replay(ctx context.Context, fn func(context.Context, db.Querier) ([]db.ReplayRow, error)) (rows []db.ReplayRow, failed *statusReply) {
-	err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+	err := h.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		rows, err = fn(ctx, q)
 		return err
 	})

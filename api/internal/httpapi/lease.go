@@ -40,7 +40,7 @@ func (h *leaseHandler) extendLease(ctx context.Context, in *extendInput) (*rawRe
 	var row db.LeaseRow
 	if codec.CheckID(in.LeaseID) == "" {
 		args := db.ExtendLeaseParams{LeaseID: in.LeaseID, Seconds: extension(in.RawBody), TenantID: auth.Tenant(ctx)}
-		err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		err := h.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
 			row, err = q.ExtendLease(ctx, args)
 			return err
 		})

@@ -76,7 +76,7 @@ func (h *messageHandler) deleteMessage(ctx context.Context, in *messageInput) (*
 	}
 	var deleted int32
 	args := db.DeleteMessageParams{PartitionID: partition, TransactionID: in.TransactionID, TenantID: auth.Tenant(ctx)}
-	err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+	err := h.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		deleted, err = q.DeleteMessage(ctx, args)
 		return err
 	})

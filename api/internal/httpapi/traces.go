@@ -148,7 +148,7 @@ func (h *traceHandler) listTraces(ctx context.Context, in *messageInput) (*rawRe
 		return &rawReply{ContentType: "application/json", Body: []byte(`{"traces":[]}`)}, nil
 	}
 	args := db.ListTracesParams{PartitionID: partition, TransactionID: in.TransactionID, TenantID: auth.Tenant(ctx)}
-	return h.callJSON(ctx, "trace", func(ctx context.Context, q db.Querier) ([]byte, error) { return q.ListTraces(ctx, args) })
+	return h.readJSON(ctx, "trace", func(ctx context.Context, q db.Querier) ([]byte, error) { return q.ListTraces(ctx, args) })
 }
 
 func (h *traceHandler) listTracesByName(ctx context.Context, in *namedTracesInput) (*rawReply, error) {
@@ -156,10 +156,10 @@ func (h *traceHandler) listTracesByName(ctx context.Context, in *namedTracesInpu
 		return nil, invalid
 	}
 	args := db.ListTracesByNameParams{TraceName: in.TraceName, MaxRows: in.Limit, Skip: in.Offset, TenantID: auth.Tenant(ctx)}
-	return h.callJSON(ctx, "trace", func(ctx context.Context, q db.Querier) ([]byte, error) { return q.ListTracesByName(ctx, args) })
+	return h.readJSON(ctx, "trace", func(ctx context.Context, q db.Querier) ([]byte, error) { return q.ListTracesByName(ctx, args) })
 }
 
 func (h *traceHandler) listTraceNames(ctx context.Context, in *traceNamesInput) (*rawReply, error) {
 	args := db.ListTraceNamesParams{MaxRows: in.Limit, Skip: in.Offset, TenantID: auth.Tenant(ctx)}
-	return h.callJSON(ctx, "trace", func(ctx context.Context, q db.Querier) ([]byte, error) { return q.ListTraceNames(ctx, args) })
+	return h.readJSON(ctx, "trace", func(ctx context.Context, q db.Querier) ([]byte, error) { return q.ListTraceNames(ctx, args) })
 }

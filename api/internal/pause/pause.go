@@ -62,7 +62,7 @@ func (f *Flags) stale() bool { return time.Now().UnixNano() >= f.expires.Load() 
 
 // Set changes the flags for all servers. A nil argument leaves its flag unchanged.
 func (f *Flags) Set(ctx context.Context, push, pop *bool) error {
-	return f.pool.Call(ctx, func(ctx context.Context, q db.Querier) error {
+	return f.pool.Write(ctx, func(ctx context.Context, q db.Querier) error {
 		row, err := q.SetMaintenance(ctx, push, pop)
 		if err == nil {
 			f.apply(row)

@@ -83,6 +83,7 @@ func PgxConfig(cfg Config) (*pgxpool.Config, error) {
 	}
 	pool.ConnConfig.DefaultQueryExecMode = mode
 	pool.MaxConns = int32(max(cfg.Size, 2))
+	session.WatchReplication(pool.ConnConfig)
 	pool.MaxConnIdleTime = 5 * time.Minute
 	pool.MaxConnLifetime = time.Hour
 	pool.MaxConnLifetimeJitter = 10 * time.Minute
@@ -110,6 +111,7 @@ func pinSession(params map[string]string, cfg Config, direct bool) {
 	if !direct {
 		return
 	}
+	params["client_min_messages"] = "warning" // for session.CheckReplicated
 	params["default_transaction_isolation"] = "read committed"
 	for name, limit := range map[string]time.Duration{
 		"statement_timeout":                   cfg.StatementTimeout,

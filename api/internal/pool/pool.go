@@ -70,6 +70,24 @@ func (p *Pool) CallConn(ctx context.Context, fn func(context.Context, *pgx.Conn)
 	}
 }
 
+// Write is Call for a change that may find its work already done, such as a repeated delete. Such a
+// call writes nothing and so does not wait for the standby; Write always does.
+func (p *Pool) Write(ctx context.Context, fn func(context.Context, db.Querier) error) error {
+	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
+		if err := fn(ctx, db.New(conn)); err != nil {
+			return err
+		}
+		return p.AwaitReplication(ctx, conn)
+	})
+}
+
+// AwaitReplication is session.AwaitReplication, limited by the acquire timeout.
+func (p *Pool) AwaitReplication(ctx context.Context, conn *pgx.Conn) error {
+	ctx, cancel := context.WithTimeout(ctx, p.cfg.AcquireTimeout)
+	defer cancel()
+	return session.AwaitReplication(ctx, conn)
+}
+
 // Read is Call with one more attempt after a lost connection. Do not use it for a push, pop or ack,
 // which may have committed.
 func (p *Pool) Read(ctx context.Context, fn func(context.Context, db.Querier) error) error {
@@ -99,8 +117,10 @@ func (p *Pool) CallOnce(ctx context.Context, fn func(context.Context, *pgx.Conn)
 	defer conn.Release()
 	running, cancel := p.detached(ctx)
 	defer cancel()
-	err = fn(running, conn.Conn())
-	if err != nil && dberr.From(err).Code == "25006" {
+	if err = fn(running, conn.Conn()); err == nil {
+		return session.CheckReplicated(running, conn.Conn())
+	}
+	if dberr.From(err).Code == "25006" {
 		p.dropReadOnly(running, conn)
 	}
 	return err
@@ -157,10 +177,8 @@ func (p *Pool) dropReadOnly(ctx context.Context, conn *pgxpool.Conn) {
 
 // NotCommitted reports whether a call that failed with err certainly changed nothing.
 func NotCommitted(err error) bool {
-	var pg *pgconn.PgError
-	var connecting *pgconn.ConnectError
-	return errors.Is(err, ErrNoConnection) || errors.As(err, &connecting) || pgconn.SafeToRetry(err) || errors.Is(err, pgx.ErrNoRows) ||
-		errors.As(err, &pg) && pg.Code[:2] != "08" && pg.Code[:3] != "57P" || errors.Is(err, context.Canceled) || errors.As(err, new(*wire.Error))
+	notSent := errors.Is(err, ErrNoConnection) || errors.Is(err, context.Canceled) || errors.As(err, new(*wire.Error))
+	return notSent || errors.Is(err, pgx.ErrNoRows) || !dberr.Unknown(err)
 }
 
 // Sleep waits for d. It returns false if ctx ends first.

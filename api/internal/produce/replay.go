@@ -164,7 +164,7 @@ func (p *Producer) storeAndAdvance(ctx context.Context, c *spool.Chunk, records 
 
 func (p *Producer) replayStep(ctx context.Context, c *spool.Chunk, records []*spool.Record) (row db.SpoolStepRow, err error) {
 	args := p.replayArguments(c, records)
-	err = p.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+	err = p.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		row, err = q.ReplaySpool(ctx, args)
 		return err
 	})

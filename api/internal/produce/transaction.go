@@ -1,11 +1,13 @@
 package produce
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"regent.local/regent/api/internal/batch"
@@ -79,8 +81,12 @@ func (p *Producer) transactWaiting(ctx context.Context, args db.TransactionParam
 }
 
 func (p *Producer) transactOnce(ctx context.Context, args db.TransactionParams) (rows []db.TransactionRow, err error) {
-	err = p.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.Transaction(ctx, args)
+	err = p.pool.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) (err error) {
+		rows, err = db.New(conn).Transaction(ctx, args)
+		// Clients take a duplicate as proof of an earlier commit, and repeated acks may write nothing.
+		if err != nil && errors.Is(dberr.From(err), dberr.ErrDuplicate) || err == nil && len(args.Payloads) == 0 {
+			return cmp.Or(p.pool.AwaitReplication(ctx, conn), err)
+		}
 		if err != nil && args.LockTimeoutMs > 0 && dberr.From(err).Code == "55P03" {
 			return errLocked
 		}

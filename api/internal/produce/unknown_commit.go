@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -44,6 +45,9 @@ func (p *Producer) pushOnce(args db.PushParams) (rows []db.PushRow, err error) {
 	err = p.pool.CallConn(context.Background(), func(ctx context.Context, conn *pgx.Conn) (err error) {
 		e.pid, e.started, sent = conn.PgConn().PID(), time.Now(), true
 		rows, err = db.New(conn).Push(ctx, args)
+		if err == nil && onlyDuplicates(rows) {
+			err = p.pool.AwaitReplication(ctx, conn)
+		}
 		if err != nil && !dberr.Unknown(err) {
 			sent = false
 		}
@@ -54,6 +58,15 @@ func (p *Producer) pushOnce(args db.PushParams) (rows []db.PushRow, err error) {
 		return nil, e
 	}
 	return rows, err
+}
+
+// onlyDuplicates reports whether a push found duplicates and stored nothing. Its commit then does
+// not show that the originals are replicated.
+func onlyDuplicates(rows []db.PushRow) bool {
+	has := func(status string) bool {
+		return slices.ContainsFunc(rows, func(row db.PushRow) bool { return row.Status == status })
+	}
+	return !has("queued") && has("duplicate")
 }
 
 // sentGroup identifies a group of a push with an unknown outcome.
@@ -79,8 +92,11 @@ func (p *Producer) findStored(ctx context.Context, tenant uuid.UUID, groups []se
 		}
 		args.WithinSeconds = int32(min((age+clockLeeway).Seconds()+1, 1<<31-1))
 		found, err := db.New(conn).FindPushes(ctx, args)
+		if err != nil {
+			return err
+		}
 		rows = found
-		return err
+		return p.pool.AwaitReplication(ctx, conn)
 	})
 	return rows, err
 }
