@@ -11,6 +11,7 @@ CREATE OR REPLACE FUNCTION queen._ack_decision(
     r_cur queen.log_consumers,
     p_at bigint[],
     p_statuses text[],
+    p_has_delay boolean,
     OUT cursor bigint,
     OUT released boolean,
     OUT finished boolean,
@@ -56,7 +57,12 @@ BEGIN
         INTO r_rule
         FROM queen.queues q
         WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = r_cur.partition_id);
-        IF r_cur.batch_retry_count < r_rule.budget THEN
+        -- With a back-off, each message gets the whole schedule: failures of messages completed since are forgotten.
+        -- Without one, the API defines the count per batch.
+        IF (p_has_delay OR r_rule.base > 0) AND cursor >= r_cur.attempt_offset THEN
+            retries := 0;
+        END IF;
+        IF retries < r_rule.budget THEN
             backoff_ms := least(greatest(r_rule.base, 0) * 2 ^ least(retries, 31) * (1 + random() / 4), r_rule.most);
             retries := retries + 1;
             RETURN;
@@ -69,4 +75,4 @@ BEGIN
     finished := true;
     retries := 0;
 END $$;
-REVOKE ALL ON FUNCTION queen._ack_decision(queen.log_consumers, bigint[], text[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._ack_decision(queen.log_consumers, bigint[], text[], boolean) FROM PUBLIC;

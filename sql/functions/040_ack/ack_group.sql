@@ -61,7 +61,7 @@ BEGIN
     ELSE
         r_do := queen._resolve_ids(p_partition_id, r_cur.committed, r_cur.batch_end, p_ids);
     END IF;
-    r_next := queen._ack_decision(r_cur, r_do.at, p_statuses);
+    r_next := queen._ack_decision(r_cur, r_do.at, p_statuses, 0 <= ANY (p_retry_after_ms || p_default_retry_after_ms));
     IF r_next.filed THEN
         PERFORM queen._file_dead_letter(p_partition_id, p_group, r_next.poison, p_ids[r_next.poison_item],
             coalesce(nullif(p_errors[r_next.poison_item], ''),
