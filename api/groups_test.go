@@ -57,6 +57,7 @@ func TestConsumerGroupDocuments(t *testing.T) {
 	}}, zeroTimes(list), "pinned: not registered, one cursor")
 	require.Equal(t, map[string]any{"q": map[string]any{"conflation": false, "partitions": []any{map[string]any{
 		"partition": "p", "workerId": lease, "lastConsumedAt": nil, "totalConsumed": 0.0, "offsetLag": 2.0, "timeLagSeconds": 0.0, "leaseActive": true,
+		"stuckOffset": nil, "stuckDeliveries": nil,
 	}}}}, zeroTimes(document(t, ts.get("/api/v1/consumer-groups/g"), 200)))
 
 	ts.post("/api/v1/ack", `{"transactionId":"a","partitionId":"`+partition+`","consumerGroup":"g","leaseId":"`+lease+`"}`)

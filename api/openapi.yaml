@@ -71,6 +71,11 @@ components:
       type: object
     AckItem:
       properties:
+        defaultRetryAfterMs:
+          description: The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one.
+          format: int32
+          minimum: 0
+          type: integer
         error:
           description: Reason, kept with a dead letter.
           type:
@@ -86,6 +91,11 @@ components:
           examples:
             - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
           type: string
+        retryAfterMs:
+          description: "With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs."
+          format: int32
+          minimum: 0
+          type: integer
         status:
           description: completed (also success, acked, ok, or none), retry, dlq; anything else is failed.
           examples:
@@ -110,6 +120,11 @@ components:
           type:
             - string
             - "null"
+        defaultRetryAfterMs:
+          description: The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one.
+          format: int32
+          minimum: 0
+          type: integer
         error:
           description: Reason, kept with a dead letter.
           type:
@@ -125,6 +140,11 @@ components:
           examples:
             - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
           type: string
+        retryAfterMs:
+          description: "With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs."
+          format: int32
+          minimum: 0
+          type: integer
         status:
           description: completed (also success, acked, ok, or none), retry, dlq; anything else is failed.
           examples:
@@ -515,6 +535,13 @@ components:
           type:
             - integer
             - "null"
+        maxDeliveries:
+          description: Deliveries ending in an expired lease after which a message is dead-lettered. Default 0, no limit.
+          format: int32
+          minimum: 0
+          type:
+            - integer
+            - "null"
         maxSize:
           format: int32
           type:
@@ -590,6 +617,20 @@ components:
           format: int32
           maximum: 31536000
           minimum: 60
+          type:
+            - integer
+            - "null"
+        retryBackoffMaxMs:
+          description: Upper limit of the back-off in milliseconds; 0 means no limit. Default 60000.
+          format: int32
+          minimum: 0
+          type:
+            - integer
+            - "null"
+        retryBackoffMs:
+          description: Milliseconds that a partition waits after a failed ack; doubles with each failure. Default 0, no back-off.
+          format: int32
+          minimum: 0
           type:
             - integer
             - "null"
@@ -896,6 +937,18 @@ components:
           examples:
             - customer-17
           type: string
+        stuckDeliveries:
+          description: Number of deliveries of the message at stuckOffset.
+          format: int32
+          type:
+            - integer
+            - "null"
+        stuckOffset:
+          description: Offset of the next message if it has been delivered five times or more, otherwise null.
+          format: int64
+          type:
+            - integer
+            - "null"
         timeLagSeconds:
           examples:
             - 12
@@ -2553,6 +2606,10 @@ components:
           type: integer
         queue:
           type: string
+        skipped:
+          description: Number of messages that retention deleted from these partitions before the group read them. Reported once; absent if 0.
+          format: int64
+          type: integer
         success:
           type: boolean
       required:
@@ -2586,7 +2643,7 @@ components:
         data:
           description: The payload, byte for byte as pushed.
         deliveryAttempt:
-          description: Counts claims of a batch that starts at the same message.
+          description: Number of deliveries of the first message of this partition's batch.
           format: int64
           minimum: 1
           type: integer
@@ -2599,6 +2656,10 @@ components:
           type: string
         leaseId:
           type: string
+        offset:
+          description: Position in the partition, from 0.
+          format: int64
+          type: integer
         partition:
           type: string
         partitionId:
@@ -3339,6 +3400,10 @@ components:
             - 120
           format: int32
           type: integer
+        maxDeliveries:
+          description: "Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit."
+          format: int32
+          type: integer
         maxSize:
           description: Stored and shown; nothing reads it.
           examples:
@@ -3406,6 +3471,14 @@ components:
           description: Longest time the sink may hold retention up, 60 to 31536000 seconds.
           examples:
             - 604800
+          format: int32
+          type: integer
+        retryBackoffMaxMs:
+          description: "Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000."
+          format: int32
+          type: integer
+        retryBackoffMs:
+          description: "Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off."
           format: int32
           type: integer
         retryDelay:
@@ -3585,6 +3658,10 @@ components:
             - 120
           format: int32
           type: integer
+        maxDeliveries:
+          description: "Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit."
+          format: int32
+          type: integer
         maxSize:
           description: Stored and shown; nothing reads it.
           examples:
@@ -3647,6 +3724,14 @@ components:
           description: Longest time the sink may hold retention up, 60 to 31536000 seconds.
           examples:
             - 604800
+          format: int32
+          type: integer
+        retryBackoffMaxMs:
+          description: "Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000."
+          format: int32
+          type: integer
+        retryBackoffMs:
+          description: "Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off."
           format: int32
           type: integer
         retryDelay:

@@ -97,6 +97,65 @@ func (q *Queries) CountPushed(ctx context.Context, arg CountPushedParams) (int64
 	return count, err
 }
 
+const nackMessages = `-- name: NackMessages :many
+SELECT item, success, error, lease_released, dlq, noop, conflated FROM queen.nack_v1(
+    p_partition_id => $1::uuid,
+    p_transaction_ids => $2::text[],
+    p_lease_id => $3::text,
+    p_group => $4::text,
+    p_status => $5::text,
+    p_error => $6::text,
+    p_retry_after_ms => $7::integer
+)
+`
+
+type NackMessagesParams struct {
+	PartitionID    uuid.UUID
+	TransactionIds []string
+	LeaseID        *string
+	ConsumerGroup  *string
+	Status         string
+	Error          *string
+	RetryAfterMs   int32
+}
+
+// NackMessages returns messages of one partition for another attempt after a delay.
+func (q *Queries) NackMessages(ctx context.Context, arg NackMessagesParams) ([]AckRow, error) {
+	rows, err := q.db.Query(ctx, nackMessages,
+		arg.PartitionID,
+		arg.TransactionIds,
+		arg.LeaseID,
+		arg.ConsumerGroup,
+		arg.Status,
+		arg.Error,
+		arg.RetryAfterMs,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []AckRow
+	for rows.Next() {
+		var i AckRow
+		if err := rows.Scan(
+			&i.Item,
+			&i.Success,
+			&i.Error,
+			&i.LeaseReleased,
+			&i.Dlq,
+			&i.Noop,
+			&i.Conflated,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const popMessages = `-- name: PopMessages :many
 SELECT id, transaction_id, partition, partition_id, "offset", payload, key, created_at, lease_id, lease_expires_at, delivery_attempt FROM queen.pop_v1(
     p_queue => $1::text,

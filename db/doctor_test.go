@@ -118,6 +118,9 @@ func problems(role string) []problem {
 			violation: []string{`BEGIN`, `SELECT queen.push_v1('held', '1')`, `PREPARE TRANSACTION 'it''s'`}},
 		{name: "a slot", check: "xmin", object: "replication slot regent_" + role, severity: "warning", says: "of WAL", limits: `p_wal_bytes => 0`,
 			violation: []string{`SELECT pg_create_physical_replication_slot('regent_` + role + `', true)`}},
+		{name: "a stuck partition", check: "stuck partition", object: "group crashing on partition Default of queue poison", severity: "warning", says: "offset 0 was delivered 5 times",
+			violation: []string{`SELECT queen.push_v1('poison', '1')`, crashFiveTimes},
+			settle:    `DO $fix$ BEGIN IF (SELECT max_deliveries > 0 FROM queen.queues WHERE name = 'poison') THEN ` + crashFiveTimes + `; END IF; END $fix$`},
 		{name: "a stuck group", check: "stuck group", object: "group ghost on queue kept", severity: "warning", says: "keeps 2 messages of 1 partition from",
 			violation: []string{`SELECT queen.configure_queue_v1('kept', '{"retentionEnabled": true, "completedRetentionSeconds": 60}')`,
 				`SELECT queen.push_many_v1('kept', '{1,2,3}')`, `SELECT queen.pop_v1('kept', 1, 'ghost', p_auto_ack => true, p_subscription_mode => 'all')`,
@@ -286,3 +289,9 @@ BEGIN
 		EXECUTE r.sql;
 	END LOOP;
 END $$`
+
+// crashFiveTimes pops from the queue poison five times and lets each lease expire.
+const crashFiveTimes = `DO $$ BEGIN FOR i IN 1..5 LOOP
+	PERFORM queen.pop_v1('poison', 1, 'crashing');
+	UPDATE queen.log_consumers SET lease_expires_at = now() - interval '1 s' WHERE consumer_group = 'crashing' AND worker_id IS NOT NULL;
+END LOOP; END $$`

@@ -173,6 +173,8 @@ type Querier interface {
 	// MessageMode reports whether the matching partitions have consumers without a group, and how many named groups
 	// consume them.
 	MessageMode(ctx context.Context, arg MessageModeParams) (MessageModeRow, error)
+	// NackMessages returns messages of one partition for another attempt after a delay.
+	NackMessages(ctx context.Context, arg NackMessagesParams) ([]AckRow, error)
 	// PartitionsChanged returns all partitions, or those written since a given time. The first row has the safe
 	// time.
 	PartitionsChanged(ctx context.Context, arg PartitionsChangedParams) ([]ChangedRow, error)

@@ -14,11 +14,13 @@ type AckBatchRequest struct {
 
 // AckItem says what became of one message.
 type AckItem struct {
-	TransactionID string  `json:"transactionId,omitempty" maxLength:"65535" doc:"As delivered." example:"order-4711"`
-	PartitionID   string  `json:"partitionId,omitempty" doc:"As delivered." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
-	Status        *string `json:"status,omitempty" nullable:"true" doc:"completed (also success, acked, ok, or none), retry, dlq; anything else is failed." example:"completed"`
-	LeaseID       *string `json:"leaseId,omitempty" nullable:"true" doc:"As delivered. Without it the lease is not checked."`
-	Error         *string `json:"error,omitempty" nullable:"true" doc:"Reason, kept with a dead letter."`
+	TransactionID       string  `json:"transactionId,omitempty" maxLength:"65535" doc:"As delivered." example:"order-4711"`
+	PartitionID         string  `json:"partitionId,omitempty" doc:"As delivered." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	Status              *string `json:"status,omitempty" nullable:"true" doc:"completed (also success, acked, ok, or none), retry, dlq; anything else is failed." example:"completed"`
+	LeaseID             *string `json:"leaseId,omitempty" nullable:"true" doc:"As delivered. Without it the lease is not checked."`
+	Error               *string `json:"error,omitempty" nullable:"true" doc:"Reason, kept with a dead letter."`
+	RetryAfterMs        *int32  `json:"retryAfterMs,omitempty" minimum:"0" doc:"With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs."`
+	DefaultRetryAfterMs *int32  `json:"defaultRetryAfterMs,omitempty" minimum:"0" doc:"The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one."`
 }
 
 // AckResult is the verdict on one acknowledgment.

@@ -45,13 +45,15 @@ type ConsumerGroupQueue struct {
 
 // ConsumerGroupPartition is where a group stands on a partition.
 type ConsumerGroupPartition struct {
-	Partition      string     `json:"partition" example:"customer-17"`
-	WorkerID       *string    `json:"workerId" nullable:"true" doc:"The lease on it, live or not."`
-	LastConsumedAt *time.Time `json:"lastConsumedAt" nullable:"true" doc:"Always null: it is not kept."`
-	TotalConsumed  int64      `json:"totalConsumed" example:"12904"`
-	OffsetLag      int64      `json:"offsetLag" doc:"Messages not finished." example:"310"`
-	TimeLagSeconds int64      `json:"timeLagSeconds" example:"12"`
-	LeaseActive    bool       `json:"leaseActive"`
+	Partition       string     `json:"partition" example:"customer-17"`
+	WorkerID        *string    `json:"workerId" nullable:"true" doc:"The lease on it, live or not."`
+	LastConsumedAt  *time.Time `json:"lastConsumedAt" nullable:"true" doc:"Always null: it is not kept."`
+	TotalConsumed   int64      `json:"totalConsumed" example:"12904"`
+	OffsetLag       int64      `json:"offsetLag" doc:"Messages not finished." example:"310"`
+	TimeLagSeconds  int64      `json:"timeLagSeconds" example:"12"`
+	LeaseActive     bool       `json:"leaseActive"`
+	StuckOffset     *int64     `json:"stuckOffset" required:"false" nullable:"true" doc:"Offset of the next message if it has been delivered five times or more, otherwise null."`
+	StuckDeliveries *int32     `json:"stuckDeliveries" required:"false" nullable:"true" doc:"Number of deliveries of the message at stuckOffset."`
 }
 
 // SubscriptionRequest moves a subscription.

@@ -14,6 +14,7 @@ type PopResponse struct {
 	PartitionsClaimed int             `json:"partitionsClaimed"`
 	Conflation        bool            `json:"conflation,omitempty" doc:"The group conflates: it gets the last message of a partition only. Told even when there is none."`
 	Conflict          bool            `json:"conflationConflict,omitempty" doc:"The pop asked for another policy than the one that the group's first pop stored."`
+	Skipped           int64           `json:"skipped,omitempty" doc:"Number of messages that retention deleted from these partitions before the group read them. Reported once; absent if 0."`
 }
 
 // PoppedMessage is one delivered message.
@@ -29,5 +30,6 @@ type PoppedMessage struct {
 	Partition       string    `json:"partition"`
 	LeaseID         string    `json:"leaseId"`
 	ConsumerGroup   string    `json:"consumerGroup"`
-	DeliveryAttempt int       `json:"deliveryAttempt" minimum:"1" doc:"Counts claims of a batch that starts at the same message."`
+	DeliveryAttempt int       `json:"deliveryAttempt" minimum:"1" doc:"Number of deliveries of the first message of this partition's batch."`
+	Offset          int64     `json:"offset" required:"false" doc:"Position in the partition, from 0."`
 }

@@ -31,6 +31,9 @@ type QueueSettings struct {
 	DeleteRetentionSeconds      *int32 `json:"deleteRetentionSeconds,omitempty" doc:"Seconds for which compaction keeps the message that deletes a key. Absent: 86400." example:"3600"`
 	MinCompactionLagSeconds     int32  `json:"minCompactionLagSeconds,omitempty" doc:"Age in seconds below which compaction leaves a message alone. Absent: 0." example:"60"`
 	GroupIdleSeconds            int32  `json:"groupIdleSeconds,omitempty" doc:"Seconds without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds. Absent: never." example:"604800"`
+	RetryBackoffMs              int32  `json:"retryBackoffMs,omitempty" doc:"Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off."`
+	RetryBackoffMaxMs           *int32 `json:"retryBackoffMaxMs,omitempty" doc:"Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000."`
+	MaxDeliveries               int32  `json:"maxDeliveries,omitempty" doc:"Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit."`
 }
 
 // QueueOptions are all options of a queue, in the words that configure takes.
@@ -71,6 +74,9 @@ type ConfigureOptions struct {
 	DeleteRetentionSeconds      *int32  `json:"deleteRetentionSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 86400; 0: no grace."`
 	MinCompactionLagSeconds     *int32  `json:"minCompactionLagSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 0."`
 	GroupIdleSeconds            *int32  `json:"groupIdleSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 0: a group never counts as idle. 1 to 299 are refused."`
+	RetryBackoffMs              *int32  `json:"retryBackoffMs,omitempty" nullable:"true" minimum:"0" doc:"Milliseconds that a partition waits after a failed ack; doubles with each failure. Default 0, no back-off."`
+	RetryBackoffMaxMs           *int32  `json:"retryBackoffMaxMs,omitempty" nullable:"true" minimum:"0" doc:"Upper limit of the back-off in milliseconds; 0 means no limit. Default 60000."`
+	MaxDeliveries               *int32  `json:"maxDeliveries,omitempty" nullable:"true" minimum:"0" doc:"Deliveries ending in an expired lease after which a message is dead-lettered. Default 0, no limit."`
 }
 
 // ConfigureRequest is the body of configure.

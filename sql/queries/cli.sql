@@ -56,3 +56,15 @@ SELECT * FROM queen.ack_v1(
     p_status => @status::text,
     p_error => sqlc.narg('error')::text
 );
+
+-- name: NackMessages :many
+-- NackMessages returns messages of one partition for another attempt after a delay.
+SELECT * FROM queen.nack_v1(
+    p_partition_id => @partition_id::uuid,
+    p_transaction_ids => @transaction_ids::text[],
+    p_lease_id => sqlc.narg('lease_id')::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_status => @status::text,
+    p_error => sqlc.narg('error')::text,
+    p_retry_after_ms => @retry_after_ms::integer
+);

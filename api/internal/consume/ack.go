@@ -84,6 +84,8 @@ func (c *Consumer) ackArguments(batches []*ackBatch) db.AckParams {
 			args.Counts = append(args.Counts, int32(len(g.items)))
 			for _, at := range g.items {
 				item := &g.request.items[at]
+				args.RetryAfterMs = appendDelay(args.RetryAfterMs, len(args.Statuses), item.retryAfter)
+				args.DefaultRetryAfterMs = appendDelay(args.DefaultRetryAfterMs, len(args.Statuses), item.defaultRetryAfter)
 				args.TransactionIds = append(args.TransactionIds, item.id)
 				args.Statuses = append(args.Statuses, item.status)
 				args.Errors = append(args.Errors, item.reason)

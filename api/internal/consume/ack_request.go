@@ -32,6 +32,8 @@ type ackItem struct {
 	reason *string
 	group  *ackGroup // nil if the partition id is invalid
 	slot   int
+
+	retryAfter, defaultRetryAfter int32 // milliseconds, or noDelay
 }
 
 // ackGroup holds the items of one request for one partition and lease.
@@ -48,7 +50,7 @@ type ackGroup struct {
 func ParseAck(body []byte) (*AckRequest, error) {
 	s := codec.NewScanner(body)
 	r := &AckRequest{group: ident.QueueMode}
-	var item codec.AckFields
+	var item ackFields
 	var group codec.OptionalText
 	err := s.Document(func(name string) error {
 		if name == "consumerGroup" {
@@ -79,7 +81,7 @@ func ParseAckBatch(body []byte) (*AckRequest, error) {
 				return err
 			}
 			return s.Array(name, func(int) error {
-				var item codec.AckFields
+				var item ackFields
 				err := s.Object(func(name string) error { return item.Scan(s, name) })
 				if err == nil {
 					r.place(&item)
@@ -106,8 +108,9 @@ func (r *AckRequest) setGroup(group codec.OptionalText) {
 }
 
 // place adds an acknowledgment to its group.
-func (r *AckRequest) place(f *codec.AckFields) {
+func (r *AckRequest) place(f *ackFields) {
 	item := ackItem{id: f.ID.Text, status: f.Status(), reason: f.Reason()}
+	item.retryAfter, item.defaultRetryAfter = delayOf(f.retryAfter), delayOf(f.defaultRetryAfter)
 	if partition, err := uuid.Parse(f.Partition.Text); err == nil {
 		key := ackKey{partition, f.Lease.Text}
 		g := r.open[key]

@@ -24,7 +24,7 @@ func renderPop(r *PopRequest, rows []db.PopRow) []byte {
 	for i := range rows {
 		size += 64 * len(rows[i].Payloads)
 		for _, payload := range rows[i].Payloads {
-			size += len(payload) + 320 + len(group)
+			size += len(payload) + 340 + len(group)
 		}
 	}
 	first := &db.PopRow{}
@@ -48,15 +48,21 @@ func renderPop(r *PopRequest, rows []db.PopRow) []byte {
 	out = append(out, `,"consumerGroup":`...)
 	out = append(out, group...)
 	out = append(out, `,"messages":[`...)
-	claimed := 0
+	claimed, skipped := 0, int64(0)
 	for i := range rows {
 		if i == 0 || rows[i].PartitionID != rows[i-1].PartitionID {
 			claimed++
 		}
 		out = appendSlice(out, &rows[i], group, i > 0)
+		if rows[i].Skipped != nil {
+			skipped += *rows[i].Skipped
+		}
 	}
 	out = append(out, `],"partitionsClaimed":`...)
 	out = strconv.AppendInt(out, int64(claimed), 10)
+	if skipped > 0 {
+		out = strconv.AppendInt(append(out, `,"skipped":`...), skipped, 10)
+	}
 	if r.conflation {
 		out = append(out, `,"conflation":true`...)
 	}
@@ -97,6 +103,7 @@ func appendSlice(out []byte, row *db.PopRow, group []byte, comma bool) []byte {
 		out = codec.AppendData(append(out, `,"data":`...), payload)
 		out = codec.AppendOptional(append(out, `,"producerSub":`...), codec.At(row.ProducerSubs, i))
 		out = codec.AppendKey(out, codec.At(row.Keys, i))
+		out = strconv.AppendInt(append(out, `,"offset":`...), OffsetOf(row, i), 10)
 		out = append(out, tail...)
 	}
 	return out

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -22,6 +24,8 @@ type ackFlags struct {
 	format                            term.Format
 	partitionID, transactionID, lease string
 	group, status, reason             string
+	retryAfter                        term.DurationFlag
+	retryAfterMs                      *int32 // nil without --retry-after
 }
 
 func newAckCmd() *cobra.Command {
@@ -53,10 +57,21 @@ It prints one result per message and exits with code 1 if any was rejected.`,
 	fl.StringVar(&f.group, "group", "", "consumer group (default with -: the messages' own)")
 	enumFlag(cmd, &f.status, "status", "completed", "result", "completed", "failed", "retry", "dlq")
 	fl.StringVar(&f.reason, "error", "", "failure reason, stored with a dead letter")
+	fl.Var(&f.retryAfter, "retry-after", "with failed or retry: delay before redelivery, instead of the queue's back-off")
 	return cmd
 }
 
 func runAck(cmd *cobra.Command, f *ackFlags, args []string) error {
+	if cmd.Flags().Changed("retry-after") {
+		ms := time.Duration(f.retryAfter).Milliseconds()
+		if f.status != "failed" && f.status != "retry" {
+			return errors.New("--retry-after requires --status failed or retry")
+		}
+		if ms < 0 || ms > math.MaxInt32 {
+			return errors.New("--retry-after must be from 0s to 24d")
+		}
+		f.retryAfterMs = new(int32(ms))
+	}
 	calls, err := f.calls(cmd.InOrStdin(), args)
 	if err != nil {
 		return err
@@ -94,7 +109,7 @@ func (f *ackFlags) calls(in io.Reader, args []string) ([]ackCall, error) {
 	switch {
 	case len(args) == 0 && f.partitionID != "" && f.transactionID != "":
 		item := client.AckItem{TransactionID: f.transactionID, PartitionID: f.partitionID, LeaseID: f.lease,
-			Status: f.status, Error: client.Optional(f.reason)}
+			Status: f.status, Error: client.Optional(f.reason), RetryAfterMs: f.retryAfterMs}
 		return []ackCall{{f.group, []client.AckItem{item}}}, nil
 	case len(args) == 0:
 		return nil, errors.New("specify --partition-id and --transaction-id, or - to read messages from standard input")
@@ -148,7 +163,7 @@ func (f *ackFlags) itemOf(l records.Record) (group string, item client.AckItem, 
 		group = m.ConsumerGroup
 	}
 	return group, client.AckItem{TransactionID: m.TransactionID, PartitionID: m.PartitionID, LeaseID: m.LeaseID,
-		Status: f.status, Error: client.Optional(f.reason)}, nil
+		Status: f.status, Error: client.Optional(f.reason), RetryAfterMs: f.retryAfterMs}, nil
 }
 
 func printAckResults(cmd *cobra.Command, format term.Format, results []client.AckResult) error {

@@ -101,12 +101,22 @@ type groupOnQueue struct {
 
 // partitionLag is a group's position on one partition.
 type partitionLag struct {
-	Partition      string `json:"partition"`
-	TotalConsumed  int64  `json:"totalConsumed"`
-	OffsetLag      int64  `json:"offsetLag"`
-	TimeLagSeconds int64  `json:"timeLagSeconds"`
-	LeaseActive    bool   `json:"leaseActive"`
-	notStarted     bool   // the group has no cursor on it yet
+	Partition       string `json:"partition"`
+	TotalConsumed   int64  `json:"totalConsumed"`
+	OffsetLag       int64  `json:"offsetLag"`
+	TimeLagSeconds  int64  `json:"timeLagSeconds"`
+	LeaseActive     bool   `json:"leaseActive"`
+	StuckOffset     int64  `json:"stuckOffset"`
+	StuckDeliveries int64  `json:"stuckDeliveries"`
+	notStarted      bool   // the group has no cursor on it yet
+}
+
+// stuck describes the message that keeps being redelivered, if there is one.
+func (p partitionLag) stuck() string {
+	if p.StuckDeliveries == 0 {
+		return "no"
+	}
+	return fmt.Sprintf("at offset %d, %d deliveries", p.StuckOffset, p.StuckDeliveries)
 }
 
 // addUnstarted adds the partitions on which the group has pending messages but no cursor.
@@ -183,7 +193,7 @@ API response, which omits them.`,
 }
 
 func groupDetailTable(detail groupDetail) term.Table {
-	t := term.Table{Header: []string{"QUEUE", "PARTITION", "BEHIND", "SECONDS", "CONSUMED", "LEASED"}}
+	t := term.Table{Header: []string{"QUEUE", "PARTITION", "BEHIND", "SECONDS", "CONSUMED", "LEASED", "STUCK"}}
 	for _, queue := range slices.Sorted(maps.Keys(detail)) {
 		for _, p := range detail[queue].Partitions {
 			leased, consumed := "no", humanize.Comma(p.TotalConsumed)
@@ -193,7 +203,7 @@ func groupDetailTable(detail groupDetail) term.Table {
 			case p.notStarted:
 				consumed = "not started"
 			}
-			t.Rows = append(t.Rows, []string{queue, p.Partition, humanize.Comma(p.OffsetLag), humanize.Comma(p.TimeLagSeconds), consumed, leased})
+			t.Rows = append(t.Rows, []string{queue, p.Partition, humanize.Comma(p.OffsetLag), humanize.Comma(p.TimeLagSeconds), consumed, leased, p.stuck()})
 		}
 	}
 	return t

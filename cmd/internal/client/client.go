@@ -137,6 +137,7 @@ type AckItem struct {
 	Status        string  `json:"status"`
 	LeaseID       string  `json:"leaseId,omitempty"`
 	Error         *string `json:"error,omitempty"`
+	RetryAfterMs  *int32  `json:"retryAfterMs,omitempty"`
 }
 
 // AckResult is the result for one AckItem.

@@ -334,7 +334,7 @@ func (c *HTTP) Ack(ctx context.Context, group string, items []AckItem) ([]AckRes
 	request := rest.AckBatchRequest{ConsumerGroup: Optional(group), Acknowledgments: make([]rest.AckItem, len(items))}
 	for i, it := range items {
 		request.Acknowledgments[i] = rest.AckItem{TransactionID: &it.TransactionID, PartitionID: &it.PartitionID,
-			Status: &it.Status, LeaseID: Optional(it.LeaseID), Error: it.Error}
+			Status: &it.Status, LeaseID: Optional(it.LeaseID), Error: it.Error, RetryAfterMs: it.RetryAfterMs}
 	}
 	body, err := c.Call(ctx, ackRetryPolicy(items), func(ctx context.Context) (*http.Response, error) { return c.AckBatch(ctx, request) })
 	if err != nil {

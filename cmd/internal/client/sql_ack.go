@@ -67,7 +67,12 @@ func (c *SQL) sendAckGroup(ctx context.Context, group string, items []AckItem, a
 	}
 	var rows []db.AckRow
 	err = c.Run(ctx, ackRetryPolicy(items), func() (err error) {
-		rows, err = c.Queries.AckMessages(ctx, arg)
+		if delay := acks.first.RetryAfterMs; delay != nil {
+			rows, err = c.Queries.NackMessages(ctx, db.NackMessagesParams{PartitionID: partition, TransactionIds: arg.TransactionIds,
+				LeaseID: arg.LeaseID, ConsumerGroup: arg.ConsumerGroup, Status: arg.Status, Error: arg.Error, RetryAfterMs: *delay})
+		} else {
+			rows, err = c.Queries.AckMessages(ctx, arg)
+		}
 		return err
 	})
 	if err != nil {

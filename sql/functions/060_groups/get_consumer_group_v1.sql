@@ -30,9 +30,18 @@ BEGIN
                 'totalConsumed', s.total_consumed,
                 'offsetLag', s.lag,
                 'timeLagSeconds', queen._age_seconds(s.oldest_at),
-                'leaseActive', coalesce(s.worker_id IS NOT NULL AND s.lease_expires_at > clock_timestamp(), false))
+                'leaseActive', coalesce(s.worker_id IS NOT NULL AND s.lease_expires_at > clock_timestamp(), false),
+                'stuckOffset', k.attempt_offset,
+                'stuckDeliveries', k.attempt_count)
                 ORDER BY s.partition COLLATE "C") AS partitions
             FROM queen._group_lag(v_tenant, p_group) s
+            LEFT JOIN LATERAL (
+                SELECT c.attempt_offset, c.attempt_count FROM queen.log_consumers c
+                WHERE s.lag > 0 AND c.partition_id = s.partition_id AND c.consumer_group = p_group
+                  AND queen._is_stuck(c.attempt_count, c.attempt_offset, greatest(c.committed,
+                      (SELECT p.log_start - 1 FROM queen.log_partitions p WHERE p.id = c.partition_id)))
+                OFFSET 0 -- one key lookup per lagging partition
+            ) k ON true
             WHERE s.has_cursor
             GROUP BY s.queue_id, s.queue
         ) d);

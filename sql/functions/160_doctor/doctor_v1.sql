@@ -2,7 +2,7 @@
  * Runs all doctor checks. queen_server and the schema owner see the queues of all tenants; other roles see their own.
  *
  * Isolation: any; each check is one statement.
- * Bounds:    the system catalog, the sessions, and partitions x groups of the queues with completedRetentionSeconds.
+ * Bounds:    the system catalog, the sessions and the cursors.
  * Raises:    QN400 for a negative limit.
  */
 CREATE OR REPLACE FUNCTION queen.doctor_v1(
@@ -39,6 +39,7 @@ BEGIN
         UNION ALL SELECT * FROM queen._doctor_slots(p_wal_bytes)
         UNION ALL SELECT * FROM queen._doctor_maintenance(v_late)
         UNION ALL SELECT * FROM queen._doctor_groups(v_tenant, p_stuck_seconds * interval '1 s')
+        UNION ALL SELECT * FROM queen._doctor_deliveries(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_retention(v_tenant, v_late)
         UNION ALL SELECT * FROM queen._doctor_growth(v_tenant, p_size_bytes, p_growth_days)
         UNION ALL SELECT * FROM queen._doctor_emptied(v_tenant, p_emptied_rows)

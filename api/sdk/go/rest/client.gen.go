@@ -492,6 +492,9 @@ type AckBatchRequest struct {
 
 // AckItem defines model for AckItem.
 type AckItem struct {
+	// DefaultRetryAfterMs The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one.
+	DefaultRetryAfterMs *int32 `json:"defaultRetryAfterMs,omitempty"`
+
 	// Error Reason, kept with a dead letter.
 	Error *string `json:"error,omitempty"`
 
@@ -502,6 +505,9 @@ type AckItem struct {
 	//
 	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	PartitionID *string `json:"partitionId,omitempty"`
+
+	// RetryAfterMs With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs.
+	RetryAfterMs *int32 `json:"retryAfterMs,omitempty"`
 
 	// Status completed (also success, acked, ok, or none), retry, dlq; anything else is failed.
 	//
@@ -521,6 +527,9 @@ type AckRequest struct {
 	// Example: billing
 	ConsumerGroup *string `json:"consumerGroup,omitempty"`
 
+	// DefaultRetryAfterMs The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one.
+	DefaultRetryAfterMs *int32 `json:"defaultRetryAfterMs,omitempty"`
+
 	// Error Reason, kept with a dead letter.
 	Error *string `json:"error,omitempty"`
 
@@ -531,6 +540,9 @@ type AckRequest struct {
 	//
 	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	PartitionID *string `json:"partitionId,omitempty"`
+
+	// RetryAfterMs With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs.
+	RetryAfterMs *int32 `json:"retryAfterMs,omitempty"`
 
 	// Status completed (also success, acked, ok, or none), retry, dlq; anything else is failed.
 	//
@@ -615,10 +627,10 @@ type BrowsedMessageStatus string
 
 // BufferStats defines model for BufferStats.
 type BufferStats struct {
-	// DBHealthy Whether the last call of the database went through.
+	// DBHealthy Whether the last database call succeeded.
 	DBHealthy bool `json:"dbHealthy"`
 
-	// FailedCount Messages that the database refused for good; they are kept in failedFiles.
+	// FailedCount Messages that the database rejected permanently. They are kept in failedFiles.
 	FailedCount int64       `json:"failedCount"`
 	FailedFiles FailedFiles `json:"failedFiles"`
 
@@ -755,7 +767,10 @@ type ConfigureOptions struct {
 	//
 	// Example: 120
 	LeaseTime *int32 `json:"leaseTime,omitempty"`
-	MaxSize   *int32 `json:"maxSize,omitempty"`
+
+	// MaxDeliveries Deliveries ending in an expired lease after which a message is dead-lettered. Default 0, no limit.
+	MaxDeliveries *int32 `json:"maxDeliveries,omitempty"`
+	MaxSize       *int32 `json:"maxSize,omitempty"`
 
 	// MaxWaitTimeSeconds Seconds; default 0.
 	MaxWaitTimeSeconds *int32 `json:"maxWaitTimeSeconds,omitempty"`
@@ -791,6 +806,12 @@ type ConfigureOptions struct {
 
 	// RetentionSinkHoldMaxSeconds Seconds; default 604800. Refused out of range.
 	RetentionSinkHoldMaxSeconds *int32 `json:"retentionSinkHoldMaxSeconds,omitempty"`
+
+	// RetryBackoffMaxMs Upper limit of the back-off in milliseconds; 0 means no limit. Default 60000.
+	RetryBackoffMaxMs *int32 `json:"retryBackoffMaxMs,omitempty"`
+
+	// RetryBackoffMs Milliseconds that a partition waits after a failed ack; doubles with each failure. Default 0, no back-off.
+	RetryBackoffMs *int32 `json:"retryBackoffMs,omitempty"`
 
 	// RetryDelay Milliseconds; default 1000.
 	RetryDelay *int32 `json:"retryDelay,omitempty"`
@@ -981,6 +1002,12 @@ type ConsumerGroupPartition struct {
 
 	// Partition Example: customer-17
 	Partition string `json:"partition"`
+
+	// StuckDeliveries Number of deliveries of the message at stuckOffset.
+	StuckDeliveries *int32 `json:"stuckDeliveries,omitempty"`
+
+	// StuckOffset Offset of the next message if it has been delivered five times or more, otherwise null.
+	StuckOffset *int64 `json:"stuckOffset,omitempty"`
 
 	// TimeLagSeconds Example: 12
 	TimeLagSeconds int64 `json:"timeLagSeconds"`
@@ -1931,7 +1958,10 @@ type PopResponse struct {
 	PartitionID       string `json:"partitionId"`
 	PartitionsClaimed int64  `json:"partitionsClaimed"`
 	Queue             string `json:"queue"`
-	Success           bool   `json:"success"`
+
+	// Skipped Number of messages that retention deleted from these partitions before the group read them. Reported once; absent if 0.
+	Skipped *int64 `json:"skipped,omitempty"`
+	Success bool   `json:"success"`
 }
 
 // PopSwitch defines model for PopSwitch.
@@ -1950,15 +1980,18 @@ type PoppedMessage struct {
 	// Data The payload, byte for byte as pushed.
 	Data json.RawMessage `json:"data"`
 
-	// DeliveryAttempt Counts claims of a batch that starts at the same message.
+	// DeliveryAttempt Number of deliveries of the first message of this partition's batch.
 	DeliveryAttempt int64 `json:"deliveryAttempt"`
 
 	// ID Ids rise with the order inside a partition.
 	ID openapi_types.UUID `json:"id"`
 
 	// Key The key that it was pushed with; absent without one.
-	Key         *string            `json:"key,omitempty"`
-	LeaseID     string             `json:"leaseId"`
+	Key     *string `json:"key,omitempty"`
+	LeaseID string  `json:"leaseId"`
+
+	// Offset Position in the partition, from 0.
+	Offset      *int64             `json:"offset,omitempty"`
 	Partition   string             `json:"partition"`
 	PartitionID openapi_types.UUID `json:"partitionId"`
 	ProducerSub *string            `json:"producerSub"`
@@ -2022,15 +2055,15 @@ type ProcessorShares struct {
 
 // PushItem defines model for PushItem.
 type PushItem struct {
-	// Key Key of the message, for queues that keep the latest of each key.
+	// Key Message key. Compacted queues keep the latest message of each key.
 	Key *string `json:"key,omitempty"`
 
-	// Partition Default without one. Order is kept inside a partition.
+	// Partition Defaults to Default. Order is kept inside a partition.
 	//
 	// Example: customer-17
 	Partition *string `json:"partition,omitempty"`
 
-	// Payload Any JSON value, null included; it comes back byte for byte.
+	// Payload Any JSON value, including null. It is delivered byte for byte.
 	Payload json.RawMessage `json:"payload"`
 
 	// Queue Created with defaults on first use.
@@ -2038,7 +2071,7 @@ type PushItem struct {
 	// Example: orders
 	Queue string `json:"queue"`
 
-	// TransactionID The deduplication key; the message's id without one.
+	// TransactionID The deduplication key. Defaults to the message id.
 	//
 	// Example: order-4711
 	TransactionID *string `json:"transactionId,omitempty"`
@@ -2046,7 +2079,7 @@ type PushItem struct {
 
 // PushRequest defines model for PushRequest.
 type PushRequest struct {
-	// Items Messages, of any queues and partitions. Those of one partition keep their order.
+	// Items Messages for any queues and partitions. Messages for one partition keep their order.
 	Items []PushItem `json:"items"`
 }
 
@@ -2058,18 +2091,18 @@ type PushResult struct {
 	// Index Position in the request.
 	Index int64 `json:"index"`
 
-	// MessageID Id of the message; of a duplicate, that of the original, all zero when it is gone. Of a buffered message, its transaction id if that was minted, else all zero.
+	// MessageID The message id. For a duplicate, the id of the original, or all zeros if that was deleted. For a buffered message, the generated transaction id, or all zeros if the client sent one.
 	MessageID openapi_types.UUID `json:"message_id"`
 	QueueName string             `json:"queueName"`
 
-	// Status queued: stored. duplicate: it was there already. buffered: on the server's disk, to be stored exactly once when the database takes it. failed: it is not stored.
+	// Status queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
 	Status PushResultStatus `json:"status"`
 
 	// TransactionID The deduplication key that was used.
 	TransactionID string `json:"transaction_id"`
 }
 
-// PushResultStatus queued: stored. duplicate: it was there already. buffered: on the server's disk, to be stored exactly once when the database takes it. failed: it is not stored.
+// PushResultStatus queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
 type PushResultStatus string
 
 // PushSwitchResult defines model for PushSwitchResult.
@@ -2352,6 +2385,9 @@ type QueueOptions struct {
 	// Example: 120
 	LeaseTime int32 `json:"leaseTime"`
 
+	// MaxDeliveries Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit.
+	MaxDeliveries *int32 `json:"maxDeliveries,omitempty"`
+
 	// MaxSize Stored and shown; nothing reads it.
 	//
 	// Example: 0
@@ -2411,6 +2447,12 @@ type QueueOptions struct {
 	//
 	// Example: 604800
 	RetentionSinkHoldMaxSeconds int32 `json:"retentionSinkHoldMaxSeconds"`
+
+	// RetryBackoffMaxMs Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000.
+	RetryBackoffMaxMs *int32 `json:"retryBackoffMaxMs,omitempty"`
+
+	// RetryBackoffMs Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off.
+	RetryBackoffMs *int32 `json:"retryBackoffMs,omitempty"`
 
 	// RetryDelay Milliseconds. Stored and shown; nothing reads it.
 	//
@@ -2531,6 +2573,9 @@ type QueueSettings struct {
 	// Example: 120
 	LeaseTime int32 `json:"leaseTime"`
 
+	// MaxDeliveries Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit.
+	MaxDeliveries *int32 `json:"maxDeliveries,omitempty"`
+
 	// MaxSize Stored and shown; nothing reads it.
 	//
 	// Example: 0
@@ -2585,6 +2630,12 @@ type QueueSettings struct {
 	//
 	// Example: 604800
 	RetentionSinkHoldMaxSeconds int32 `json:"retentionSinkHoldMaxSeconds"`
+
+	// RetryBackoffMaxMs Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000.
+	RetryBackoffMaxMs *int32 `json:"retryBackoffMaxMs,omitempty"`
+
+	// RetryBackoffMs Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off.
+	RetryBackoffMs *int32 `json:"retryBackoffMs,omitempty"`
 
 	// RetryDelay Milliseconds. Stored and shown; nothing reads it.
 	//
@@ -3731,18 +3782,18 @@ type TraceResponse struct {
 
 // TransactionItem defines model for TransactionItem.
 type TransactionItem struct {
-	// Data The payload, when there is no payload.
+	// Data Alternative name for payload.
 	Data *json.RawMessage `json:"data,omitempty"`
 
-	// Key Key of the message, for queues that keep the latest of each key.
+	// Key Message key. Compacted queues keep the latest message of each key.
 	Key *string `json:"key,omitempty"`
 
-	// Partition Default without one.
+	// Partition Defaults to Default.
 	//
 	// Example: customer-17
 	Partition *string `json:"partition,omitempty"`
 
-	// Payload Any JSON value, null included. Without it data, without both an empty object.
+	// Payload Any JSON value, including null. Defaults to data, then to an empty object.
 	Payload *json.RawMessage `json:"payload,omitempty"`
 
 	// Queue Created with defaults on first use.
@@ -3753,7 +3804,7 @@ type TransactionItem struct {
 	// TraceID A UUID that is delivered with the message; anything else is dropped.
 	TraceID interface{} `json:"traceId,omitempty"`
 
-	// TransactionID push: the deduplication key; without one, or empty, the message's id. ack: as delivered.
+	// TransactionID push: the deduplication key; the message id if omitted or empty. ack: as delivered.
 	//
 	// Example: order-4711
 	TransactionID *string `json:"transactionId,omitempty"`
@@ -3761,27 +3812,27 @@ type TransactionItem struct {
 
 // TransactionOperation defines model for TransactionOperation.
 type TransactionOperation struct {
-	// ConsumerGroup ack: group that took the message.
+	// ConsumerGroup ack: the group that received the message.
 	//
 	// Example: billing
 	ConsumerGroup *string `json:"consumerGroup,omitempty"`
 
-	// Data The payload, when there is no payload.
+	// Data Alternative name for payload.
 	Data *json.RawMessage `json:"data,omitempty"`
 
 	// Error ack: reason, kept with a dead letter.
 	Error *string `json:"error,omitempty"`
 
-	// Items push: the messages. Without it the operation is the one message.
+	// Items push: the messages. If omitted, the operation itself is the message.
 	Items *[]TransactionItem `json:"items,omitempty"`
 
-	// Key Key of the message, for queues that keep the latest of each key.
+	// Key Message key. Compacted queues keep the latest message of each key.
 	Key *string `json:"key,omitempty"`
 
-	// LeaseID ack: as delivered. Without it the partition's present lease of the group, if the call names any lease.
+	// LeaseID ack: as delivered. Defaults to the group's current lease on the partition, if the request names any lease.
 	LeaseID *string `json:"leaseId,omitempty"`
 
-	// Partition Default without one.
+	// Partition Defaults to Default.
 	//
 	// Example: customer-17
 	Partition *string `json:"partition,omitempty"`
@@ -3791,7 +3842,7 @@ type TransactionOperation struct {
 	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	PartitionID *string `json:"partitionId,omitempty"`
 
-	// Payload Any JSON value, null included. Without it data, without both an empty object.
+	// Payload Any JSON value, including null. Defaults to data, then to an empty object.
 	Payload *json.RawMessage `json:"payload,omitempty"`
 
 	// Queue Created with defaults on first use.
@@ -3807,7 +3858,7 @@ type TransactionOperation struct {
 	// TraceID A UUID that is delivered with the message; anything else is dropped.
 	TraceID interface{} `json:"traceId,omitempty"`
 
-	// TransactionID push: the deduplication key; without one, or empty, the message's id. ack: as delivered.
+	// TransactionID push: the deduplication key; the message id if omitted or empty. ack: as delivered.
 	//
 	// Example: order-4711
 	TransactionID *string `json:"transactionId,omitempty"`
@@ -3821,32 +3872,32 @@ type TransactionOperationType string
 
 // TransactionRequest defines model for TransactionRequest.
 type TransactionRequest struct {
-	// Operations Pushes and acknowledgments, of any queues, partitions and groups.
+	// Operations Pushes and acknowledgments for any queues, partitions and groups.
 	Operations []TransactionOperation `json:"operations"`
 
-	// RequiredLeases Leases that the acknowledgments were delivered under.
+	// RequiredLeases Leases under which the acknowledged messages were delivered.
 	RequiredLeases *[]string `json:"requiredLeases,omitempty"`
 }
 
 // TransactionResponse defines model for TransactionResponse.
 type TransactionResponse struct {
-	// Error The same for people. Begins with QDUP when a pushed transactionId is there already, with QTXN when an acknowledgment cannot be carried out.
+	// Error The reason as text. Begins with QDUP when a pushed transactionId already exists, with QTXN when an acknowledgment cannot be applied.
 	Error *string `json:"error,omitempty"`
 
-	// Reason Why nothing happened.
+	// Reason Why the transaction was rolled back.
 	Reason *TransactionResponseReason `json:"reason,omitempty"`
 
-	// Results One element a message and an acknowledgment, in request order; none when nothing happened.
+	// Results One result per message and acknowledgment, in request order. Empty after a rollback.
 	Results []TransactionResult `json:"results"`
 
-	// Success false: nothing happened.
+	// Success False if the transaction was rolled back.
 	Success bool `json:"success"`
 
-	// TransactionID Of this call.
+	// TransactionID Identifies this request.
 	TransactionID openapi_types.UUID `json:"transactionId"`
 }
 
-// TransactionResponseReason Why nothing happened.
+// TransactionResponseReason Why the transaction was rolled back.
 type TransactionResponseReason string
 
 // TransactionResult defines model for TransactionResult.
@@ -3854,7 +3905,7 @@ type TransactionResult struct {
 	// Dlq ack: the message is a dead letter now.
 	Dlq *bool `json:"dlq,omitempty"`
 
-	// Duplicate push: it repeats an earlier message of this call, whose id it has.
+	// Duplicate push: the message repeats an earlier one in this request and has its id.
 	Duplicate *bool `json:"duplicate,omitempty"`
 
 	// Error ack: always null.
@@ -3867,7 +3918,7 @@ type TransactionResult struct {
 	// QueueName push: its queue.
 	QueueName *string `json:"queueName,omitempty"`
 
-	// Success false only of an ack other than completed, of a message that was completed before: it changed nothing.
+	// Success False only for an ack with a status other than completed for an already completed message, which has no effect.
 	Success       bool                  `json:"success"`
 	TransactionID string                `json:"transactionId"`
 	Type          TransactionResultType `json:"type"`

@@ -14,6 +14,10 @@ export type AckBatchRequest = {
 
 export type AckItem = {
     /**
+     * The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one.
+     */
+    defaultRetryAfterMs?: number;
+    /**
      * Reason, kept with a dead letter.
      */
     error?: string | null;
@@ -25,6 +29,10 @@ export type AckItem = {
      * As delivered.
      */
     partitionId?: string;
+    /**
+     * With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs.
+     */
+    retryAfterMs?: number;
     /**
      * completed (also success, acked, ok, or none), retry, dlq; anything else is failed.
      */
@@ -41,6 +49,10 @@ export type AckRequest = {
      */
     consumerGroup?: string | null;
     /**
+     * The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one.
+     */
+    defaultRetryAfterMs?: number;
+    /**
      * Reason, kept with a dead letter.
      */
     error?: string | null;
@@ -52,6 +64,10 @@ export type AckRequest = {
      * As delivered.
      */
     partitionId?: string;
+    /**
+     * With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs.
+     */
+    retryAfterMs?: number;
     /**
      * completed (also success, acked, ok, or none), retry, dlq; anything else is failed.
      */
@@ -129,11 +145,11 @@ export type BrowsedMessage = {
 
 export type BufferStats = {
     /**
-     * Whether the last call of the database went through.
+     * Whether the last database call succeeded.
      */
     dbHealthy: boolean;
     /**
-     * Messages that the database refused for good; they are kept in failedFiles.
+     * Messages that the database rejected permanently. They are kept in failedFiles.
      */
     failedCount: number;
     failedFiles: FailedFiles;
@@ -283,6 +299,10 @@ export type ConfigureOptions = {
      * Seconds; default 300.
      */
     leaseTime?: number | null;
+    /**
+     * Deliveries ending in an expired lease after which a message is dead-lettered. Default 0, no limit.
+     */
+    maxDeliveries?: number | null;
     maxSize?: number | null;
     /**
      * Seconds; default 0.
@@ -325,6 +345,14 @@ export type ConfigureOptions = {
      * Seconds; default 604800. Refused out of range.
      */
     retentionSinkHoldMaxSeconds?: number | null;
+    /**
+     * Upper limit of the back-off in milliseconds; 0 means no limit. Default 60000.
+     */
+    retryBackoffMaxMs?: number | null;
+    /**
+     * Milliseconds that a partition waits after a failed ack; doubles with each failure. Default 0, no back-off.
+     */
+    retryBackoffMs?: number | null;
     /**
      * Milliseconds; default 1000.
      */
@@ -468,6 +496,14 @@ export type ConsumerGroupPartition = {
      */
     offsetLag: number;
     partition: string;
+    /**
+     * Number of deliveries of the message at stuckOffset.
+     */
+    stuckDeliveries?: number | null;
+    /**
+     * Offset of the next message if it has been delivered five times or more, otherwise null.
+     */
+    stuckOffset?: number | null;
     timeLagSeconds: number;
     totalConsumed: number;
     /**
@@ -1249,6 +1285,10 @@ export type PopResponse = {
     partitionId: string;
     partitionsClaimed: number;
     queue: string;
+    /**
+     * Number of messages that retention deleted from these partitions before the group read them. Reported once; absent if 0.
+     */
+    skipped?: number;
     success: boolean;
 };
 
@@ -1268,7 +1308,7 @@ export type PoppedMessage = {
      */
     data: unknown;
     /**
-     * Counts claims of a batch that starts at the same message.
+     * Number of deliveries of the first message of this partition's batch.
      */
     deliveryAttempt: number;
     /**
@@ -1280,6 +1320,10 @@ export type PoppedMessage = {
      */
     key?: string;
     leaseId: string;
+    /**
+     * Position in the partition, from 0.
+     */
+    offset?: number;
     partition: string;
     partitionId: string;
     producerSub: string | null;
@@ -1374,15 +1418,15 @@ export type ProcessorShares = {
 
 export type PushItem = {
     /**
-     * Key of the message, for queues that keep the latest of each key.
+     * Message key. Compacted queues keep the latest message of each key.
      */
     key?: string | null;
     /**
-     * Default without one. Order is kept inside a partition.
+     * Defaults to Default. Order is kept inside a partition.
      */
     partition?: string | null;
     /**
-     * Any JSON value, null included; it comes back byte for byte.
+     * Any JSON value, including null. It is delivered byte for byte.
      */
     payload: unknown;
     /**
@@ -1390,14 +1434,14 @@ export type PushItem = {
      */
     queue: string;
     /**
-     * The deduplication key; the message's id without one.
+     * The deduplication key. Defaults to the message id.
      */
     transactionId?: string | null;
 };
 
 export type PushRequest = {
     /**
-     * Messages, of any queues and partitions. Those of one partition keep their order.
+     * Messages for any queues and partitions. Messages for one partition keep their order.
      */
     items: Array<PushItem>;
 };
@@ -1412,12 +1456,12 @@ export type PushResult = {
      */
     index: number;
     /**
-     * Id of the message; of a duplicate, that of the original, all zero when it is gone. Of a buffered message, its transaction id if that was minted, else all zero.
+     * The message id. For a duplicate, the id of the original, or all zeros if that was deleted. For a buffered message, the generated transaction id, or all zeros if the client sent one.
      */
     message_id: string;
     queueName: string;
     /**
-     * queued: stored. duplicate: it was there already. buffered: on the server's disk, to be stored exactly once when the database takes it. failed: it is not stored.
+     * queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
      */
     status: 'queued' | 'duplicate' | 'buffered' | 'failed';
     /**
@@ -1666,6 +1710,10 @@ export type QueueOptions = {
      */
     leaseTime: number;
     /**
+     * Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit.
+     */
+    maxDeliveries?: number;
+    /**
      * Stored and shown; nothing reads it.
      */
     maxSize: number;
@@ -1713,6 +1761,14 @@ export type QueueOptions = {
      * Longest time the sink may hold retention up, 60 to 31536000 seconds.
      */
     retentionSinkHoldMaxSeconds: number;
+    /**
+     * Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000.
+     */
+    retryBackoffMaxMs?: number;
+    /**
+     * Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off.
+     */
+    retryBackoffMs?: number;
     /**
      * Milliseconds. Stored and shown; nothing reads it.
      */
@@ -1807,6 +1863,10 @@ export type QueueSettings = {
      */
     leaseTime: number;
     /**
+     * Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit.
+     */
+    maxDeliveries?: number;
+    /**
      * Stored and shown; nothing reads it.
      */
     maxSize: number;
@@ -1850,6 +1910,14 @@ export type QueueSettings = {
      * Longest time the sink may hold retention up, 60 to 31536000 seconds.
      */
     retentionSinkHoldMaxSeconds: number;
+    /**
+     * Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000.
+     */
+    retryBackoffMaxMs?: number;
+    /**
+     * Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off.
+     */
+    retryBackoffMs?: number;
     /**
      * Milliseconds. Stored and shown; nothing reads it.
      */
@@ -2733,19 +2801,19 @@ export type TraceResponse = {
 
 export type TransactionItem = {
     /**
-     * The payload, when there is no payload.
+     * Alternative name for payload.
      */
     data?: unknown;
     /**
-     * Key of the message, for queues that keep the latest of each key.
+     * Message key. Compacted queues keep the latest message of each key.
      */
     key?: string | null;
     /**
-     * Default without one.
+     * Defaults to Default.
      */
     partition?: string | null;
     /**
-     * Any JSON value, null included. Without it data, without both an empty object.
+     * Any JSON value, including null. Defaults to data, then to an empty object.
      */
     payload?: unknown;
     /**
@@ -2757,18 +2825,18 @@ export type TransactionItem = {
      */
     traceId?: unknown;
     /**
-     * push: the deduplication key; without one, or empty, the message's id. ack: as delivered.
+     * push: the deduplication key; the message id if omitted or empty. ack: as delivered.
      */
     transactionId?: string | null;
 };
 
 export type TransactionOperation = {
     /**
-     * ack: group that took the message.
+     * ack: the group that received the message.
      */
     consumerGroup?: string | null;
     /**
-     * The payload, when there is no payload.
+     * Alternative name for payload.
      */
     data?: unknown;
     /**
@@ -2776,19 +2844,19 @@ export type TransactionOperation = {
      */
     error?: string | null;
     /**
-     * push: the messages. Without it the operation is the one message.
+     * push: the messages. If omitted, the operation itself is the message.
      */
     items?: Array<TransactionItem> | null;
     /**
-     * Key of the message, for queues that keep the latest of each key.
+     * Message key. Compacted queues keep the latest message of each key.
      */
     key?: string | null;
     /**
-     * ack: as delivered. Without it the partition's present lease of the group, if the call names any lease.
+     * ack: as delivered. Defaults to the group's current lease on the partition, if the request names any lease.
      */
     leaseId?: string | null;
     /**
-     * Default without one.
+     * Defaults to Default.
      */
     partition?: string | null;
     /**
@@ -2796,7 +2864,7 @@ export type TransactionOperation = {
      */
     partitionId?: string;
     /**
-     * Any JSON value, null included. Without it data, without both an empty object.
+     * Any JSON value, including null. Defaults to data, then to an empty object.
      */
     payload?: unknown;
     /**
@@ -2812,7 +2880,7 @@ export type TransactionOperation = {
      */
     traceId?: unknown;
     /**
-     * push: the deduplication key; without one, or empty, the message's id. ack: as delivered.
+     * push: the deduplication key; the message id if omitted or empty. ack: as delivered.
      */
     transactionId?: string | null;
     type: 'push' | 'ack';
@@ -2820,34 +2888,34 @@ export type TransactionOperation = {
 
 export type TransactionRequest = {
     /**
-     * Pushes and acknowledgments, of any queues, partitions and groups.
+     * Pushes and acknowledgments for any queues, partitions and groups.
      */
     operations: Array<TransactionOperation>;
     /**
-     * Leases that the acknowledgments were delivered under.
+     * Leases under which the acknowledged messages were delivered.
      */
     requiredLeases?: Array<string> | null;
 };
 
 export type TransactionResponse = {
     /**
-     * The same for people. Begins with QDUP when a pushed transactionId is there already, with QTXN when an acknowledgment cannot be carried out.
+     * The reason as text. Begins with QDUP when a pushed transactionId already exists, with QTXN when an acknowledgment cannot be applied.
      */
     error?: string;
     /**
-     * Why nothing happened.
+     * Why the transaction was rolled back.
      */
     reason?: 'duplicate' | 'ack_rejected' | 'payload_too_large' | 'db_error';
     /**
-     * One element a message and an acknowledgment, in request order; none when nothing happened.
+     * One result per message and acknowledgment, in request order. Empty after a rollback.
      */
     results: Array<TransactionResult>;
     /**
-     * false: nothing happened.
+     * False if the transaction was rolled back.
      */
     success: boolean;
     /**
-     * Of this call.
+     * Identifies this request.
      */
     transactionId: string;
 };
@@ -2858,7 +2926,7 @@ export type TransactionResult = {
      */
     dlq?: boolean;
     /**
-     * push: it repeats an earlier message of this call, whose id it has.
+     * push: the message repeats an earlier one in this request and has its id.
      */
     duplicate?: boolean;
     /**
@@ -2875,7 +2943,7 @@ export type TransactionResult = {
      */
     queueName?: string;
     /**
-     * false only of an ack other than completed, of a message that was completed before: it changed nothing.
+     * False only for an ack with a status other than completed for an already completed message, which has no effect.
      */
     success: boolean;
     transactionId: string;

@@ -17,8 +17,8 @@ T = TypeVar("T", bound="BufferStats")
 class BufferStats:
     """
     Attributes:
-        db_healthy (bool): Whether the last call of the database went through.
-        failed_count (int): Messages that the database refused for good; they are kept in failedFiles.
+        db_healthy (bool): Whether the last database call succeeded.
+        failed_count (int): Messages that the database rejected permanently. They are kept in failedFiles.
         failed_files (FailedFiles):
         pending_count (int): Messages that wait in this server's spool.
     """

@@ -26,6 +26,8 @@ class ConfigureOptions:
         encryption_enabled (bool | None | Unset): Default false.
         group_idle_seconds (int | None | Unset): Seconds; default 0: a group never counts as idle. 1 to 299 are refused.
         lease_time (int | None | Unset): Seconds; default 300.
+        max_deliveries (int | None | Unset): Deliveries ending in an expired lease after which a message is dead-
+            lettered. Default 0, no limit.
         max_size (int | None | Unset):
         max_wait_time_seconds (int | None | Unset): Seconds; default 0.
         min_compaction_lag_seconds (int | None | Unset): Seconds; default 0.
@@ -38,6 +40,10 @@ class ConfigureOptions:
         retention_seconds (int | None | Unset): Seconds; default 0.
         retention_sink_hold (None | str | Unset): Default empty. Anything else than the pattern is refused.
         retention_sink_hold_max_seconds (int | None | Unset): Seconds; default 604800. Refused out of range.
+        retry_backoff_max_ms (int | None | Unset): Upper limit of the back-off in milliseconds; 0 means no limit.
+            Default 60000.
+        retry_backoff_ms (int | None | Unset): Milliseconds that a partition waits after a failed ack; doubles with each
+            failure. Default 0, no back-off.
         retry_delay (int | None | Unset): Milliseconds; default 1000.
         retry_limit (int | None | Unset): Default 3.
         task (None | str | Unset): Second label to find queues by.
@@ -56,6 +62,7 @@ class ConfigureOptions:
     encryption_enabled: bool | None | Unset = UNSET
     group_idle_seconds: int | None | Unset = UNSET
     lease_time: int | None | Unset = UNSET
+    max_deliveries: int | None | Unset = UNSET
     max_size: int | None | Unset = UNSET
     max_wait_time_seconds: int | None | Unset = UNSET
     min_compaction_lag_seconds: int | None | Unset = UNSET
@@ -68,6 +75,8 @@ class ConfigureOptions:
     retention_seconds: int | None | Unset = UNSET
     retention_sink_hold: None | str | Unset = UNSET
     retention_sink_hold_max_seconds: int | None | Unset = UNSET
+    retry_backoff_max_ms: int | None | Unset = UNSET
+    retry_backoff_ms: int | None | Unset = UNSET
     retry_delay: int | None | Unset = UNSET
     retry_limit: int | None | Unset = UNSET
     task: None | str | Unset = UNSET
@@ -142,6 +151,12 @@ class ConfigureOptions:
         else:
             lease_time = self.lease_time
 
+        max_deliveries: int | None | Unset
+        if isinstance(self.max_deliveries, Unset):
+            max_deliveries = UNSET
+        else:
+            max_deliveries = self.max_deliveries
+
         max_size: int | None | Unset
         if isinstance(self.max_size, Unset):
             max_size = UNSET
@@ -214,6 +229,18 @@ class ConfigureOptions:
         else:
             retention_sink_hold_max_seconds = self.retention_sink_hold_max_seconds
 
+        retry_backoff_max_ms: int | None | Unset
+        if isinstance(self.retry_backoff_max_ms, Unset):
+            retry_backoff_max_ms = UNSET
+        else:
+            retry_backoff_max_ms = self.retry_backoff_max_ms
+
+        retry_backoff_ms: int | None | Unset
+        if isinstance(self.retry_backoff_ms, Unset):
+            retry_backoff_ms = UNSET
+        else:
+            retry_backoff_ms = self.retry_backoff_ms
+
         retry_delay: int | None | Unset
         if isinstance(self.retry_delay, Unset):
             retry_delay = UNSET
@@ -269,6 +296,8 @@ class ConfigureOptions:
             field_dict["groupIdleSeconds"] = group_idle_seconds
         if lease_time is not UNSET:
             field_dict["leaseTime"] = lease_time
+        if max_deliveries is not UNSET:
+            field_dict["maxDeliveries"] = max_deliveries
         if max_size is not UNSET:
             field_dict["maxSize"] = max_size
         if max_wait_time_seconds is not UNSET:
@@ -293,6 +322,10 @@ class ConfigureOptions:
             field_dict["retentionSinkHold"] = retention_sink_hold
         if retention_sink_hold_max_seconds is not UNSET:
             field_dict["retentionSinkHoldMaxSeconds"] = retention_sink_hold_max_seconds
+        if retry_backoff_max_ms is not UNSET:
+            field_dict["retryBackoffMaxMs"] = retry_backoff_max_ms
+        if retry_backoff_ms is not UNSET:
+            field_dict["retryBackoffMs"] = retry_backoff_ms
         if retry_delay is not UNSET:
             field_dict["retryDelay"] = retry_delay
         if retry_limit is not UNSET:
@@ -423,6 +456,15 @@ class ConfigureOptions:
 
         lease_time = _parse_lease_time(d.pop("leaseTime", UNSET))
 
+        def _parse_max_deliveries(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        max_deliveries = _parse_max_deliveries(d.pop("maxDeliveries", UNSET))
+
         def _parse_max_size(data: object) -> int | None | Unset:
             if data is None:
                 return data
@@ -541,6 +583,26 @@ class ConfigureOptions:
             d.pop("retentionSinkHoldMaxSeconds", UNSET)
         )
 
+        def _parse_retry_backoff_max_ms(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        retry_backoff_max_ms = _parse_retry_backoff_max_ms(
+            d.pop("retryBackoffMaxMs", UNSET)
+        )
+
+        def _parse_retry_backoff_ms(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        retry_backoff_ms = _parse_retry_backoff_ms(d.pop("retryBackoffMs", UNSET))
+
         def _parse_retry_delay(data: object) -> int | None | Unset:
             if data is None:
                 return data
@@ -598,6 +660,7 @@ class ConfigureOptions:
             encryption_enabled=encryption_enabled,
             group_idle_seconds=group_idle_seconds,
             lease_time=lease_time,
+            max_deliveries=max_deliveries,
             max_size=max_size,
             max_wait_time_seconds=max_wait_time_seconds,
             min_compaction_lag_seconds=min_compaction_lag_seconds,
@@ -610,6 +673,8 @@ class ConfigureOptions:
             retention_seconds=retention_seconds,
             retention_sink_hold=retention_sink_hold,
             retention_sink_hold_max_seconds=retention_sink_hold_max_seconds,
+            retry_backoff_max_ms=retry_backoff_max_ms,
+            retry_backoff_ms=retry_backoff_ms,
             retry_delay=retry_delay,
             retry_limit=retry_limit,
             task=task,

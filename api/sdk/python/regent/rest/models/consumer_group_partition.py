@@ -7,6 +7,8 @@ from typing import Any, TypeVar, cast
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="ConsumerGroupPartition")
 
 
@@ -21,6 +23,9 @@ class ConsumerGroupPartition:
         time_lag_seconds (int):
         total_consumed (int):
         worker_id (None | str): The lease on it, live or not.
+        stuck_deliveries (int | None | Unset): Number of deliveries of the message at stuckOffset.
+        stuck_offset (int | None | Unset): Offset of the next message if it has been delivered five times or more,
+            otherwise null.
     """
 
     last_consumed_at: datetime.datetime | None
@@ -30,6 +35,8 @@ class ConsumerGroupPartition:
     time_lag_seconds: int
     total_consumed: int
     worker_id: None | str
+    stuck_deliveries: int | None | Unset = UNSET
+    stuck_offset: int | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -52,6 +59,18 @@ class ConsumerGroupPartition:
         worker_id: None | str
         worker_id = self.worker_id
 
+        stuck_deliveries: int | None | Unset
+        if isinstance(self.stuck_deliveries, Unset):
+            stuck_deliveries = UNSET
+        else:
+            stuck_deliveries = self.stuck_deliveries
+
+        stuck_offset: int | None | Unset
+        if isinstance(self.stuck_offset, Unset):
+            stuck_offset = UNSET
+        else:
+            stuck_offset = self.stuck_offset
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -65,6 +84,10 @@ class ConsumerGroupPartition:
                 "workerId": worker_id,
             }
         )
+        if stuck_deliveries is not UNSET:
+            field_dict["stuckDeliveries"] = stuck_deliveries
+        if stuck_offset is not UNSET:
+            field_dict["stuckOffset"] = stuck_offset
 
         return field_dict
 
@@ -104,6 +127,24 @@ class ConsumerGroupPartition:
 
         worker_id = _parse_worker_id(d.pop("workerId"))
 
+        def _parse_stuck_deliveries(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        stuck_deliveries = _parse_stuck_deliveries(d.pop("stuckDeliveries", UNSET))
+
+        def _parse_stuck_offset(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        stuck_offset = _parse_stuck_offset(d.pop("stuckOffset", UNSET))
+
         consumer_group_partition = cls(
             last_consumed_at=last_consumed_at,
             lease_active=lease_active,
@@ -112,6 +153,8 @@ class ConsumerGroupPartition:
             time_lag_seconds=time_lag_seconds,
             total_consumed=total_consumed,
             worker_id=worker_id,
+            stuck_deliveries=stuck_deliveries,
+            stuck_offset=stuck_offset,
         )
 
         consumer_group_partition.additional_properties = d

@@ -31,6 +31,8 @@ class PopResponse:
             there is none.
         conflation_conflict (bool | Unset): The pop asked for another policy than the one that the group's first pop
             stored.
+        skipped (int | Unset): Number of messages that retention deleted from these partitions before the group read
+            them. Reported once; absent if 0.
     """
 
     consumer_group: str
@@ -43,6 +45,7 @@ class PopResponse:
     success: bool
     conflation: bool | Unset = UNSET
     conflation_conflict: bool | Unset = UNSET
+    skipped: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -69,6 +72,8 @@ class PopResponse:
 
         conflation_conflict = self.conflation_conflict
 
+        skipped = self.skipped
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -87,6 +92,8 @@ class PopResponse:
             field_dict["conflation"] = conflation
         if conflation_conflict is not UNSET:
             field_dict["conflationConflict"] = conflation_conflict
+        if skipped is not UNSET:
+            field_dict["skipped"] = skipped
 
         return field_dict
 
@@ -120,6 +127,8 @@ class PopResponse:
 
         conflation_conflict = d.pop("conflationConflict", UNSET)
 
+        skipped = d.pop("skipped", UNSET)
+
         pop_response = cls(
             consumer_group=consumer_group,
             lease_id=lease_id,
@@ -131,6 +140,7 @@ class PopResponse:
             success=success,
             conflation=conflation,
             conflation_conflict=conflation_conflict,
+            skipped=skipped,
         )
 
         pop_response.additional_properties = d

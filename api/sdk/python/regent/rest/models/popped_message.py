@@ -20,7 +20,7 @@ class PoppedMessage:
         consumer_group (str):
         created_at (datetime.datetime): Microseconds, UTC. Messages stored together share it.
         data (Any): The payload, byte for byte as pushed.
-        delivery_attempt (int): Counts claims of a batch that starts at the same message.
+        delivery_attempt (int): Number of deliveries of the first message of this partition's batch.
         id (UUID): Ids rise with the order inside a partition.
         lease_id (str):
         partition (str):
@@ -29,6 +29,7 @@ class PoppedMessage:
         trace_id (None | str):
         transaction_id (str): What to acknowledge by.
         key (str | Unset): The key that it was pushed with; absent without one.
+        offset (int | Unset): Position in the partition, from 0.
     """
 
     consumer_group: str
@@ -43,6 +44,7 @@ class PoppedMessage:
     trace_id: None | str
     transaction_id: str
     key: str | Unset = UNSET
+    offset: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -72,6 +74,8 @@ class PoppedMessage:
 
         key = self.key
 
+        offset = self.offset
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -91,6 +95,8 @@ class PoppedMessage:
         )
         if key is not UNSET:
             field_dict["key"] = key
+        if offset is not UNSET:
+            field_dict["offset"] = offset
 
         return field_dict
 
@@ -131,6 +137,8 @@ class PoppedMessage:
 
         key = d.pop("key", UNSET)
 
+        offset = d.pop("offset", UNSET)
+
         popped_message = cls(
             consumer_group=consumer_group,
             created_at=created_at,
@@ -144,6 +152,7 @@ class PoppedMessage:
             trace_id=trace_id,
             transaction_id=transaction_id,
             key=key,
+            offset=offset,
         )
 
         popped_message.additional_properties = d

@@ -15,11 +15,11 @@ T = TypeVar("T", bound="PushItem")
 class PushItem:
     """
     Attributes:
-        payload (Any): Any JSON value, null included; it comes back byte for byte.
+        payload (Any): Any JSON value, including null. It is delivered byte for byte.
         queue (str): Created with defaults on first use.
-        key (None | str | Unset): Key of the message, for queues that keep the latest of each key.
-        partition (None | str | Unset): Default without one. Order is kept inside a partition.
-        transaction_id (None | str | Unset): The deduplication key; the message's id without one.
+        key (None | str | Unset): Message key. Compacted queues keep the latest message of each key.
+        partition (None | str | Unset): Defaults to Default. Order is kept inside a partition.
+        transaction_id (None | str | Unset): The deduplication key. Defaults to the message id.
     """
 
     payload: Any

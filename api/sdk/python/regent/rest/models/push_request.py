@@ -17,7 +17,7 @@ T = TypeVar("T", bound="PushRequest")
 class PushRequest:
     """
     Attributes:
-        items (list[PushItem]): Messages, of any queues and partitions. Those of one partition keep their order.
+        items (list[PushItem]): Messages for any queues and partitions. Messages for one partition keep their order.
     """
 
     items: list[PushItem]

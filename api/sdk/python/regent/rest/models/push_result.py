@@ -18,11 +18,11 @@ class PushResult:
     """
     Attributes:
         index (int): Position in the request.
-        message_id (UUID): Id of the message; of a duplicate, that of the original, all zero when it is gone. Of a
-            buffered message, its transaction id if that was minted, else all zero.
+        message_id (UUID): The message id. For a duplicate, the id of the original, or all zeros if that was deleted.
+            For a buffered message, the generated transaction id, or all zeros if the client sent one.
         queue_name (str):
-        status (PushResultStatus): queued: stored. duplicate: it was there already. buffered: on the server's disk, to
-            be stored exactly once when the database takes it. failed: it is not stored.
+        status (PushResultStatus): queued: stored. duplicate: already stored. buffered: on the server's disk, to be
+            stored exactly once when the database accepts it. failed: not stored.
         transaction_id (str): The deduplication key that was used.
         error (str | Unset): Why it failed.
     """

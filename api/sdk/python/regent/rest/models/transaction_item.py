@@ -15,14 +15,14 @@ T = TypeVar("T", bound="TransactionItem")
 class TransactionItem:
     """
     Attributes:
-        data (Any | Unset): The payload, when there is no payload.
-        key (None | str | Unset): Key of the message, for queues that keep the latest of each key.
-        partition (None | str | Unset): Default without one.
-        payload (Any | Unset): Any JSON value, null included. Without it data, without both an empty object.
+        data (Any | Unset): Alternative name for payload.
+        key (None | str | Unset): Message key. Compacted queues keep the latest message of each key.
+        partition (None | str | Unset): Defaults to Default.
+        payload (Any | Unset): Any JSON value, including null. Defaults to data, then to an empty object.
         queue (str | Unset): Created with defaults on first use.
         trace_id (Any | Unset): A UUID that is delivered with the message; anything else is dropped.
-        transaction_id (None | str | Unset): push: the deduplication key; without one, or empty, the message's id. ack:
-            as delivered.
+        transaction_id (None | str | Unset): push: the deduplication key; the message id if omitted or empty. ack: as
+            delivered.
     """
 
     data: Any | Unset = UNSET

@@ -21,22 +21,23 @@ class TransactionOperation:
     """
     Attributes:
         type_ (TransactionOperationType):
-        consumer_group (None | str | Unset): ack: group that took the message.
-        data (Any | Unset): The payload, when there is no payload.
+        consumer_group (None | str | Unset): ack: the group that received the message.
+        data (Any | Unset): Alternative name for payload.
         error (None | str | Unset): ack: reason, kept with a dead letter.
-        items (list[TransactionItem] | None | Unset): push: the messages. Without it the operation is the one message.
-        key (None | str | Unset): Key of the message, for queues that keep the latest of each key.
-        lease_id (None | str | Unset): ack: as delivered. Without it the partition's present lease of the group, if the
-            call names any lease.
-        partition (None | str | Unset): Default without one.
+        items (list[TransactionItem] | None | Unset): push: the messages. If omitted, the operation itself is the
+            message.
+        key (None | str | Unset): Message key. Compacted queues keep the latest message of each key.
+        lease_id (None | str | Unset): ack: as delivered. Defaults to the group's current lease on the partition, if the
+            request names any lease.
+        partition (None | str | Unset): Defaults to Default.
         partition_id (str | Unset): ack: as delivered.
-        payload (Any | Unset): Any JSON value, null included. Without it data, without both an empty object.
+        payload (Any | Unset): Any JSON value, including null. Defaults to data, then to an empty object.
         queue (str | Unset): Created with defaults on first use.
         status (None | str | Unset): ack: completed (also success, acked, ok, or none), retry, dlq; anything else is
             failed.
         trace_id (Any | Unset): A UUID that is delivered with the message; anything else is dropped.
-        transaction_id (None | str | Unset): push: the deduplication key; without one, or empty, the message's id. ack:
-            as delivered.
+        transaction_id (None | str | Unset): push: the deduplication key; the message id if omitted or empty. ack: as
+            delivered.
     """
 
     type_: TransactionOperationType

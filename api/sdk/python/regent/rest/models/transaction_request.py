@@ -19,8 +19,8 @@ T = TypeVar("T", bound="TransactionRequest")
 class TransactionRequest:
     """
     Attributes:
-        operations (list[TransactionOperation]): Pushes and acknowledgments, of any queues, partitions and groups.
-        required_leases (list[str] | None | Unset): Leases that the acknowledgments were delivered under.
+        operations (list[TransactionOperation]): Pushes and acknowledgments for any queues, partitions and groups.
+        required_leases (list[str] | None | Unset): Leases under which the acknowledged messages were delivered.
     """
 
     operations: list[TransactionOperation]

@@ -21,13 +21,13 @@ T = TypeVar("T", bound="TransactionResponse")
 class TransactionResponse:
     """
     Attributes:
-        results (list[TransactionResult]): One element a message and an acknowledgment, in request order; none when
-            nothing happened.
-        success (bool): false: nothing happened.
-        transaction_id (UUID): Of this call.
-        error (str | Unset): The same for people. Begins with QDUP when a pushed transactionId is there already, with
-            QTXN when an acknowledgment cannot be carried out.
-        reason (TransactionResponseReason | Unset): Why nothing happened.
+        results (list[TransactionResult]): One result per message and acknowledgment, in request order. Empty after a
+            rollback.
+        success (bool): False if the transaction was rolled back.
+        transaction_id (UUID): Identifies this request.
+        error (str | Unset): The reason as text. Begins with QDUP when a pushed transactionId already exists, with QTXN
+            when an acknowledgment cannot be applied.
+        reason (TransactionResponseReason | Unset): Why the transaction was rolled back.
     """
 
     results: list[TransactionResult]

@@ -18,12 +18,12 @@ class TransactionResult:
     """
     Attributes:
         index (int):
-        success (bool): false only of an ack other than completed, of a message that was completed before: it changed
-            nothing.
+        success (bool): False only for an ack with a status other than completed for an already completed message, which
+            has no effect.
         transaction_id (str):
         type_ (TransactionResultType):
         dlq (bool | Unset): ack: the message is a dead letter now.
-        duplicate (bool | Unset): push: it repeats an earlier message of this call, whose id it has.
+        duplicate (bool | Unset): push: the message repeats an earlier one in this request and has its id.
         error (None | str | Unset): ack: always null.
         message_id (UUID | Unset): push: id of the message.
         queue_name (str | Unset): push: its queue.
