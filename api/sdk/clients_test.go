@@ -5,6 +5,8 @@ package sdk
 import (
 	"context"
 	"fmt"
+	"log"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
@@ -19,7 +21,13 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-func TestMain(m *testing.M) { dbtest.Main(m) }
+func TestMain(m *testing.M) {
+	if config := os.Getenv(workerEnv); config == "" {
+		dbtest.Main(m)
+	} else if err := runGoWorker(config); err != nil {
+		log.Fatal(err)
+	}
+}
 
 func serve(t *testing.T) (url string) {
 	t.Helper()
@@ -29,6 +37,12 @@ func serve(t *testing.T) (url string) {
 // serveOn starts a server with another configuration.
 func serveOn(t *testing.T, change func(*api.Config)) (url string) {
 	t.Helper()
+	return serveBehind(t, change, http.Handler.ServeHTTP)
+}
+
+// serveBehind starts a server whose requests pass through proxy.
+func serveBehind(t *testing.T, change func(*api.Config), proxy func(http.Handler, http.ResponseWriter, *http.Request)) (url string) {
+	t.Helper()
 	cfg := api.DefaultConfig()
 	change(&cfg)
 	pool, err := api.OpenPool(context.Background(), cfg)
@@ -36,7 +50,7 @@ func serveOn(t *testing.T, change func(*api.Config)) (url string) {
 	server, err := api.New(cfg, pool, nil)
 	require.NoError(t, err)
 	server.Start(context.Background())
-	web := httptest.NewServer(server.Handler())
+	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { proxy(server.Handler(), w, r) }))
 	t.Cleanup(func() {
 		web.CloseClientConnections()
 		web.Close()
@@ -59,10 +73,12 @@ type toolChain struct {
 }
 
 var (
-	node = toolChain{dir: "ts", build: []string{"npm", "run", "--silent", "build"},
-		fetch: [][]string{{"npm", "ci", "--no-audit", "--no-fund", "--ignore-scripts"}}}
-	python = toolChain{dir: "python", fetch: [][]string{{"python3", "-m", "venv", filepath.Dir(filepath.Dir(pythonProgram))},
-		{pythonProgram, "-m", "pip", "install", "--quiet", "httpx>=0.23.1,<0.29", "attrs>=22.2", "python-dateutil>=2.8"}}}
+	node = toolChain{dir: "ts", build: []string{"npm", "run", "--silent", "pretest"},
+		fetch: [][]string{{"npm", "ci", "--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts"}}}
+	python = toolChain{dir: "python", fetch: [][]string{
+		{"python3", "-c", "import sys; assert sys.version_info >= (3, 11)"},
+		{"python3", "-m", "venv", filepath.Dir(filepath.Dir(pythonProgram))},
+		{pythonProgram, "-m", "pip", "install", "--quiet", "-r", "test/requirements.txt"}}}
 	// pythonProgram is the virtual environment's interpreter, relative to the client's directory.
 	pythonProgram = filepath.Join("..", "..", "..", ".cache", "python", "bin", "python")
 )
@@ -71,11 +87,9 @@ var (
 // toolchain is unavailable.
 func (c *toolChain) run(t *testing.T, url, program string, args ...string) (out, missing string) {
 	t.Helper()
-	c.once.Do(c.prepare)
-	if c.missing != "" {
-		return "", c.missing
+	if missing := c.ready(t); missing != "" {
+		return "", missing
 	}
-	require.Empty(t, c.broken)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, args...)
@@ -84,6 +98,14 @@ func (c *toolChain) run(t *testing.T, url, program string, args ...string) (out,
 	printed, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", printed)
 	return string(printed), ""
+}
+
+// ready prepares the toolchain, and returns the reason if it is unavailable.
+func (c *toolChain) ready(t *testing.T) (missing string) {
+	t.Helper()
+	c.once.Do(c.prepare)
+	require.Empty(t, c.broken)
+	return c.missing
 }
 
 func (c *toolChain) prepare() {
@@ -112,7 +134,7 @@ func (c *toolChain) try(command []string) string {
 
 func TestTypeScriptClient(t *testing.T) {
 	t.Parallel()
-	if _, missing := node.run(t, serve(t), "node", "--test", "test/"); missing != "" {
+	if _, missing := node.run(t, serve(t), "node", "--test", "test/smoke.test.mjs", "build/scenarios/client.test.js"); missing != "" {
 		t.Skip(missing)
 	}
 }

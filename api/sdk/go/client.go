@@ -6,9 +6,7 @@ package regent
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"strconv"
 	"time"
@@ -20,7 +18,7 @@ import (
 // method for every route; those methods do not retry.
 type Client struct {
 	*rest.ClientWithResponses
-	tries int
+	tries int // 0 unless WithTries is used
 }
 
 type settings struct {
@@ -47,8 +45,8 @@ func WithHTTPClient(c *http.Client) Option {
 	return func(s *settings) { s.options = append(s.options, rest.WithHTTPClient(c)) }
 }
 
-// WithTries limits the attempts that Push, Consume and a Batcher make at a request that fails
-// with a transient error. The default is 8.
+// WithTries limits the attempts at a request that fails with a transient error. By default
+// Push and Batcher make 8, and Consume has no limit.
 func WithTries(n int) Option {
 	return func(s *settings) { s.tries = max(n, 1) }
 }
@@ -56,7 +54,7 @@ func WithTries(n int) Option {
 // New returns a client for the server at url, such as http://localhost:6632. It does not
 // connect.
 func New(url string, options ...Option) (*Client, error) {
-	s := settings{tries: 8}
+	var s settings
 	for _, option := range options {
 		option(&s)
 	}
@@ -102,26 +100,4 @@ func Check(r *http.Response, body []byte) error {
 		retryable = *response.Retryable
 	}
 	return &Error{Status: r.StatusCode, Code: response.Code, Text: response.Error, Retryable: retryable, after: time.Duration(seconds) * time.Second}
-}
-
-// retry repeats call until it succeeds, fails permanently or runs out of attempts. Connection
-// errors are retried, so call must be safe to repeat.
-func (c *Client) retry(ctx context.Context, call func() error) error {
-	for try := 1; ; try++ {
-		err := call()
-		var response *Error
-		if err == nil || ctx.Err() != nil || try >= c.tries || (errors.As(err, &response) && !response.Retryable) {
-			return err
-		}
-		pause := min(100*time.Millisecond<<(try-1), 10*time.Second)
-		pause = pause/2 + rand.N(pause/2+1)
-		if response != nil {
-			pause = max(pause, response.after)
-		}
-		select {
-		case <-ctx.Done():
-			return err
-		case <-time.After(pause):
-		}
-	}
 }

@@ -1,14 +1,20 @@
 package regent
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
+	"net/http"
+	"sync"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
+
+// responseTimeout is how long a consumer waits for a response, in addition to a pop's wait.
+const responseTimeout = time.Minute
 
 // Message is one delivered message with its decoded payload.
 type Message[T any] struct {
@@ -29,137 +35,191 @@ type Consumer struct {
 	Lease time.Duration
 	// From is where a new group starts: "all" (the default) or "new".
 	From string
+	// Concurrency is the number of partitions processed at the same time. The default is 1.
+	Concurrency int
+	// Backoff is the delay after a message's first failure. Each further delay is four times as
+	// long, up to 64 times Backoff. The queue's retryBackoffMs, if set, takes precedence. The
+	// default is 1 second; a negative value means no delay.
+	Backoff time.Duration
+	// Grace is how long running handlers may continue after Consume's context is done, before
+	// their own context is canceled. The default is 20 seconds; a negative value means none.
+	Grace time.Duration
+	// Logger receives the errors that Consume recovers from. The default is slog.Default().
+	Logger *slog.Logger
+	// OnError, if set, also receives those errors. It may be called concurrently.
+	OnError ErrorHandler
 }
 
-// ErrDead makes Consume move a message to the dead letters at once. Wrap it.
+// ErrorHandler receives the errors that Consume recovers from.
+type ErrorHandler interface {
+	// HandleError is called with the message whose handler failed, or with nil for other errors.
+	HandleError(err error, m *rest.PoppedMessage)
+}
+
+// ErrorHandlerFunc adapts a function to ErrorHandler.
+type ErrorHandlerFunc func(err error, m *rest.PoppedMessage)
+
+// HandleError calls f.
+func (f ErrorHandlerFunc) HandleError(err error, m *rest.PoppedMessage) { f(err, m) }
+
+// ErrDead dead-letters a message without further attempts when a handler returns or wraps it.
 var ErrDead = errors.New("dead letter")
 
-// errDecode dead-letters a payload that does not match the handler's type.
-var errDecode = fmt.Errorf("%w: the payload cannot be decoded", ErrDead)
+// ErrLeaseLost is reported when a lease ended before its messages were acknowledged. The server
+// redelivers them.
+var ErrLeaseLost = errors.New("lease lost")
 
-// Consume calls handle for each message of a queue, in order within each partition, until ctx
-// is done. Returning nil acknowledges the message. An error is a failed attempt: the message
-// is redelivered until the queue's retryLimit is reached. Delivery is at least once. When ctx
-// is done, the running handler finishes and the rest of the batch is released.
+// Consume calls handle for each message of a queue, in order within each partition, until ctx is
+// done. Delivery is at least once.
+//
+// Returning nil acknowledges the message. An error or a panic is a failed attempt: the message is
+// redelivered after a back-off, until the queue's retryLimit is reached. A payload that cannot be
+// decoded as T is dead-lettered.
+//
+// When ctx is done, Consume waits for the running handlers, releases the remaining messages and
+// returns nil. While the server is unavailable it keeps retrying, unless WithTries sets a limit.
+// It returns an error if the server rejects a request, for example for an invalid token.
 func Consume[T any](ctx context.Context, c *Client, queue string, o Consumer, handle func(context.Context, Message[T]) error) error {
-	o = o.complete()
+	o = o.withDefaults()
+	o.Logger = o.Logger.With("queue", queue, "group", o.Group)
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	handlerCtx, cancelHandlers := outlive(ctx, o.Grace)
+	defer cancelHandlers()
+
+	w := &worker{Consumer: o, client: c, queue: queue, handle: decoding(handle)}
+	errs := make([]error, o.Concurrency)
+	run := func(i int) {
+		defer stop()
+		errs[i] = w.run(ctx, handlerCtx)
+	}
+	var others sync.WaitGroup
+	for i := 1; i < o.Concurrency; i++ {
+		others.Go(func() { run(i) })
+	}
+	run(0)
+	others.Wait()
+	return cmp.Or(errs...)
+}
+
+func (o Consumer) withDefaults() Consumer {
+	o.Batch = cmp.Or(max(o.Batch, 0), 100)
+	o.Wait = cmp.Or(max(o.Wait, 0), 20*time.Second)
+	o.Lease = max(cmp.Or(max(o.Lease, 0), time.Minute).Truncate(time.Second), time.Second)
+	o.From = cmp.Or(o.From, "all")
+	o.Concurrency = max(o.Concurrency, 1)
+	o.Backoff = max(cmp.Or(o.Backoff, time.Second), 0)
+	o.Grace = cmp.Or(o.Grace, 20*time.Second)
+	o.Logger = cmp.Or(o.Logger, slog.Default())
+	return o
+}
+
+// outlive returns a context that is canceled the given time after parent is done.
+func outlive(parent context.Context, by time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
+	detach := context.AfterFunc(parent, func() {
+		sleep(ctx, by)
+		cancel()
+	})
+	return ctx, func() {
+		detach()
+		cancel()
+	}
+}
+
+// worker is the read-only state that the goroutines of one Consume call share. Each pop leases
+// one partition, so the server keeps them from processing the same partition.
+type worker struct {
+	Consumer
+	client *Client
+	queue  string
+	handle handler
+}
+
+// run pops and processes batches until ctx is done.
+func (w *worker) run(ctx, handlerCtx context.Context) error {
 	for ctx.Err() == nil {
-		got, err := c.pop(ctx, queue, o)
-		if err != nil {
-			if ctx.Err() != nil {
-				return nil
-			}
+		popped, err := w.pop(ctx)
+		if err != nil && ctx.Err() == nil {
 			return err
 		}
-		if got == nil || len(got.Messages) == 0 {
+		if popped == nil || len(popped.Messages) == 0 {
 			continue
 		}
-		if err := work(ctx, c, o, got, handle); err != nil {
+		if popped.Skipped != nil {
+			w.report("messages skipped", fmt.Errorf("retention deleted %d unread messages of partition %q", *popped.Skipped, popped.Partition), nil)
+		}
+		l := &lease{worker: w, id: popped.LeaseID, messages: popped.Messages}
+		if err := l.process(ctx, handlerCtx); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (o Consumer) complete() Consumer {
-	if o.Batch <= 0 {
-		o.Batch = 100
+func (w *worker) pop(ctx context.Context) (popped *rest.PopResponse, err error) {
+	params := &rest.PopQueueParams{
+		Batch: &w.Batch, Partitions: new(1), Wait: new(true), Timeout: new(int(w.Wait.Milliseconds())),
+		LeaseSeconds: new(int(w.Lease.Seconds())), ConsumerGroup: optional(w.Group), SubscriptionMode: &w.From,
 	}
-	if o.Wait <= 0 {
-		o.Wait = 20 * time.Second
-	}
-	if o.Lease <= 0 {
-		o.Lease = time.Minute
-	}
-	if o.From == "" {
-		o.From = "all"
-	}
-	return o
-}
-
-func (c *Client) pop(ctx context.Context, queue string, o Consumer) (got *rest.PopResponse, err error) {
-	wait, timeout, lease := true, int(o.Wait.Milliseconds()), max(int(o.Lease.Seconds()), 1)
-	params := &rest.PopQueueParams{Batch: &o.Batch, Wait: &wait, Timeout: &timeout, LeaseSeconds: &lease, ConsumerGroup: optional(o.Group), SubscriptionMode: &o.From}
-	err = c.retry(ctx, func() error {
-		r, err := c.PopQueueWithResponse(ctx, queue, params)
+	started := time.Now()
+	err = w.retry(ctx, func() error {
+		ctx, cancel := context.WithTimeout(ctx, w.Wait+responseTimeout)
+		defer cancel()
+		r, err := w.client.PopQueueWithResponse(ctx, w.queue, params)
 		if err != nil {
 			return err
 		}
-		got = r.JSON200
+		popped = r.JSON200
 		return Check(r.HTTPResponse, r.Body)
 	})
-	return got, err
-}
-
-// work processes and acknowledges one batch.
-func work[T any](ctx context.Context, c *Client, o Consumer, got *rest.PopResponse, handle func(context.Context, Message[T]) error) error {
-	settled := context.WithoutCancel(ctx)
-	renewing, stop := context.WithCancel(settled)
-	defer stop()
-	go c.renew(renewing, got.LeaseID, o.Lease)
-
-	acks := make([]rest.AckItem, 0, len(got.Messages))
-	for i := range got.Messages {
-		m := &got.Messages[i]
-		if ctx.Err() != nil {
-			acks = append(acks, ack(m, "retry", nil))
-			continue
-		}
-		err := handleOne(settled, m, handle)
-		status := "completed"
-		switch {
-		case errors.Is(err, ErrDead):
-			status = "dlq"
-		case err != nil:
-			status = "failed"
-		}
-		acks = append(acks, ack(m, status, err))
-		if err != nil {
-			break // the server releases the rest of the batch
-		}
+	if err == nil && (popped == nil || len(popped.Messages) == 0) {
+		// A paused server responds immediately.
+		sleep(ctx, min(w.Wait, time.Second)-time.Since(started))
 	}
-	return c.settle(settled, o.Group, acks)
+	return popped, err
 }
 
-func handleOne[T any](ctx context.Context, m *rest.PoppedMessage, handle func(context.Context, Message[T]) error) error {
-	message := Message[T]{PoppedMessage: *m}
-	if err := json.Unmarshal(m.Data, &message.Value); err != nil {
-		return fmt.Errorf("%w: %w", errDecode, err)
-	}
-	return handle(ctx, message)
-}
-
-func ack(m *rest.PoppedMessage, status string, cause error) rest.AckItem {
-	partition := m.PartitionID.String()
-	item := rest.AckItem{TransactionID: &m.TransactionID, PartitionID: &partition, LeaseID: &m.LeaseID, Status: &status}
-	if cause != nil {
-		text := cause.Error()
-		item.Error = &text
-	}
-	return item
-}
-
-// settle acknowledges a batch. If the lease has expired, the messages are redelivered.
-func (c *Client) settle(ctx context.Context, group string, acks []rest.AckItem) error {
-	return c.retry(ctx, func() error {
-		r, err := c.AckBatchWithResponse(ctx, rest.AckBatchRequest{Acknowledgments: acks, ConsumerGroup: optional(group)})
-		if err != nil {
+// retry repeats call until it succeeds, the server rejects it or ctx is done.
+func (w *worker) retry(ctx context.Context, call func() error) error {
+	for attempt := 1; ; attempt++ {
+		err := call()
+		if err == nil && attempt > 1 {
+			w.Logger.Info("regent: reconnected")
+		}
+		if err == nil || ctx.Err() != nil || attempt == w.client.tries || rejected(err) {
 			return err
 		}
-		return Check(r.HTTPResponse, r.Body)
-	})
+		w.report("request failed, retrying", err, nil)
+		if !sleep(ctx, retryDelay(attempt, err)) {
+			return err
+		}
+	}
 }
 
-// renew extends a lease until ctx ends.
-func (c *Client) renew(ctx context.Context, lease string, length time.Duration) {
-	seconds := max(int32(length/time.Second), 1)
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(max(length, time.Second) / 3):
-		}
-		// A renewal that fails is tried again at the next turn; the lease still runs.
-		_, _ = c.ExtendLeaseWithResponse(ctx, lease, rest.ExtendLeaseJSONRequestBody{Seconds: &seconds})
+// rejected reports whether the request itself is wrong, so that waiting cannot help.
+func rejected(err error) bool {
+	response, ok := errors.AsType[*Error](err)
+	return ok && !transient(err) && response.Status < http.StatusInternalServerError
+}
+
+// report logs an error and passes it to OnError.
+func (w *worker) report(what string, err error, m *rest.PoppedMessage) {
+	attrs := []any{"error", err}
+	if m != nil {
+		attrs = append(attrs, "partition", m.Partition, "transactionId", m.TransactionID, "attempt", m.DeliveryAttempt)
 	}
+	if p, ok := errors.AsType[*PanicError](err); ok {
+		attrs = append(attrs, "stack", p.Stack)
+	}
+	w.Logger.Warn("regent: "+what, attrs...)
+	if w.OnError == nil {
+		return
+	}
+	defer func() {
+		if value := recover(); value != nil {
+			w.Logger.Warn("regent: error hook failed", "error", value)
+		}
+	}()
+	w.OnError.HandleError(err, m)
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/api"
 	"regent.local/regent/api/sdk/go"
 	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/db/dbtest"
@@ -29,29 +27,10 @@ type order struct {
 // serve starts a real server. If intercept is not nil, it sees every request first.
 func serve(t *testing.T, intercept func(http.ResponseWriter, *http.Request) (handled bool)) *regent.Client {
 	t.Helper()
-	cfg := api.DefaultConfig()
-	cfg.DatabaseURL, cfg.PoolSize = dbtest.New(t).DSN, 8
-	pool, err := api.OpenPool(context.Background(), cfg)
-	require.NoError(t, err)
-	server, err := api.New(cfg, pool, nil)
-	require.NoError(t, err)
-	server.Start(context.Background())
-	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if intercept == nil || !intercept(w, r) {
-			server.Handler().ServeHTTP(w, r)
-		}
-	}))
+	url := startServer(t, dbtest.New(t).DSN, intercept)
 	transport := &http.Transport{}
-	t.Cleanup(func() {
-		transport.CloseIdleConnections()
-		web.CloseClientConnections()
-		web.Close()
-		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
-		defer cancel()
-		require.NoError(t, server.Stop(ctx))
-		pool.Close()
-	})
-	c, err := regent.New(web.URL, regent.WithHTTPClient(&http.Client{Transport: transport}))
+	t.Cleanup(transport.CloseIdleConnections)
+	c, err := regent.New(url, regent.WithHTTPClient(&http.Client{Transport: transport}))
 	require.NoError(t, err)
 	return c
 }

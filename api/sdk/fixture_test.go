@@ -1,0 +1,202 @@
+package sdk
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api"
+	"regent.local/regent/api/sdk/go/rest"
+	"regent.local/regent/db/dbtest"
+)
+
+// waitLimit bounds every wait of a scenario. It is far below the workers' pop wait of one hour.
+const waitLimit = time.Minute
+
+// dropConnection, as fixture.outage, closes connections without a response.
+const dropConnection = -1
+
+// fixture is the database, server and worker process of one scenario in one language.
+type fixture struct {
+	*testing.T
+	language
+	db        *dbtest.Database
+	url, gate string
+	pushed    int
+	worker    *exec.Cmd
+	// output holds what all workers printed, and a line for each request: "request PATH", and
+	// "delay MS" for the back-off that a failed ack asked for.
+	output transcript
+	// outage, if not 0, is the status with which a proxy responds instead of the server.
+	outage atomic.Int32
+}
+
+type transcript struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (t *transcript) Write(p []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.text.Write(p)
+}
+
+func (t *transcript) String() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.text.String()
+}
+
+func newFixture(t *testing.T, l language) *fixture {
+	f := &fixture{T: t, language: l, db: dbtest.New(t), gate: filepath.Join(t.TempDir(), "gate")}
+	f.url = serveBehind(t, func(cfg *api.Config) { cfg.DatabaseURL, cfg.PoolSize = f.db.DSN, 4 }, f.proxy)
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(f.output.String())
+		}
+	})
+	return f
+}
+
+func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Request) {
+	status := int(f.outage.Load())
+	body, _ := io.ReadAll(r.Body)
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	fmt.Fprintln(&f.output, "request", r.URL.Path)
+	var request rest.AckBatchRequest
+	_ = json.Unmarshal(body, &request) // other requests have no acks
+	for _, ack := range request.Acknowledgments {
+		if ack.DefaultRetryAfterMs != nil {
+			fmt.Fprintln(&f.output, "delay", *ack.DefaultRetryAfterMs)
+		}
+	}
+	switch status {
+	case 0:
+		server.ServeHTTP(w, r)
+	case dropConnection:
+		panic(http.ErrAbortHandler)
+	default:
+		http.Error(w, "a proxy's page", status)
+	}
+}
+
+// query returns the only column of a statement's rows.
+func (f *fixture) query(sql string, args ...any) []string {
+	f.Helper()
+	rows, _ := f.db.Pool.Query(f.Context(), sql, args...)
+	values, err := pgx.CollectRows(rows, pgx.RowTo[string])
+	require.NoError(f, err)
+	return values
+}
+
+func (f *fixture) configure(options string) {
+	f.query(`SELECT queen.configure_queue_v1('q', $1)::text`, options)
+}
+
+// push pushes a job for each action. Jobs are numbered from 1, and the number is also their id.
+func (f *fixture) push(partition string, actions ...string) {
+	for _, action := range actions {
+		f.pushed++
+		f.query(`SELECT status FROM queen.push_v1('q', $1, $2, $3)`, job{f.pushed, action}, partition, fmt.Sprint(f.pushed))
+	}
+}
+
+func (f *fixture) start(cfg workerConfig) {
+	cfg.URL, cfg.Gate = f.url, f.gate
+	config, err := json.Marshal(cfg)
+	require.NoError(f, err)
+	ctx, cancel := context.WithTimeout(f.Context(), 2*waitLimit)
+	worker := exec.CommandContext(ctx, f.command[0], f.command[1:]...)
+	if f.tools != nil {
+		worker.Dir = f.tools.dir
+	}
+	worker.Env = append(os.Environ(), workerEnv+"="+string(config), "PYTHONPATH=.")
+	worker.Stdout, worker.Stderr = &f.output, &f.output
+	f.Cleanup(func() {
+		cancel()
+		_ = worker.Wait() // the worker was killed or had already exited
+	})
+	require.NoError(f, worker.Start())
+	f.worker = worker
+}
+
+func (f *fixture) terminate() { require.NoError(f, f.worker.Process.Signal(syscall.SIGTERM)) }
+
+func (f *fixture) requireExit(code int) {
+	f.Helper()
+	err := f.worker.Wait()
+	require.Equal(f, code, f.worker.ProcessState.ExitCode(), "%v", err)
+}
+
+func (f *fixture) openGate() { require.NoError(f, os.WriteFile(f.gate, nil, 0o600)) }
+
+// lines returns the rest of each output line that starts with word.
+func (f *fixture) lines(word string) (found []string) {
+	for line := range strings.Lines(f.output.String()) {
+		if rest, ok := strings.CutPrefix(line, word+" "); ok {
+			found = append(found, strings.TrimSpace(rest))
+		}
+	}
+	return found
+}
+
+// handled returns the job numbers of all handler calls, separated by spaces.
+func (f *fixture) handled() string {
+	runs := f.lines("run")
+	for i := range runs {
+		runs[i], _, _ = strings.Cut(runs[i], " ")
+	}
+	return strings.Join(runs, " ")
+}
+
+// await waits until the output contains text n times.
+func (f *fixture) await(n int, text string) {
+	f.Helper()
+	require.Eventually(f, func() bool { return strings.Count(f.output.String(), text) >= n }, waitLimit, 5*time.Millisecond, "%d times %q", n, text)
+}
+
+// awaitDone waits until the group's cursors have passed n messages.
+func (f *fixture) awaitDone(n int) {
+	f.Helper()
+	require.Eventually(f, func() bool {
+		return f.query(`SELECT coalesce(sum(committed + 1), 0)::text FROM queen.log_consumers`)[0] == fmt.Sprint(n)
+	}, waitLimit, 20*time.Millisecond, "%d messages done", n)
+}
+
+// available pops the jobs that another consumer of the group can get now.
+func (f *fixture) available() []string {
+	return f.query(`SELECT transaction_id FROM queen.pop_v1('q', 100, 'g')`)
+}
+
+// deadLetters returns the job number and error of each dead letter.
+func (f *fixture) deadLetters() []string {
+	return f.query(`SELECT transaction_id || ' ' || error FROM queen.log_dlq ORDER BY "offset"`)
+}
+
+func (f *fixture) expireLeases() {
+	f.query(`UPDATE queen.log_consumers SET lease_expires_at = now() - interval '1 second' WHERE worker_id IS NOT NULL`)
+}
+
+// databaseURL returns the DSN as a URL, the only form that all drivers accept.
+func (f *fixture) databaseURL() string {
+	c := f.db.Pool.Config().ConnConfig
+	settings := url.Values{"host": {c.Host}, "port": {fmt.Sprint(c.Port)}, "user": {c.User}, "password": {c.Password}}
+	return "postgresql:///" + c.Database + "?" + settings.Encode()
+}

@@ -1,0 +1,81 @@
+package regent
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"encoding/json"
+	"fmt"
+)
+
+// pushStatement takes and returns JSON text, because database/sql has no array types.
+const pushStatement = `
+SELECT coalesce(json_agg(pushed ORDER BY pushed.item), '[]')::text
+FROM json_to_record($2::text::json) AS i (payloads text[], partitions text[], ids text[], keys text[]),
+     queen.push_many_v1($1, i.payloads::json[], i.partitions, i.ids, i.keys) AS pushed`
+
+// Pushed is the result for one item of PushPgx or PushSQL.
+type Pushed struct {
+	// Status is "queued", or "duplicate" if the item's ID was pushed before.
+	Status string `json:"status"`
+	// MessageID identifies the stored message; for a duplicate, the original.
+	MessageID string `json:"message_id"`
+	// TransactionID is the item's ID, or a generated one.
+	TransactionID string `json:"transaction_id"`
+	// Partition is the partition's name.
+	Partition string `json:"partition"`
+	// Offset is the message's position in the partition.
+	Offset int64 `json:"offset"`
+}
+
+// Row is a query result of one row, such as pgx.Row.
+type Row interface {
+	Scan(dest ...any) error
+}
+
+// PgxTx is implemented by pgx.Tx, *pgx.Conn and *pgxpool.Pool. The row type is a parameter so
+// that this package does not import pgx.
+type PgxTx[R Row] interface {
+	QueryRow(ctx context.Context, query string, args ...any) R
+}
+
+// SQLTx is implemented by *sql.Tx, *sql.Conn and *sql.DB.
+type SQLTx interface {
+	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
+}
+
+// PushPgx pushes messages inside a pgx transaction on Regent's database. They commit or roll back
+// with it. It returns one result per item, or the driver's error, and does not retry.
+func PushPgx[T any, R Row](ctx context.Context, tx PgxTx[R], queue string, items ...Item[T]) ([]Pushed, error) {
+	return pushWith(ctx, tx.QueryRow, queue, items)
+}
+
+// PushSQL is PushPgx for a database/sql transaction.
+func PushSQL[T any](ctx context.Context, tx SQLTx, queue string, items ...Item[T]) ([]Pushed, error) {
+	return pushWith(ctx, tx.QueryRowContext, queue, items)
+}
+
+func pushWith[T any, R Row](ctx context.Context, query func(context.Context, string, ...any) R, queue string, items []Item[T]) ([]Pushed, error) {
+	columns := map[string][]*string{}
+	for i, item := range items {
+		payload, err := json.Marshal(item.Value)
+		if err != nil {
+			return nil, fmt.Errorf("encode message %d: %w", i, err)
+		}
+		columns["payloads"] = append(columns["payloads"], new(string(payload)))
+		columns["partitions"] = append(columns["partitions"], new(cmp.Or(item.Partition, "Default")))
+		columns["ids"] = append(columns["ids"], optional(item.ID))
+		columns["keys"] = append(columns["keys"], optional(item.Key))
+	}
+	argument, err := json.Marshal(columns)
+	if err != nil {
+		return nil, err
+	}
+	var result string
+	if err := query(ctx, pushStatement, queue, string(argument)).Scan(&result); err != nil {
+		return nil, err
+	}
+	var pushed []Pushed
+	err = json.Unmarshal([]byte(result), &pushed)
+	return pushed, err
+}

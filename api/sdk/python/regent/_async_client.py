@@ -1,0 +1,94 @@
+"""The asyncio client."""
+
+import asyncio
+from typing import Self
+
+import httpx
+
+from . import _http
+from ._consumer import Consumer, Options
+from ._types import ErrorHook, Handler, Item, RegentError
+from .rest.api.messages import push
+from .rest.models.push_result import PushResult
+
+
+class AsyncRegent:
+    """Calls one Regent server from asyncio code. Use it in "async with", or call aclose.
+
+    tries limits the attempts at a request that fails with a transient error. By default push makes 8
+    and consume has no limit. timeout, in seconds, must be longer than the wait of consume.
+    """
+
+    def __init__(self, url: str, token: str | None = None, tries: int | None = None, timeout: float = 90):
+        self.rest = _http.new_client(url, token, timeout)
+        self.rest.get_async_httpx_client().event_hooks = {"response": [_raise_for_error_page]}
+        self._tries = None if tries is None else max(tries, 1)
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.aclose()
+
+    async def aclose(self) -> None:
+        """Close the connections."""
+        await self.rest.get_async_httpx_client().aclose()
+
+    async def push(self, queue: str, *items: Item) -> list[PushResult]:
+        """Store messages in one queue, in order. Return when they are committed or spooled by the server."""
+        body = _http.push_request(queue, items)
+        attempt = 1
+        while True:
+            try:
+                return _http.push_results(await push.asyncio_detailed(client=self.rest, body=body))
+            except (RegentError, httpx.TransportError) as error:
+                if not _http.transient(error) or attempt >= (self._tries or _http.PUSH_TRIES):
+                    raise
+                await asyncio.sleep(_http.retry_delay(attempt, error))
+                attempt += 1
+
+    async def consume(
+        self,
+        queue: str,
+        handle: Handler,
+        *,
+        group: str | None = None,
+        batch: int = 100,
+        wait: float = 20,
+        lease: float = 60,
+        start: str = "all",
+        stop: asyncio.Event | None = None,
+        concurrency: int = 1,
+        backoff: float = 1,
+        grace: float = 20,
+        on_error: ErrorHook | None = None,
+    ) -> None:
+        """Call handle for each message of a queue, in order within each partition, until stop is set.
+
+        Returning acknowledges the message. An exception is a failed attempt: the message is redelivered
+        until the queue's retryLimit is reached. Delivery is at least once. All times are in seconds.
+
+        Args:
+            queue: The queue's name.
+            handle: The handler. It must not block the event loop, which also renews the leases.
+            group: The consumer group, or None for queue mode.
+            batch: The maximum number of messages per pop.
+            wait: How long one pop waits for messages.
+            lease: How long a batch stays reserved if the process dies.
+            start: Where a new group starts: "all" or "new".
+            stop: Stops the loop. Canceling the task does so too, without a grace period.
+            concurrency: The number of partitions processed at the same time.
+            backoff: The delay after a message's first failure. Each further delay is four times as
+                long, up to 64 times this. The queue's retryBackoffMs, if set, takes precedence.
+            grace: How long running handlers may continue after a stop before they are canceled.
+            on_error: Receives the errors that the loop recovers from, as the logger "regent" does.
+        """
+        options = Options(
+            queue=queue, handle=handle, group=group, batch=batch, wait=wait, lease=lease, start=start, stop=stop,
+            concurrency=concurrency, backoff=backoff, grace=grace, on_error=on_error, tries=self._tries,
+        )  # fmt: skip
+        await Consumer(options, self.rest.get_async_httpx_client().request).run()
+
+
+async def _raise_for_error_page(response: httpx.Response) -> None:
+    _http.raise_for_error_page(response)

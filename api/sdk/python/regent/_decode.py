@@ -1,0 +1,48 @@
+"""Decodes a pop response so that one undecodable payload does not affect the others."""
+
+import json
+import re
+from collections.abc import Iterator
+from typing import Any
+
+from .rest.models.pop_response import PopResponse
+
+_TOKEN = re.compile(rb'"data":|"(?:[^"\\]++|\\.)*+"|[][{},]')
+_MESSAGE_DEPTH = 3  # {"messages": [{
+
+
+def decode_pop(content: bytes) -> PopResponse:
+    """Decode a response. Where a payload cannot be decoded, the message's data is the exception.
+
+    Python rejects some valid JSON: deep nesting and integers with thousands of digits.
+    """
+    try:
+        body = json.loads(content)
+    except (RecursionError, ValueError):
+        parts = list(_split_at_payloads(content))
+        body = json.loads(b"null".join(parts[::2]))
+        for message, payload in zip(body["messages"], parts[1::2], strict=True):
+            message["data"] = _decode_payload(payload)
+    return PopResponse.from_dict(body)
+
+
+def _decode_payload(payload: bytes) -> Any:
+    try:
+        return json.loads(payload)
+    except (RecursionError, ValueError) as error:
+        return error
+
+
+def _split_at_payloads(content: bytes) -> Iterator[bytes]:
+    """Yield the text around the payloads and the payloads, alternately."""
+    depth, start, in_payload = 0, 0, False
+    for token in _TOKEN.finditer(content):
+        if depth == _MESSAGE_DEPTH and token[0] in ((b",", b"}") if in_payload else (b'"data":',)):
+            end = token.start() if in_payload else token.end()
+            yield content[start:end]
+            start, in_payload = end, not in_payload
+        if token[0] in (b"[", b"{"):
+            depth += 1
+        elif token[0] in (b"]", b"}"):
+            depth -= 1
+    yield content[start:]

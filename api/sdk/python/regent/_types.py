@@ -1,0 +1,52 @@
+"""The values and errors that the clients exchange with an application."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from .rest.models.popped_message import PoppedMessage
+
+
+class RegentError(Exception):
+    """An error response from the server.
+
+    status is the HTTP status and code a stable identifier such as QN404. If retryable is true, the
+    same request may succeed later; after is the number of seconds that the server asks to wait.
+    """
+
+    def __init__(self, text: str, status: int, code: str = "", retryable: bool = False, after: float = 0):
+        super().__init__(f"{text} ({status} {code})".strip())
+        self.text, self.status, self.code, self.retryable, self.after = text, status, code, retryable, after
+
+
+class DeadLetter(Exception):
+    """Raised by a handler to dead-letter the message without further attempts."""
+
+
+class LeaseLost(Exception):
+    """Reported when a lease ended before its messages were acknowledged. The server redelivers them."""
+
+
+@dataclass
+class Item:
+    """One message to push. A missing id is generated, so that a retried push stores nothing twice."""
+
+    value: Any
+    partition: str | None = None
+    id: str | None = None
+    key: str | None = None
+
+
+@dataclass
+class Message:
+    """A delivered message: its decoded payload and its metadata."""
+
+    value: Any
+    info: PoppedMessage
+
+
+Handler = Callable[[Message], object]
+"""Processes one message. If it returns an awaitable, that is awaited."""
+
+ErrorHook = Callable[[BaseException, PoppedMessage | None], object]
+"""Receives an error that a consumer recovers from, with the message if its handler failed."""

@@ -1,0 +1,80 @@
+"""Behavior that only the Python client has. Runs against the server at REGENT_URL."""
+
+import asyncio
+import os
+import threading
+import unittest
+from collections.abc import Iterator
+
+from regent import AsyncRegent, Item, Message, Regent, check
+from regent.rest.api.messages import pop_queue
+
+URL = os.environ["REGENT_URL"]
+regent = Regent(URL)
+
+
+def available(queue: str) -> list[object]:
+    return [m.data for m in check(pop_queue.sync_detailed(queue, client=regent.rest)).messages]
+
+
+class Handlers(unittest.TestCase):
+    def setUp(self) -> None:
+        self.queue, self.stop = self.id(), threading.Event()
+        regent.push(self.queue, Item(1), Item(2), Item(3))
+
+    def test_the_synchronous_client_awaits_an_async_handler(self) -> None:
+        seen = []
+
+        async def handle(m: Message) -> None:
+            await asyncio.sleep(0)
+            seen.append(m.value)
+            if m.value == 3:
+                self.stop.set()
+
+        regent.consume(self.queue, lambda m: handle(m), stop=self.stop)
+        self.assertEqual(seen, [1, 2, 3])
+
+    def test_invalid_arguments_are_rejected_before_any_message_is_taken(self) -> None:
+        def generator(m: Message) -> Iterator[Message]:
+            yield m
+
+        with self.assertRaisesRegex(TypeError, "plain or async function"):
+            regent.consume(self.queue, generator)
+        with self.assertRaisesRegex(ValueError, "concurrency"):
+            regent.consume(self.queue, print, concurrency=0)
+        self.assertEqual(available(self.queue), [1, 2, 3])
+
+    def test_keyboard_interrupt_in_the_calling_thread_releases_the_rest(self) -> None:
+        threads = set()
+
+        def handle(m: Message) -> None:
+            threads.add(threading.current_thread())
+            if m.value == 2:
+                raise KeyboardInterrupt
+
+        with self.assertRaises(KeyboardInterrupt):
+            regent.consume(self.queue, handle)
+        self.assertEqual(threads, {threading.current_thread()})
+        self.assertEqual(available(self.queue), [2, 3])
+
+    def test_stop_iteration_is_a_failed_attempt(self) -> None:
+        regent.consume(
+            self.queue, lambda _: next(iter(())), stop=self.stop, backoff=0, on_error=lambda *_: self.stop.set()
+        )
+        self.assertEqual(available(self.queue), [1, 2, 3])
+
+    def test_canceling_the_task_releases_the_rest(self) -> None:
+        async def run() -> None:
+            async def handle(m: Message) -> None:
+                if m.value == 2:
+                    task.cancel()
+                    await asyncio.Event().wait()
+
+            async with AsyncRegent(URL) as client:
+                await client.push(self.queue, Item(4))
+                task = asyncio.create_task(client.consume(self.queue, handle))
+                with self.assertRaises(asyncio.CancelledError):
+                    await task
+
+        asyncio.run(run())
+        self.assertEqual(available(self.queue), [2, 3, 4])

@@ -1,0 +1,133 @@
+package sdk
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	_ "github.com/jackc/pgx/v5/stdlib"
+
+	"regent.local/regent/api/sdk/go"
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+// workerEnv holds a worker's configuration as JSON. When it is set, the test binary is the Go
+// worker. ts/scenarios/worker.ts and python/test/worker.py do the same in their languages.
+const workerEnv = "REGENT_TEST_WORKER"
+
+// workerConfig configures a worker. It consumes queue "q" as group "g" until SIGTERM, printing
+// "run N ATTEMPT" for each handler call and "hook ID" for each call of the error hook.
+type workerConfig struct {
+	URL string `json:"url"`
+	// Gate is the path of a file that the test creates to let handlers continue.
+	Gate string `json:"gate"`
+	// DSN makes the worker push in transactions instead of consuming.
+	DSN         string `json:"dsn,omitempty"`
+	Concurrency int    `json:"concurrency,omitempty"`
+	BackoffMs   int    `json:"backoffMs,omitempty"`
+	GraceMs     int    `json:"graceMs,omitempty"`
+	LeaseMs     int    `json:"leaseMs,omitempty"`
+	Tries       int    `json:"tries,omitempty"`
+}
+
+// job is the payload of a scenario's message. Do tells the handler what to do.
+type job struct {
+	N  int    `json:"n"`
+	Do string `json:"do"`
+}
+
+func runGoWorker(config string) error {
+	var cfg workerConfig
+	if err := json.Unmarshal([]byte(config), &cfg); err != nil {
+		return err
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+	if cfg.DSN != "" {
+		return pushInTransactions(ctx, cfg.DSN)
+	}
+	context.AfterFunc(ctx, func() { fmt.Println("stopping") })
+	var options []regent.Option
+	if cfg.Tries > 0 {
+		options = append(options, regent.WithTries(cfg.Tries))
+	}
+	c, err := regent.New(cfg.URL, options...)
+	if err != nil {
+		return err
+	}
+	ms := func(n int) time.Duration { return time.Duration(n) * time.Millisecond }
+	return regent.Consume(ctx, c, "q", regent.Consumer{
+		Group: "g", Wait: time.Hour, Concurrency: cfg.Concurrency, Backoff: ms(cfg.BackoffMs), Grace: ms(cfg.GraceMs), Lease: ms(cfg.LeaseMs),
+		OnError: regent.ErrorHandlerFunc(func(_ error, m *rest.PoppedMessage) {
+			if m != nil {
+				fmt.Println("hook", m.TransactionID)
+				panic("a broken hook must not end the loop")
+			}
+			fmt.Println("hook -")
+		}),
+	}, cfg.handle)
+}
+
+func (cfg workerConfig) handle(ctx context.Context, m regent.Message[job]) error {
+	fmt.Println("run", m.Value.N, m.DeliveryAttempt)
+	gate := func() error { _, err := os.Stat(cfg.Gate); return err }
+	switch m.Value.Do {
+	case "fail":
+		return gate()
+	case "fail once":
+		if err := os.Mkdir(cfg.Gate+m.TransactionID, 0o700); err == nil {
+			return errors.New("first attempt")
+		}
+	case "bug":
+		panic("email")
+	case "bad text":
+		return errors.New("cut \xf0 \x00 " + strings.Repeat("x", 5000))
+	case "dead":
+		return fmt.Errorf("%w: never", regent.ErrDead)
+	case "crash":
+		os.Exit(9)
+	case "wait":
+		for gate() != nil && ctx.Err() == nil {
+			time.Sleep(10 * time.Millisecond)
+		}
+		return ctx.Err()
+	}
+	return nil
+}
+
+// pushInTransactions pushes the same items in a transaction that rolls back and in one that commits.
+func pushInTransactions(ctx context.Context, dsn string) error {
+	items := []regent.Item[any]{{Value: []string{`é"\`}, ID: "a", Key: "k"}, {Value: nil, Partition: "p"}, {Value: 1, ID: "a"}, {Value: "text"}}
+	show := func(results []regent.Pushed, err error) error {
+		for _, r := range results {
+			fmt.Println("pushed", r.Status, r.Partition, r.Offset, len(r.MessageID), len(r.TransactionID))
+		}
+		return err
+	}
+	pool, err := sql.Open("pgx", dsn)
+	if err != nil {
+		return err
+	}
+	defer pool.Close()
+	tx, err := pool.BeginTx(ctx, nil)
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(show(regent.PushSQL[int](ctx, tx, "q")), show(regent.PushSQL(ctx, tx, "q", items...)), tx.Rollback()); err != nil {
+		return err
+	}
+	conn, err := pgx.Connect(ctx, dsn)
+	if err != nil {
+		return err
+	}
+	defer conn.Close(ctx)
+	return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error { return show(regent.PushPgx(ctx, tx, "q", items...)) })
+}
