@@ -1,0 +1,9 @@
+import js from '@eslint/js';
+import typescript from 'typescript-eslint';
+
+export default [
+  { ignores: ['src/gen', 'src/index.ts'] },
+  js.configs.recommended,
+  ...typescript.configs.recommendedTypeChecked,
+  { languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: process.cwd() } } },
+];
