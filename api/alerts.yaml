@@ -67,7 +67,7 @@ groups:
           summary: There are dead letters in {{ $labels.queue }}.
           action: regent dlq list shows them with their errors, regent dlq redrive moves them back.
       - alert: RegentPoolExhausted
-        expr: queen_db_pool_idle == 0 and queen_db_pool_active >= queen_db_pool_size
+        expr: queen_db_pool_active >= queen_db_pool_max
         for: 2m
         labels: {severity: warning}
         annotations:

@@ -15,6 +15,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"regent.local/regent/api/internal/admission"
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/encryption"
@@ -39,6 +40,7 @@ type Server struct {
 
 	pool        *pool.Pool
 	auth        *auth.Authenticator
+	budget      *admission.Budget
 	keyring     *encryption.Keyring
 	spool       *spool.Spool // nil without FILE_BUFFER_DIR
 	pause       *pause.Flags
@@ -70,6 +72,7 @@ func New(cfg Config, conns *pgxpool.Pool, log *slog.Logger) (*Server, error) {
 	}
 	s := &Server{cfg: cfg, log: log, stopping: make(chan struct{}), counters: metrics.NewCounters(cfg.Uncounted)}
 	s.drain = sync.OnceFunc(func() { close(s.stopping) })
+	s.budget = admission.New(cfg.MaxInflightBytes, cfg.MaxItems)
 	s.pool = pool.New(cfg.pool(), conns, s.observeCall)
 	if err := s.openResources(); err != nil {
 		return nil, errors.Join(err, s.closeResources())

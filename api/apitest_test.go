@@ -104,6 +104,7 @@ func startLoggingServer(t testing.TB, cfg Config, pool *pgxpool.Pool, log *slog.
 	t.Helper()
 	s, err := New(cfg, pool, log)
 	require.NoError(t, err)
+	s.exporter.SetTimeout(time.Minute)
 	s.Start(context.Background())
 	web := httptest.NewServer(s.Handler())
 	t.Cleanup(func() {

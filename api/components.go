@@ -93,7 +93,7 @@ func (s *Server) buildMetrics() {
 		Port: s.cfg.Port, Waiting: s.waiters.Waiting, PoolStat: s.pool.Pgx().Stat,
 	}, s.counters)
 	s.exporter = metrics.NewExporter(metrics.ExporterConfig{
-		MaxLagSeries: s.cfg.MetricsLimit, PushPaused: s.pause.PushPaused,
+		MaxLagSeries: s.cfg.MetricsLimit, PushPaused: s.pause.PushPaused, AdmissionStats: s.budget.Stats,
 		DatabaseUnavailable: s.producer.DatabaseUnavailable, SpoolStats: s.spool.Stats, Go: s.tasks.Go,
 	}, s.collector, s.pool, s.log)
 }
@@ -102,12 +102,12 @@ func (s *Server) buildHandler() (err error) {
 	c := s.cfg
 	s.handler, s.openAPI, err = httpapi.New(httpapi.Config{
 		Version: c.Version, MaxBodyBytes: c.MaxBodyBytes, BodyTimeout: c.BodyTimeout, AcquireTimeout: c.AcquireTimeout,
-		PopTimeout: c.PopTimeout, SubscriptionMode: c.SubscriptionMode,
+		PopTimeout: c.PopTimeout, SubscriptionMode: c.SubscriptionMode, MaxItems: c.MaxItems,
 		CORSOrigins: c.CORSOrigins, AuthRequired: c.Guarded(), Loopback: c.local(),
 	}, httpapi.Deps{
 		Pool: s.pool, Auth: s.auth, Producer: s.producer, Consumer: s.consumer, Keyring: s.keyring, Spool: s.spool,
 		Pause: s.pause, Waiters: s.waiters, Notifier: s.notifier, Collector: s.collector, Exporter: s.exporter,
-		Log: s.log, Stopping: s.stopping,
+		Budget: s.budget, Log: s.log, Stopping: s.stopping,
 	})
 	return err
 }

@@ -30,6 +30,9 @@ type Config struct {
 	TLSKey       string // REGENT_TLS_KEY: PEM file
 	Version      string // build version, shown by /health and in the document
 
+	MaxItems         int   // REGENT_MAX_ITEMS: messages or acknowledgments per request; 0 is no limit
+	MaxInflightBytes int64 // REGENT_MAX_INFLIGHT_BYTES: total size of the large requests in progress; 0 is no limit
+
 	PopTimeout       time.Duration // DEFAULT_TIMEOUT, POP_DEFAULT_TIMEOUT_MS: long poll without a timeout
 	PopWaitInitial   time.Duration // POP_WAIT_INITIAL_INTERVAL_MS: first recheck of a waiting pop
 	PopWaitThreshold int           // POP_WAIT_BACKOFF_THRESHOLD: empty rechecks before the interval grows
@@ -101,6 +104,7 @@ type Ignored struct {
 func DefaultConfig() Config {
 	return Config{
 		BindAddr: "127.0.0.1", Port: 6632, MaxBodyBytes: 64 << 20, Version: "dev",
+		MaxItems: 250_000, MaxInflightBytes: 96 << 20,
 		PopTimeout: 30 * time.Second, PopWaitInitial: 100 * time.Millisecond, PopWaitThreshold: 3,
 		PopWaitFactor: 2, PopWaitMax: time.Second, SubscriptionMode: "new",
 		DatabaseURL: "postgres://postgres:postgres@localhost:5432/postgres?sslmode=disable",
@@ -148,6 +152,9 @@ func (c Config) check() error {
 	}
 	if c.MaxBodyBytes < 1 {
 		return fmt.Errorf("QUEEN_MAX_BODY_BYTES must be positive, got %d", c.MaxBodyBytes)
+	}
+	if c.MaxItems < 0 || c.MaxInflightBytes < 0 {
+		return errors.New("REGENT_MAX_ITEMS and REGENT_MAX_INFLIGHT_BYTES must not be negative")
 	}
 	if _, err := pool.ParseExecMode(c.ExecMode); err != nil {
 		return err

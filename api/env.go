@@ -22,6 +22,8 @@ func ConfigFromEnv(lookup func(string) (string, bool)) (Config, error) {
 	env.text("QUEEN_BIND_ADDR", &cfg.BindAddr)
 	env.number("PORT", &cfg.Port, 0)
 	env.long("QUEEN_MAX_BODY_BYTES", &cfg.MaxBodyBytes, 1)
+	env.number("REGENT_MAX_ITEMS", &cfg.MaxItems, 0)
+	env.long("REGENT_MAX_INFLIGHT_BYTES", &cfg.MaxInflightBytes, 0)
 	env.millis("POP_DEFAULT_TIMEOUT_MS", &cfg.PopTimeout, 0)
 	env.millis("DEFAULT_TIMEOUT", &cfg.PopTimeout, 0)
 	env.millis("POP_WAIT_INITIAL_INTERVAL_MS", &cfg.PopWaitInitial, 1)

@@ -17,7 +17,7 @@ func TestImportRules(t *testing.T) {
 	layers := map[string]string{"cmd": "cmd api workers db sql", "api": "api db", "workers": "workers db", "db": "db sql", "sql": "sql"}
 	components := map[string]string{
 		"longpoll": "pool", "notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
-		"consume": services, "produce": services + " spool", "httpapi": services + " spool auth produce consume",
+		"consume": services, "produce": services + " spool", "httpapi": services + " spool auth admission produce consume",
 	}
 	list := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../...")
 	out, err := list.Output()

@@ -55,6 +55,7 @@ components:
     AckBatchRequest:
       properties:
         acknowledgments:
+          description: At most 250000 by default (REGENT_MAX_ITEMS).
           items:
             $ref: "#/components/schemas/AckItem"
           type: array
@@ -2856,7 +2857,7 @@ components:
     PushRequest:
       properties:
         items:
-          description: Messages for any queues and partitions. Messages for one partition keep their order.
+          description: Messages for any queues and partitions. Messages for one partition keep their order. At most 250000 by default (REGENT_MAX_ITEMS). They are stored in atomic parts of up to 10000 messages and 4 MiB for one partition.
           items:
             $ref: "#/components/schemas/PushItem"
           type: array
@@ -5802,7 +5803,7 @@ components:
     TransactionRequest:
       properties:
         operations:
-          description: Pushes and acknowledgments for any queues, partitions and groups.
+          description: Pushes and acknowledgments for any queues, partitions and groups. At most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS).
           items:
             $ref: "#/components/schemas/TransactionOperation"
           minItems: 1
@@ -14553,6 +14554,41 @@ paths:
           description: Not ready.
       security: []
       summary: Check readiness
+      tags:
+        - operations
+      x-access-level: public
+  /readyz/push:
+    get:
+      description: Like /readyz, but stays ready during a database outage as long as pushes can be spooled.
+      operationId: get-readyz-push
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                status: ready
+              schema:
+                $ref: "#/components/schemas/Probe"
+          description: Ready.
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              example:
+                status: unavailable
+              schema:
+                $ref: "#/components/schemas/Probe"
+          description: Not ready.
+      security: []
+      summary: Check whether this server accepts pushes
       tags:
         - operations
       x-access-level: public

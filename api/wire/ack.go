@@ -9,7 +9,7 @@ type AckRequest struct {
 // AckBatchRequest is many acknowledgments of one group, for the document.
 type AckBatchRequest struct {
 	ConsumerGroup   *string   `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that took the messages." example:"billing"`
-	Acknowledgments []AckItem `json:"acknowledgments"`
+	Acknowledgments []AckItem `json:"acknowledgments" doc:"At most 250000 by default (REGENT_MAX_ITEMS)."`
 }
 
 // AckItem says what became of one message.

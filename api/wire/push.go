@@ -2,7 +2,7 @@ package wire
 
 // PushRequest is the body of a push.
 type PushRequest struct {
-	Items []PushItem `json:"items" doc:"Messages for any queues and partitions. Messages for one partition keep their order."`
+	Items []PushItem `json:"items" doc:"Messages for any queues and partitions. Messages for one partition keep their order. At most 250000 by default (REGENT_MAX_ITEMS). They are stored in atomic parts of up to 10000 messages and 4 MiB for one partition."`
 }
 
 // PushItem is one message to store.

@@ -2,7 +2,7 @@ package wire
 
 // TransactionRequest is the body of a transaction.
 type TransactionRequest struct {
-	Operations     []TransactionOperation `json:"operations" minItems:"1" doc:"Pushes and acknowledgments for any queues, partitions and groups."`
+	Operations     []TransactionOperation `json:"operations" minItems:"1" doc:"Pushes and acknowledgments for any queues, partitions and groups. At most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS)."`
 	RequiredLeases []string               `json:"requiredLeases,omitempty" nullable:"true" doc:"Leases under which the acknowledged messages were delivered."`
 }
 

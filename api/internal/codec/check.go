@@ -1,9 +1,12 @@
 package codec
 
 import (
+	"fmt"
+	"net/http"
 	"unicode/utf8"
 
 	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/wire"
 )
 
 // Length limits of transaction ids and message keys, in bytes. The stored functions enforce the
@@ -58,3 +61,13 @@ func CheckText(text string) string {
 
 // AnyText is the check that accepts every string.
 func AnyText(string) string { return "" }
+
+// CheckCount returns a 413 error if a request has more than limit items. A limit of 0 allows any number.
+func CheckCount(field string, n, limit int) error {
+	if limit == 0 || n <= limit {
+		return nil
+	}
+	e := wire.NewError(http.StatusRequestEntityTooLarge, "", fmt.Sprintf("%s has more than %d elements; split the request", field, limit))
+	e.Invalid = field
+	return e
+}

@@ -67,7 +67,7 @@ func ParseAck(body []byte) (*AckRequest, error) {
 }
 
 // ParseAckBatch parses the body of a batch ack. It ignores a consumerGroup inside an item.
-func ParseAckBatch(body []byte) (*AckRequest, error) {
+func ParseAckBatch(body []byte, maxItems int) (*AckRequest, error) {
 	s := codec.NewScanner(body)
 	r := &AckRequest{group: ident.QueueMode}
 	var group codec.OptionalText
@@ -80,7 +80,10 @@ func ParseAckBatch(body []byte) (*AckRequest, error) {
 			if err := s.Once(&seen, name); err != nil {
 				return err
 			}
-			return s.Array(name, func(int) error {
+			return s.Array(name, func(i int) error {
+				if err := codec.CheckCount(name, i+1, maxItems); err != nil {
+					return err
+				}
 				var item ackFields
 				err := s.Object(func(name string) error { return item.Scan(s, name) })
 				if err == nil {

@@ -19,8 +19,9 @@ func FuzzParseAck(f *testing.F) {
 	} {
 		f.Add([]byte(seed))
 	}
+	parseBatch := func(body []byte) (*AckRequest, error) { return ParseAckBatch(body, 0) }
 	f.Fuzz(func(t *testing.T, body []byte) {
-		for _, scan := range []func([]byte) (*AckRequest, error){ParseAck, ParseAckBatch} {
+		for _, scan := range []func([]byte) (*AckRequest, error){ParseAck, parseBatch} {
 			got, err := scan(append([]byte(nil), body...))
 			if err != nil {
 				var rejection *wire.Error

@@ -48,7 +48,7 @@ func (h *ackHandler) ackOne(ctx context.Context, in *ackInput) (*rawReply, error
 }
 
 func (h *ackHandler) ackBatch(ctx context.Context, in *ackInput) (*rawReply, error) {
-	request, err := consume.ParseAckBatch(in.RawBody)
+	request, err := consume.ParseAckBatch(in.RawBody, h.cfg.MaxItems)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"regent.local/regent/api/internal/admission"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db/dberr"
 )
@@ -29,6 +30,8 @@ func fromHuma(status int, text string, causes []error) *wire.Error {
 	switch {
 	case status == http.StatusUnprocessableEntity, status == http.StatusUnsupportedMediaType:
 		status = http.StatusBadRequest
+	case errors.Is(errors.Join(causes...), admission.ErrOverBudget):
+		return admission.ErrOverBudget
 	case text == "cannot read request body":
 		return wire.BadRequest("bad body: it ended early")
 	case status == http.StatusRequestEntityTooLarge:

@@ -8,11 +8,13 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/wire"
 )
 
 type healthHandler struct {
 	*base
+	producer *produce.Producer
 	stopping <-chan struct{}
 }
 
@@ -47,6 +49,14 @@ func (h *healthHandler) register(api huma.API) {
 		Description: "Returns 503 while the database is unavailable or read-only, and during shutdown.",
 		Responses:   map[string]*huma.Response{"503": jsonReply[wire.Probe](api, "Not ready.", nil)},
 	}), h.getReadyz)
+	route(api, auth.Public, probeOp(huma.Operation{
+		OperationID: "get-readyz-push", Path: "/readyz/push", Summary: "Check whether this server accepts pushes",
+		Description: "Like /readyz, but stays ready during a database outage as long as pushes can be spooled.",
+		Responses: map[string]*huma.Response{
+			"200": jsonReply[wire.Probe](api, "Ready.", wire.Probe{Status: "ready"}),
+			"503": jsonReply[wire.Probe](api, "Not ready.", wire.Probe{Status: "unavailable"}),
+		},
+	}), h.getPushReady)
 }
 
 // probeOp completes an operation that takes no input.
@@ -69,12 +79,20 @@ func (h *healthHandler) getLivez(context.Context, *struct{}) (*probeReply, error
 }
 
 func (h *healthHandler) getReadyz(ctx context.Context, _ *struct{}) (*probeReply, error) {
+	return h.ready(ctx, false)
+}
+
+func (h *healthHandler) getPushReady(ctx context.Context, _ *struct{}) (*probeReply, error) {
+	return h.ready(ctx, h.producer.CanSpool())
+}
+
+func (h *healthHandler) ready(ctx context.Context, withoutDatabase bool) (*probeReply, error) {
 	select {
 	case <-h.stopping:
 		return &probeReply{Status: http.StatusServiceUnavailable, Body: wire.Probe{Status: "stopping"}}, nil
 	default:
 	}
-	if h.writable(ctx) != nil {
+	if !withoutDatabase && h.writable(ctx) != nil {
 		return &probeReply{Status: http.StatusServiceUnavailable, Body: wire.Probe{Status: "unavailable"}}, nil
 	}
 	return &probeReply{Status: http.StatusOK, Body: wire.Probe{Status: "ready"}}, nil

@@ -15,6 +15,7 @@ import (
 	jsonv2 "github.com/go-json-experiment/json"
 	"golang.org/x/sync/semaphore"
 
+	"regent.local/regent/api/internal/admission"
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/encryption"
@@ -31,6 +32,7 @@ import (
 type Config struct {
 	Version          string
 	MaxBodyBytes     int64
+	MaxItems         int
 	BodyTimeout      time.Duration
 	AcquireTimeout   time.Duration
 	PopTimeout       time.Duration // for a waiting pop that sets none
@@ -44,6 +46,7 @@ type Config struct {
 type Deps struct {
 	Pool      *pool.Pool
 	Auth      *auth.Authenticator
+	Budget    *admission.Budget
 	Producer  *produce.Producer
 	Consumer  *consume.Consumer
 	Keyring   *encryption.Keyring
@@ -76,7 +79,7 @@ func New(cfg Config, deps Deps) (http.Handler, *huma.OpenAPI, error) {
 	}
 	b.serveDocuments(mux, document)
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { notFound(mux, w, r) })
-	handler := b.authorize(deps.Auth, rules, mux, compress(endWithNewline(mux)))
+	handler := b.authorize(deps.Auth, rules, mux, b.admit(deps.Budget, compress(endWithNewline(mux))))
 	return b.checkRequest(b.protectBrowsers(handler)), document, nil
 }
 
@@ -91,7 +94,7 @@ func resources(b *base, d Deps) []resource {
 		&ackHandler{b, d.Consumer},
 		&leaseHandler{b},
 		&transactionHandler{b, d.Producer},
-		&healthHandler{b, d.Stopping},
+		&healthHandler{b, d.Producer, d.Stopping},
 		&metricsHandler{d.Collector, d.Exporter},
 		&analyticsHandler{b},
 		&queueHandler{b, d.Keyring, d.Waiters, d.Notifier},

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 	"reflect"
+	"strings"
 	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -119,7 +120,7 @@ func finishOperation(op *huma.Operation) {
 		}
 		delete(op.RequestBody.Extensions, keptContent)
 	}
-	if busy := op.Responses["503"]; busy != nil && op.Path != "/health" && op.Path != "/readyz" {
+	if busy := op.Responses["503"]; busy != nil && op.Path != "/health" && !strings.HasPrefix(op.Path, "/readyz") {
 		busy.Headers = map[string]*huma.Param{"Retry-After": {Description: "Seconds to wait.", Schema: &huma.Schema{Type: "integer"}}}
 	}
 }

@@ -43,7 +43,7 @@ func (h *pushHandler) register(api huma.API) {
 }
 
 func (h *pushHandler) push(ctx context.Context, in *pushInput) (*statusReply, error) {
-	request, err := h.producer.ParsePush(in.RawBody)
+	request, err := h.producer.ParsePush(in.RawBody, h.cfg.MaxItems)
 	if err != nil {
 		return nil, err
 	}

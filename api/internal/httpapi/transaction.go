@@ -51,7 +51,7 @@ func (h *transactionHandler) transaction(ctx context.Context, in *transactionInp
 	if err != nil {
 		return nil, h.fail(ctx, "transaction", err)
 	}
-	t, err := produce.ParseTransaction(in.RawBody)
+	t, err := produce.ParseTransaction(in.RawBody, h.cfg.MaxItems)
 	if err != nil {
 		return nil, newTransactionError(id, h.fail(ctx, "transaction", err))
 	}

@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/common/expfmt"
+	"golang.org/x/sync/singleflight"
 
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/wire"
@@ -26,8 +28,9 @@ type ExporterConfig struct {
 	MaxLagSeries        int // limits each family of lag and retained bytes
 	PushPaused          func() bool
 	DatabaseUnavailable func() bool
+	AdmissionStats      func() (limit, used, rejected int64)
 	SpoolStats          func() (stats wire.BufferStats, healthy bool)
-	Go                  func(func()) // runs a background reload; if nil, scrapes wait for it
+	Go                  func(func()) // runs a read in the background
 }
 
 // Exporter renders the Prometheus exposition. It is safe for concurrent use.
@@ -37,6 +40,10 @@ type Exporter struct {
 	pool      *pool.Pool
 	log       *slog.Logger
 	registry  *prometheus.Registry
+
+	timeout  atomic.Int64 // a time.Duration
+	reading  singleflight.Group
+	previous atomic.Value // []byte: the result of the last read, empty if it failed
 
 	database cache[[]byte] // all series from the database, including the next two
 	lag      cache[lagSnapshot]
@@ -51,6 +58,8 @@ func NewExporter(cfg ExporterConfig, collector *Collector, conns *pool.Pool, log
 	x.registerCounters()
 	x.registerCalls()
 	x.registerGauges()
+	x.registerAdmission()
+	x.SetTimeout(time.Second)
 	return x
 }
 
@@ -70,11 +79,35 @@ func (x *Exporter) Scrape(ctx context.Context) []byte {
 	}
 	e := &exposition{out: process}
 	writeWaiting(e, x.collector.cfg.Waiting())
-	stored, err := x.database.get(ctx, x.readDatabase)
-	if err != nil && ctx.Err() == nil {
-		x.log.WarnContext(ctx, "cannot read the metrics from the database", "error", wire.Clip(err.Error(), 300))
+	return append(e.out, x.databaseSeries(ctx)...)
+}
+
+// SetTimeout changes how long a scrape waits for the database.
+func (x *Exporter) SetTimeout(d time.Duration) { x.timeout.Store(int64(d)) }
+
+// databaseSeries returns the series from the database. If reading them takes longer than the timeout,
+// it returns the previous result, and the read continues for later scrapes.
+func (x *Exporter) databaseSeries(ctx context.Context) []byte {
+	load := func() (any, error) {
+		text, err := x.database.get(context.WithoutCancel(ctx), x.readDatabase)
+		if err != nil {
+			x.log.Warn("cannot read the metrics from the database", "error", wire.Clip(err.Error(), 300))
+		}
+		x.previous.Store(text)
+		return nil, nil
 	}
-	return append(e.out, stored...)
+	read := make(chan struct{})
+	x.cfg.Go(func() {
+		defer close(read)
+		_, _, _ = x.reading.Do("", load)
+	})
+	select {
+	case <-read:
+	case <-ctx.Done():
+	case <-time.After(time.Duration(x.timeout.Load())):
+	}
+	text, _ := x.previous.Load().([]byte)
+	return text
 }
 
 // gather renders the series of the registry.

@@ -69,6 +69,8 @@ func (x *Exporter) registerGauges() {
 		})
 	x.gauge("queen_db_pool_size", "Open connections in the pool.", nil,
 		func() float64 { return float64(c.cfg.PoolStat().TotalConns()) })
+	x.gauge("queen_db_pool_max", "Largest number of connections in the pool.", nil,
+		func() float64 { return float64(c.cfg.PoolStat().MaxConns()) })
 	x.gauge("queen_db_pool_idle", "Idle connections.", nil,
 		func() float64 { return float64(c.cfg.PoolStat().IdleConns()) })
 	x.gauge("queen_db_pool_active", "Connections in use.", nil,
@@ -81,6 +83,15 @@ func (x *Exporter) registerGauges() {
 		func() float64 { stats, _ := x.cfg.SpoolStats(); return float64(stats.FailedCount) })
 	x.gauge("queen_file_buffer_db_healthy", "0 while pushes are spooled because the database is unavailable.", nil,
 		func() float64 { return boolValue(!x.cfg.DatabaseUnavailable()) })
+}
+
+func (x *Exporter) registerAdmission() {
+	x.gauge("queen_admission_budget", "Bytes that large requests in progress may use; 0 if unlimited.", nil,
+		func() float64 { limit, _, _ := x.cfg.AdmissionStats(); return float64(limit) })
+	x.gauge("queen_admission_inflight", "Bytes charged to large requests in progress.", nil,
+		func() float64 { _, used, _ := x.cfg.AdmissionStats(); return float64(used) })
+	x.counter("queen_admission_rejected_total", "Requests rejected because they exceeded the budget.", nil,
+		func() int64 { _, _, rejected := x.cfg.AdmissionStats(); return rejected })
 }
 
 // writeWaiting writes the waiting pops by queue name, summed over tenants.

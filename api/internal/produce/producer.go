@@ -83,6 +83,13 @@ func New(cfg Config, deps Deps) *Producer {
 // DatabaseUnavailable reports whether pushes are being spooled because of a database outage.
 func (p *Producer) DatabaseUnavailable() bool { return p.unavailable.Load() }
 
+// CanSpool reports whether a push would be spooled if the database were unavailable.
+func (p *Producer) CanSpool() bool {
+	_, healthy := p.spool.Stats()
+	// No tenant has the nil id, so this checks only that the list of encrypted queues is current.
+	return healthy && p.keyring.CheckSpool(ident.QueueKey{}) == nil
+}
+
 // Waiting returns the number of push groups that wait for a database call.
 func (p *Producer) Waiting() int { return len(p.pushes.Waiting()) }
 

@@ -46,7 +46,7 @@ type pushSlot struct {
 }
 
 // scanPush parses the body of a push. size returns the bytes that a payload takes in a call.
-func scanPush(body []byte, size func(int) int) (*PushRequest, error) {
+func scanPush(body []byte, maxItems int, size func(int) int) (*PushRequest, error) {
 	s, request := codec.NewScanner(body), &PushRequest{size: size}
 	seen := false
 	err := s.Document(func(name string) error {
@@ -56,7 +56,12 @@ func scanPush(body []byte, size func(int) int) (*PushRequest, error) {
 		if err := s.Once(&seen, "items"); err != nil {
 			return err
 		}
-		return s.Array("items", func(int) error { return request.scanItem(s) })
+		return s.Array("items", func(i int) error {
+			if err := codec.CheckCount(name, i+1, maxItems); err != nil {
+				return err
+			}
+			return request.scanItem(s)
+		})
 	})
 	if err == nil && !seen {
 		err = wire.BadField("items", "is required")

@@ -41,7 +41,7 @@ func FuzzScanPush(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		got, err := scanPush(append([]byte(nil), body...), plainSize)
+		got, err := scanPush(append([]byte(nil), body...), 0, plainSize)
 		if err != nil {
 			var rejection *wire.Error
 			require.True(t, errors.As(err, &rejection), "%v", err)
@@ -84,7 +84,7 @@ func FuzzScanPush(f *testing.F) {
 func TestScannedStringsAreOneCopyOfTheBody(t *testing.T) {
 	t.Parallel()
 	body := []byte(`{"items":[{"queue":"q","partition":"p","payload":{"a":"` + strings.Repeat("x", 1000) + `"},"transactionId":"t"}]}`)
-	got, err := scanPush(body, plainSize)
+	got, err := scanPush(body, 0, plainSize)
 	require.NoError(t, err)
 	clear(body) // Huma reuses the buffer after the handler returns
 	require.Equal(t, "q", got.items[0].group.queue)
@@ -94,7 +94,7 @@ func TestScannedStringsAreOneCopyOfTheBody(t *testing.T) {
 func TestSyntaxErrorDoesNotQuoteThePayload(t *testing.T) {
 	t.Parallel()
 	for _, payload := range []string{`"4111\ud800 secret"`, `"4111\q secret"`, `{"card":"4111" secret}`, `"4111 secret`} {
-		_, err := scanPush([]byte(`{"items":[{"queue":"q","payload":`+payload+`}]}`), plainSize)
+		_, err := scanPush([]byte(`{"items":[{"queue":"q","payload":`+payload+`}]}`), 0, plainSize)
 		require.ErrorContains(t, err, "bad body: ")
 		require.NotContains(t, err.Error(), "411")
 		require.NotContains(t, err.Error(), "secr")
@@ -110,7 +110,7 @@ func TestEncryptedGroupsFitInACall(t *testing.T) {
 	for i := range items {
 		items[i] = `{"queue":"q","payload":"` + strings.Repeat("x", 200_000) + `"}`
 	}
-	request, err := scanPush([]byte(`{"items":[`+strings.Join(items, ",")+`]}`), s.MaxSize)
+	request, err := scanPush([]byte(`{"items":[`+strings.Join(items, ",")+`]}`), 0, s.MaxSize)
 	require.NoError(t, err)
 	for _, g := range request.groups {
 		encrypted := 0
@@ -138,7 +138,7 @@ func BenchmarkScanPush(b *testing.B) {
 			b.SetBytes(int64(len(body)))
 			b.ReportAllocs()
 			for b.Loop() {
-				if _, err := scanPush(body, plainSize); err != nil {
+				if _, err := scanPush(body, 0, plainSize); err != nil {
 					b.Fatal(err)
 				}
 			}
@@ -147,7 +147,7 @@ func BenchmarkScanPush(b *testing.B) {
 }
 
 func BenchmarkRenderPush(b *testing.B) {
-	r, err := scanPush(pushBody(100), plainSize)
+	r, err := scanPush(pushBody(100), 0, plainSize)
 	require.NoError(b, err)
 	queueAll(r)
 	b.ReportAllocs()

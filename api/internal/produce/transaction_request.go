@@ -18,6 +18,7 @@ type Transaction struct {
 	groups      []*transactionAcks
 	byPartition map[[2]string]*transactionPushes
 	byGroup     map[cursorKey]*transactionAcks
+	maxItems    int
 	required    []string
 
 	// The index in operations of each push and ack in the call's arguments.
@@ -59,9 +60,9 @@ type transactionAcks struct {
 }
 
 // ParseTransaction parses the body of a transaction.
-func ParseTransaction(body []byte) (*Transaction, error) {
+func ParseTransaction(body []byte, maxItems int) (*Transaction, error) {
 	s := codec.NewScanner(body)
-	t := &Transaction{byPartition: map[[2]string]*transactionPushes{}, byGroup: map[cursorKey]*transactionAcks{}}
+	t := &Transaction{maxItems: maxItems, byPartition: map[[2]string]*transactionPushes{}, byGroup: map[cursorKey]*transactionAcks{}}
 	var operations, leases bool
 	err := s.Document(func(name string) error {
 		switch name {
@@ -116,6 +117,9 @@ func (t *Transaction) scanLeases(s *codec.Scanner) error {
 		return s.Skip()
 	}
 	return s.Array("requiredLeases", func(int) error {
+		if err := codec.CheckCount("requiredLeases", len(t.required)+1, t.maxItems); err != nil {
+			return err
+		}
 		lease, present, err := s.TextOrNull()
 		switch failure := codec.CheckID(lease); {
 		case err != nil:
@@ -132,6 +136,9 @@ func (t *Transaction) scanLeases(s *codec.Scanner) error {
 // scanOperation reads an operation twice: first its type, which decides what the other members
 // mean.
 func (t *Transaction) scanOperation(s *codec.Scanner) error {
+	if err := codec.CheckCount("operations", len(t.operations)+1, t.maxItems); err != nil {
+		return err
+	}
 	if s.Peek() != '{' {
 		if err := s.Skip(); err != nil {
 			return err
@@ -196,6 +203,9 @@ func (t *Transaction) scanPush(s *codec.Scanner) error {
 		}
 		many = true
 		return s.Nested(name, func(int) error {
+			if err := codec.CheckCount("operations", len(t.operations)+1, t.maxItems); err != nil {
+				return err
+			}
 			var item transactionFields
 			where := s.Where()
 			err := s.Object(func(name string) error { return item.scan(s, name) })

@@ -37,7 +37,7 @@ func FuzzParseTransaction(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
-		got, err := ParseTransaction(append([]byte(nil), body...))
+		got, err := ParseTransaction(append([]byte(nil), body...), 0)
 		if rejected(t, err) {
 			return
 		}
