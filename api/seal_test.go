@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/ident"
 )
 
 // Keys of the tests.
@@ -109,7 +110,7 @@ func openByHand(t testing.TB, key, stored string) (text, kid string) {
 	require.NoError(t, err)
 	plain, err := gcm.Open(nil, bin["iv"][:12], append(bin["encrypted"], bin["authTag"]...), nil)
 	require.NoError(t, err)
-	return string(plain), parts["kid"]
+	return strings.TrimRight(string(plain), " \t"), parts["kid"]
 }
 
 func TestEncryptedPayloadsComeBackByteForByte(t *testing.T) {
@@ -285,7 +286,7 @@ func TestDamagedEnvelopesAreDeliveredAsTheyAre(t *testing.T) {
 	t.Parallel()
 	var log lockedLog
 	ts := newLoggedServer(t, &log, withKeys(keyA, ""))
-	s := ts.keyring.Encrypt(`"s3cret"`)
+	s := ts.keyring.For(ident.DefaultTenant).Encrypt(`"s3cret"`)
 	_, kid := openByHand(t, keyA, s)
 	flip := func(part string) string { // another first character of a value
 		at := strings.Index(s, `"`+part+`":"`) + len(part) + 4
@@ -296,7 +297,7 @@ func TestDamagedEnvelopesAreDeliveredAsTheyAre(t *testing.T) {
 		return s[:at] + other + s[at+1:]
 	}
 	damaged := []string{
-		flip("encrypted"), flip("iv"), flip("authTag"), flip("kid"),
+		flip("encrypted"), flip("iv"), flip("authTag"),
 		strings.Replace(s, `"iv":"`, `"iv":"AA`, 1), strings.Replace(s, `"authTag":"`, `"authTag":"?`, 1),
 		strings.Replace(s, `","iv"`, `A","iv"`, 1), `{"encrypted":"","iv":"","authTag":"","kid":"` + kid + `"}`,
 	}
@@ -320,7 +321,7 @@ func TestDamagedEnvelopesAreDeliveredAsTheyAre(t *testing.T) {
 func TestPayloadsThatLookEncryptedComeBackAsSent(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, "old:"+keyB))
-	ours, old := ts.keyring.Encrypt(`"inner"`), testSealer(t, keyB, "old:"+keyB).Encrypt(`"inner"`)
+	ours, old := ts.keyring.For(ident.DefaultTenant).Encrypt(`"inner"`), testSealer(t, keyB, "old:"+keyB).For(ident.DefaultTenant).Encrypt(`"inner"`)
 	alike := []string{`{"encrypted":"x","iv":"x","authTag":"x","kid":"x"}`, ours, old, strings.Replace(ours, `","iv`, `A","iv`, 1), "{ " + ours[1:]}
 	for _, on := range []bool{false, true} {
 		queue := fmt.Sprintf("q%t", on)

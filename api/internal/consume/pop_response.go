@@ -11,7 +11,7 @@ import (
 // Deliver decrypts and counts the messages of a pop, and returns the response body.
 func (c *Consumer) Deliver(r *PopRequest, rows []db.PopRow) []byte {
 	for i := range rows {
-		c.keyring.DecryptAll(rows[i].Payloads)
+		c.keyring.For(r.Args.TenantID).DecryptAll(rows[i].Payloads)
 	}
 	c.eachQueue(r, rows, c.counters.AddDelivered)
 	return renderPop(r, rows)

@@ -51,8 +51,7 @@ func readEnvelope(payload string) (e envelope, ok bool) {
 // decrypt returns the plaintext of an envelope and its key, or the unchanged payload and nil.
 func (r *Keyring) decrypt(payload string) (string, *cipherKey) {
 	e, ok := readEnvelope(payload)
-	key := r.keys[e.KeyID]
-	if !ok || key == nil {
+	if !ok {
 		return payload, nil
 	}
 	code := base64.StdEncoding.Strict()
@@ -62,11 +61,19 @@ func (r *Keyring) decrypt(payload string) (string, *cipherKey) {
 	if err = errors.Join(ivErr, tagErr, err); err != nil || len(iv) != ivBytes || len(tag) != tagBytes {
 		return payload, nil
 	}
-	text, err := key.aead.Open(nil, iv[:nonceBytes], append(data, tag...), nil)
-	if err != nil {
-		return payload, nil
+	data = append(data, tag...)
+	// The id is only a hint: a key may have been renamed since it encrypted the payload.
+	for _, named := range []bool{true, false} {
+		for id, key := range r.keys {
+			if (id == e.KeyID) != named {
+				continue
+			}
+			if text, err := key.aead.Open(nil, iv[:nonceBytes], data, nil); err == nil {
+				return string(text), key
+			}
+		}
 	}
-	return string(text), key
+	return payload, nil
 }
 
 // encrypt returns the envelope of payload, using a random nonce.

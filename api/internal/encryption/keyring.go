@@ -2,9 +2,9 @@
 // logs a key or a payload.
 //
 // The stored functions accept only envelopes for an encrypted queue. A writer asks
-// [Keyring.ShouldEncrypt], passes each payload through [Keyring.Prepare] and sends its assumption
+// [Keyring.ShouldEncrypt], passes each payload through [Cipher.Prepare] and sends its assumption
 // as p_sealed. If the assumption is wrong, the database rejects the messages with QN409; the writer
-// then calls [QueueCache.Correct] and retries. A reader passes each payload through [Keyring.Decrypt].
+// then calls [QueueCache.Correct] and retries. A reader passes each payload through [Cipher.Decrypt].
 package encryption
 
 import (
@@ -93,8 +93,7 @@ func isKeyID(id string) bool {
 	return id != "" && len(id) <= maxKeyID && strings.Trim(id, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-") == ""
 }
 
-// add registers a key under id and under its fingerprint, which is the default id. A key therefore
-// still decrypts its old envelopes after it is given a name.
+// add registers a key under id, or under its fingerprint if id is empty.
 func (r *Keyring) add(id string, key []byte) *cipherKey {
 	block, err := aes.NewCipher(key)
 	if err != nil {
@@ -111,9 +110,6 @@ func (r *Keyring) add(id string, key []byte) *cipherKey {
 	}
 	k := &cipherKey{id: id, aead: aead}
 	r.keys[id] = k
-	if r.keys[fingerprint] == nil {
-		r.keys[fingerprint] = k
-	}
 	return k
 }
 
@@ -134,6 +130,7 @@ func (r *Keyring) MaxSize(n int) int {
 	if r.current == nil {
 		return n
 	}
+	n += markLen
 	return n + n/3 + 128 + len(r.current.id)
 }
 
@@ -149,60 +146,6 @@ func (r *Keyring) CheckSpool(queue ident.QueueKey) error {
 		return nil
 	}
 	return r.Queues.checkPlaintext(queue)
-}
-
-// Encrypt returns the envelope of payload. There must be a current key.
-func (r *Keyring) Encrypt(payload string) string { return r.current.encrypt(payload) }
-
-// Prepare returns the payload to store in a queue. A payload that is itself an envelope of a known
-// key is encrypted even for an unencrypted queue, so that Decrypt returns it as it was sent.
-func (r *Keyring) Prepare(payload string, encrypted bool) string {
-	if encrypted {
-		return r.current.encrypt(payload)
-	}
-	if len(r.keys) > 0 {
-		if _, key := r.decrypt(payload); key != nil {
-			return key.encrypt(payload)
-		}
-	}
-	return payload
-}
-
-// Decrypt returns a stored payload as it was sent, regardless of the queue's current setting. An
-// envelope that no key decrypts is returned unchanged.
-func (r *Keyring) Decrypt(payload string) string {
-	if len(r.keys) == 0 {
-		return payload
-	}
-	text, key := r.decrypt(payload)
-	if key == nil && IsEnvelope(payload) {
-		r.warn("a payload that looks encrypted was delivered unchanged; its key may be missing from REGENT_ENCRYPTION_KEYS")
-	}
-	return text
-}
-
-// DecryptAll decrypts payloads in place.
-func (r *Keyring) DecryptAll(payloads []string) {
-	if len(r.keys) == 0 {
-		return
-	}
-	for i := range payloads {
-		payloads[i] = r.Decrypt(payloads[i])
-	}
-}
-
-// Display returns the decrypted payload, or "null" for nil, and whether it is stored encrypted.
-func (r *Keyring) Display(payload *string) (text string, encrypted bool) {
-	if payload == nil {
-		return "null", false
-	}
-	return r.Decrypt(*payload), IsEnvelope(*payload)
-}
-
-// CanDecrypt reports whether payload is an intact envelope of a known key.
-func (r *Keyring) CanDecrypt(payload string) bool {
-	_, key := r.decrypt(payload)
-	return key != nil
 }
 
 // warn logs at most once a minute.

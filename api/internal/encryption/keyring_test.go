@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/uuid"
 	"github.com/stretchr/testify/require"
 )
 
@@ -24,7 +25,7 @@ func TestMaxSizeBoundsTheEnvelope(t *testing.T) {
 	t.Parallel()
 	s := testKeyring(t, keyA, strings.Repeat("k", maxKeyID)+":"+keyA)
 	for _, n := range []int{1, 2, 3, 100, 256, 4096, 1 << 20} {
-		require.LessOrEqual(t, len(s.current.encrypt(strings.Repeat("x", n))), s.MaxSize(n))
+		require.LessOrEqual(t, len(s.For(uuid.Nil).Encrypt(strings.Repeat("x", n))), s.MaxSize(n))
 	}
 	require.Equal(t, 100, testKeyring(t, "", "").MaxSize(100))
 }
@@ -37,10 +38,18 @@ func TestValidKeyListsAreAccepted(t *testing.T) {
 	}
 }
 
+func TestEnvelopeWithoutATenantMarkIsDecrypted(t *testing.T) {
+	t.Parallel()
+	ring := testKeyring(t, keyA, "")
+	for _, payload := range []string{`1`, `1` + strings.Repeat(" ", 100), `[1` + markPrefix + strings.Repeat(" ", 63) + `]`} {
+		require.Equal(t, payload, ring.For(uuid.New()).Decrypt(ring.current.encrypt(payload)))
+	}
+}
+
 func FuzzDecryptReversesPrepare(f *testing.F) {
-	s := testKeyring(f, keyA, "")
+	s := testKeyring(f, keyA, "").For(uuid.Nil)
 	f.Add(`{"encrypted":"x","iv":"x","authTag":"x","kid":"x"}`)
-	f.Add(s.current.encrypt("1"))
+	f.Add(s.Encrypt("1"))
 	f.Fuzz(func(t *testing.T, payload string) {
 		require.Equal(t, payload, s.Decrypt(s.Prepare(payload, false)))
 		require.Equal(t, payload, s.Decrypt(s.Prepare(payload, true)))

@@ -84,7 +84,7 @@ func (h *deadLetterHandler) listDeadLetters(ctx context.Context, in *deadLetters
 	if err != nil {
 		return nil, h.fail(ctx, "list dead letters", err)
 	}
-	return &rawReply{ContentType: "application/json", Body: renderDeadLetters(h.keyring, rows, args)}, nil
+	return &rawReply{ContentType: "application/json", Body: renderDeadLetters(h.keyring.For(args.TenantID), rows, args)}, nil
 }
 
 func (h *deadLetterHandler) deleteDeadLetters(ctx context.Context, in *deleteDeadLettersInput) (*rawReply, error) {
@@ -145,7 +145,7 @@ func missingLetter(id string) *statusReply {
 	return &statusReply{Status: http.StatusNotFound, ContentType: "application/json", Body: append(out, `"error":"Message not found","code":"QN404","retryable":false}`...)}
 }
 
-func renderDeadLetters(s *encryption.Keyring, rows []db.DeadLetterRow, args db.ListDeadLettersParams) []byte {
+func renderDeadLetters(s encryption.Cipher, rows []db.DeadLetterRow, args db.ListDeadLettersParams) []byte {
 	size := 128
 	for i := range rows {
 		size += 640 + len(codec.Deref(rows[i].Payload))
@@ -162,7 +162,7 @@ func renderDeadLetters(s *encryption.Keyring, rows []db.DeadLetterRow, args db.L
 	return append(strconv.AppendInt(append(out, `},"total":`...), int64(len(rows)), 10), '}')
 }
 
-func appendDeadLetter(out []byte, s *encryption.Keyring, row *db.DeadLetterRow) []byte {
+func appendDeadLetter(out []byte, s encryption.Cipher, row *db.DeadLetterRow) []byte {
 	failed := row.FailedAt.UTC().Format(millisLayout)
 	out = codec.AppendUUID(append(out, `{"id":"`...), row.ID)
 	out = codec.AppendText(append(out, `","transactionId":`...), row.TransactionID)

@@ -70,7 +70,7 @@ func (h *replayer) replayEncrypted(ctx context.Context, refused []db.ReplayRow, 
 			refused[0].Code, refused[0].Error = &encryption.ErrNoKey.Code, &encryption.ErrNoKey.Text
 			return refused, nil
 		}
-		envelope := h.keyring.Encrypt(*letters[0].Payload)
+		envelope := h.keyring.For(args.TenantID).Encrypt(*letters[0].Payload)
 		args.SealedPayload = &envelope
 		row, err := q.ReplayDeadLetter(ctx, args)
 		return []db.ReplayRow{row}, err

@@ -67,7 +67,7 @@ func (h *fetchHandler) fetch(ctx context.Context, in *fetchInput) (*rawReply, er
 		return nil, h.failPrefixed(ctx, "fetch", err)
 	}
 	for i := range rows {
-		h.keyring.DecryptAll(rows[i].Payloads)
+		h.keyring.For(r.args.TenantID).DecryptAll(rows[i].Payloads)
 	}
 	return &rawReply{ContentType: "application/json", Body: r.render(rows)}, nil
 }

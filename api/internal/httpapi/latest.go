@@ -58,7 +58,7 @@ func (h *latestHandler) getLatest(ctx context.Context, in *latestInput) (*rawRep
 	}
 	row := &rows[0]
 	payload := string(row.Payload)
-	payload, encrypted := h.keyring.Display(&payload)
+	payload, encrypted := h.keyring.For(args.TenantID).Display(&payload)
 	if encrypted && strings.TrimSpace(payload) == "null" {
 		return nil, wire.NewError(http.StatusNotFound, "", "The key has no message, or it was deleted")
 	}

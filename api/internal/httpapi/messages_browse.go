@@ -57,7 +57,7 @@ func (h *messageHandler) listMessages(ctx context.Context, in *listMessagesInput
 		if i > 0 {
 			out = append(out, ',')
 		}
-		out = appendBrowsed(out, h.keyring, &rows[i])
+		out = appendBrowsed(out, h.keyring.For(args.TenantID), &rows[i])
 	}
 	out = appendMode(append(out, `],"mode":`...), mode.HasQueueMode, mode.BusGroups)
 	out = strconv.AppendInt(append(out, `,"total":`...), int64(len(rows)), 10)
@@ -100,10 +100,10 @@ func (h *messageHandler) getMessage(ctx context.Context, in *messageInput) (*raw
 	case rows[0].Status != "dead_letter" && rows[0].Payload == nil, rows[0].Payload != nil && !codec.IsJSON(*rows[0].Payload):
 		return nil, wire.NewError(http.StatusInternalServerError, "", "frame decode failed")
 	}
-	return &rawReply{ContentType: "application/json", Body: renderDetail(h.keyring, &rows[0])}, nil
+	return &rawReply{ContentType: "application/json", Body: renderDetail(h.keyring.For(args.TenantID), &rows[0])}, nil
 }
 
-func appendBrowsed(out []byte, keys *encryption.Keyring, row *db.MessageRow) []byte {
+func appendBrowsed(out []byte, keys encryption.Cipher, row *db.MessageRow) []byte {
 	available := row.Payload != nil && codec.IsJSON(*row.Payload)
 	out = append(out, `{"id":`...)
 	if available {
@@ -150,13 +150,13 @@ func appendPlace(out []byte, row *db.MessageRow) []byte {
 }
 
 // appendPayload appends the payload under both of its names.
-func appendPayload(out []byte, keys *encryption.Keyring, payload *string) (_ []byte, encrypted bool) {
+func appendPayload(out []byte, keys encryption.Cipher, payload *string) (_ []byte, encrypted bool) {
 	text, encrypted := keys.Display(payload)
 	out = codec.AppendData(append(out, `,"data":`...), text)
 	return codec.AppendData(append(out, `,"payload":`...), text), encrypted
 }
 
-func renderDetail(keys *encryption.Keyring, row *db.MessageRow) []byte {
+func renderDetail(keys encryption.Cipher, row *db.MessageRow) []byte {
 	out := append(codec.AppendUUID([]byte(`{"id":"`), row.ID), '"')
 	out = codec.AppendText(append(out, `,"transactionId":`...), row.TransactionID)
 	out = appendPlace(out, row)

@@ -165,7 +165,7 @@ func (p *Producer) spoolRecords(b *pushBatch, commit *spool.UnknownCommit) []*sp
 		entry.Work.eachPending(func(item *pushItem, _ *result) {
 			spooled := spool.Item{Key: item.key, Producer: entry.Work.request.producer, Payload: item.payload, GeneratedID: item.id == nil}
 			if p.keyring.HasKey() {
-				spooled.Payload, spooled.Encrypted = p.keyring.Encrypt(item.payload), true
+				spooled.Payload, spooled.Encrypted = p.keyring.For(b.Key.Tenant).Encrypt(item.payload), true
 			}
 			if spooled.GeneratedID {
 				spooled.TransactionID = generateID().String()

@@ -114,7 +114,7 @@ func (p *Producer) pushArguments(batches []*pushBatch, skipLocked bool) (db.Push
 		from := len(all)
 		for _, entry := range b.Entries {
 			entry.Work.eachPending(func(item *pushItem, v *result) {
-				args.Payloads = append(args.Payloads, p.keyring.Prepare(item.payload, args.Sealed[i]))
+				args.Payloads = append(args.Payloads, p.keyring.For(b.Key.Tenant).Prepare(item.payload, args.Sealed[i]))
 				setOptionalFields(&args, item, entry.Work.request.producer, items)
 				all = append(all, v)
 			})

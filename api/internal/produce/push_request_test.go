@@ -115,7 +115,7 @@ func TestEncryptedGroupsFitInACall(t *testing.T) {
 	for _, g := range request.groups {
 		encrypted := 0
 		for _, at := range g.items {
-			encrypted += len(s.Prepare(request.items[at].payload, true))
+			encrypted += len(s.For(uuid.Nil).Prepare(request.items[at].payload, true))
 		}
 		require.LessOrEqual(t, encrypted, batch.MaxBytes)
 		require.LessOrEqual(t, encrypted, g.bytes)

@@ -187,7 +187,7 @@ func (p *Producer) replayArguments(c *spool.Chunk, records []*spool.Record) db.R
 		args.Sealed = append(args.Sealed, encrypted)
 		for i := range r.Items {
 			item := &r.Items[i]
-			args.Payloads = append(args.Payloads, p.keyring.Prepare(p.plaintext(item), encrypted))
+			args.Payloads = append(args.Payloads, p.keyring.For(r.Tenant).Prepare(p.plaintext(r, item), encrypted))
 			args.TransactionIds = append(args.TransactionIds, &item.TransactionID)
 			keys, producers = append(keys, item.Key), append(producers, item.Producer)
 		}
@@ -197,9 +197,9 @@ func (p *Producer) replayArguments(c *spool.Chunk, records []*spool.Record) db.R
 }
 
 // plaintext returns a spooled payload as the client sent it.
-func (p *Producer) plaintext(item *spool.Item) string {
+func (p *Producer) plaintext(r *spool.Record, item *spool.Item) string {
 	if item.Encrypted {
-		return p.keyring.Decrypt(item.Payload)
+		return p.keyring.For(r.Tenant).Decrypt(item.Payload)
 	}
 	return item.Payload
 }

@@ -20,7 +20,7 @@ var errLostKey = wire.NewError(http.StatusConflict, "", "it was encrypted with a
 func (p *Producer) checkKeys(records []*spool.Record) error {
 	for _, r := range records {
 		for i := range r.Items {
-			if r.Items[i].Encrypted && !p.keyring.CanDecrypt(r.Items[i].Payload) {
+			if r.Items[i].Encrypted && !p.keyring.For(r.Tenant).CanDecrypt(r.Items[i].Payload) {
 				return errLostKey
 			}
 		}
@@ -67,9 +67,9 @@ func (p *Producer) failedItems(ctx context.Context, r *spool.Record) (items []sp
 		item := spool.FailedItem{TransactionID: r.Items[i].TransactionID, Key: r.Items[i].Key, Payload: r.Items[i].Payload}
 		switch {
 		case !encrypted:
-			item.Payload = p.plaintext(&r.Items[i])
+			item.Payload = p.plaintext(r, &r.Items[i])
 		case !r.Items[i].Encrypted && p.keyring.HasKey():
-			item.Payload = p.keyring.Encrypt(item.Payload)
+			item.Payload = p.keyring.For(r.Tenant).Encrypt(item.Payload)
 		}
 		items = append(items, item)
 	}

@@ -108,7 +108,7 @@ func (t *Transaction) arguments(keyring *encryption.Keyring) (db.TransactionPara
 		for _, at := range g.items {
 			r := &t.operations[at]
 			t.pushes = append(t.pushes, at)
-			args.Payloads, args.TransactionIds = append(args.Payloads, keyring.Prepare(r.payload, encrypted)), append(args.TransactionIds, codec.NilIfEmpty(r.id))
+			args.Payloads, args.TransactionIds = append(args.Payloads, keyring.For(t.tenant).Prepare(r.payload, encrypted)), append(args.TransactionIds, codec.NilIfEmpty(r.id))
 			args.Keys, args.TraceIds = append(args.Keys, r.key), append(args.TraceIds, r.trace)
 		}
 	}
