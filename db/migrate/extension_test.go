@@ -183,7 +183,7 @@ func fill(t *testing.T, b testDB) {
 func testExtensionOfUnprivilegedRole(t *testing.T, o *extensionServer) {
 	b := o.database(t, "modest")
 	execSQL(t, b.conn, `CREATE ROLE modest LOGIN PASSWORD 'secret' NOSUPERUSER; GRANT CREATE ON DATABASE modest TO modest`)
-	conn := connect(t, withDatabase(t, o.dsn, "modest", "modest", "secret"))
+	conn := openConn(t, withDatabase(t, o.dsn, "modest", "modest", "secret"))
 	execSQL(t, conn, `CREATE EXTENSION regent`)
 	require.Equal(t, []string{"modest"}, lines(t, conn, `SELECT DISTINCT proowner::regrole::text FROM pg_proc WHERE pronamespace = 'queen'::regnamespace`))
 	require.NoError(t, Check(t.Context(), conn))
@@ -197,7 +197,7 @@ func testExtensionRefuses(t *testing.T, o *extensionServer) {
 	require.ErrorContains(t, err, "schema queen is in use already")
 	require.NoError(t, Check(t.Context(), migrated.conn))
 
-	execSQL(t, connect(t, locked.dsn), `SELECT pg_advisory_lock(778120010)`)
+	execSQL(t, openConn(t, locked.dsn), `SELECT pg_advisory_lock(778120010)`)
 	_, err = locked.conn.Exec(t.Context(), `CREATE EXTENSION regent`)
 	require.ErrorContains(t, err, "another migration is running")
 }

@@ -13,7 +13,7 @@ func TestWaitingMigrationDoesNotBlockReaders(t *testing.T) {
 	require.NoError(t, up(t.Context(), b.dsn, nil, newSource(1, files)))
 	files["00015_b.sql"] = "-- +goose Up\nALTER TABLE queen.a ADD n int;\nINSERT INTO queen.a (n) VALUES (1);\nALTER TABLE queen.b ADD n int;\n"
 
-	app := connect(t, b.dsn)
+	app := openConn(t, b.dsn)
 	execSQL(t, app, `BEGIN; SELECT FROM queen.b`)
 	upgraded := make(chan error, 1)
 	go func() { upgraded <- up(t.Context(), b.dsn, nil, newSource(1, files)) }()
@@ -30,7 +30,7 @@ func TestLockAttemptsGiveUp(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
 	execSQL(t, b.conn, `CREATE TABLE a (id int)`)
-	execSQL(t, connect(t, b.dsn), `BEGIN; SELECT FROM a`)
+	execSQL(t, openConn(t, b.dsn), `BEGIN; SELECT FROM a`)
 	_, err := b.conn.Exec(t.Context(), withLockAttempts(`ALTER TABLE a ADD n int;`, 2))
 	require.ErrorContains(t, err, "migrate again when they have ended (SQLSTATE 55P03)")
 }

@@ -63,14 +63,14 @@ type testDB struct {
 func setup(t *testing.T) testDB {
 	t.Helper()
 	name := fmt.Sprintf("migrate_%d_%d", os.Getpid(), databases.Add(1))
-	admin := connect(t, serverDSN)
+	admin := openConn(t, serverDSN)
 	execSQL(t, admin, `CREATE DATABASE `+name+` TEMPLATE template0`)
-	t.Cleanup(func() { execSQL(t, connect(t, serverDSN), `DROP DATABASE `+name+` WITH (FORCE)`) })
+	t.Cleanup(func() { execSQL(t, openConn(t, serverDSN), `DROP DATABASE `+name+` WITH (FORCE)`) })
 	dsn := withDatabase(t, serverDSN, name, "", "")
-	return testDB{dsn: dsn, conn: connect(t, dsn)}
+	return testDB{dsn: dsn, conn: openConn(t, dsn)}
 }
 
-func connect(t *testing.T, dsn string) *pgx.Conn {
+func openConn(t *testing.T, dsn string) *pgx.Conn {
 	t.Helper()
 	conn, err := pgx.Connect(context.Background(), dsn) // cleanups connect too
 	require.NoError(t, err)

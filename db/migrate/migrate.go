@@ -18,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/pressly/goose/v3"
 
+	"regent.local/regent/db/connect"
 	"regent.local/regent/sql"
 )
 
@@ -54,6 +55,12 @@ var (
 	// ErrExtension means that the schema belongs to the extension regent, which
 	// only PostgreSQL may change, and that it is behind.
 	ErrExtension error = stateError("schema belongs to the extension regent: run ALTER EXTENSION regent UPDATE")
+	// ErrNoHistory means that the tables exist but their version is unknown.
+	ErrNoHistory error = stateError("schema queen has tables but no migration history, as after a schema-only dump: " +
+		"copy it with pg_dump --data-only -t queen.schema_migrations -t queen.schema_functions SOURCE | psql TARGET, " +
+		"or, if the tables are empty, DROP SCHEMA queen CASCADE and migrate again")
+	// ErrEncoding means that a new installation would store UTF-8 text as another encoding.
+	ErrEncoding error = stateError("the session's encoding is not UTF8")
 	// ErrServerVersion means that the server is older than PostgreSQL 15.
 	ErrServerVersion error = stateError("PostgreSQL 15 or newer is needed")
 	// ErrPooler means that the connection changes its server backend between
@@ -87,7 +94,7 @@ func builtin() (source, error) {
 // until ctx ends or, when ctx has no deadline, for five minutes. A database that
 // is current is left untouched. A nil log discards the progress lines.
 //
-// It returns ErrAhead, ErrExtension, ErrPooler, ErrServerVersion or
+// It returns ErrAhead, ErrEncoding, ErrExtension, ErrNoHistory, ErrPooler, ErrServerVersion or
 // ErrLockTimeout, possibly wrapped, when it refuses; nothing has changed then.
 func Up(ctx context.Context, dsn string, log *slog.Logger) error {
 	src, err := builtin()
@@ -128,8 +135,11 @@ func (s *session) apply(ctx context.Context, log *slog.Logger, src source) error
 	case err == nil:
 		log.InfoContext(ctx, "schema is current", "version", have.version, "release", have.release)
 		return nil
-	case errors.Is(err, ErrAhead), have.extension:
+	case errors.Is(err, ErrAhead), errors.Is(err, ErrNoHistory), have.extension:
 		return err
+	case len(have.applied) == 0 && connect.ForeignEncoding(s.conn.PgConn()) != "":
+		return fmt.Errorf("%w but %s: use a database created with ENCODING 'UTF8', or add client_encoding=UTF8 to "+
+			"every connection string that Regent uses", ErrEncoding, connect.ForeignEncoding(s.conn.PgConn()))
 	}
 	if err := s.createSchema(ctx, have); err != nil {
 		return err

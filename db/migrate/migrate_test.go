@@ -227,7 +227,7 @@ func TestUnprivilegedRole(t *testing.T) {
 		ALTER ROLE %[1]s SET default_transaction_isolation = 'serializable';
 		ALTER ROLE %[1]s SET statement_timeout = '30s'`, role, database))
 	t.Cleanup(func() {
-		execSQL(t, connect(t, b.dsn), fmt.Sprintf(`DROP OWNED BY %[1]s CASCADE; DROP ROLE %[1]s`, role))
+		execSQL(t, openConn(t, b.dsn), fmt.Sprintf(`DROP OWNED BY %[1]s CASCADE; DROP ROLE %[1]s`, role))
 	})
 	dsn := withDatabase(t, b.dsn, database, role, "secret")
 	require.NoError(t, Up(t.Context(), dsn, nil))
@@ -336,7 +336,7 @@ func TestUpgradeBesideAnOpenTransaction(t *testing.T) {
 	old.migrations, old.functions = before, fstest.MapFS{}
 	require.NoError(t, up(t.Context(), b.dsn, nil, old))
 
-	app := connect(t, b.dsn)
+	app := openConn(t, b.dsn)
 	execSQL(t, app, `BEGIN; SELECT FROM queen.log_consumers`)
 	upgraded := make(chan error, 1)
 	go func() { upgraded <- Up(t.Context(), b.dsn, nil) }()
@@ -355,7 +355,7 @@ func TestFunctionsLoadBesideAReaderOfAView(t *testing.T) {
 	require.NoError(t, Up(t.Context(), b.dsn, nil))
 	execSQL(t, b.conn, `UPDATE queen.schema_functions SET hash = 'of other files'`)
 
-	reader, producer := connect(t, b.dsn), connect(t, b.dsn)
+	reader, producer := openConn(t, b.dsn), openConn(t, b.dsn)
 	execSQL(t, reader, `BEGIN; SELECT FROM queen.queue_status`)
 	loaded := make(chan error, 1)
 	go func() { loaded <- Up(t.Context(), b.dsn, nil) }()

@@ -19,8 +19,8 @@ type extensionServer struct {
 
 func startExtensionServer(t *testing.T) *extensionServer {
 	t.Helper()
-	s := overlay.Start(t, connect(t, serverDSN))
-	return &extensionServer{testDB{dsn: s.DSN, conn: connect(t, s.DSN)}, s}
+	s := overlay.Start(t, openConn(t, serverDSN))
+	return &extensionServer{testDB{dsn: s.DSN, conn: openConn(t, s.DSN)}, s}
 }
 
 // publish makes src the newest version in the extension folder, after removing
@@ -40,7 +40,7 @@ func (o *extensionServer) database(t *testing.T, name string) testDB {
 	t.Helper()
 	execSQL(t, o.conn, `CREATE DATABASE `+name+` TEMPLATE template0`)
 	dsn := withDatabase(t, o.dsn, name, "", "")
-	return testDB{dsn: dsn, conn: connect(t, dsn)}
+	return testDB{dsn: dsn, conn: openConn(t, dsn)}
 }
 
 // changed is the built-in source with other files: an empty text removes one,

@@ -125,7 +125,7 @@ func TestPrintedFileRefuses(t *testing.T) {
 	t.Run("a running migration", func(t *testing.T) {
 		t.Parallel()
 		b := setup(t)
-		execSQL(t, connect(t, b.dsn), `SELECT pg_advisory_lock(778120010)`)
+		execSQL(t, openConn(t, b.dsn), `SELECT pg_advisory_lock(778120010)`)
 		require.ErrorContains(t, runPrinted(t, b, text), "another migration is running")
 	})
 	t.Run("no transaction", func(t *testing.T) {

@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
+
+	"regent.local/regent/db/connect"
 )
 
 const (
@@ -34,10 +35,13 @@ type session struct {
 
 // readDSN parses a connection string and removes the pool settings, which the server would reject.
 func readDSN(dsn string) (*pgx.ConnConfig, error) {
-	pool, err := pgxpool.ParseConfig(dsn)
+	pool, err := connect.Parse(dsn, connect.Options{})
 	if err != nil {
 		return nil, fmt.Errorf("parse connection string: %w", err)
 	}
+	// No named statements: a pooler may sit in between, and nothing here repeats.
+	pool.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeExec
+	pool.ConnConfig.RuntimeParams["datestyle"] = "ISO" // that mode reads times as text
 	return pool.ConnConfig, nil
 }
 
@@ -47,8 +51,6 @@ func openSession(ctx context.Context, dsn string) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	// No named statements: a pooler may sit in between, and nothing here repeats.
-	cfg.DefaultQueryExecMode = pgx.QueryExecModeExec
 	s := &session{config: cfg}
 	s.db = stdlib.OpenDB(*cfg, stdlib.OptionAfterConnect(s.adopt))
 	s.db.SetMaxOpenConns(1)

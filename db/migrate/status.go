@@ -35,6 +35,8 @@ type Status struct {
 	FunctionsEdited bool `json:"functionsEdited"`
 	// Extension reports that the schema belongs to the extension regent.
 	Extension bool `json:"extension"`
+	// NoHistory reports the condition of ErrNoHistory.
+	NoHistory bool `json:"noHistory,omitempty"`
 	// State is "current", "behind" or "ahead".
 	State string `json:"state"`
 }
@@ -42,6 +44,7 @@ type Status struct {
 // state is the schema state recorded in a database.
 type state struct {
 	schema    bool
+	noHistory bool
 	extension bool
 	applied   []Migration
 	version   int64
@@ -51,7 +54,7 @@ type state struct {
 }
 
 // Check reports whether a server of this binary can run on the database: nil,
-// ErrBehind (never migrated included), ErrExtension or ErrAhead, possibly
+// ErrBehind (never migrated included), ErrExtension, ErrNoHistory or ErrAhead, possibly
 // wrapped. It changes nothing and takes no lock.
 func Check(ctx context.Context, conn Querier) error {
 	src, err := builtin()
@@ -115,6 +118,7 @@ func (have state) status(want target) Status {
 		FunctionsCurrent: have.release == want.release && have.hash == want.hash && !have.edited,
 		FunctionsEdited:  have.edited,
 		Extension:        have.extension,
+		NoHistory:        have.noHistory,
 		State:            "current",
 	}
 	switch {
@@ -152,6 +156,8 @@ func (have state) compare(want target) error {
 	case have.ahead(want):
 		return fmt.Errorf("%w: database version %d release %d, binary version %d release %d",
 			ErrAhead, have.version, have.release, want.version(), want.release)
+	case have.noHistory:
+		return ErrNoHistory
 	case len(have.pending(want)) > 0:
 		return fmt.Errorf("%w: pending migrations: %v", behind, have.pending(want))
 	case have.release != want.release || have.hash != want.hash:
@@ -165,13 +171,14 @@ func (have state) compare(want target) error {
 // readState asks first what exists, so that it works on an empty database.
 func readState(ctx context.Context, q Querier) (state, error) {
 	var st state
-	var migrations, functions bool
+	var migrations, functions, queues bool
 	err := q.QueryRow(ctx, `
 		SELECT to_regnamespace('queen') IS NOT NULL,
 			EXISTS (SELECT FROM pg_catalog.pg_extension WHERE extname = 'regent'),
 			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen' AND tablename = 'schema_migrations'),
-			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen' AND tablename = 'schema_functions')`).
-		Scan(&st.schema, &st.extension, &migrations, &functions)
+			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen' AND tablename = 'schema_functions'),
+			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen' AND tablename = 'queues')`).
+		Scan(&st.schema, &st.extension, &migrations, &functions, &queues)
 	if err != nil {
 		return state{}, fmt.Errorf("look for schema queen: %w", err)
 	}
@@ -180,6 +187,7 @@ func readState(ctx context.Context, q Querier) (state, error) {
 			return state{}, err
 		}
 	}
+	st.noHistory = migrations && queues && len(st.applied) == 0
 	for _, m := range st.applied {
 		st.version = max(st.version, m.Version)
 	}

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/session"
 )
 
@@ -105,7 +105,7 @@ func (n *Notifier) receive(payload string) (event, hash string) {
 func (n *Notifier) listenConfig(url string) (*pgx.ConnConfig, error) {
 	config := n.pool.Pgx().Config().ConnConfig.Copy()
 	if url != "" {
-		direct, err := pgxpool.ParseConfig(url) // removes the pool_* parameters
+		direct, err := connect.Parse(url, connect.Options{})
 		if err != nil {
 			return nil, fmt.Errorf("read REGENT_LISTEN: %w", err)
 		}

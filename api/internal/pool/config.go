@@ -1,6 +1,7 @@
 package pool
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/session"
 )
 
@@ -70,16 +72,15 @@ func Open(ctx context.Context, cfg Config) (*pgxpool.Pool, error) {
 }
 
 // PgxConfig returns the driver configuration. Sessions use READ COMMITTED, UTC and the timeouts of
-// cfg. A transaction pooler rejects unknown startup parameters, so in modes other than
-// cache_statement the isolation level and timeouts must be set on the role.
+// cfg. Behind a transaction pooler, the isolation level and timeouts must be set on the role.
 func PgxConfig(cfg Config) (*pgxpool.Config, error) {
-	pool, err := pgxpool.ParseConfig(cfg.URL)
-	if err != nil {
-		return nil, fmt.Errorf("read the connection string: %w", err)
-	}
 	mode, err := ParseExecMode(cfg.ExecMode)
 	if err != nil {
 		return nil, err
+	}
+	pool, err := connect.Parse(cfg.URL, connect.Options{Settings: cfg.settings(), Dedicated: mode == pgx.QueryExecModeCacheStatement})
+	if err != nil {
+		return nil, fmt.Errorf("read the connection string: %w", err)
 	}
 	pool.ConnConfig.DefaultQueryExecMode = mode
 	pool.MaxConns = int32(max(cfg.Size, 2))
@@ -93,7 +94,8 @@ func PgxConfig(cfg Config) (*pgxpool.Config, error) {
 	pool.ShouldPing = func(_ context.Context, p pgxpool.ShouldPingParams) bool {
 		return p.IdleDuration > time.Second || hasPendingRead(p.Conn.PgConn().Conn())
 	}
-	pinSession(pool.ConnConfig.RuntimeParams, cfg, mode == pgx.QueryExecModeCacheStatement)
+	params := pool.ConnConfig.RuntimeParams // poolers accept these two
+	params["application_name"], params["timezone"] = cmp.Or(params["application_name"], "regent"), "UTC"
 	pool.AfterConnect = func(_ context.Context, conn *pgx.Conn) error {
 		keepRawJSON(conn.TypeMap())
 		session.HoldTimes(conn.TypeMap())
@@ -103,22 +105,13 @@ func PgxConfig(cfg Config) (*pgxpool.Config, error) {
 	return pool, nil
 }
 
-func pinSession(params map[string]string, cfg Config, direct bool) {
-	if params["application_name"] == "" {
-		params["application_name"] = "regent"
-	}
-	params["timezone"] = "UTC"
-	if !direct {
-		return
-	}
-	params["client_min_messages"] = "warning" // for session.CheckReplicated
-	params["default_transaction_isolation"] = "read committed"
-	for name, limit := range map[string]time.Duration{
-		"statement_timeout":                   cfg.StatementTimeout,
-		"lock_timeout":                        cfg.LockTimeout,
-		"idle_in_transaction_session_timeout": cfg.IdleTxTimeout,
-	} {
-		params[name] = strconv.FormatInt(limit.Milliseconds(), 10)
+func (c Config) settings() map[string]string {
+	return map[string]string{
+		"client_min_messages":                 "warning", // for session.CheckReplicated
+		"default_transaction_isolation":       "read committed",
+		"statement_timeout":                   strconv.FormatInt(c.StatementTimeout.Milliseconds(), 10),
+		"lock_timeout":                        strconv.FormatInt(c.LockTimeout.Milliseconds(), 10),
+		"idle_in_transaction_session_timeout": strconv.FormatInt(c.IdleTxTimeout.Milliseconds(), 10),
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/session"
 )
@@ -52,7 +53,7 @@ func (p *Pool) WaitSlots() int {
 // with ctx, which would cost a connection and leave its outcome unknown. The statement and lock
 // timeouts limit it.
 func (p *Pool) Call(ctx context.Context, fn func(context.Context, db.Querier) error) error {
-	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error { return fn(ctx, db.New(conn)) })
+	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error { return fn(ctx, db.New(connect.UTF8(conn))) })
 }
 
 // CallConn is Call for work that needs the connection itself.

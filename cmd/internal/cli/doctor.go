@@ -50,7 +50,8 @@ func newDoctorCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "doctor",
 		Short: "Diagnose an installation and suggest fixes",
-		Long: `Doctor checks grants, function versions, autovacuum and bloat, transactions that
+		Long: `Doctor checks durability, isolation and encoding settings, as well as
+grants, function versions, autovacuum and bloat, transactions that
 block vacuum, stalled maintenance, groups that block retention, clocks and
 growth. It changes nothing. Findings include statements that fix them. Review
 these first: some terminate sessions or delete messages.
@@ -126,7 +127,7 @@ func openOperator(ctx context.Context, cmd *cobra.Command, dsn string) (*client.
 	return client.OpenPool(ctx, cfg, client.NewRetrier(queryRetryFor, cmd))
 }
 
-// examine combines the database's findings with the version and clock checks.
+// examine combines the database's findings with the version, clock and settings checks.
 func examine(ctx context.Context, cmd *cobra.Command, dsn string, size int64) ([]finding, error) {
 	st, err := migrate.Report(ctx, dsn)
 	found := schemaFindings(st)
@@ -148,6 +149,13 @@ func examine(ctx context.Context, cmd *cobra.Command, dsn string, size int64) ([
 		return nil, err
 	}
 	found = append(found, skew...)
+	problems, err := c.CheckSettings(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range problems {
+		found = append(found, finding{"settings", p.Severity, p.Setting, p.Message, p.Fix})
+	}
 	var rows []db.DoctorRow
 	err = c.Run(ctx, client.RetryIdempotent, func() (err error) {
 		rows, err = c.Queries.Doctor(ctx, size)
@@ -185,6 +193,8 @@ func schemaFindings(st migrate.Status) []finding {
 		fix = "ALTER EXTENSION regent UPDATE;"
 	}
 	switch {
+	case st.NoHistory:
+		return []finding{{"functions", "error", "schema queen", migrate.ErrNoHistory.Error(), ""}}
 	case st.State == "ahead":
 		return []finding{{"functions", "warning", fmt.Sprintf("release %d", st.Release),
 			fmt.Sprintf("a newer version has migrated this database: this program has release %d", st.BinaryRelease), ""}}

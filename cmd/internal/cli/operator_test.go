@@ -21,13 +21,13 @@ import (
 )
 
 // ownDatabase is a database on the shared server that no server works on.
-func ownDatabase(t *testing.T, name string) (dsn string, conn *pgx.Conn) {
+func ownDatabase(t *testing.T, name string, options ...string) (dsn string, conn *pgx.Conn) {
 	t.Helper()
 	base := clitest.Shared(t).DSN(t)
 	admin, err := pgx.Connect(t.Context(), base)
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = admin.Close(context.Background()) })
-	_, err = admin.Exec(t.Context(), "CREATE DATABASE "+name)
+	_, err = admin.Exec(t.Context(), "CREATE DATABASE "+name+" "+strings.Join(options, " "))
 	require.NoError(t, err)
 	u, err := url.Parse(base)
 	require.NoError(t, err)

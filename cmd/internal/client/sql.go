@@ -15,6 +15,7 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db"
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
 )
 
@@ -43,6 +44,7 @@ func OpenSQL(ctx context.Context, dsn string, retry Retrier) (*SQL, error) {
 
 // OpenPool returns a client that uses the database settings of cfg.
 func OpenPool(ctx context.Context, cfg api.Config, retry Retrier) (*SQL, error) {
+	cfg.ExecMode = "cache_describe" // works with and without a pooler
 	config, err := api.PoolConfig(cfg)
 	if err != nil {
 		return nil, err
@@ -51,11 +53,20 @@ func OpenPool(ctx context.Context, cfg api.Config, retry Retrier) (*SQL, error) 
 	if err != nil {
 		return nil, fmt.Errorf("open database connections: %w", err)
 	}
-	return &SQL{pool: pool, Queries: db.New(pool), retry: retry}, nil
+	return &SQL{pool: pool, Queries: db.New(connect.UTF8(pool)), retry: retry}, nil
 }
 
 // Close implements Client.
 func (c *SQL) Close() { c.pool.Close() }
+
+// CheckSettings returns the problems that a server would find at start-up.
+func (c *SQL) CheckSettings(ctx context.Context) (problems []connect.Problem, err error) {
+	err = c.Run(ctx, RetryIdempotent, func() (err error) {
+		problems, err = connect.Check(ctx, c.pool)
+		return err
+	})
+	return problems, err
+}
 
 // SQLError is a failed call of a stored function.
 type SQLError struct{ Err error }

@@ -23,6 +23,7 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/migrate"
 	"regent.local/regent/db/session"
@@ -53,10 +54,30 @@ func Serve(cmd *cobra.Command, cfg api.Config, apply bool) error {
 	if err := migrate.Check(ctx, pool); err != nil {
 		return MigrationError(err)
 	}
+	if err := checkSettings(ctx, pool, log); err != nil {
+		return err
+	}
 	warnIfPoolTooLarge(ctx, pool, log)
 	return ServeAPI(ctx, cfg, pool, log, func(address string) error {
 		return term.WriteAll(cmd.OutOrStdout(), []byte("Regent is ready.\n  API   "+address+"\n  docs  "+address+"/docs\n"))
 	})
+}
+
+// checkSettings logs risky database settings and fails for those that the server cannot run with.
+func checkSettings(ctx context.Context, pool *pgxpool.Pool, log *slog.Logger) error {
+	problems, err := connect.Check(ctx, pool)
+	if err != nil {
+		return MigrationError(err)
+	}
+	for _, p := range problems {
+		switch p.Severity {
+		case connect.Error:
+			err = errors.Join(err, fmt.Errorf("%s: run %s then make the pooler reconnect", p.Message, p.Fix))
+		case connect.Warning:
+			log.WarnContext(ctx, "risky database setting", "setting", p.Setting, "problem", p.Message)
+		}
+	}
+	return err
 }
 
 // warnIfPoolTooLarge warns if two pools of this size would exceed max_connections.

@@ -1,6 +1,7 @@
 package target
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -10,8 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jackc/pgx/v5/pgxpool"
-
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/input"
 )
 
@@ -54,6 +54,10 @@ var (
 // CheckDSN rejects a DSN that is invalid or would connect somewhere unintended. from names the
 // setting. Errors quote neither the DSN nor the driver, because any part may belong to a password.
 func CheckDSN(from, dsn string) error {
+	var keyword *connect.KeywordError
+	if _, err := connect.Parse(dsn, connect.Options{}); errors.As(err, &keyword) {
+		return fmt.Errorf("%s: %w", from, keyword)
+	}
 	parts := readDSN(dsn)
 	settings, ok := parseDSN(dsn)
 	switch empty := parts.empty(); {
@@ -78,7 +82,7 @@ func CheckDSN(from, dsn string) error {
 // parseDSN returns the runtime settings in dsn. It rejects names that contain a URL, because
 // connection errors would print its password.
 func parseDSN(dsn string) (settings map[string]string, ok bool) {
-	config, err := pgxpool.ParseConfig(dsn)
+	config, err := connect.Parse(dsn, connect.Options{})
 	if err != nil {
 		return nil, false
 	}

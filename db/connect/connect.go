@@ -1,0 +1,111 @@
+// Package connect turns a connection string into a driver configuration for the server,
+// the CLI and the migrator, and checks the database settings that Regent depends on.
+package connect
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+// required are the settings that the stored functions depend on.
+var required = map[string]string{
+	"default_transaction_isolation": "read committed",
+	"standard_conforming_strings":   "on",
+	"array_nulls":                   "on",
+}
+
+// Options adjust the sessions of a configuration.
+type Options struct {
+	// Settings are applied to each session, except behind a pooler.
+	Settings map[string]string
+	// Dedicated declares that each connection has its own session, even through a proxy.
+	// Settings are then sent as startup parameters, which transaction poolers reject.
+	Dedicated bool
+}
+
+// Parse parses a libpq connection string. With several hosts it selects the writable one,
+// unless target_session_attrs is set.
+//
+// Each session gets the settings that the stored functions require. synchronous_commit
+// is raised from off to on unless the connection string or PGOPTIONS sets it. Sessions
+// of a pooler are shared with other clients and are not changed; Check reports on them.
+func Parse(dsn string, o Options) (*pgxpool.Config, error) {
+	pool, err := pgxpool.ParseConfig(dsn)
+	if err != nil {
+		return nil, err
+	}
+	config := &pool.ConnConfig.Config
+	if err := applyLibpqKeywords(config); err != nil {
+		return nil, err
+	}
+	chosen := config.ValidateConnect != nil || strings.Contains(dsn, "target_session_attrs") || os.Getenv("PGTARGETSESSIONATTRS") != ""
+	if !chosen && severalHosts(config) {
+		config.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
+	}
+	s := setup{settings: maps.Clone(required), dedicated: o.Dedicated, timeout: cmp.Or(config.ConnectTimeout, setupTimeout)}
+	if o.Dedicated {
+		maps.Copy(config.RuntimeParams, o.Settings)
+	} else {
+		maps.Copy(s.settings, o.Settings)
+	}
+	s.explicitCommit = strings.Contains(config.RuntimeParams["options"], "synchronous_commit")
+	if level := take(config, "synchronous_commit"); level != "" {
+		s.settings["synchronous_commit"], s.explicitCommit = level, true
+	}
+	config.AfterConnect = s.run
+	return pool, nil
+}
+
+// severalHosts ignores the fallbacks that differ only in their use of TLS.
+func severalHosts(config *pgconn.Config) bool {
+	return slices.ContainsFunc(config.Fallbacks, func(f *pgconn.FallbackConfig) bool {
+		return f.Host != config.Host || f.Port != config.Port
+	})
+}
+
+const (
+	setupTimeout = 30 * time.Second
+	// asyncCommitKey marks a connection whose user chose synchronous_commit=off.
+	asyncCommitKey = "regent.asyncCommit"
+)
+
+// setup prepares each new session.
+type setup struct {
+	settings                  map[string]string
+	dedicated, explicitCommit bool
+	timeout                   time.Duration
+}
+
+// A pooler announces a process ID of its own, so $3 identifies a direct connection.
+// synchronous_commit is also set when it is on, so that a reload cannot turn it off.
+const setupQuery = `
+	SELECT pg_catalog.set_config(s.key, s.value, false)
+	FROM (
+		SELECT key, value FROM pg_catalog.json_each_text($1::json)
+		UNION ALL
+		SELECT 'synchronous_commit', 'on'
+		WHERE NOT $2::boolean AND pg_catalog.current_setting('synchronous_commit') IN ('off', 'on')
+	) s
+	WHERE pg_catalog.pg_backend_pid() = $3::bigint OR $4::boolean`
+
+func (s setup) run(ctx context.Context, conn *pgconn.PgConn) error {
+	ctx, cancel := context.WithTimeout(ctx, s.timeout)
+	defer cancel()
+	conn.CustomData()[asyncCommitKey] = s.explicitCommit && cmp.Or(s.settings["synchronous_commit"], "off") == "off"
+	settings, _ := json.Marshal(s.settings) // strings always encode
+	args := [][]byte{settings, fmt.Append(nil, s.explicitCommit), fmt.Append(nil, conn.PID()), fmt.Append(nil, s.dedicated)}
+	if _, err := conn.ExecParams(ctx, setupQuery, args, nil, nil, nil).Close(); err != nil {
+		return fmt.Errorf("set up the session: %w", err)
+	}
+	return nil
+}
