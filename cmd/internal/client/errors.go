@@ -13,7 +13,7 @@ import (
 )
 
 // NotInstalledMessage is the advice for a database without current functions.
-const NotInstalledMessage = "Regent's functions are missing or out of date in this database: run regent migrate up"
+const NotInstalledMessage = "the stored functions are missing or out of date in this database: run regent migrate up"
 
 // IsNotInstalled reports whether err is about a missing function or schema.
 func IsNotInstalled(err error) bool {
