@@ -57,4 +57,20 @@ BEGIN
     ASSERT v_served = 3, v_served::text;
 END $$;
 
+-- Nor do idle partitions that receive a message one after another.
+DO $$
+DECLARE
+    v_served integer := 0;
+BEGIN
+    PERFORM queen.push_v1('waking', '1', i::text) FROM generate_series(1, 12) i;
+    PERFORM queen.pop_v1('waking', 100, p_auto_ack => true, p_max_partitions => 0);
+    PERFORM queen.push_many_v1('waking', '{1,2,3}', '{old}');
+    PERFORM queen._settle_head(id) FROM queen.log_partitions;
+    FOR i IN 1..12 LOOP
+        PERFORM queen.push_v1('waking', '1', i::text);
+        v_served := v_served + count(*) FROM queen.pop_v1('waking', p_auto_ack => true) m WHERE m.partition = 'old';
+    END LOOP;
+    ASSERT v_served = 3, v_served::text;
+END $$;
+
 ROLLBACK;

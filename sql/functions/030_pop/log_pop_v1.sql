@@ -41,6 +41,7 @@ DECLARE
     r_queue queen.queues;
     v_conflates boolean; -- NULL if the group is not registered
     v_active boolean;
+    v_shuffle boolean;
     v_seconds integer;
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_group text := coalesce(p_consumer_group, '__QUEUE_MODE__');
@@ -69,6 +70,8 @@ BEGIN
     END IF;
     IF v_conflates IS NULL AND (r_queue.id IS NOT NULL AND (p_partition IS NULL OR p_conflation)
                                 OR r_queue.id IS NULL AND p_partition IS NULL AND p_waited_ms IS NULL) THEN
+        -- A first pop that rolled back left no cursor, but its registration locked the queue row.
+        v_shuffle := (SELECT queen._rolled_back(q.xmax) FROM queen.queues q WHERE q.id = r_queue.id);
         v_conflates := queen._register_unless_busy(p_queue, v_tenant, v_group, p_subscription_mode,
             p_subscription_from, p_conflation, r_queue.id);
     END IF;
@@ -105,7 +108,8 @@ BEGIN
     ELSIF v_conflates IS NOT NULL THEN
         RETURN QUERY SELECT * FROM queen._pop_queue(r_queue, v_group, p_batch,
             queen._partition_cap(p_max_partitions, v_conflates, p_batch), v_seconds, p_auto_ack,
-            p_subscription_mode, p_subscription_from, v_conflates, p_apart);
+            p_subscription_mode, p_subscription_from, v_conflates, p_apart,
+            CASE WHEN v_shuffle THEN queen._shuffled_partitions(r_queue, v_group, NULL) END);
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.log_pop_v1(text, text, text, integer, integer, integer, boolean, text, text, uuid, boolean,

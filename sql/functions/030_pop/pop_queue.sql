@@ -6,7 +6,7 @@
  * Partitions are served in rounds, oldest write first, and at most once per round. A write only moves a partition later
  * in that order, so a round misses none that was ready at its start. With P ready partitions and one consumer, each is
  * therefore served within 2P pops. When a round has nothing left, the pop starts the next one, which covers all
- * partitions.
+ * partitions. If the last pop of the next partition rolled back, this one chooses at random.
  *
  * Locks:     as _open_scan, _pop_partition, _scan_position and _save_scan_position. Never waits.
  * Bounds:    tries 1024 partitions, which limits the advisory locks for new cursors; with p_apart, stops after 16 MiB.
@@ -45,7 +45,7 @@ DECLARE
 BEGIN
     IF false THEN -- tells plpgsql_check the row type of _open_scan
         PERFORM 'PRAGMA:TYPE: r_next (id uuid, name text, log_start bigint, cur queen.log_consumers, visited bigint, '
-            'write_at timestamptz, stamp timestamptz)';
+            'write_at timestamptz, stamp timestamptz, locker xid)';
     END IF;
     -- Steps 1 and 2 scan the held and the other partitions of the current round; 3 and 4, those of the next round.
     FOR v_step IN 1..4 LOOP
@@ -67,6 +67,14 @@ BEGIN
             FETCH v_scan INTO r_next;
             EXIT WHEN NOT FOUND;
             CONTINUE WHEN r_next.id = ANY (v_claimed); -- an auto-acknowledged partition is free again at once
+            IF p_ids IS NULL AND v_claimed IS NULL AND queen._rolled_back(r_next.locker) THEN
+                RETURN QUERY SELECT * FROM queen._pop_queue(r_queue, p_group, p_budget, p_cap, p_lease_seconds,
+                    p_auto_ack, p_mode, p_from, p_conflation, p_apart,
+                    queen._shuffled_partitions(r_queue, p_group, r_next.id), p_lease_id);
+                CONTINUE WHEN NOT FOUND;
+                CLOSE v_scan;
+                RETURN;
+            END IF;
             r_got := queen._pop_partition(r_next.id, r_next.name, r_next.log_start, r_next.cur, r_queue, p_group,
                 p_budget, p_lease_id, p_lease_seconds, p_auto_ack, p_mode, p_from, p_conflation);
             CONTINUE WHEN r_got.frames IS NULL;

@@ -12,13 +12,14 @@ REVOKE ALL ON FUNCTION queen._is_free(text, timestamptz, timestamptz, timestampt
 
 /*
  * Returns every partition with a group's state in it, for the caller to filter; the function is inlined. committed is
- * NULL without a cursor. blocked_until is the end of the lease or retry back-off.
+ * NULL without a cursor. blocked_until is the end of the lease or retry back-off. locker is the last transaction that
+ * locked the cursor, or else the partition.
  *
  * Bounds:    one index lookup per row, and a second if the partition row does not tell whether messages are pending.
  */
 CREATE OR REPLACE FUNCTION queen._pending(p_group text) RETURNS TABLE (
     id uuid, queue_id uuid, name text, created_at timestamptz, last_write_at timestamptz, last_stamp timestamptz,
-    log_start bigint, committed bigint, claimed_at timestamptz, blocked_until timestamptz, pending boolean
+    log_start bigint, committed bigint, claimed_at timestamptz, blocked_until timestamptz, pending boolean, locker xid
 )
 LANGUAGE sql STABLE AS $$
     SELECT p.id, p.queue_id, p.name, p.created_at, p.last_write_at, p.last_stamp, p.log_start,
@@ -28,10 +29,11 @@ LANGUAGE sql STABLE AS $$
                 ELSE coalesce((
                     SELECT s.end_offset FROM queen.log_segments s
                     WHERE s.partition_id = p.id AND s.base_offset >= greatest(p.last_offset + 1, p.log_start)
-                    ORDER BY s.base_offset DESC LIMIT 1) > coalesce(c.committed, -1), false) END
+                    ORDER BY s.base_offset DESC LIMIT 1) > coalesce(c.committed, -1), false) END,
+           coalesce(c.locker, p.xmax)
     FROM queen.log_partitions p
     LEFT JOIN LATERAL (
-        SELECT x.committed, x.claimed_at,
+        SELECT x.committed, x.claimed_at, x.xmax AS locker,
                CASE WHEN x.worker_id IS NULL THEN x.retry_at ELSE x.lease_expires_at END AS blocked_until
         FROM queen.log_consumers x
         WHERE x.partition_id = p.id AND x.consumer_group = p_group
@@ -39,6 +41,19 @@ LANGUAGE sql STABLE AS $$
     ) c ON true
 $$;
 REVOKE ALL ON FUNCTION queen._pending(text) FROM PUBLIC;
+
+-- Returns when the first message after a cursor was written, or NULL.
+CREATE OR REPLACE FUNCTION queen._first_unread_at(p_partition_id uuid, p_log_start bigint, p_committed bigint)
+RETURNS timestamptz
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN (
+        SELECT s.created_at FROM queen.log_segments s
+        WHERE s.partition_id = p_partition_id
+          AND s.base_offset BETWEEN p_log_start AND greatest(p_committed + 1, p_log_start)
+        ORDER BY s.base_offset DESC LIMIT 1);
+END $$;
+REVOKE ALL ON FUNCTION queen._first_unread_at(uuid, bigint, bigint) FROM PUBLIC;
 
 -- Returns the time p_seconds before now.
 CREATE OR REPLACE FUNCTION queen._seconds_ago(p_seconds integer) RETURNS timestamptz

@@ -87,12 +87,12 @@ REVOKE ALL ON FUNCTION queen._save_scan_position(uuid, text, bigint, timestamptz
 
 /*
  * Opens a SQL cursor over the partitions that are ready for a group: those in p_ids, or else those from (p_write_at,
- * p_stamp) on. It leaves out partitions served or created since p_round. Each row has the partition, the group's cursor
- * in it (NULL if there is none yet), the number of partitions visited so far and the position. Only what the caller
- * fetches is read and locked.
+ * p_stamp) on. It leaves out partitions that were served or became pending since p_round. Each row has the partition,
+ * the group's cursor in it (NULL if there is none yet), the number of partitions visited so far, the position and the
+ * previous locker. Only what the caller fetches is read and locked.
  *
  * Locks:     the cursors returned, FOR UPDATE SKIP LOCKED.
- * Bounds:    two or three index lookups per partition visited.
+ * Bounds:    two to four index lookups per partition visited.
  */
 CREATE OR REPLACE FUNCTION queen._open_scan(
     r_queue queen.queues,
@@ -115,10 +115,11 @@ DECLARE
 BEGIN
     IF p_ids IS NOT NULL THEN
         OPEN v_scan NO SCROLL FOR
-        SELECT s.id, s.name, s.log_start, l.cur, u.visited, NULL::timestamptz AS write_at, NULL::timestamptz AS stamp
+        SELECT s.id, s.name, s.log_start, l.cur, u.visited, NULL::timestamptz AS write_at, NULL::timestamptz AS stamp,
+               s.locker
         FROM (SELECT unnest(p_ids) AS id, generate_series(1, cardinality(p_ids))::bigint AS visited) u
         CROSS JOIN LATERAL (
-            SELECT o.id, o.name, o.log_start, o.committed,
+            SELECT o.id, o.name, o.log_start, o.committed, o.locker,
                    o.queue_id = v_queue_id
                    AND (o.blocked_until > v_now OR o.claimed_at BETWEEN p_round AND v_now) IS NOT TRUE AND o.pending
                    AND (greatest(v_window, v_delay) <= 0
@@ -135,13 +136,15 @@ BEGIN
         WHERE s.ready AND (l.locked OR s.committed IS NULL);
     ELSE
         OPEN v_scan NO SCROLL FOR
-        SELECT s.id, s.name, s.log_start, l.cur, s.visited, s.last_write_at AS write_at, s.last_stamp AS stamp
+        SELECT s.id, s.name, s.log_start, l.cur, s.visited, s.last_write_at AS write_at, s.last_stamp AS stamp,
+               s.locker
         FROM (
-            SELECT o.id, o.name, o.log_start, o.committed, o.last_write_at, o.last_stamp,
+            SELECT o.id, o.name, o.log_start, o.committed, o.locker, o.last_write_at, o.last_stamp,
                    row_number() OVER (ORDER BY o.last_write_at, o.last_stamp ROWS CURRENT ROW) AS visited,
-                   (o.blocked_until > v_now OR coalesce(o.claimed_at, o.created_at) BETWEEN p_round AND v_now)
-                       IS NOT TRUE
-                   AND o.pending
+                   (o.blocked_until > v_now OR o.claimed_at BETWEEN p_round AND v_now) IS NOT TRUE AND o.pending
+                   AND CASE WHEN o.last_write_at >= queen._watermark_bound(p_round) AND p_round <= v_now
+                       THEN queen._first_unread_at(o.id, o.log_start, o.committed) <@ tstzrange(p_round, v_now)
+                       END IS NOT TRUE
                    AND (greatest(v_window, v_delay) <= 0
                         OR queen._is_due(v_window, v_delay, o.id, o.log_start, o.committed)) AS ready
             FROM queen._pending(p_group) o

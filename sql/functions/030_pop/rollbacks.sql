@@ -1,0 +1,53 @@
+-- Reports whether a transaction, one of the last ten million, was aborted.
+CREATE OR REPLACE FUNCTION queen._aborted(p_xid xid) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_next bigint := pg_snapshot_xmax(pg_current_snapshot())::text::bigint;
+    v_age bigint := (v_next - p_xid::text::bigint) & 4294967295;
+BEGIN
+    RETURN CASE WHEN v_age BETWEEN 1 AND least(v_next - 3, 10000000)
+        THEN pg_xact_status((v_next - v_age)::text::xid8) = 'aborted' END IS TRUE;
+END $$;
+REVOKE ALL ON FUNCTION queen._aborted(xid) FROM PUBLIC;
+
+-- Reports whether a row's xmax shows a transaction or savepoint that rolled back, which is the only trace such a pop
+-- leaves. SQL cannot tell a transaction id from a multixact id, so both are tried. A wrong result affects only the
+-- order among partitions.
+CREATE OR REPLACE FUNCTION queen._rolled_back(p_xmax xid) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF mxid_age(p_xmax) BETWEEN 1 AND 1000 THEN
+        BEGIN
+            IF EXISTS (SELECT FROM pg_get_multixact_members(p_xmax) m WHERE queen._aborted(m.xid)) THEN
+                RETURN true;
+            END IF;
+        EXCEPTION WHEN internal_error THEN
+            NULL; -- vacuum has removed the multixact
+        END;
+    END IF;
+    RETURN queen._aborted(p_xmax);
+END $$;
+REVOKE ALL ON FUNCTION queen._rolled_back(xid) FROM PUBLIC;
+
+/*
+ * Returns p_include and a sample of a group's pending partitions, in random order. A rollback also undoes the scan
+ * position, so without this a message whose transaction always fails would block every other partition.
+ *
+ * Locks:     as _scan_position.
+ * Bounds:    the held partitions, and those above the watermark until 256 are ready.
+ */
+CREATE OR REPLACE FUNCTION queen._shuffled_partitions(r_queue queen.queues, p_group text, p_include uuid) RETURNS uuid[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_pos record := queen._scan_position(r_queue.id, p_group, true);
+    v_ids uuid[];
+BEGIN
+    v_ids := ARRAY(
+        SELECT o.id FROM queen._pending(p_group) o
+        WHERE o.queue_id = r_queue.id AND o.last_write_at >= r_pos.write_at
+          AND (o.blocked_until > clock_timestamp()) IS NOT TRUE AND o.pending
+          AND queen._is_due(r_queue.window_buffer, r_queue.delayed_processing, o.id, o.log_start, o.committed)
+        ORDER BY o.last_write_at LIMIT 256);
+    RETURN ARRAY(SELECT u.id FROM unnest(v_ids || r_pos.held || p_include) u (id) GROUP BY u.id ORDER BY random());
+END $$;
+REVOKE ALL ON FUNCTION queen._shuffled_partitions(queen.queues, text, uuid) FROM PUBLIC;
