@@ -41,26 +41,42 @@ func Serve(cmd *cobra.Command, cfg api.Config, apply bool) error {
 			return err
 		}
 	}
+	ready := func(address string) error {
+		return term.WriteAll(cmd.OutOrStdout(), []byte("Regent is ready.\n  API   "+address+"\n  docs  "+address+"/docs\n"))
+	}
+	pool, err := openDatabase(ctx, cfg, apply, log)
+	if isOutage(err) && ctx.Err() == nil && canStartWithoutDatabase(cfg) {
+		log.WarnContext(ctx, "the database is unavailable; pushes are spooled until it is back", "error", err)
+		return serveDuringOutage(ctx, cfg, apply, log, ready)
+	}
+	if err != nil {
+		return err
+	}
+	defer pool.Close()
+	return ServeAPI(ctx, cfg, pool, log, ready)
+}
+
+// openDatabase migrates if apply is set, opens the pool, and checks the schema and the settings.
+func openDatabase(ctx context.Context, cfg api.Config, apply bool, log *slog.Logger) (*pgxpool.Pool, error) {
 	if apply {
 		if err := migrate.Up(ctx, cfg.DatabaseURL, log); err != nil {
-			return MigrationError(err)
+			return nil, MigrationError(err)
 		}
 	}
 	pool, err := api.OpenPool(ctx, cfg)
 	if err != nil {
-		return MigrationError(err)
+		return nil, MigrationError(err)
 	}
-	defer pool.Close()
 	if err := migrate.Check(ctx, pool); err != nil {
-		return MigrationError(err)
+		pool.Close()
+		return nil, MigrationError(err)
 	}
 	if err := checkSettings(ctx, pool, log); err != nil {
-		return err
+		pool.Close()
+		return nil, err
 	}
 	warnIfPoolTooLarge(ctx, pool, log)
-	return ServeAPI(ctx, cfg, pool, log, func(address string) error {
-		return term.WriteAll(cmd.OutOrStdout(), []byte("Regent is ready.\n  API   "+address+"\n  docs  "+address+"/docs\n"))
-	})
+	return pool, nil
 }
 
 // checkSettings logs risky database settings and fails for those that the server cannot run with.
