@@ -250,6 +250,7 @@ func testUpdateExtension(t *testing.T, o *extensionServer, b testDB, older, newe
 	execSQL(t, b.conn, `ALTER EXTENSION regent UPDATE`)
 	require.Equal(t, "9999.2", scalar[string](t, b.conn, `SELECT extversion FROM pg_extension WHERE extname = 'regent'`))
 	requireSameCatalogue(t, migrated, b)
+	require.True(t, scalar[bool](t, b.conn, `SELECT to_regproc('queen.gone_v1') IS NULL`), "a removed function is dropped although it was granted")
 	require.Equal(t, 22, scalar[int](t, b.conn, `SELECT queen.user_v1()`), "a private helper has another result type and another parameter")
 	require.Equal(t, []string{"schema_functions", "schema_migrations"}, unmarked(t, b))
 	require.NoError(t, check(t.Context(), b.conn, newer))

@@ -67,7 +67,14 @@ DO $$
 DECLARE
     r record;
 BEGIN
-    FOR r IN SELECT g.grantee, g.routine FROM queen._granted_routines() g
+    -- The loader drops routines that its transaction did not write, and a GRANT counts as a write. So while it runs,
+    -- which _raise shows, obsolete routines are skipped.
+    FOR r IN
+        SELECT g.grantee, g.routine
+        FROM queen._granted_routines() g
+        JOIN pg_catalog.pg_proc p ON p.oid = g.routine
+        JOIN pg_catalog.pg_proc marker ON marker.oid = 'queen._raise'::regproc
+        WHERE p.xmin = marker.xmin OR marker.xmin <> pg_catalog.pg_current_xact_id()::xid
     LOOP
         IF EXISTS (SELECT FROM pg_catalog.pg_roles WHERE rolname = r.grantee) THEN
             EXECUTE format('GRANT USAGE ON SCHEMA queen TO %I', r.grantee);
