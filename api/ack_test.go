@@ -55,7 +55,7 @@ func TestAckStatusWords(t *testing.T) {
 		{`"status":"dlq",`, true, true, 0, 0},
 		{`"status":"failed",`, false, true, 2, 1},
 		{`"status":"",`, false, true, 2, 1},
-		{`"status":"Completed",`, false, true, 2, 1},
+		{`"status":"finished",`, false, true, 2, 1},
 		{`"status":"nack",`, false, true, 2, 1},
 	} {
 		queue := fmt.Sprint("q", i)

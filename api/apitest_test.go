@@ -334,7 +334,7 @@ func fits(template, parts []string) bool {
 		if want == parts[i] {
 			continue
 		}
-		if !strings.HasPrefix(want, "{") || parts[i] == "" || parts[i] == "." || parts[i] == ".." {
+		if !strings.HasPrefix(want, "{") || parts[i] == "" && want != "{queue}" && want != "{partition}" || parts[i] == "." || parts[i] == ".." {
 			return false
 		}
 	}

@@ -45,7 +45,7 @@ func TestMessagesAreBrowsed(t *testing.T) {
 		"status=completed": 0, "to=2020-01-01T00:00:00Z": 0, "from=2020-01-01": 2, "from=2020-01-01T00:00:00%2B02:00": 2, "from=2100-01-01T00:00:00.5": 0, "limit=99999": 2} {
 		require.Len(t, ts.browse(query).Messages, want, query)
 	}
-	for _, query := range []string{"status=Pending", "from=x", "to=2020", "limit=-1", "offset=x", "queue=%00", "from=0000-01-01"} {
+	for _, query := range []string{"status=pendng", "from=x", "to=2020", "limit=-1", "offset=x", "queue=%00", "from=0000-01-01"} {
 		require.Equal(t, http.StatusBadRequest, ts.get("/api/v1/messages?"+query).Status, query)
 	}
 }

@@ -215,7 +215,7 @@ func TestNamesInPaths(t *testing.T) {
 	}
 	for target, status := range map[string]int{
 		"/api/v1/pop/queue/a%00b": 400, "/api/v1/pop/queue/a%0Ab": 400, "/api/v1/pop/queue/%FF": 400, "/api/v1/pop/queue/" + strings.Repeat("n", 256): 400,
-		"/api/v1/pop/queue/q/partition/a%1Fb": 400, "/api/v1/pop/queue/": 404, "/api/v1/pop/queue/q/": 404, "/api/v1/pop/queue//partition/p": 404,
+		"/api/v1/pop/queue/q/partition/a%1Fb": 400, "/api/v1/pop/queue/": 204, "/api/v1/pop/queue/q/": 404, "/api/v1/pop/queue//partition/p": 204,
 		"/api/v1/pop/queue/./partition/p": 404, "/api/v1/pop/queue/../x": 404, "/api/v1/pop": 400, "/api/v1/pop/queue/q/partition": 404,
 	} {
 		r := ts.get(target)

@@ -86,7 +86,7 @@ func TestBadPushesAreRejectedByFieldAndStoreNothing(t *testing.T) {
 		"queue a number":           {item(`"queue":7,"payload":1`), `items[1].queue must be a string`},
 		"no payload":               {item(`"queue":"q"`), `items[1].payload is required`},
 		"data is no payload":       {item(`"queue":"q","data":1`), `items[1].payload is required`},
-		"case matters":             {item(`"Queue":"q","payload":1`), `items[1].queue is required`},
+		"misspelled":               {item(`"queu":"q","payload":1`), `items[1].queue is required`},
 		"queue twice":              {item(`"queue":"q","queue":"r","payload":1`), `items[1].queue is given twice`},
 		"NUL in the queue":         {item(`"queue":"a\u0000b","payload":1`), `items[1].queue holds a control character`},
 		"US in the queue":          {item(`"queue":"a\u001fb","payload":1`), `items[1].queue holds a control character`},

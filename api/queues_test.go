@@ -122,8 +122,8 @@ func TestConfigureCollectsOptions(t *testing.T) {
 	}
 	before := ts.options("q")
 	ts.configure(`{"queue":"q","ttl":99,"leaseTime":98,"options":{"priority":1}}`)
-	before["priority"] = 1.0
-	require.Equal(t, before, ts.options("q"), "beside an options object other top-level keys are not options")
+	before["priority"], before["ttl"], before["leaseTime"] = 1.0, 99.0, 98.0
+	require.Equal(t, before, ts.options("q"), "top-level options are merged with the options object")
 }
 
 func TestConfigureIgnoresWhatItDoesNotKnow(t *testing.T) {
@@ -142,7 +142,7 @@ func TestConfigureIgnoresWhatItDoesNotKnow(t *testing.T) {
 	require.Equal(t, parsed(t, optionValues), ts.options("q"))
 	for _, body := range []string{`{"Queue":"q"}`, `{"QUEUE":"q"}`} {
 		r := ts.post("/api/v1/configure", body)
-		require.Equal(t, http.StatusBadRequest, r.Status, "keys are exact")
+		require.Equal(t, http.StatusOK, r.Status, "request members match in any case")
 	}
 }
 

@@ -8,7 +8,7 @@ steps:
     expect: [ok, ok, ok]
   - note: any other status means failed
     only: http
-    ack: {group: g, lease: $l, acks: [{id: d, status: Completed}]}
+    ack: {group: g, lease: $l, acks: [{id: d, status: finished}]}
     expect: [ok released]
   - only: http
     depth: {queue: q, group: g}

@@ -30,11 +30,11 @@ func (f *AckFields) Status() string {
 	if !f.status.Present {
 		return "completed"
 	}
-	switch f.status.Text {
+	switch status := strings.ToLower(strings.TrimSpace(f.status.Text)); status {
 	case "completed", "success", "acked", "ok":
 		return "completed"
 	case "retry", "dlq":
-		return f.status.Text
+		return status
 	}
 	return "failed"
 }

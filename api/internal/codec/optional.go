@@ -11,10 +11,11 @@ type OptionalText struct {
 
 // Scan reads the member and validates it with check. A null leaves Text unchanged.
 func (p *OptionalText) Scan(s *Scanner, field string, check func(string) string) error {
-	if err := s.Once(&p.seen, field); err != nil {
-		return err
-	}
+	repeated := s.Once(&p.seen, field)
 	text, present, err := s.TextOrNull()
+	if repeated != nil && (!s.respelled || text != p.Text) { // Two spellings may agree on one value.
+		return repeated
+	}
 	if err != nil || !present {
 		return err
 	}

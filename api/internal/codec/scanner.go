@@ -24,6 +24,9 @@ type Scanner struct {
 	list  string // the current array, or ""
 	index int    // the current element of that array
 	field string // the current member, or ""
+
+	spellings map[string]string // see documentedName
+	respelled bool              // some member was not in its documented spelling
 }
 
 // NewScanner returns a scanner for body, which must not change until the scan ends.
@@ -127,7 +130,8 @@ func (s *Scanner) name() (string, error) {
 	if err != nil {
 		return "", s.syntaxError(err)
 	}
-	return s.unquote(raw)
+	name, err := s.unquote(raw)
+	return s.documentedName(name), err
 }
 
 // Skip discards the next value.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"reflect"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -16,7 +17,10 @@ const accessKey = "access"
 // route registers an operation that the callers admitted by rule may use.
 func route[I, O any](api huma.API, rule auth.Rule, op huma.Operation, handler func(context.Context, *I) (*O, error)) {
 	op.Metadata = map[string]any{accessKey: rule}
-	huma.Register(api, op, handler)
+	huma.Register(api, op, func(ctx context.Context, in *I) (*O, error) {
+		restoreNames(reflect.ValueOf(in).Elem())
+		return handler(ctx, in)
+	})
 }
 
 // AccessRules returns the rule of every route by its pattern, such as "GET /health". An operation

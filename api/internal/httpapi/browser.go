@@ -23,7 +23,7 @@ func (h *base) protectBrowsers(next http.Handler) http.Handler {
 		inner = cors.New(cors.Options{
 			AllowedOrigins: h.cfg.CORSOrigins, MaxAge: 600,
 			AllowedMethods: []string{http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete},
-			AllowedHeaders: []string{"Authorization", "Content-Type", auth.TenantHeader}, ExposedHeaders: []string{"Retry-After"},
+			AllowedHeaders: []string{"Authorization", "Content-Type", auth.TenantHeader}, ExposedHeaders: []string{"Retry-After", warningHeader},
 		}).Handler(next)
 	}
 	same := http.Header{ // shared by all responses

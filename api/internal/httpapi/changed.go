@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"strconv"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -158,7 +157,7 @@ func scanChangedQuery(s *codec.Scanner, index int, args *db.PartitionsChangedPar
 		return s.Bad("must not be empty")
 	}
 	if since.Present { // truncate to microseconds; rounding up could skip a write
-		at, _ := time.Parse(time.RFC3339Nano, since.Text)
+		at, _ := readTime("since", since.Text)
 		since.Text = at.UTC().Format(codec.TimeLayout)
 	}
 	if codec.CheckText(after.Text) != "" {
@@ -170,8 +169,7 @@ func scanChangedQuery(s *codec.Scanner, index int, args *db.PartitionsChangedPar
 }
 
 func checkSince(text string) string {
-	at, err := time.Parse(time.RFC3339Nano, text)
-	if err != nil || at.UTC().Year() < 1 || at.UTC().Year() > 9999 {
+	if at, _ := readTime("since", text); at == nil {
 		return "is not an RFC 3339 time: " + strconv.Quote(wire.Clip(text, 64))
 	}
 	return ""

@@ -2,12 +2,12 @@ package httpapi
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"math"
 	"net/http"
 	"strconv"
-	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 	jsonv2 "github.com/go-json-experiment/json"
@@ -18,6 +18,7 @@ import (
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/input"
 )
 
 type groupHandler struct {
@@ -166,7 +167,7 @@ func (h *groupHandler) updateSubscription(ctx context.Context, in *subscriptionI
 	var body struct {
 		SubscriptionTimestamp *string `json:"subscriptionTimestamp"`
 	}
-	if err := jsonv2.Unmarshal(in.RawBody, &body); err != nil {
+	if err := jsonv2.Unmarshal(in.RawBody, &body, jsonv2.MatchCaseInsensitiveNames(true)); err != nil {
 		return nil, wire.BadRequest("bad body: " + reasonOf(err))
 	}
 	if body.SubscriptionTimestamp == nil || *body.SubscriptionTimestamp == "" {
@@ -175,7 +176,7 @@ func (h *groupHandler) updateSubscription(ctx context.Context, in *subscriptionI
 	if reason := codec.CheckText(*body.SubscriptionTimestamp); reason != "" {
 		return nil, wire.BadField("subscriptionTimestamp", reason)
 	}
-	args := db.UpdateSubscriptionParams{ConsumerGroup: in.Group, Since: *body.SubscriptionTimestamp, TenantID: auth.Tenant(ctx)}
+	args := db.UpdateSubscriptionParams{ConsumerGroup: in.Group, Since: readPosition(*body.SubscriptionTimestamp), TenantID: auth.Tenant(ctx)}
 	return h.callJSON(ctx, "subscription", func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.UpdateSubscription(ctx, args)
 	})
@@ -239,7 +240,7 @@ func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *strin
 func readSeek(raw []byte) (args db.SeekConsumerGroupParams, invalid *wire.Error) {
 	var body wire.SeekRequest
 	if len(bytes.TrimSpace(raw)) > 0 {
-		if err := jsonv2.Unmarshal(raw, &body); err != nil {
+		if err := jsonv2.Unmarshal(raw, &body, jsonv2.MatchCaseInsensitiveNames(true)); err != nil {
 			return args, wire.BadRequest("bad body: " + reasonOf(err))
 		}
 	}
@@ -249,7 +250,7 @@ func readSeek(raw []byte) (args db.SeekConsumerGroupParams, invalid *wire.Error)
 	case body.Timestamp == nil || *body.Timestamp == "":
 		invalid = wire.BadRequest("Must specify toEnd=true or a timestamp")
 	default:
-		args.Since = body.Timestamp
+		args.Since = new(readPosition(*body.Timestamp))
 		if reason := codec.CheckText(*body.Timestamp); reason != "" {
 			invalid = wire.BadField("timestamp", reason)
 		}
@@ -274,11 +275,8 @@ func (h *groupHandler) remove(ctx context.Context, in *deleteGroupInput, queue *
 		return nil, invalid
 	}
 	args := db.DeleteConsumerGroupParams{ConsumerGroup: in.Group, Queue: queue, TenantID: auth.Tenant(ctx)}
-	switch strings.ToLower(in.DeleteMetadata) {
-	case "", "true", "1", "yes":
-		args.DeleteMetadata = true
-	case "false", "0", "no":
-	default:
+	var err error
+	if args.DeleteMetadata, err = input.Bool(cmp.Or(in.DeleteMetadata, "true")); err != nil {
 		return nil, wire.BadField("deleteMetadata", "must be true or false")
 	}
 	reply, err := h.callJSON(ctx, "delete", func(ctx context.Context, q db.Querier) ([]byte, error) {

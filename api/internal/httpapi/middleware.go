@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"path"
 	"runtime/debug"
-	"slices"
 	"strings"
 	"time"
 
@@ -18,20 +17,6 @@ import (
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/wire"
 )
-
-// requireValidQuery rejects a malformed query string on routes with query parameters. Huma would
-// treat the malformed part as absent.
-func requireValidQuery(ctx huma.Context, next func(huma.Context)) {
-	at := ctx.URL()
-	if at.RawQuery != "" && slices.ContainsFunc(ctx.Operation().Parameters, func(p *huma.Param) bool { return p.In == "query" }) {
-		if invalid := checkQuery(at.RawQuery); invalid != nil {
-			_, w := humago.Unwrap(ctx)
-			writeError(w, invalid)
-			return
-		}
-	}
-	next(ctx)
-}
 
 // discardGetBody reads the body of a GET. Until it is read, net/http does not notice a disconnect,
 // and a pop would claim messages for nobody.
@@ -81,6 +66,7 @@ func (h *base) checkRequest(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		defer h.recoverPanic(w, r)
 		r.Header.Del("Content-Type") // bodies are JSON, whatever the client calls them
+		insertPlaceholders(w, r.URL)
 		switch {
 		case !isCleanPath(r.URL.EscapedPath()):
 			writeError(w, noRoute())
@@ -89,7 +75,7 @@ func (h *base) checkRequest(next http.Handler) http.Handler {
 			w.Header().Set("Allow", http.MethodGet)
 			writeError(w, wire.NewError(http.StatusMethodNotAllowed, "", "Method Not Allowed"))
 		default:
-			next.ServeHTTP(w, r)
+			next.ServeHTTP(w, withDecodedBody(r))
 		}
 	})
 }

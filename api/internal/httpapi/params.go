@@ -9,8 +9,10 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db/input"
 )
 
 // maxListed is the largest page size.
@@ -44,17 +46,29 @@ func checkName(field, value string) *wire.Error {
 	return nil
 }
 
-// readTime parses an RFC 3339 time. A time without a zone is UTC.
+// readTime parses a time as input.Time does. It returns nil for empty text.
 func readTime(field, text string) (*time.Time, *wire.Error) {
 	if text == "" {
 		return nil, nil
 	}
-	for _, form := range []string{time.RFC3339Nano, "2006-01-02T15:04:05.999999999", "2006-01-02T15:04", "2006-01-02"} {
-		if at, err := time.Parse(form, text); err == nil && at.Year() > 0 && at.Year() < 10000 {
-			return &at, nil
-		}
+	if at, err := input.Time(text, time.Now()); err == nil && at.UTC().Year() > 0 && at.UTC().Year() < 10000 {
+		return &at, nil
 	}
 	return nil, wire.BadField(field, "is no time such as 2026-07-30T09:00:00Z")
+}
+
+// readPosition rewrites a position in a log, such as "earliest" or "1h ago", as a time that PostgreSQL reads.
+// Other text is left for PostgreSQL to parse or reject.
+func readPosition(text string) string {
+	now := time.Now()
+	position, err := input.ParsePosition(text, now)
+	switch {
+	case err != nil:
+		return text
+	case position.Time.Equal(now):
+		return "now" // by the database's clock
+	}
+	return position.Time.UTC().Format(codec.TimeLayout)
 }
 
 // readRange parses a time range. An absent end is nil.

@@ -62,14 +62,14 @@ func (h *popHandler) register(api huma.API) {
 				"again. Returns 204 if there are none; with wait=true, after the timeout.",
 			Parameters: popParameters(labels),
 			Responses: map[string]*huma.Response{
-				"200": jsonReply[wire.PopResponse](api, "Messages; none, when there is only a word about conflation.", popExample()),
+				"200": jsonReply[wire.PopResponse](api, "The messages. The list is empty if the response only reports conflation.", popExample()),
 				"204": {Description: "Nothing to deliver."},
 			},
 		})
 	}
-	route(api, auth.ReadWrite, op("pop-queue", "/api/v1/pop/queue/{queue}", "Take messages of a queue", false), h.popQueue)
-	route(api, auth.ReadWrite, op("pop-partition", "/api/v1/pop/queue/{queue}/partition/{partition}", "Take messages of one partition", false), h.popPartition)
-	route(api, auth.ReadWrite, op("pop-discovery", "/api/v1/pop", "Take messages of every queue with a namespace, a task or both", true), h.popDiscovery)
+	route(api, auth.ReadWrite, op("pop-queue", "/api/v1/pop/queue/{queue}", "Pop messages from a queue", false), h.popQueue)
+	route(api, auth.ReadWrite, op("pop-partition", "/api/v1/pop/queue/{queue}/partition/{partition}", "Pop messages from one partition", false), h.popPartition)
+	route(api, auth.ReadWrite, op("pop-discovery", "/api/v1/pop", "Pop messages from every queue with a namespace, a task or both", true), h.popDiscovery)
 }
 
 // popDiscovery claims from all queues with the given labels.

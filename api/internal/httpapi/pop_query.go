@@ -53,7 +53,7 @@ func (h *popHandler) popRequest(raw string) (*consume.PopRequest, error) {
 		r.Args.LeaseSeconds = &seconds
 	}
 	if from := query.text("subscriptionFrom", ""); from != "" {
-		r.Args.SubscriptionFrom = &from
+		r.Args.SubscriptionFrom = new(readPosition(from))
 	}
 	return r, nil
 }
@@ -77,15 +77,15 @@ type popParam struct {
 
 func popParams() []popParam {
 	return []popParam{
-		{"batch", "integer", "Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.", 200},
-		{"partitions", "integer", "Most partitions to claim; 0 or less is no cap. Not read when the partition is named. Without it 1, and of a group that conflates the batch, at most 64.", 1},
-		{"autoAck", "boolean", "Commit at delivery, without a lease: at most once. A message whose answer is lost is lost.", false},
+		{"batch", "integer", "Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.", 200},
+		{"partitions", "integer", "Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.", 1},
+		{"autoAck", "boolean", "Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.", false},
 		{"wait", "boolean", "Wait for messages.", false},
-		{"timeout", "integer", "Longest wait in milliseconds, 0 or more. Without it the server's default.", nil},
-		{"leaseSeconds", "integer", "Length of the lease; 0 or less is the queue's own.", nil},
+		{"timeout", "integer", "Longest wait in milliseconds, 0 or more. The server sets the default.", nil},
+		{"leaseSeconds", "integer", "Lease duration in seconds; 0 or less uses the queue's leaseTime.", nil},
 		{"consumerGroup", "string", "Group that consumes. Each group gets every message.", ident.QueueMode},
-		{"subscriptionMode", "string", "Where a new group begins: new, or all (any other word). Without it the server's default.", nil},
-		{"subscriptionFrom", "string", "Where a new group begins: now, or a timestamp.", nil},
+		{"subscriptionMode", "string", "Where a new group begins: new, or all (any other word). The server sets the default.", nil},
+		{"subscriptionFrom", "string", "Where a new group begins: now, earliest, a timestamp, or a relative time such as 1h ago.", nil},
 		{"conflation", "boolean", "Take only the last message of each partition; acknowledging it completes all before it. The first pop of a group decides. Needs a consumerGroup, and no autoAck.", false},
 		{"autopilot", "boolean", "Accepted and ignored.", false},
 		{"namespace", "string", "Take from queues with this namespace; empty is any.", nil},

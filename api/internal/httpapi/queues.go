@@ -45,8 +45,10 @@ type depthInput struct {
 func (h *queueHandler) register(api huma.API) {
 	route(api, auth.ReadWrite, queuesOp(huma.Operation{
 		OperationID: "configure-queue", Method: http.MethodPost, Path: "/api/v1/configure",
-		Summary:      "Create a queue or edit its options",
-		Description:  "An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is rejected, with the option in invalid, and nothing is changed.",
+		Summary: "Create a queue or edit its options",
+		Description: "Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be " +
+			"given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, " +
+			"with its name in invalid, and nothing changes.",
 		RequestBody:  jsonBody[wire.ConfigureRequest](api, "The queue and the options to set.", configureExample()),
 		MaxBodyBytes: h.cfg.MaxBodyBytes, BodyReadTimeout: h.cfg.BodyTimeout, SkipValidateBody: true,
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.ConfigureResponse](api, "The whole configuration as it now stands.", nil)},
@@ -104,7 +106,10 @@ func (h *queueHandler) configureQueue(ctx context.Context, in *configureInput) (
 		if pgconn.SafeToRetry(err) {
 			sent = before
 		}
-		return document, err
+		if err != nil {
+			return nil, err
+		}
+		return warnOfUnknownOptions(document, args.Options)
 	})
 }
 

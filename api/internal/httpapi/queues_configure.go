@@ -2,16 +2,50 @@ package httpapi
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
 	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/input"
 )
+
+var (
+	// configureMembers are the members of a configure request that are not options.
+	configureMembers = []string{"queue", "options", "mode", "dryRun"}
+	optionNames      = codec.MemberNames(wire.ConfigureOptions{})
+)
+
+// warnOfUnknownOptions adds a warning for each unknown option to the result of a configure call.
+func warnOfUnknownOptions(result, options []byte) ([]byte, error) {
+	var given map[string]jsontext.Value
+	var document struct {
+		Warnings []string `json:"warnings,omitempty"`
+	}
+	var members map[string]jsontext.Value
+	err := errors.Join(jsonv2.Unmarshal(options, &given), jsonv2.Unmarshal(result, &document), jsonv2.Unmarshal(result, &members))
+	for _, name := range slices.Sorted(maps.Keys(given)) {
+		// Queen MQ clients send replace among the options.
+		if name != "replace" && !slices.Contains(optionNames, name) && len(document.Warnings) < maxWarnings {
+			document.Warnings = append(document.Warnings, unknownName("option", name, optionNames))
+		}
+	}
+	if err != nil || document.Warnings == nil {
+		return result, err
+	}
+	if members["warnings"], err = jsonv2.Marshal(document.Warnings); err != nil {
+		return nil, err
+	}
+	return jsonv2.Marshal(members, jsonv2.Deterministic(true))
+}
 
 // readConfigure parses the body of a configure call. The stored function validates the options and
 // the mode.
@@ -19,6 +53,12 @@ func readConfigure(body []byte) (args db.ConfigureQueueParams, invalid *wire.Err
 	var top map[string]jsontext.Value
 	if err := jsonv2.Unmarshal(body, &top); err != nil || top == nil {
 		return args, wire.BadRequest("bad body: " + reasonOf(err))
+	}
+	for key, value := range top {
+		if name, ok := input.Match(key, configureMembers...); ok && top[name] == nil {
+			delete(top, key)
+			top[name] = value
+		}
 	}
 	if top["queue"].Kind() != '"' {
 		return args, wire.BadField("queue", "is required")
@@ -37,13 +77,16 @@ func readConfigure(body []byte) (args db.ConfigureQueueParams, invalid *wire.Err
 		e.Invalid = "dryRun"
 		return args, e
 	}
-	bag := optionBag(top)
-	for key, value := range bag {
+	merged := mergeOptions(top)
+	for key, value := range merged {
+		if !args.DryRun && value.Kind() != 'f' && isMisspelled(key, []string{"dryRun"}) {
+			return args, wire.BadField("dryRun", "must be spelled exactly and given at the top level")
+		}
 		if strings.ContainsRune(key, 0) || value.Kind() == '"' && strings.ContainsRune(text(value), 0) {
 			return args, wire.BadField(wire.Clip(strings.ToValidUTF8(strings.ReplaceAll(key, "\x00", "?"), "?"), 100), "holds a NUL character")
 		}
 	}
-	options, err := jsonv2.Marshal(bag, jsonv2.Deterministic(true))
+	options, err := jsonv2.Marshal(merged, jsonv2.Deterministic(true))
 	if err != nil {
 		return args, wire.BadRequest("bad body: " + reasonOf(err))
 	}
@@ -65,40 +108,36 @@ func readMode(raw jsontext.Value) (*string, *wire.Error) {
 	return nil, e
 }
 
-// optionBag returns the options object, with the top-level namespace and task added. Without one,
-// it returns the top-level members that are options.
-func optionBag(top map[string]jsontext.Value) map[string]jsontext.Value {
-	bag := map[string]jsontext.Value{}
+// mergeOptions returns the options object merged with top-level options. The object takes precedence.
+func mergeOptions(top map[string]jsontext.Value) map[string]jsontext.Value {
+	merged := map[string]jsontext.Value{}
 	if top["options"].Kind() == '{' {
 		// The body was already parsed, so this cannot fail.
-		_ = jsonv2.Unmarshal(top["options"], &bag)
-	} else {
-		for key, value := range top {
-			if key != "queue" && key != "options" && key != "mode" && key != "dryRun" {
-				bag[key] = value
-			}
+		_ = jsonv2.Unmarshal(top["options"], &merged)
+	}
+	for key, value := range top {
+		// Clients send blank top-level labels when they have none to set.
+		blank := string(value) == `""` || value.Kind() != '"' && top["options"].Kind() == '{'
+		isLabel := key == "namespace" || key == "task"
+		if merged[key] == nil && !slices.Contains(configureMembers, key) && !(isLabel && blank) {
+			merged[key] = value
 		}
 	}
-	for _, label := range []string{"namespace", "task"} {
-		if _, there := bag[label]; !there && top[label].Kind() == '"' && text(top[label]) != "" {
-			bag[label] = top[label]
-		}
-	}
-	for key, value := range bag {
+	for key, value := range merged {
 		// No option is an object or array, so the function needs only the kind to reject one.
 		// A number too large for jsonb is replaced by one that fits and that no option accepts.
 		switch value.Kind() {
 		case '{':
-			bag[key] = jsontext.Value("{}")
+			merged[key] = jsontext.Value("{}")
 		case '[':
-			bag[key] = jsontext.Value("[]")
+			merged[key] = jsontext.Value("[]")
 		case '0':
 			if !fitsNumeric(string(value)) {
-				bag[key] = jsontext.Value("1e300")
+				merged[key] = jsontext.Value("1e300")
 			}
 		}
 	}
-	return bag
+	return merged
 }
 
 // fitsNumeric reports whether a number is safely within the range of PostgreSQL's numeric: 131072

@@ -248,6 +248,7 @@ func configureQueue(cmd *cobra.Command, remote *target.Flags, format term.Format
 	if err != nil {
 		return err
 	}
+	printWarnings(cmd, req.Queue, text)
 	var q queueInfo
 	if err := client.Decode(text, &q); err != nil {
 		return fmt.Errorf("configure %q: %w", req.Queue, err)
@@ -338,4 +339,15 @@ func value(n *int64) int64 {
 		return 0
 	}
 	return *n
+}
+
+// printWarnings writes the warnings of a configure result to standard error.
+func printWarnings(cmd *cobra.Command, queue string, result []byte) {
+	var response struct {
+		Warnings []string `json:"warnings"`
+	}
+	_ = client.Decode(result, &response) // The caller reports an invalid result.
+	for _, warning := range response.Warnings {
+		fmt.Fprintf(cmd.ErrOrStderr(), "regent: warning: queue %q: %s\n", queue, warning)
+	}
 }

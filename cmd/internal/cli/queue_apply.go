@@ -156,6 +156,7 @@ func tryQueue(cmd *cobra.Command, c client.Client, req client.ConfigureRequest) 
 	if err != nil {
 		return configured{}, err
 	}
+	printWarnings(cmd, req.Queue, text)
 	var response configured
 	if err := client.Decode(text, &response); err != nil {
 		return configured{}, fmt.Errorf("configure %q: %w", req.Queue, err)

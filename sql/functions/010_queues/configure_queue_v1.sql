@@ -33,13 +33,14 @@ BEGIN
             'mode');
     END IF;
     v_columns := queen._parse_options(p_options, coalesce(p_mode = 'replace', false));
+    v_result := jsonb_strip_nulls(jsonb_build_object('warnings', queen._option_warnings(p_options)));
     IF NOT coalesce(p_dry_run, false) THEN
-        RETURN queen._configure_queue(p_queue, v_tenant, v_columns);
+        RETURN v_result || queen._configure_queue(p_queue, v_tenant, v_columns);
     END IF;
     v_known := EXISTS (SELECT FROM queen.queues q
         WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL);
     BEGIN
-        v_result := queen._configure_queue(p_queue, v_tenant, v_columns);
+        v_result := v_result || queen._configure_queue(p_queue, v_tenant, v_columns);
         v_result := v_result || jsonb_build_object(
             'configured', false,
             'dryRun', true,

@@ -1,0 +1,67 @@
+package codec
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db/input"
+)
+
+// MemberNames returns the JSON member names of the given structs and of the structs nested in them, sorted.
+func MemberNames(values ...any) []string {
+	names := map[string]bool{}
+	var collect func(reflect.Type)
+	collect = func(t reflect.Type) {
+		switch t.Kind() {
+		case reflect.Pointer, reflect.Slice:
+			collect(t.Elem())
+		case reflect.Struct:
+			for field := range t.Fields() {
+				if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" {
+					names[name] = true
+					collect(field.Type)
+				} else if field.Anonymous {
+					collect(field.Type)
+				}
+			}
+		}
+	}
+	for _, v := range values {
+		collect(reflect.TypeOf(v))
+	}
+	return slices.Sorted(maps.Keys(names))
+}
+
+// requestMembers are the member names of the requests that a Scanner reads.
+var requestMembers = MemberNames(wire.PushRequest{}, wire.AckRequest{}, wire.AckBatchRequest{}, wire.TransactionRequest{},
+	wire.FetchRequest{}, wire.ChangedRequest{}, wire.ExtendRequest{}, wire.TraceRequest{}, wire.ReplayRequest{}, wire.Switch{})
+
+// maxSpellings limits the unusual member names that a Scanner remembers.
+const maxSpellings = 64
+
+// documentedName returns the documented spelling of a member name, such as transactionId for transaction_id.
+// It returns an unknown name unchanged.
+func (s *Scanner) documentedName(name string) string {
+	if _, exact := slices.BinarySearch(requestMembers, name); exact {
+		return name
+	}
+	documented, seen := s.spellings[name]
+	if seen {
+		return documented
+	}
+	documented, known := input.Match(name, requestMembers...)
+	if !known {
+		documented = name
+	}
+	s.respelled = s.respelled || known
+	if s.spellings == nil {
+		s.spellings = map[string]string{}
+	}
+	if len(s.spellings) < maxSpellings {
+		s.spellings[name] = documented
+	}
+	return documented
+}

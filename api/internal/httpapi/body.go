@@ -1,0 +1,66 @@
+package httpapi
+
+import (
+	"bufio"
+	"errors"
+	"io"
+	"net/http"
+	"os"
+	"strings"
+
+	"github.com/klauspost/compress/gzip"
+
+	"regent.local/regent/api/wire"
+)
+
+const byteOrderMark = "\xef\xbb\xbf"
+
+// withDecodedBody returns a request whose body is decompressed and has no byte order mark.
+// Size limits further down apply to the decoded bytes.
+func withDecodedBody(r *http.Request) *http.Request {
+	if r.ContentLength == 0 {
+		return r
+	}
+	encoding := strings.ToLower(r.Header.Get("Content-Encoding"))
+	decoded := *r
+	decoded.Body = &decodedBody{ReadCloser: r.Body, gzipped: encoding == "gzip" || encoding == "x-gzip"}
+	return &decoded
+}
+
+// decodedBody reads nothing before its first Read, when the caller is authenticated and the read deadline is set.
+type decodedBody struct {
+	io.ReadCloser
+	gzipped bool
+	text    *bufio.Reader
+}
+
+func (b *decodedBody) Read(p []byte) (n int, err error) {
+	if b.text == nil {
+		err = b.open()
+	}
+	if err == nil {
+		n, err = b.text.Read(p)
+	}
+	if b.gzipped && err != nil && err != io.EOF && !errors.Is(err, os.ErrDeadlineExceeded) {
+		err = wire.BadRequest("bad body: Content-Encoding is gzip, but the body is not valid gzip")
+	}
+	return n, err
+}
+
+func (b *decodedBody) open() (err error) {
+	var source io.Reader = b.ReadCloser
+	if b.gzipped {
+		if source, err = gzip.NewReader(source); err != nil {
+			return err
+		}
+	}
+	b.text = bufio.NewReaderSize(source, len(byteOrderMark))
+	start, err := b.text.Peek(len(byteOrderMark))
+	if string(start) == byteOrderMark {
+		_, err = b.text.Discard(len(start))
+	}
+	if err == io.EOF {
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,52 @@
+package httpapi
+
+import (
+	"crypto/rand"
+	"net/http"
+	"net/url"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+// The names "" and "/" are valid, but neither ServeMux nor Huma accepts them as path parameters. They are routed
+// under placeholders that no client can know.
+var emptyPlaceholder, slashPlaceholder = rand.Text(), rand.Text()
+
+// beforeName lists the path segments that a name follows.
+var beforeName = []string{"queue", "queues", "partition", "partitions", "consumer-groups"}
+
+// insertPlaceholders replaces the names "" and "/" in a request's path.
+func insertPlaceholders(w http.ResponseWriter, u *url.URL) {
+	if isCleanPath(u.EscapedPath()) {
+		return
+	}
+	segments := strings.Split(u.EscapedPath(), "/")
+	for i := 1; i < len(segments); i++ {
+		switch {
+		case !slices.Contains(beforeName, segments[i-1]):
+		case segments[i] == "" && segments[i-1] != "consumer-groups":
+			segments[i] = emptyPlaceholder
+			w.Header().Add(warningHeader, "the name after "+segments[i-1]+" is empty")
+		case strings.EqualFold(segments[i], "%2F"):
+			segments[i] = slashPlaceholder
+		}
+	}
+	u.RawPath = strings.Join(segments, "/")
+	u.Path, _ = url.PathUnescape(u.RawPath) // EscapedPath returned a valid encoding.
+}
+
+// restoreNames replaces the placeholders in the fields of an operation's input.
+func restoreNames(in reflect.Value) {
+	switch {
+	case in.Kind() == reflect.Struct:
+		for i := range in.NumField() {
+			restoreNames(in.Field(i))
+		}
+	case in.Kind() != reflect.String || !in.CanSet():
+	case in.String() == emptyPlaceholder:
+		in.SetString("")
+	case in.String() == slashPlaceholder:
+		in.SetString("/")
+	}
+}
