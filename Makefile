@@ -19,7 +19,7 @@ MATRIX  := 16.14.0-beta.17 17.10.0-beta.17 18.4.0-beta.17
 export GOFLAGS += -trimpath
 
 .DEFAULT_GOAL := help
-.PHONY: help run build install dist test test-race test-compat test-dist test-long test-model test-matrix generate sdk verify lint bench extension
+.PHONY: help run build install dist test test-race test-compat test-dist test-packages test-long test-model test-matrix generate sdk verify lint bench extension
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -52,6 +52,9 @@ test-compat: build extension ## Check that programs and data of the released ver
 
 test-dist: ## Check make install and this platform's archive outside the checkout
 	GO='$(GO)' .tools/test-dist
+
+test-packages: ## Install the three clients into empty projects and run their examples (needs npm and python3)
+	.tools/test-packages
 
 test-long: ## Run all tests at full size, including soaks and latency checks
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 2h -count=1 -p 1 ./...
@@ -86,7 +89,7 @@ verify: ## Check that generated files and module files are current; changes noth
 	$(GO) -C .tools/compat mod tidy -diff
 	@for m in $(MODULES); do echo "$(GO) -C $$m mod tidy -diff"; $(GO) -C "$$m" mod tidy -diff || exit 1; done
 
-lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the rules for functions and, with npx, spectral
+lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the function rules, ruff, mypy, eslint, tsc and spectral
 	@bad=$$(find . -name '*.go' -not -path './.[a-z]*/*' -exec gofmt -l {} +); test -z "$$bad" || { echo "gofmt: $$bad" >&2; exit 1; }
 	$(GO) vet ./... ./testdata/compat/client
 	$(TOOL) staticcheck ./... ./testdata/compat/client
@@ -96,6 +99,7 @@ lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the rules for functions and
 	done
 	.tools/install
 	REGENT_LINT=1 $(GO) test -count=1 -run 'TestFunctionRules|TestPlpgsqlCheck' ./db/migrate
+	.tools/lint-sdk
 	@if npx --yes $(SPECTRAL) --version >/dev/null 2>&1; then \
 		npx --yes $(SPECTRAL) lint --ruleset .tools/spectral.yaml --fail-severity warn api/openapi.yaml; \
 	else echo 'spectral is unavailable (npx, npm registry): the OpenAPI document is not linted'; fi
