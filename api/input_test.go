@@ -41,6 +41,8 @@ func TestInputMemberSpellings(t *testing.T) {
 	require.Equal(t, "queued", ts.push(`{"items":[{"queue":"q","transaction_id":"a","payload":{"transaction_id":1}}]}`)[0].Status)
 	require.Equal(t, "duplicate", ts.push(`{"Items":[{"queue":"q","transaction_id":"a","transactionId":"a","payload":1}]}`)[0].Status)
 	require.Equal(t, 400, ts.post("/api/v1/push", `{"items":[{"queue":"q","transaction_id":"a","transactionId":"b","payload":1}]}`).Status)
+	typo := ts.post("/api/v1/push", `{"items":[{"queue":"other","transactonId":"a","payload":1}]}`)
+	require.Equal(t, `unknown member "transactonId"; did you mean transactionId?`, typo.Header.Get("Regent-Warning"))
 	got := ts.pop("q", "")
 	require.Equal(t, 200, ts.post("/api/v1/ack", `{"transaction_id":"a","partition_id":"`+got.PartitionID+`","status":"COMPLETED"}`).Status)
 	require.Equal(t, 0, ts.count(`SELECT committed FROM queen.log_consumers`))

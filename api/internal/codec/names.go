@@ -35,9 +35,20 @@ func MemberNames(values ...any) []string {
 	return slices.Sorted(maps.Keys(names))
 }
 
-// requestMembers are the member names of the requests that a Scanner reads.
-var requestMembers = MemberNames(wire.PushRequest{}, wire.AckRequest{}, wire.AckBatchRequest{}, wire.TransactionRequest{},
-	wire.FetchRequest{}, wire.ChangedRequest{}, wire.ExtendRequest{}, wire.TraceRequest{}, wire.ReplayRequest{}, wire.Switch{})
+// RequestMembers are the member names of the requests that a Scanner reads.
+var RequestMembers = MemberNames(wire.PushRequest{}, wire.AckRequest{}, wire.AckBatchRequest{}, wire.TransactionRequest{},
+	wire.FetchRequest{}, wire.ChangedRequest{}, wire.ExtendRequest{})
+
+// Unknown returns the member names read so far that no request defines.
+func (s *Scanner) Unknown() (names []string) {
+	for name, documented := range s.spellings {
+		if name == documented {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
 
 // maxSpellings limits the unusual member names that a Scanner remembers.
 const maxSpellings = 64
@@ -45,21 +56,18 @@ const maxSpellings = 64
 // documentedName returns the documented spelling of a member name, such as transactionId for transaction_id.
 // It returns an unknown name unchanged.
 func (s *Scanner) documentedName(name string) string {
-	if _, exact := slices.BinarySearch(requestMembers, name); exact {
+	if _, exact := slices.BinarySearch(RequestMembers, name); exact {
 		return name
 	}
 	documented, seen := s.spellings[name]
 	if seen {
 		return documented
 	}
-	documented, known := input.Match(name, requestMembers...)
+	documented, known := input.Match(name, RequestMembers...)
 	if !known {
 		documented = name
 	}
 	s.respelled = s.respelled || known
-	if s.spellings == nil {
-		s.spellings = map[string]string{}
-	}
 	if len(s.spellings) < maxSpellings {
 		s.spellings[name] = documented
 	}

@@ -32,15 +32,16 @@ type Scanner struct {
 // NewScanner returns a scanner for body, which must not change until the scan ends.
 func NewScanner(body []byte) *Scanner {
 	return &Scanner{
-		text: string(body),
-		json: jsontext.NewDecoder(bytes.NewBuffer(body), jsontext.AllowDuplicateNames(true)),
+		text:      string(body),
+		spellings: map[string]string{},
+		json:      jsontext.NewDecoder(bytes.NewBuffer(body), jsontext.AllowDuplicateNames(true)),
 	}
 }
 
 // Rescan returns a scanner for a value that Raw just returned. Its errors name the same array element.
 func (s *Scanner) Rescan(value string) *Scanner {
 	inner := NewScanner([]byte(value))
-	inner.list, inner.index = s.list, s.index
+	inner.list, inner.index, inner.spellings = s.list, s.index, s.spellings
 	return inner
 }
 

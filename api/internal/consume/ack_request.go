@@ -14,6 +14,8 @@ import (
 
 // AckRequest is a parsed ack: its items and their groups.
 type AckRequest struct {
+	Unknown []string // member names that were ignored
+
 	group  string
 	items  []ackItem
 	groups []*ackGroup
@@ -48,7 +50,7 @@ type ackGroup struct {
 
 // ParseAck parses the body of a single ack.
 func ParseAck(body []byte) (*AckRequest, error) {
-	s := codec.NewScanner(body)
+	s := codec.NewScanner(codec.RepairAckErrors(body))
 	r := &AckRequest{group: ident.QueueMode}
 	var item ackFields
 	var group codec.OptionalText
@@ -61,6 +63,7 @@ func ParseAck(body []byte) (*AckRequest, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.Unknown = s.Unknown()
 	r.setGroup(group)
 	r.place(&item)
 	return r, nil
@@ -68,7 +71,7 @@ func ParseAck(body []byte) (*AckRequest, error) {
 
 // ParseAckBatch parses the body of a batch ack. It ignores a consumerGroup inside an item.
 func ParseAckBatch(body []byte, maxItems int) (*AckRequest, error) {
-	s := codec.NewScanner(body)
+	s := codec.NewScanner(codec.RepairAckErrors(body))
 	r := &AckRequest{group: ident.QueueMode}
 	var group codec.OptionalText
 	seen := false
@@ -100,6 +103,7 @@ func ParseAckBatch(body []byte, maxItems int) (*AckRequest, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.Unknown = s.Unknown()
 	r.setGroup(group)
 	return r, nil
 }

@@ -18,6 +18,7 @@ type ackHandler struct {
 
 type ackInput struct {
 	RawBody []byte
+	memberWarnings
 }
 
 func (h *ackHandler) register(api huma.API) {
@@ -44,6 +45,7 @@ func (h *ackHandler) ackOne(ctx context.Context, in *ackInput) (*rawReply, error
 	if err != nil {
 		return nil, err
 	}
+	in.warnOf(request.Unknown)
 	return h.ack(ctx, request)
 }
 
@@ -52,6 +54,7 @@ func (h *ackHandler) ackBatch(ctx context.Context, in *ackInput) (*rawReply, err
 	if err != nil {
 		return nil, err
 	}
+	in.warnOf(request.Unknown)
 	return h.ack(ctx, request)
 }
 

@@ -8,8 +8,10 @@ import (
 	"os"
 	"strings"
 
+	"github.com/danielgtaylor/huma/v2"
 	"github.com/klauspost/compress/gzip"
 
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/wire"
 )
 
@@ -63,4 +65,19 @@ func (b *decodedBody) open() (err error) {
 		return nil
 	}
 	return err
+}
+
+// memberWarnings is embedded in the input of an operation that reports unknown body members in a header.
+type memberWarnings struct{ response huma.Context }
+
+// Resolve implements huma.Resolver.
+func (m *memberWarnings) Resolve(ctx huma.Context) []error {
+	m.response = ctx
+	return nil
+}
+
+func (m *memberWarnings) warnOf(unknown []string) {
+	for _, name := range unknown[:min(len(unknown), maxWarnings)] {
+		m.response.AppendHeader(warningHeader, unknownName("member", name, codec.RequestMembers))
+	}
 }

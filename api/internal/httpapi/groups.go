@@ -10,7 +10,6 @@ import (
 	"strconv"
 
 	"github.com/danielgtaylor/huma/v2"
-	jsonv2 "github.com/go-json-experiment/json"
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
@@ -167,7 +166,7 @@ func (h *groupHandler) updateSubscription(ctx context.Context, in *subscriptionI
 	var body struct {
 		SubscriptionTimestamp *string `json:"subscriptionTimestamp"`
 	}
-	if err := jsonv2.Unmarshal(in.RawBody, &body, jsonv2.MatchCaseInsensitiveNames(true)); err != nil {
+	if err := readJSON(in.RawBody, &body); err != nil {
 		return nil, wire.BadRequest("bad body: " + reasonOf(err))
 	}
 	if body.SubscriptionTimestamp == nil || *body.SubscriptionTimestamp == "" {
@@ -240,7 +239,7 @@ func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *strin
 func readSeek(raw []byte) (args db.SeekConsumerGroupParams, invalid *wire.Error) {
 	var body wire.SeekRequest
 	if len(bytes.TrimSpace(raw)) > 0 {
-		if err := jsonv2.Unmarshal(raw, &body, jsonv2.MatchCaseInsensitiveNames(true)); err != nil {
+		if err := readJSON(raw, &body); err != nil {
 			return args, wire.BadRequest("bad body: " + reasonOf(err))
 		}
 	}

@@ -116,7 +116,7 @@ func resources(b *base, d Deps) []resource {
 // newAPI returns a Huma API that speaks only JSON and has none of Huma's own routes or hooks.
 func newAPI(cfg Config, mux *http.ServeMux) huma.API {
 	config := huma.DefaultConfig("Regent", cfg.Version)
-	config.Info.Description = "A message log inside PostgreSQL, over HTTP. Pushed messages are durable when the answer arrives; consumers of a group get each partition in order, at least once."
+	config.Info.Description = "A message log inside PostgreSQL, over HTTP. Pushed messages are durable when the response arrives; consumers of a group get each partition in order, at least once."
 	config.Info.License = &huma.License{Name: "Apache-2.0"}
 	config.Servers = []*huma.Server{{URL: "/", Description: "The server that offers this document."}}
 	config.Tags = []*huma.Tag{
@@ -144,5 +144,7 @@ func writeJSON(w io.Writer, value any) error {
 	return encoder.Encode(value)
 }
 
-// readJSON decodes strictly: exact names, no duplicate names and valid UTF-8.
-func readJSON(data []byte, into any) error { return jsonv2.Unmarshal(data, into) }
+// readJSON matches names in any spelling, and rejects duplicate names and invalid UTF-8.
+func readJSON(data []byte, into any) error {
+	return jsonv2.Unmarshal(data, into, jsonv2.MatchCaseInsensitiveNames(true))
+}

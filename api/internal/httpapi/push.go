@@ -19,6 +19,7 @@ type pushHandler struct {
 
 type pushInput struct {
 	RawBody []byte
+	memberWarnings
 }
 
 func (h *pushHandler) register(api huma.API) {
@@ -47,6 +48,7 @@ func (h *pushHandler) push(ctx context.Context, in *pushInput) (*statusReply, er
 	if err != nil {
 		return nil, err
 	}
+	in.warnOf(request.Unknown)
 	if err := h.producer.Push(ctx, request, auth.Tenant(ctx), auth.Subject(ctx), h.failer(ctx, "push")); err != nil {
 		return nil, err
 	}

@@ -22,6 +22,7 @@ type transactionHandler struct {
 
 type transactionInput struct {
 	RawBody []byte
+	memberWarnings
 }
 
 func (h *transactionHandler) register(api huma.API) {
@@ -55,6 +56,7 @@ func (h *transactionHandler) transaction(ctx context.Context, in *transactionInp
 	if err != nil {
 		return nil, newTransactionError(id, h.fail(ctx, "transaction", err))
 	}
+	in.warnOf(t.Unknown)
 	if err := h.producer.Transact(ctx, t, auth.Tenant(ctx), auth.Subject(ctx)); err != nil {
 		return h.rolledBack(ctx, id, t, err)
 	}

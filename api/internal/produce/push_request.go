@@ -11,6 +11,8 @@ import (
 
 // PushRequest is a parsed push: its items and their groups.
 type PushRequest struct {
+	Unknown []string // member names that were ignored
+
 	items      []pushItem
 	groups     []*pushGroup
 	partitions map[[2]string]*pushGroup // the latest group of each (queue, partition); nil while there is only one
@@ -69,6 +71,7 @@ func scanPush(body []byte, maxItems int, size func(int) int) (*PushRequest, erro
 	if err != nil {
 		return nil, err
 	}
+	request.Unknown = s.Unknown()
 	return request, nil
 }
 

@@ -11,6 +11,8 @@ import (
 
 // Transaction is a parsed transaction: its operations in request order, and their groups.
 type Transaction struct {
+	Unknown []string // member names that were ignored
+
 	tenant      uuid.UUID
 	producer    *string // the authenticated subject
 	operations  []operation
@@ -61,7 +63,7 @@ type transactionAcks struct {
 
 // ParseTransaction parses the body of a transaction.
 func ParseTransaction(body []byte, maxItems int) (*Transaction, error) {
-	s := codec.NewScanner(body)
+	s := codec.NewScanner(codec.RepairAckErrors(body))
 	t := &Transaction{maxItems: maxItems, byPartition: map[[2]string]*transactionPushes{}, byGroup: map[cursorKey]*transactionAcks{}}
 	var operations, leases bool
 	err := s.Document(func(name string) error {
@@ -82,6 +84,7 @@ func ParseTransaction(body []byte, maxItems int) (*Transaction, error) {
 		}
 		return s.Skip()
 	})
+	t.Unknown = s.Unknown()
 	switch {
 	case err != nil:
 		return nil, err
