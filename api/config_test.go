@@ -113,7 +113,7 @@ func TestSessionsArePinned(t *testing.T) {
 	pool, err := PoolConfig(cfg)
 	require.NoError(t, err)
 	require.Equal(t, map[string]string{
-		"application_name": "regent", "timezone": "UTC", "default_transaction_isolation": "read committed",
+		"application_name": "regent", "timezone": "UTC", "client_min_messages": "warning", "default_transaction_isolation": "read committed",
 		"statement_timeout": "30000", "lock_timeout": "5000", "idle_in_transaction_session_timeout": "60000",
 	}, pool.ConnConfig.RuntimeParams)
 	cfg.ExecMode = "cache_describe"
