@@ -32,3 +32,19 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_queue_id::text || ':' || p_group COLLATE "C", 44)
 $$;
 REVOKE ALL ON FUNCTION queen._cursors_lock(uuid, text) FROM PUBLIC;
+
+-- Guards a group on all queues of a tenant. Take it in shared mode before either of the two locks above. Deleting the
+-- group from all queues takes it exclusively, because locks for each queue could exhaust the server's lock table.
+CREATE OR REPLACE FUNCTION queen._tenant_group_lock(p_tenant_id uuid, p_group text) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT hashtextextended(p_tenant_id::text || ':' || p_group COLLATE "C", 45)
+$$;
+REVOKE ALL ON FUNCTION queen._tenant_group_lock(uuid, text) FROM PUBLIC;
+
+-- Returns _tenant_group_lock for the tenant of a queue, or NULL if the queue does not exist.
+CREATE OR REPLACE FUNCTION queen._group_lock(p_queue_id uuid, p_group text) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT queen._tenant_group_lock(q.tenant_id, p_group) FROM queen.queues q WHERE q.id = p_queue_id);
+END $$;
+REVOKE ALL ON FUNCTION queen._group_lock(uuid, text) FROM PUBLIC;

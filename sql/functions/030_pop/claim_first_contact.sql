@@ -2,7 +2,7 @@
  * Creates and locks a group's cursor in a partition that has none. Returns no row if the cursor exists or a lock is
  * unavailable. With the internal mode 'registered', only a registered group gets a cursor.
  *
- * Locks:     two advisory locks, the partition row FOR KEY SHARE, then the cursor. Never waits.
+ * Locks:     three advisory locks, the partition row FOR KEY SHARE, then the cursor. Never waits.
  */
 CREATE OR REPLACE FUNCTION queen._claim_first_contact(
     p_partition_id uuid,
@@ -17,7 +17,8 @@ DECLARE
     v_since timestamptz := 'epoch'::timestamptz;
 BEGIN
     PERFORM FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group;
-    IF FOUND OR NOT pg_try_advisory_xact_lock_shared(queen._cursors_lock(p_queue_id, p_group))
+    IF FOUND OR NOT pg_try_advisory_xact_lock_shared(queen._group_lock(p_queue_id, p_group))
+       OR NOT pg_try_advisory_xact_lock_shared(queen._cursors_lock(p_queue_id, p_group))
        OR NOT pg_try_advisory_xact_lock(queen._first_contact_lock(p_partition_id, p_group)) THEN
         RETURN; -- the cursor is in use, or another session is creating, moving or deleting it
     END IF;

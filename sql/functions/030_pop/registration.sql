@@ -2,7 +2,7 @@
  * Registers a group on a queue and creates its cursor in every existing partition. The first caller's subscription and
  * conflation settings are kept.
  *
- * Locks:     the group's watermark lock, the registration row, then the new cursors.
+ * Locks:     the group's shared lock and watermark lock, the registration row, then the new cursors.
  * Bounds:    one row per partition, once per group.
  * Raises:    40001 if the queue is deleted concurrently.
  */
@@ -21,6 +21,7 @@ DECLARE
     v_watermark timestamptz := queen._quiet_mark();
     v_seeded bigint;
 BEGIN
+    PERFORM pg_advisory_xact_lock_shared(queen._tenant_group_lock(p_tenant_id, p_group));
     PERFORM pg_advisory_xact_lock(queen._floor_lock(p_queue_id, p_group));
     r_sub := queen._subscription(p_group, p_mode, p_from);
     INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,

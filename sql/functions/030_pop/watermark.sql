@@ -26,7 +26,8 @@ DECLARE
     v_mark timestamptz := queen._quiet_mark(); -- first, while this transaction may still have no id
     r record;
 BEGIN
-    IF NOT pg_try_advisory_xact_lock(queen._floor_lock(p_queue_id, p_group)) THEN
+    IF NOT pg_try_advisory_xact_lock_shared(queen._group_lock(p_queue_id, p_group))
+       OR NOT pg_try_advisory_xact_lock(queen._floor_lock(p_queue_id, p_group)) THEN
         RETURN;
     END IF;
     -- An uncommitted queue deletion holds the watermark row, or else the queue row.

@@ -1,8 +1,8 @@
 /*
  * Deletes a consumer group from one queue or from all queues.
  *
- * Locks:     the (queue, group) advisory locks in queue id order; the registrations; then the cursors in partition id
- *            order. Waits up to 5 s for a pop or ack that holds a cursor.
+ * Locks:     the (tenant, group) advisory lock: exclusive, or with p_queue shared and followed by the (queue, group)
+ *            locks; the registrations; then the cursors in partition id order. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
  * Bounds:    one row per partition; without p_queue, one index lookup per partition of the tenant.
  * Raises:    QN400 for an invalid name or another isolation level; 55P03 if a cursor stays locked for 5 s.
@@ -30,6 +30,9 @@ BEGIN
     PERFORM queen._check_name(p_group, 'consumerGroup');
     IF p_queue IS NOT NULL THEN
         PERFORM queen._check_name(p_queue, 'queue');
+        PERFORM pg_advisory_xact_lock_shared(queen._tenant_group_lock(v_tenant, p_group));
+    ELSE
+        PERFORM pg_advisory_xact_lock(queen._tenant_group_lock(v_tenant, p_group));
     END IF;
     v_queue_ids := ARRAY(
         SELECT q.id FROM queen.queues q
@@ -43,7 +46,8 @@ BEGIN
         ORDER BY q.id);
     PERFORM pg_advisory_xact_lock(queen._floor_lock(u.id, p_group)),
         pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
-    FROM unnest(v_queue_ids) u (id);
+    FROM unnest(v_queue_ids) u (id)
+    WHERE p_queue IS NOT NULL;
     IF v_delete_metadata THEN
         DELETE FROM queen.consumer_groups_metadata m
         WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group

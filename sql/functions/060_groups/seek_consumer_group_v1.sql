@@ -2,7 +2,7 @@
  * Moves a group's cursors, creating missing ones. No other function moves a cursor backward. Ends active leases, so a
  * late ack is rejected, and resets the retry and attempt counters.
  *
- * Locks:     the (queue, group) advisory locks, which exclude registration, scan watermark updates and cursor
+ * Locks:     the group's three advisory locks, which exclude registration, scan watermark updates and cursor
  *            creation; the queue row FOR KEY SHARE; partitions without a cursor FOR KEY SHARE in id order; then the
  *            cursors in id order.
  * Isolation: READ COMMITTED only: heads are read after the cursors are locked.
@@ -90,6 +90,7 @@ DECLARE
     v_ids uuid[];
     v_count integer;
 BEGIN
+    PERFORM pg_advisory_xact_lock_shared(queen._group_lock(p_queue_id, p_group));
     PERFORM pg_advisory_xact_lock(queen._floor_lock(p_queue_id, p_group));
     PERFORM pg_advisory_xact_lock(queen._cursors_lock(p_queue_id, p_group));
     PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR KEY SHARE;
