@@ -2,15 +2,25 @@
  * Returns the tenant of the session's login role in tenant_roles, or the default tenant. SET ROLE has no effect on
  * it. Written in PL/pgSQL because a SQL function would be replanned on every call (120 us instead of 10).
  *
- * Bounds:    one index lookup.
+ * Bounds:    two index lookups.
+ * Raises:    QN403 if the role has lost its mapping, because it was recreated or tenant_roles was not restored.
  */
 CREATE OR REPLACE FUNCTION queen._current_tenant() RETURNS uuid
 LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_tenant uuid;
 BEGIN
-    RETURN coalesce(
-        (SELECT t.tenant_id FROM queen.tenant_roles t
-            WHERE t.role = pg_catalog.to_regrole(pg_catalog.quote_ident(session_user))),
-        '00000000-0000-0000-0000-000000000001'::uuid);
+    SELECT t.tenant_id INTO v_tenant FROM queen.tenant_roles t
+    WHERE t.role = pg_catalog.to_regrole(pg_catalog.quote_ident(session_user));
+    IF FOUND THEN
+        RETURN v_tenant;
+    END IF;
+    PERFORM FROM queen.tenant_role_names n WHERE n.role_name = session_user;
+    IF FOUND THEN
+        PERFORM queen._raise('QN403', format('role %I has lost its tenant mapping', session_user), 'tenant_roles',
+            'Add the role to queen.tenant_roles again; regent doctor prints the statement.');
+    END IF;
+    RETURN '00000000-0000-0000-0000-000000000001'::uuid;
 END $$;
 REVOKE ALL ON FUNCTION queen._current_tenant() FROM PUBLIC;
 
