@@ -45,12 +45,6 @@ func (r *modelRun) drawPop() modelPop {
 	switch roll := r.rng.IntN(10); {
 	case roll == 0:
 		a.from, a.wish.mode = r.pick("now", " NOW"), "new"
-	case roll == 1: // an unparsable time means new at registration, and all on a pinned pop
-		a.from = "yesteryear"
-		a.wish.mode = "new"
-		if a.part != nil && !a.conflation {
-			a.wish.mode = "all"
-		}
 	case roll < 4:
 		a.wish.mode, a.wish.since = "timestamp", r.someTimestamp()
 		a.from = a.wish.since.UTC().Format("2006-01-02T15:04:05.000000Z")

@@ -39,7 +39,7 @@ BEGIN
     -- Each group files its own copy.
     PERFORM pg_temp.lease('snap', 1, 'h');
     ASSERT (SELECT a.dlq FROM queen.ack_v1(pg_temp.partition_id('snap'), '{first}', (SELECT c.worker_id FROM queen.log_consumers c WHERE c.consumer_group = 'h'), 'h', 'dlq') a), 'another group';
-    ASSERT (SELECT count(*) = 2 FROM queen.log_dlq x WHERE x.partition_id = pg_temp.partition_id('snap') AND x."offset" = 0), 'spec 1.6: one row a group';
+    ASSERT (SELECT count(*) = 2 FROM queen.log_dlq x WHERE x.partition_id = pg_temp.partition_id('snap') AND x."offset" = 0), 'one row a group';
 END $$;
 
 -- The reason is the failing message's, otherwise the first one given, otherwise the default.

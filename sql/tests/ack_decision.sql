@@ -14,7 +14,7 @@ BEGIN
     ASSERT pg_temp.row('done') = '-1 2 L 0 0 1 0', 'leased: ' || pg_temp.row('done');
     ASSERT pg_temp.ack('done', v, '0c 1c 2c') = '+R +R +R', 'batch finished';
     ASSERT pg_temp.row('done') = '2 - - 0 - 0 3', 'cursor, released, counters reset: ' || pg_temp.row('done');
-    ASSERT (SELECT c.lease_acquired_at IS NOT NULL FROM queen.log_consumers c WHERE c.partition_id = pg_temp.partition_id('done')), 'spec 1.5: lease_acquired_at is kept by an ack';
+    ASSERT (SELECT c.lease_acquired_at IS NOT NULL FROM queen.log_consumers c WHERE c.partition_id = pg_temp.partition_id('done')), 'lease_acquired_at is kept by an ack';
     -- Partial, in any order of ids; then the rest. Gaps below are completed implicitly.
     v := pg_temp.lease('done', 3);
     ASSERT pg_temp.ack('done', v, '4c') = '+', 'partial keeps the lease';

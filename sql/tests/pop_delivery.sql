@@ -121,7 +121,7 @@ BEGIN
     PERFORM pg_temp.push('len');
     FOR r IN SELECT * FROM (VALUES (NULL, 7), (0, 7), (-5, 7), (1, 1), (3600, 3600), (2147483647, 2147483647)) v (asked, got) LOOP
         v_left := extract(epoch FROM (pg_temp.pop('len', 1, p_lease => r.asked))[1].lease_expires_at - clock_timestamp());
-        ASSERT v_left BETWEEN r.got - 1 AND r.got, format('spec 4.1: lease %s gives %s', r.asked, v_left);
+        ASSERT v_left BETWEEN r.got - 1 AND r.got, format('lease %s gives %s', r.asked, v_left);
         PERFORM pg_temp.expire('len');
     END LOOP;
     UPDATE queen.queues SET lease_time = 0 WHERE name = 'len';
@@ -146,7 +146,7 @@ BEGIN
     ASSERT pg_temp.pop('multi', 4, p_partition => NULL, p_max => 0) = '{}', 'nothing left';
     PERFORM pg_temp.expire('multi');
     r := pg_temp.pop('multi', 100, p_partition => NULL, p_max => -3);
-    ASSERT pg_temp.shape(r) = 'a:0-2 b:0-2 c:0-2 d:0-2', 'spec 4.1: zero or negative is no cap';
+    ASSERT pg_temp.shape(r) = 'a:0-2 b:0-2 c:0-2 d:0-2', 'zero or negative is no cap';
     ASSERT (SELECT bool_and(c.worker_id = r[1].lease_id) FROM queen.log_consumers c WHERE c.partition_id = ANY (SELECT v.partition_id FROM unnest(r) v) AND c.consumer_group = 'g');
     SELECT m.partition_ids INTO v_parts FROM queen.log_lease_members m WHERE m.lease_id = r[1].lease_id;
     ASSERT cardinality(v_parts) = 4, 'four members';
@@ -370,7 +370,7 @@ BEGIN
     END LOOP;
     FOR i IN -1 .. 0 LOOP
         ASSERT (SELECT count(*) = 7 AND count(DISTINCT v.partition_id) = 7 AND count(DISTINCT v.lease_id) = 7
-                FROM queen.log_pop_v1('apart', NULL, 'nobody' || i, 1, i, 30, false, 'all', p_apart => true) v), 'spec 4.1: zero or negative is no cap: ' || i;
+                FROM queen.log_pop_v1('apart', NULL, 'nobody' || i, 1, i, 30, false, 'all', p_apart => true) v), 'zero or negative is no cap: ' || i;
     END LOOP;
 END $$;
 

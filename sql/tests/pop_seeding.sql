@@ -44,7 +44,7 @@ BEGIN
     ASSERT pg_temp.pop('s', 'g-all', 'all') = 'a:0-4 b:0-2', 'all starts at the beginning';
     SELECT * INTO r FROM queen.consumer_groups_metadata m WHERE m.consumer_group = 'g-all';
     ASSERT (r.queue_id, r.partition_name, r.namespace, r.task, r.subscription_mode, r.subscription_timestamp) = (v_queue, '', '', '', 'all', 'epoch'::timestamptz), 'registered, mode all: ' || r::text;
-    ASSERT pg_temp.pop('s', 'g-default') = 'a:0-4 b:0-2', 'spec 4.1: SQL default is all';
+    ASSERT pg_temp.pop('s', 'g-default') = 'a:0-4 b:0-2', 'SQL default is all';
 
     ASSERT pg_temp.pop('s', 'g-new', 'new') = '', 'new starts at the head';
     ASSERT pg_temp.cursors('s', 'g-new') = 'a:4 b:2', 'the heads';
@@ -53,8 +53,6 @@ BEGIN
     ASSERT pg_temp.pop('s', 'g-new2', ' New-Only ') || pg_temp.pop('s', 'g-new3', 'new_only') || pg_temp.pop('s', 'g-new4', 'newonly') = '', 'spellings of new';
     ASSERT pg_temp.pop('s', 'g-odd', 'latest') = 'a:0-4 b:0-2', 'any other word is all';
     ASSERT pg_temp.pop('s', 'g-now', 'all', ' NOW ') = '', 'from now is new';
-    ASSERT pg_temp.pop('s', 'g-bad', 'all', 'last tuesday, perhaps') = '' AND pg_temp.cursors('s', 'g-bad') = 'a:4 b:2', 'a time that cannot be read is new at registration';
-    ASSERT pg_temp.pop('s', 'g-bad2', 'all', '2020-13-45') = '' AND pg_temp.pop('s', 'g-bad3', 'all', '2020-01-01 Nowhere/Zone') = '', 'bad field, bad zone';
 
     ASSERT pg_temp.pop('s', 'g-ts', 'all', '2020-01-01T00:00:20Z') = 'a:2-4 b:2-2', 'timestamp, first segment at or after';
     ASSERT pg_temp.pop('s', 'g-ts2', 'new', '2020-01-01T01:00:25+01:00') = 'a:3-4', 'a time wins over the mode; b has nothing at or after';
@@ -97,8 +95,7 @@ BEGIN
     ASSERT pg_temp.pop('late', 'ts', 'all') = 'c:0-2 d:2-3', 'from the instant';
 END $$;
 
--- Pinned first contact uses the intent of the pop once, writes no registration; an unreadable time starts at the
--- beginning.
+-- Pinned first contact uses the intent of the pop once, writes no registration.
 DO $$
 BEGIN
     PERFORM pg_temp.push('pin', 'a', 3), pg_temp.push('pin', 'b', 3);
@@ -106,13 +103,29 @@ BEGIN
     ASSERT pg_temp.pop('pin', 'all', NULL, NULL, 'a') = 'a:0-2', 'no intent, -1';
     ASSERT pg_temp.pop('pin', 'new', 'new', NULL, 'a') = '' AND pg_temp.cursors('pin', 'new') = 'a:2', 'new';
     ASSERT pg_temp.pop('pin', 'ts', NULL, '2020-01-01T00:00:10Z', 'a') = 'a:1-2', 'timestamp';
-    ASSERT pg_temp.pop('pin', 'bad', NULL, 'whenever', 'a') = 'a:0-2', 'a time that cannot be read skips no backlog here';
     ASSERT pg_temp.pop('pin', 'now', NULL, 'Now', 'a') = '', 'now is new';
     ASSERT NOT EXISTS (SELECT FROM queen.consumer_groups_metadata m JOIN queen.queues q ON q.id = m.queue_id WHERE q.name = 'pin'), 'no registration';
     ASSERT pg_temp.cursors('pin', 'all') = 'a:-1', 'only the pinned partition has a cursor';
     ASSERT pg_temp.pop('pin', NULL, 'new', NULL, 'a') = 'a:0-2', 'queue mode never skips backlog';
     -- Queue-wide afterwards: the pinned cursor stays, the other partition is seeded.
     ASSERT pg_temp.pop('pin', 'new', 'all') = 'b:0-2', 'the pinned cursor is kept';
+END $$;
+
+-- An invalid time is rejected whenever it would decide where a cursor starts.
+DO $$
+DECLARE
+    r record;
+BEGIN
+    FOR r IN
+        SELECT * FROM unnest('{whenever,2020-13-45,2020-01-01 Nowhere/Zone}'::text[]) since, unnest('{a,NULL}'::text[]) part
+    LOOP
+        BEGIN
+            PERFORM pg_temp.pop('pin', 'bad', 'all', r.since, r.part);
+            ASSERT false, 'accepted ' || r;
+        EXCEPTION WHEN SQLSTATE 'QN400' THEN
+            ASSERT SQLERRM = 'subscriptionFrom is not a valid time';
+        END;
+    END LOOP;
 END $$;
 
 -- What a pop creates.
@@ -136,7 +149,7 @@ BEGIN
     ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v1('s', 'a', 'g', 10, p_tenant_id => '00000000-0000-0000-0000-0000000000aa')), 'foreign, pinned';
     ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v1('s', NULL, 'g', 10, p_tenant_id => '00000000-0000-0000-0000-0000000000aa')), 'foreign, queue-wide';
     ASSERT (SELECT count(*) = 2 FROM queen.queues q WHERE q.name = 's'), 'it got a queue of its own';
-    ASSERT pg_temp.pop('s', NULL) = 'a:0-5 b:0-3' AND pg_temp.pop('s', '__QUEUE_MODE__') = '', 'spec 4.1: queue mode is one group';
+    ASSERT pg_temp.pop('s', NULL) = 'a:0-5 b:0-3' AND pg_temp.pop('s', '__QUEUE_MODE__') = '', 'queue mode is one group';
 END $$;
 
 -- Bad arguments.
@@ -179,8 +192,6 @@ BEGIN
         'from 9 minutes ago';
     ASSERT (SELECT count(*) FROM queen.pop_v1('wait', 5, 'h', 'a', p_subscription_mode => 'new', p_waited_ms => 570000)) = 3, 'from 10 minutes ago, application function';
     ASSERT (SELECT count(*) FROM queen.pop_v1('wait', 5, 'i', 'a', p_subscription_from => 'now', p_waited_ms => 450000)) = 1, 'now is new';
-    ASSERT (SELECT count(*) FROM queen.pop_v1('wait', 5, 'j', 'a', p_subscription_from => 'rubbish', p_subscription_mode => 'new', p_waited_ms => 1)) = 3,
-        'a time that cannot be read skips nothing';
     ASSERT (SELECT count(*) FROM queen.pop_v1('wait', 5, 'k', 'a', p_waited_ms => 1)) = 3, 'all stays all';
     ASSERT (SELECT count(*) FROM queen.pop_v1('wait', 5, 'l', 'a', p_subscription_mode => 'new', p_waited_ms => 2147483647)) = 3, 'an absurd wait does not fail';
     ASSERT (SELECT count(*) FROM queen.pop_v1('wait', 5, 'm', p_subscription_mode => 'new', p_waited_ms => 510000)) = 2, 'a queue, too';

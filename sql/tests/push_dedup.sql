@@ -72,7 +72,7 @@ BEGIN
     DELETE FROM queen.log_segments WHERE partition_id = pg_temp.partition_id('ref');
     UPDATE queen.log_partitions SET log_start = 2, last_offset = 1 WHERE id = pg_temp.partition_id('ref');
     SELECT * INTO r FROM queen.log_push_v1('{ref}', '{p}', '{1}', '{1}', '{X}');
-    ASSERT (r.status, r.item_ids) = ('duplicate', ARRAY['00000000-0000-0000-0000-000000000000'::uuid]), 'spec 3.6: original gone, all-zero id: ' || r::text;
+    ASSERT (r.status, r.item_ids) = ('duplicate', ARRAY['00000000-0000-0000-0000-000000000000'::uuid]), 'original gone, all-zero id: ' || r::text;
 END $$;
 
 -- The rest of a group with repeats lands, item by item, with its own columns.

@@ -22,8 +22,10 @@ steps:
     expect: []
   - pop: {queue: q, group: pin, subscription: all, partition: P, batch: 9, autoAck: true}
     expect: [d]
-  - note: an unparsable time means new at registration and is ignored on a pinned pop
+  - note: an unparsable time is rejected and creates no subscription
     pop: {queue: q, group: garbled, from: yesteryear, batch: 9}
-    expect: []
-  - pop: {queue: q, group: garbled2, from: yesteryear, partition: P, batch: 9}
+    expect: {code: QN400, error: "subscriptionFrom is not a valid time*"}
+  - pop: {queue: q, group: garbled, from: yesteryear, partition: P, batch: 9}
+    expect: {code: QN400, error: "subscriptionFrom is not a valid time*"}
+  - pop: {queue: q, group: garbled, subscription: all, partition: P, batch: 9}
     expect: [d]

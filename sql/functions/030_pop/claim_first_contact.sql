@@ -40,10 +40,6 @@ BEGIN
                 RETURN; -- the group has been deleted
             END IF;
             SELECT s.mode, s.since INTO v_mode, v_since FROM queen._subscription(p_group, p_mode, p_from) s;
-            -- An unparsable time must not skip the backlog.
-            IF v_mode = 'new' AND coalesce(btrim(p_from), '') NOT IN ('', 'now') AND lower(btrim(p_from)) <> 'now' THEN
-                v_mode := 'all';
-            END IF;
         END IF;
     END IF;
     INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)

@@ -1,5 +1,5 @@
 -- Resolves subscription arguments to a mode (all, new or timestamp) and a time. Queue mode is always all. An unparsable
--- time counts as new.
+-- time raises QN400.
 CREATE OR REPLACE FUNCTION queen._subscription(
     p_group text,
     p_mode text,
@@ -20,9 +20,8 @@ BEGIN
             mode := 'timestamp';
             RETURN;
         EXCEPTION WHEN data_exception THEN
-            NULL;
+            PERFORM queen._raise('QN400', 'subscriptionFrom is not a valid time', 'subscriptionFrom');
         END;
-        mode := 'new';
     ELSIF lower(btrim(p_from)) = 'now' OR lower(btrim(p_mode)) IN ('new', 'new-only', 'new_only', 'newonly') THEN
         mode := 'new';
     END IF;
