@@ -97,8 +97,8 @@ func TestPopResponseFormat(t *testing.T) {
 	r.into(t, &got)
 	m := got.Messages[0]
 	require.Equal(t, fmt.Sprintf(`{"success":true,"queue":"q","partition":"a \"b\"","partitionId":"%[1]s","leaseId":"%[2]s","consumerGroup":"g/1","messages":[`+
-		`{"id":"%[3]s","transactionId":"t/1","traceId":null,"data":{"z":1, "a":1.50},"producerSub":null,"offset":0,"createdAt":"%[4]s","partitionId":"%[1]s",`+
-		`"partition":"a \"b\"","leaseId":"%[2]s","consumerGroup":"g/1","deliveryAttempt":1}],"partitionsClaimed":1}`,
+		`{"id":"%[3]s","transactionId":"t/1","traceId":null,"data":{"z":1, "a":1.50},"producerSub":null,"createdAt":"%[4]s","partitionId":"%[1]s",`+
+		`"partition":"a \"b\"","leaseId":"%[2]s","consumerGroup":"g/1","deliveryAttempt":1,"offset":0}],"partitionsClaimed":1}`,
 		got.PartitionID, got.LeaseID, first.MessageID, m.CreatedAt.Format("2006-01-02T15:04:05.000000Z")), string(r.Body))
 	require.Len(t, got.LeaseID, 36)
 	require.Equal(t, "application/json", r.Header.Get("Content-Type"))

@@ -72,7 +72,7 @@ func renderPop(r *PopRequest, rows []db.PopRow) []byte {
 	return append(out, '}')
 }
 
-// appendSlice appends the messages of one row, which share their last members.
+// appendSlice appends the messages of one row, which share most of their members.
 func appendSlice(out []byte, row *db.PopRow, group []byte, comma bool) []byte {
 	created := row.CreatedAt.UTC().AppendFormat(nil, codec.TimeLayout)
 	tail := append([]byte(`,"createdAt":"`), created...)
@@ -85,7 +85,7 @@ func appendSlice(out []byte, row *db.PopRow, group []byte, comma bool) []byte {
 	tail = append(tail, `,"consumerGroup":`...)
 	tail = append(tail, group...)
 	tail = append(tail, `,"deliveryAttempt":`...)
-	tail = append(strconv.AppendInt(tail, int64(row.DeliveryAttempt), 10), '}')
+	tail = append(strconv.AppendInt(tail, int64(row.DeliveryAttempt), 10), `,"offset":`...)
 	for i, payload := range row.Payloads {
 		if comma || i > 0 {
 			out = append(out, ',')
@@ -103,8 +103,8 @@ func appendSlice(out []byte, row *db.PopRow, group []byte, comma bool) []byte {
 		out = codec.AppendData(append(out, `,"data":`...), payload)
 		out = codec.AppendOptional(append(out, `,"producerSub":`...), codec.At(row.ProducerSubs, i))
 		out = codec.AppendKey(out, codec.At(row.Keys, i))
-		out = strconv.AppendInt(append(out, `,"offset":`...), OffsetOf(row, i), 10)
 		out = append(out, tail...)
+		out = append(strconv.AppendInt(out, OffsetOf(row, i), 10), '}')
 	}
 	return out
 }
