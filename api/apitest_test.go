@@ -60,7 +60,7 @@ func newTestServer(t testing.TB, change ...func(*Config)) *testServer {
 }
 
 // withoutListener disables LISTEN. Tests that replace parts of a running server need it to avoid a data race.
-func deaf(c *Config) { c.Listen = false }
+func withoutListener(c *Config) { c.Listen = false }
 
 // newTestServerOn starts another server on the database of a test.
 func newTestServerOn(t testing.TB, db *dbtest.Database, change ...func(*Config)) *testServer {

@@ -306,10 +306,10 @@ func TestProducerIsStamped(t *testing.T) {
 	alice.push(`{"items":[` + fmt.Sprintf(item, 1) + `]}`)
 	nobody.push(`{"producerSub":"mallory","items":[` + fmt.Sprintf(item, 2) + `]}`)
 	alice.post("/api/v1/transaction", `{"operations":[{"type":"push","items":[`+fmt.Sprintf(item, 3)+`,`+fmt.Sprintf(item, 4)+`]}]}`)
-	alice.turnSwitch("/api/v1/system/maintenance", true)
+	alice.setPaused("/api/v1/system/maintenance", true)
 	require.Equal(t, "buffered", alice.push(`{"items":[` + fmt.Sprintf(item, 5) + `]}`)[0].Status)
 	require.Equal(t, "buffered", nobody.push(`{"items":[` + fmt.Sprintf(item, 6) + `]}`)[0].Status)
-	alice.turnSwitch("/api/v1/system/maintenance", false)
+	alice.setPaused("/api/v1/system/maintenance", false)
 	alice.emptySpool()
 	got := alice.pop("q", "batch=10&subscriptionMode=all")
 	producers := map[string]string{}

@@ -67,7 +67,7 @@ func TestMessageStatusFollowsItsConsumers(t *testing.T) {
 	require.Equal(t, []string{"pending", "processing", "completed"}, statuses())
 	require.NotNil(t, ts.browse("status=processing").Messages[0].LeaseExpiresAt)
 	require.Equal(t, MessageMode{HasQueueMode: true, Type: "queue"}, ts.browse("queue=q").Mode)
-	ts.giveUp("q", "g", "boom")
+	ts.deadLetterNext("q", "g", "boom")
 	list := ts.browse("status=dead_letter")
 	require.Equal(t, []any{"completed", BusStatus{ConsumedBy: 1, TotalGroups: 1}}, []any{list.Messages[0].QueueStatus, list.Messages[0].BusStatus})
 	require.Equal(t, MessageMode{HasQueueMode: true, BusGroupsCount: 1, Type: "hybrid"}, list.Mode)

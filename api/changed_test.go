@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// changedAnswer is a response of partitions/changed, as sent: times as text.
-type changedAnswer struct {
+// changedPage is a response of partitions/changed, as sent: times as text.
+type changedPage struct {
 	SafeTime         string
 	SafeTimeDegraded bool
 	SafeTimeHeldBy   string
@@ -31,17 +31,17 @@ type changedAnswer struct {
 }
 
 // changed sends a call that must succeed.
-func (ts *testServer) changed(entries ...string) changedAnswer {
+func (ts *testServer) changed(entries ...string) changedPage {
 	ts.t.Helper()
 	r := ts.post("/api/v1/partitions/changed", `{"entries":[`+strings.Join(entries, ",")+`]}`)
 	require.Equal(ts.t, http.StatusOK, r.Status, "%s", r.Body)
-	var got changedAnswer
+	var got changedPage
 	r.into(ts.t, &got)
 	return got
 }
 
 // names are the partitions of an entry.
-func (c changedAnswer) names(entry int) []string {
+func (c changedPage) names(entry int) []string {
 	out := []string{}
 	for _, p := range c.Entries[entry].Partitions {
 		out = append(out, p.Name)
@@ -72,7 +72,7 @@ func TestChangedResponseFormat(t *testing.T) {
 	began := time.Now()
 	r := ts.post("/api/v1/partitions/changed", `{"entries":[{"queue":"q"},{"queue":"nope"},{"queue":"q","limit":1,"since":"2026-09-04T10:00:00Z"},{"queue":"q","since":"2026-09-04T11:00:00Z","after":null}],"x":1}`)
 	require.Equal(t, http.StatusOK, r.Status, "%s", r.Body)
-	var got changedAnswer
+	var got changedPage
 	r.into(t, &got)
 	a := `{"name":"a","lastOffset":1,"logStart":0,"lastWriteAt":"2026-09-04T10:04:12.000000Z"}`
 	b := `{"name":"b","lastOffset":0,"logStart":0,"lastWriteAt":"2026-09-04T10:04:12.000000Z"}`
@@ -180,7 +180,7 @@ func TestChangedCursors(t *testing.T) {
 		r := ts.post("/api/v1/partitions/changed", `{"entries":[`+entry+`,{"queue":"q"}]}`)
 		require.Equal(t, http.StatusOK, r.Status, "%.200s", entry)
 		require.Contains(t, string(r.Body), `"entries":[{"queue":"q","error":"BAD_CURSOR"},{"queue":"q","partitions":[`, "%.200s", entry)
-		var got changedAnswer
+		var got changedPage
 		r.into(t, &got)
 		require.Equal(t, []string{"a", "b", "c|d"}, got.names(1), "the other entries are answered")
 	}

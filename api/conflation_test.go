@@ -67,7 +67,7 @@ func TestConflatingPopWaits(t *testing.T) {
 	require.Contains(t, string(r.Body), `"messages":[]`)
 	require.GreaterOrEqual(t, time.Since(started), 300*time.Millisecond, "the policy row is no message")
 	later := ts.popLater("/api/v1/pop/queue/q?consumerGroup=g&conflation=true&wait=true&timeout=20000")
-	ts.parked(1)
+	ts.waitForWaiters(1)
 	require.Equal(t, http.StatusCreated, ts.post("/api/v1/push", `{"items":[{"queue":"q","payload":1},{"queue":"q","payload":2}]}`).Status)
 	r = (<-later).reply
 	require.Equal(t, http.StatusOK, r.Status)

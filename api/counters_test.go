@@ -117,7 +117,7 @@ func TestCountersAreExact(t *testing.T) {
 func TestWhatCounts(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
-	other := newTestServerOn(t, ts.db, deaf)
+	other := newTestServerOn(t, ts.db, withoutListener)
 	ts.configure(`{"queue":"a.b","namespace":"n","options":{"retryLimit":0}}`)
 	ts.pushOne("a.b", "p", `1`)
 	ts.pushOne("a.b", "p", `2`)
@@ -218,7 +218,7 @@ func TestFlushWithLostResponseCountsOnce(t *testing.T) {
 func TestTwoServersFlushIntoOneMinute(t *testing.T) {
 	t.Parallel()
 	began := time.Now()
-	one, two := twoServers(t, deaf)
+	one, two := twoServers(t, withoutListener)
 	one.configure(`{"queue":"q"}`)
 	one.configure(`{"queue":"idle"}`) // parked is who has come in, a moment before its claim makes the queue
 	for range 4 {
@@ -229,7 +229,7 @@ func TestTwoServersFlushIntoOneMinute(t *testing.T) {
 	require.Len(t, two.pop("q", "consumerGroup=b&subscriptionMode=all&batch=1&autoAck=true").Messages, 1) // 80
 	for looks, ts := range map[int]*testServer{60: one, 30: two} {
 		waiting := ts.popLater(fmt.Sprintf("/api/v1/pop/queue/idle?wait=true&timeout=20000&consumerGroup=g%d", looks))
-		ts.parked(1)
+		ts.waitForWaiters(1)
 		for range looks {
 			ts.collector.Sample(0)
 		}
@@ -245,8 +245,8 @@ func TestTwoServersFlushIntoOneMinute(t *testing.T) {
 	// The servers also take a sample every second.
 	more := time.Since(began).Seconds() + 2
 	for _, table := range []string{"queue_lag_metrics", "queue_parked_replica"} {
-		require.GreaterOrEqual(t, parked(table), 60/(60+more)+30/max(60, 30+more)-0.02, "a whole minute at one server, half of one at the other")
-		require.LessOrEqual(t, parked(table), 1.52+more/60)
+		require.GreaterOrEqual(t, waitForWaiters(table), 60/(60+more)+30/max(60, 30+more)-0.02, "a whole minute at one server, half of one at the other")
+		require.LessOrEqual(t, waitForWaiters(table), 1.52+more/60)
 	}
 	lag := one.count(`SELECT round(sum(avg_lag_ms * lag_count) FILTER (WHERE max_lag_ms > 30000) / 1000) FROM queen.queue_lag_metrics`)
 	require.GreaterOrEqual(t, lag, 80+60+40+80-1, "the average is weighted by its samples")

@@ -18,12 +18,12 @@ import (
 func (ts *testServer) kill(queue, partition, txn, payload, group, reason string) DeadLetter {
 	ts.t.Helper()
 	ts.push(fmt.Sprintf(`{"items":[{"queue":%q,"partition":%q,"transactionId":%q,"payload":%s}]}`, queue, partition, txn, payload))
-	ts.giveUp(queue, group, reason)
+	ts.deadLetterNext(queue, group, reason)
 	return ts.deadLetters("queue=" + url.QueryEscape(queue)).Messages[0]
 }
 
-// giveUp takes the next message for a group and dead-letters it.
-func (ts *testServer) giveUp(queue, group, reason string) {
+// deadLetterNext takes the next message for a group and dead-letters it.
+func (ts *testServer) deadLetterNext(queue, group, reason string) {
 	ts.t.Helper()
 	got := ts.pop(queue, "batch=1&subscriptionMode=all&consumerGroup="+url.QueryEscape(group))
 	require.Len(ts.t, got.Messages, 1)
@@ -97,7 +97,7 @@ func TestDeadLettersOfAQueueAreDeleted(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	ts.kill("q", "p", "a", `1`, "g", "x")
-	ts.giveUp("q", "h", "x")
+	ts.deadLetterNext("q", "h", "x")
 	ts.kill("r", "p", "b", `1`, "g", "x")
 	del := func(query string) reply { return ts.send("DELETE", "/api/v1/dlq"+query, "") }
 	for _, query := range []string{"", "?queue=", "?consumerGroup=g"} {
@@ -149,7 +149,7 @@ func TestReplayKeepsWhatTheMessageCarried(t *testing.T) {
 	ts := newTestServer(t)
 	const trace = "01890a5d-ac96-7000-8000-0000002dd000"
 	ts.sql(`SELECT queen.log_push_v1('{q}', '{p}', '{1}', $1, '{t1}', '{k}', p_trace_ids => $2, p_producer_subs => '{ann}')`, []string{`{"b":1, "b":2}`}, []string{trace})
-	ts.giveUp("q", "g", "boom")
+	ts.deadLetterNext("q", "g", "boom")
 	r := ts.get("/api/v1/dlq")
 	require.Contains(t, string(r.Body), `"producerSub":null`)
 	require.NotContains(t, string(r.Body), "traceId")
@@ -218,7 +218,7 @@ func TestReplayWakesAWaitingPop(t *testing.T) {
 	letter := ts.kill("q", "p", "t1", `1`, "g", "boom")
 	for _, target := range []string{"/api/v1/pop/queue/q?wait=true&timeout=60000&consumerGroup=g", "/api/v1/pop/queue/new?wait=true&timeout=60000&consumerGroup=g&subscriptionMode=all"} {
 		later := ts.popLater(target)
-		ts.parked(1)
+		ts.waitForWaiters(1)
 		body := ""
 		if strings.Contains(target, "new") {
 			body = `{"queue":"new"}`
@@ -276,7 +276,7 @@ func TestDeadLettersOfOneMessage(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	first := ts.kill("q", "p", "a/b é", `1`, "g", "x")
-	ts.giveUp("q", "h", "x")
+	ts.deadLetterNext("q", "h", "x")
 	target := "/api/v1/messages/" + first.PartitionID + "/" + url.PathEscape("a/b é")
 	got, r := ts.replay(target+"/retry", "")
 	require.Equal(t, http.StatusOK, r.Status, "%s", r.Body)

@@ -153,14 +153,14 @@ func TestLockedTableGives503InTime(t *testing.T) {
 }
 
 // databaseLink is a connection path to the database that a test can interrupt.
-type cable struct {
+type databaseLink struct {
 	mu      sync.Mutex
 	cut     bool
 	refused int // calls while it was cut
 	conns   []net.Conn
 }
 
-func (c *cable) dial(ctx context.Context, network, address string) (net.Conn, error) {
+func (c *databaseLink) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.cut {
@@ -172,7 +172,7 @@ func (c *cable) dial(ctx context.Context, network, address string) (net.Conn, er
 	return conn, err
 }
 
-func (c *cable) set(cut bool) {
+func (c *databaseLink) set(cut bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.cut = cut
@@ -184,9 +184,9 @@ func (c *cable) set(cut bool) {
 }
 
 // newCutServer returns a server whose database can be made unavailable.
-func newCutServer(t *testing.T, change ...func(*Config)) (*testServer, *cable) {
+func newCutServer(t *testing.T, change ...func(*Config)) (*testServer, *databaseLink) {
 	t.Helper()
-	database, wire := dbtest.New(t), &cable{}
+	database, wire := dbtest.New(t), &databaseLink{}
 	cfg := DefaultConfig()
 	cfg.DatabaseURL, cfg.PoolSize = database.DSN, 4
 	for _, c := range change {
@@ -209,7 +209,7 @@ func TestDatabaseUnavailableGives503AndWaitingPopsStay(t *testing.T) {
 	// A reconnecting listener wakes waiting pops, and a pop that is woken during the outage gets 503.
 	require.Eventually(t, func() bool { return ts.notifier.Echoes() > 0 }, 20*time.Second, time.Millisecond)
 	waiting := ts.popLater("/api/v1/pop/queue/parked?wait=true&timeout=60000")
-	ts.parked(1)
+	ts.waitForWaiters(1)
 
 	wire.set(true)
 	for range 3 {
@@ -241,7 +241,7 @@ func (ts *testServer) endSessions() {
 // Idle sessions that PostgreSQL terminated cause no errors.
 func TestDeadConnectionsAreReplacedUnseen(t *testing.T) {
 	t.Parallel()
-	ts := newTestServer(t, deaf)
+	ts := newTestServer(t, withoutListener)
 	for i := range 5 {
 		var calls sync.WaitGroup
 		for range 4 { // so that several connections are open, and idle for less than a second
@@ -266,7 +266,7 @@ func TestDeadConnectionsAreReplacedUnseen(t *testing.T) {
 // not retried.
 func TestSessionThatEndsUnderACall(t *testing.T) {
 	t.Parallel()
-	ts := newTestServer(t, deaf)
+	ts := newTestServer(t, withoutListener)
 	ts.pushOne("q", "p", `1`)
 	for _, c := range []struct {
 		method, target, body string

@@ -13,8 +13,8 @@ const (
 	popSwitch  = "/api/v1/system/maintenance/pop"
 )
 
-// turnSwitch turns a maintenance switch through a server.
-func (ts *testServer) turnSwitch(target string, on bool) map[string]any {
+// setPaused turns a maintenance switch through a server.
+func (ts *testServer) setPaused(target string, on bool) map[string]any {
 	ts.t.Helper()
 	body := `{"enabled":false}`
 	if on {
@@ -45,13 +45,13 @@ func TestMaintenanceSwitchesResponseFormat(t *testing.T) {
 		"bufferStats": map[string]any{"pendingCount": 0., "failedCount": 0., "dbHealthy": true,
 			"failedFiles": map[string]any{"count": 0., "totalBytes": 0., "totalMB": 0., "failoverCount": 0., "qos0Count": 0.}},
 	}, got)
-	on := ts.turnSwitch(pushSwitch, true)
+	on := ts.setPaused(pushSwitch, true)
 	require.IsType(t, "", on["message"])
 	delete(on, "message")
 	require.Equal(t, map[string]any{"maintenanceMode": true, "bufferedMessages": 0., "bufferHealthy": false}, on)
-	off := ts.turnSwitch(pushSwitch, false)
+	off := ts.setPaused(pushSwitch, false)
 	require.Equal(t, false, off["maintenanceMode"])
-	pop := ts.turnSwitch(popSwitch, true)
+	pop := ts.setPaused(popSwitch, true)
 	require.Equal(t, true, pop["popMaintenanceMode"])
 	require.IsType(t, "", pop["message"])
 	var shared map[string]any
@@ -79,10 +79,10 @@ func TestMaintenanceSwitchesReachEveryServer(t *testing.T) {
 	ts.pushOne("q", "p", "1")
 	got := ts.pop("q", "subscriptionMode=all")
 	parked := other.popLater("/api/v1/pop/queue/parked?wait=true&timeout=20000")
-	other.parked(1)
+	other.waitForWaiters(1)
 
 	began := time.Now()
-	ts.turnSwitch(popSwitch, true)
+	ts.setPaused(popSwitch, true)
 	require.Equal(t, http.StatusNoContent, ts.get("/api/v1/pop/queue/q?consumerGroup=g&subscriptionMode=all").Status, "at once where it was turned")
 	require.Equal(t, http.StatusNoContent, (<-parked).Status)
 	require.Less(t, time.Since(began), 10*time.Second)
@@ -116,6 +116,6 @@ func TestPausedPushWithoutASpoolIsRejected(t *testing.T) {
 	}
 	require.Equal(t, "x", results[0].TransactionID)
 	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues`))
-	late.turnSwitch(pushSwitch, false)
+	late.setPaused(pushSwitch, false)
 	require.Equal(t, "queued", late.pushOne("q", "p", "1").Status)
 }

@@ -63,7 +63,7 @@ func TestAbsurdNumbersEverywhere(t *testing.T) {
 			if op.RequestBody == nil {
 				continue
 			}
-			for _, body := range op.RequestBody.Content["application/json"].Schema.spoilt(document.Components.Schemas, 0) {
+			for _, body := range op.RequestBody.Content["application/json"].Schema.variants(document.Components.Schemas, 0) {
 				for _, number := range absurd {
 					try(method, target, strings.ReplaceAll(body, `"NUMBER"`, number))
 				}
@@ -85,8 +85,8 @@ type schemaNode struct {
 
 func (n schemaNode) is(kind string) bool { return strings.Contains(fmt.Sprint(n.Type), kind) }
 
-// spoilt are documents of the schema, each with one number replaced by "NUMBER".
-func (n schemaNode) spoilt(known map[string]schemaNode, depth int) (out []string) {
+// variants are documents of the schema, each with one number replaced by "NUMBER".
+func (n schemaNode) variants(known map[string]schemaNode, depth int) (out []string) {
 	if name, ok := strings.CutPrefix(n.Ref, "#/components/schemas/"); ok {
 		n = known[name]
 	}
@@ -95,12 +95,12 @@ func (n schemaNode) spoilt(known map[string]schemaNode, depth int) (out []string
 	case n.is("integer"), n.is("number"):
 		out = append(out, `"NUMBER"`)
 	case n.is("array") && n.Items != nil:
-		for _, one := range n.Items.spoilt(known, depth+1) {
+		for _, one := range n.Items.variants(known, depth+1) {
 			out = append(out, "["+one+"]")
 		}
 	case n.is("object"):
 		for name, property := range n.Properties {
-			for _, one := range property.spoilt(known, depth+1) {
+			for _, one := range property.variants(known, depth+1) {
 				members := []string{fmt.Sprintf("%q:%s", name, one)}
 				for _, other := range n.Required {
 					if other != name {

@@ -35,7 +35,7 @@ func TestWorksBehindATransactionPooler(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
 	dsn := startPooler(t, db)
-	one, two := newTestServerOn(t, db, pooled(dsn), deaf), newTestServerOn(t, db, pooled(dsn), deaf)
+	one, two := newTestServerOn(t, db, pooled(dsn), withoutListener), newTestServerOn(t, db, pooled(dsn), withoutListener)
 	one.configure(`{"queue":"q","options":{"leaseTime":60,"retryLimit":1}}`)
 	var calls sync.WaitGroup
 	for i, ts := range []*testServer{one, two} {
@@ -83,7 +83,7 @@ func TestWakeUpsBehindATransactionPooler(t *testing.T) {
 		limit  time.Duration // of the mean
 	}{
 		"direct":  {func(c *Config) { c.ListenURL = db.DSN }, 200 * time.Millisecond},
-		"watcher": {deaf, 500 * time.Millisecond},
+		"watcher": {withoutListener, 500 * time.Millisecond},
 		"mistake": {func(*Config) {}, 500 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -96,7 +96,7 @@ func TestWakeUpsBehindATransactionPooler(t *testing.T) {
 			const rounds = 4
 			for range rounds {
 				waiting := one.popLater("/api/v1/pop/queue/" + name + "?wait=true&timeout=20000&autoAck=true")
-				one.parked(1)
+				one.waitForWaiters(1)
 				one.asked(2) // past the throttle of notifications
 				two.pushOne(name, "p", `1`)
 				pushed := time.Now()

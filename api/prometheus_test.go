@@ -76,7 +76,7 @@ func TestSeriesOfPrometheus(t *testing.T) {
 	ts.pushOne(`a"b\c`, "p", `1`)
 	ts.pop("q", "")
 	waiting := ts.popLater("/api/v1/pop/queue/q?wait=true&timeout=60000")
-	ts.parked(1)
+	ts.waitForWaiters(1)
 	ts.flush()
 	ts.sql(`INSERT INTO queen.stats (stat_type, stat_key, queue_id, pending_messages, max_lag_seconds, dead_letter_messages) SELECT 'queue', id::text, id, 3, 4, 1 FROM queen.queues WHERE name LIKE 'a%' ON CONFLICT DO NOTHING`)
 	ts.sql(`INSERT INTO queen.maintenance_leases (task, period_ms, next_due_at, runs, last_duration_ms, enabled) VALUES ('late', 1000, now() - interval '1 hour', 7, 1500, true), ('paused', 1000, now() - interval '1 hour', 0, NULL, false)

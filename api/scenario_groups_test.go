@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// groupFace is what a driver can do with consumer groups.
-type groupFace interface {
+// groupDriver is what a driver can do with consumer groups.
+type groupDriver interface {
 	discover(a scenarioArgs) any
 	groups() any
 	lagging(a scenarioArgs) any
@@ -42,7 +42,7 @@ func (r *scenarioRun) actOnGroup(step scenarioStep) (any, bool) {
 	return nil, false
 }
 
-func (f httpFace) discover(a scenarioArgs) any {
+func (f httpDriver) discover(a scenarioArgs) any {
 	q := url.Values{"batch": {fmt.Sprint(max(a.Batch, 1))}, "subscriptionMode": {"all"}, "namespace": {a.Namespace}, "task": {a.Task}}
 	if a.Group != nil {
 		q.Set("consumerGroup", *a.Group)
@@ -60,21 +60,21 @@ func (f httpFace) discover(a scenarioArgs) any {
 	return f.tree(r)
 }
 
-func (f httpFace) groups() any { return f.tree(f.get("/api/v1/consumer-groups")) }
+func (f httpDriver) groups() any { return f.tree(f.get("/api/v1/consumer-groups")) }
 
-func (f httpFace) lagging(a scenarioArgs) any {
+func (f httpDriver) lagging(a scenarioArgs) any {
 	return f.tree(f.get(fmt.Sprintf("/api/v1/consumer-groups/lagging?minLagSeconds=%d", a.Seconds)))
 }
 
-func (f httpFace) group(a scenarioArgs) any {
+func (f httpDriver) group(a scenarioArgs) any {
 	return f.tree(f.get("/api/v1/consumer-groups/" + url.PathEscape(*a.Group)))
 }
 
-func (f httpFace) subscribe(a scenarioArgs) any {
+func (f httpDriver) subscribe(a scenarioArgs) any {
 	return f.tree(f.post("/api/v1/consumer-groups/"+url.PathEscape(*a.Group)+"/subscription", `{"subscriptionTimestamp":`+quoted(a.From)+`}`))
 }
 
-func (f httpFace) seek(a scenarioArgs) any {
+func (f httpDriver) seek(a scenarioArgs) any {
 	path := "/api/v1/consumer-groups/" + url.PathEscape(*a.Group) + "/queues/" + url.PathEscape(a.Queue)
 	if a.Partition != nil {
 		path += "/partitions/" + url.PathEscape(*a.Partition)
@@ -82,7 +82,7 @@ func (f httpFace) seek(a scenarioArgs) any {
 	return f.tree(f.post(path+"/seek", fmt.Sprintf(`{"toEnd":%t,"timestamp":%s}`, a.ToEnd, quoted(a.From))))
 }
 
-func (f httpFace) leave(a scenarioArgs) any {
+func (f httpDriver) leave(a scenarioArgs) any {
 	path := "/api/v1/consumer-groups/" + url.PathEscape(*a.Group)
 	if a.Queue != "" {
 		path += "/queues/" + url.PathEscape(a.Queue)
@@ -90,7 +90,7 @@ func (f httpFace) leave(a scenarioArgs) any {
 	return f.tree(f.send("DELETE", fmt.Sprintf("%s?deleteMetadata=%t", path, !a.Keep), ""))
 }
 
-func (f sqlFace) discover(a scenarioArgs) any {
+func (f sqlDriver) discover(a scenarioArgs) any {
 	return f.rows(func(row pgx.CollectableRow) (map[string]any, error) {
 		var id, txn, partition, partitionID, lease, created, data string
 		var attempt int
@@ -101,24 +101,24 @@ func (f sqlFace) discover(a scenarioArgs) any {
 		FROM queen.pop_discovery_v1($1, $2, $3, $4, p_max_partitions => $5)`, a.Namespace, a.Task, max(a.Batch, 1), a.Group, a.Partitions)
 }
 
-func (f sqlFace) groups() any { return f.document("SELECT queen.list_consumer_groups_v1()::text") }
+func (f sqlDriver) groups() any { return f.document("SELECT queen.list_consumer_groups_v1()::text") }
 
-func (f sqlFace) lagging(a scenarioArgs) any {
+func (f sqlDriver) lagging(a scenarioArgs) any {
 	return f.document("SELECT queen.list_lagging_partitions_v1($1)::text", a.Seconds)
 }
 
-func (f sqlFace) group(a scenarioArgs) any {
+func (f sqlDriver) group(a scenarioArgs) any {
 	return f.document("SELECT queen.get_consumer_group_v1($1)::text", a.Group)
 }
 
-func (f sqlFace) subscribe(a scenarioArgs) any {
+func (f sqlDriver) subscribe(a scenarioArgs) any {
 	return f.document("SELECT queen.update_subscription_v1($1, $2)::text", a.Group, a.From)
 }
 
-func (f sqlFace) seek(a scenarioArgs) any {
+func (f sqlDriver) seek(a scenarioArgs) any {
 	return f.document("SELECT queen.seek_consumer_group_v1($1, $2, $3, $4, $5)::text", a.Queue, a.Group, a.ToEnd, a.From, a.Partition)
 }
 
-func (f sqlFace) leave(a scenarioArgs) any {
+func (f sqlDriver) leave(a scenarioArgs) any {
 	return f.document("SELECT queen.delete_consumer_group_v1($1, nullif($2, ''), $3)::text", a.Group, a.Queue, !a.Keep)
 }

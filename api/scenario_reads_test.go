@@ -18,7 +18,7 @@ import (
 // with the keys of the API; one with an error has it as its short form. A record's short form is its payload, a
 // partition's its name.
 
-func (f httpFace) fetch(a scenarioArgs) any {
+func (f httpDriver) fetch(a scenarioArgs) any {
 	entries := make([]string, 0, len(a.Reads))
 	for _, read := range a.Reads {
 		text := fmt.Sprintf(`{"queue":%s,"offset":%d`, quoted(read.Queue), read.Offset)
@@ -47,7 +47,7 @@ func (f httpFace) fetch(a scenarioArgs) any {
 	return out
 }
 
-func (f httpFace) changed(a scenarioArgs) any {
+func (f httpDriver) changed(a scenarioArgs) any {
 	entries := make([]string, 0, len(a.Reads))
 	for _, read := range a.Reads {
 		text := `{"queue":` + quoted(read.Queue)
@@ -95,7 +95,7 @@ func withoutPlace(refused any) any {
 	return m
 }
 
-func (f sqlFace) fetch(a scenarioArgs) any {
+func (f sqlDriver) fetch(a scenarioArgs) any {
 	args := db.FetchParams{Queues: []string{}, Partitions: []string{}, Offsets: []int64{}, MaxBytes: []int32{}, TenantID: scenarioTenant}
 	for _, read := range a.Reads {
 		partition, size := "Default", int32(1<<20)
@@ -135,7 +135,7 @@ func (f sqlFace) fetch(a scenarioArgs) any {
 }
 
 // changed uses the application function for one queue, and the server function otherwise.
-func (f sqlFace) changed(a scenarioArgs) any {
+func (f sqlDriver) changed(a scenarioArgs) any {
 	args := db.PartitionsChangedParams{Queues: []string{}, Sinces: []*string{}, Afters: []*string{}, Limits: []int32{}, TenantID: scenarioTenant}
 	for _, read := range a.Reads {
 		args.Queues, args.Sinces, args.Afters = append(args.Queues, read.Queue), append(args.Sinces, read.Since), append(args.Afters, read.After)

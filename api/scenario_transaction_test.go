@@ -18,7 +18,7 @@ import (
 // A transaction pushes the items of a step to its queue and acknowledges its acks for its group. The response is
 // a map: what became of each, or why nothing did.
 
-func (f httpFace) transact(a scenarioArgs) any {
+func (f httpDriver) transact(a scenarioArgs) any {
 	operations := []map[string]any{}
 	for _, item := range a.Items {
 		op := map[string]any{"type": "push", "queue": a.Queue, "payload": json.RawMessage(item.Payload)}
@@ -52,7 +52,7 @@ func (f httpFace) transact(a scenarioArgs) any {
 	return map[string]any{"pushes": pushes, "acks": acks}
 }
 
-func (f sqlFace) transact(a scenarioArgs) any {
+func (f sqlDriver) transact(a scenarioArgs) any {
 	arg := db.TransactionParams{TenantID: scenarioTenant}
 	lanes := map[string]int{}
 	for _, item := range a.Items {

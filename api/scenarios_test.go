@@ -133,8 +133,8 @@ type driver interface {
 	detail(a scenarioArgs) any
 	list() any
 	remove(a scenarioArgs) any
-	letterFace
-	groupFace
+	deadLetterDriver
+	groupDriver
 	fetch(a scenarioArgs) any
 	changed(a scenarioArgs) any
 }
@@ -178,9 +178,9 @@ type scenarioRun struct {
 func runScenario(t *testing.T, s scenario, name string) []any {
 	ts := newTestServer(t)
 	r := &scenarioRun{t: t, ts: ts, vars: map[string]string{}, from: map[string]string{}}
-	r.driver = httpFace{ts}
+	r.driver = httpDriver{ts}
 	if name == "sql" {
-		r.driver = sqlFace{ts}
+		r.driver = sqlDriver{ts}
 	}
 	values := s.Each
 	if len(values) == 0 {
@@ -247,7 +247,7 @@ func (r *scenarioRun) act(step scenarioStep) any {
 	case step.Forget != nil:
 		return r.driver.forget(r.args(step.Forget), r.from[""])
 	case step.Bury != nil:
-		return r.driver.bury(r.args(step.Bury))
+		return r.driver.deleteDeadLetters(r.args(step.Bury))
 	case step.Browse != nil:
 		return r.driver.browse(r.args(step.Browse))
 	case step.Look != nil:

@@ -30,7 +30,7 @@ func (ts *testServer) asked(n int64) {
 // A push on one server wakes a waiting pop on another, with or without notifications.
 func TestPushAtOneServerWakesAPopAtTheOther(t *testing.T) {
 	t.Parallel()
-	for name, change := range map[string][]func(*Config){"listening": nil, "by the watcher": {deaf}} {
+	for name, change := range map[string][]func(*Config){"listening": nil, "by the watcher": {withoutListener}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			one, two := twoServers(t, change...)
@@ -42,7 +42,7 @@ func TestPushAtOneServerWakesAPopAtTheOther(t *testing.T) {
 				for _, pair := range [][2]*testServer{{one, two}, {two, one}} {
 					inTime(t, 500*time.Millisecond, func() time.Duration {
 						waiting := pair[0].popLater(target)
-						pair[0].parked(1)
+						pair[0].waitForWaiters(1)
 						pair[1].pushOne("q", "p", `1`)
 						pushed := time.Now()
 						got := <-waiting
@@ -65,7 +65,7 @@ func TestPopsWaitingElsewhereDoNotMakeADeletedQueueAgain(t *testing.T) {
 		one, two := twoServers(t)
 		waiting := two.popLater("/api/v1/pop/queue/q?wait=true&timeout=20000")
 		pinned := two.popLater("/api/v1/pop/queue/q/partition/p?wait=true&timeout=20000")
-		two.parked(2)
+		two.waitForWaiters(2)
 		require.Equal(t, http.StatusOK, one.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 		for _, ended := range []<-chan timed{waiting, pinned} {
 			got := <-ended
@@ -77,9 +77,9 @@ func TestPopsWaitingElsewhereDoNotMakeADeletedQueueAgain(t *testing.T) {
 	})
 	t.Run("deaf", func(t *testing.T) {
 		t.Parallel()
-		one, two := twoServers(t, deaf, func(c *Config) { c.SubscriptionMode = "new" })
+		one, two := twoServers(t, withoutListener, func(c *Config) { c.SubscriptionMode = "new" })
 		waiting := two.popLater("/api/v1/pop/queue/q?wait=true&timeout=20000&batch=10&consumerGroup=g")
-		two.parked(1)
+		two.waitForWaiters(1)
 		require.Equal(t, http.StatusOK, one.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 		two.asked(3)
 		two.waiters.Notified("") // somebody says look
@@ -98,7 +98,7 @@ func TestWaitingPinnedPopGetsThePushThatMakesItsPartition(t *testing.T) {
 	one.configure(`{"queue":"q"}`)
 	for _, c := range []struct{ partition, query string }{{"a", "subscriptionMode=new"}, {"b", "subscriptionFrom=now"}, {"c", ""}} {
 		waiting := one.popLater("/api/v1/pop/queue/q/partition/" + c.partition + "?wait=true&timeout=5000&consumerGroup=g&" + c.query)
-		one.parked(1)
+		one.waitForWaiters(1)
 		two.pushOne("q", c.partition, `"made it"`)
 		got := <-waiting
 		require.Equal(t, http.StatusOK, got.Status, c.query)
@@ -111,7 +111,7 @@ func TestWaitingPinnedPopGetsThePushThatMakesItsPartition(t *testing.T) {
 // What one server configures counts for the next call at the other: nothing is remembered.
 func TestConfigurationCountsAtOnceEverywhere(t *testing.T) {
 	t.Parallel()
-	one, two := twoServers(t, deaf)
+	one, two := twoServers(t, withoutListener)
 	fresh := func(queue, options string) { one.configure(`{"queue":"` + queue + `","options":` + options + `}`) }
 	item := func(queue string) string {
 		return `{"items":[{"queue":"` + queue + `","partition":"p","transactionId":"same","payload":1}]}`
@@ -174,7 +174,7 @@ func TestConfigurationCountsAtOnceEverywhere(t *testing.T) {
 // creates its cursor early.
 func TestSweepWaitsForAGroupWaitingElsewhereBehindAGate(t *testing.T) {
 	t.Parallel()
-	one, two := twoServers(t, deaf)
+	one, two := twoServers(t, withoutListener)
 	one.configure(`{"queue":"q","options":{"delayedProcessing":3600,"retentionEnabled":true,"completedRetentionSeconds":1}}`)
 	waiting := two.popLater("/api/v1/pop/queue/q?wait=true&timeout=60000&autoAck=true&consumerGroup=slow")
 	require.Eventually(t, func() bool { return one.count(`SELECT count(*) FROM queen.consumer_groups_metadata`) == 1 }, 20*time.Second, 5*time.Millisecond)

@@ -48,7 +48,7 @@ func TestKeysThatComeAndGoStoreOnce(t *testing.T) {
 	begin := func(t *testing.T, payloads ...string) *testServer {
 		ts, _ := newSpoolServer(t, t.TempDir(), withKeys(keyA, ""))
 		ts.post("/api/v1/configure", `{"queue":"q","options":{"dedupWindowSeconds":0}}`)
-		ts.turnSwitch(pushSwitch, true)
+		ts.setPaused(pushSwitch, true)
 		ts.buffer("q", "p", payloads...)
 		return ts
 	}
@@ -58,7 +58,7 @@ func TestKeysThatComeAndGoStoreOnce(t *testing.T) {
 	t.Run("stored, not finished", func(t *testing.T) {
 		t.Parallel()
 		ts := begin(t, "1", "2")
-		ts.turnSwitch(pushSwitch, false)
+		ts.setPaused(pushSwitch, false)
 		ts.drainTo(stored(ts, 2))
 		ts = ts.restart(none)
 		ts.drainTo(func() bool { return left(ts, "*.spool*") == 0 })
@@ -70,16 +70,16 @@ func TestKeysThatComeAndGoStoreOnce(t *testing.T) {
 	t.Run("held, stored, not finished", func(t *testing.T) {
 		t.Parallel()
 		ts := begin(t, "1").restart(none)
-		ts.turnSwitch(pushSwitch, false)
+		ts.setPaused(pushSwitch, false)
 		ts.drainTo(func() bool { return left(ts, "*.spool*") == 0 })
 		require.Equal(t, 1, left(ts, "held/*.spool"))
 		ts = ts.restart(both)
 		ts.drainTo(stored(ts, 1))
 		require.Equal(t, 1, left(ts, "held/*.spool"))
 		ts = ts.restart(none)
-		ts.turnSwitch(pushSwitch, true)
+		ts.setPaused(pushSwitch, true)
 		ts.buffer("q", "p", "2")
-		ts.turnSwitch(pushSwitch, false)
+		ts.setPaused(pushSwitch, false)
 		ts.emptySpool()
 		ts = ts.restart(both)
 		ts.emptySpool()
@@ -90,7 +90,7 @@ func TestKeysThatComeAndGoStoreOnce(t *testing.T) {
 		ts := begin(t, "1").restart(none)
 		ts.holdNextRecord()
 		ts = ts.restart(both)
-		ts.turnSwitch(pushSwitch, false)
+		ts.setPaused(pushSwitch, false)
 		ts.drainTo(func() bool { return left(ts, "held/*.spool") == 0 })
 		require.Equal(t, 1, left(ts, "*.spool"))
 		for range 2 { // the second has nothing to do but to look
@@ -104,7 +104,7 @@ func TestKeysThatComeAndGoStoreOnce(t *testing.T) {
 		t.Parallel()
 		ts := begin(t, "1")
 		ts = ts.restart(none) // another spool: the held record and the next one have two ids
-		ts.turnSwitch(pushSwitch, false)
+		ts.setPaused(pushSwitch, false)
 		ts.drainTo(func() bool { return left(ts, "held/*.spool") == 1 && left(ts, "*.spool*") == 0 })
 		ts = ts.restart(none)
 		ts.drainTo(func() bool { return ts.nextChunk() == nil })
@@ -136,10 +136,10 @@ func TestDamagedHeldRecordIsKept(t *testing.T) {
 			t.Parallel()
 			for _, passed := range []bool{false, true} { // whether the record was passed over in the first file
 				ts, _ := newSpoolServer(t, t.TempDir(), withKeys(keyA, ""))
-				ts.turnSwitch(pushSwitch, true)
+				ts.setPaused(pushSwitch, true)
 				ts.buffer("q", "p", "1", "2")
 				ts = ts.restart(withKeys(keyB, ""))
-				ts.turnSwitch(pushSwitch, false)
+				ts.setPaused(pushSwitch, false)
 				ts.holdNextRecord()
 				if passed {
 					ts.drainTo(func() bool { return len(files(t, ts.cfg.BufferDir, "*.spool*")) == 0 })
@@ -172,7 +172,7 @@ func TestDamagedFilesOfTwoRunsAreBothKept(t *testing.T) {
 	require.NoError(t, os.Mkdir(dir, 0o700))
 	ts, _ := newSpoolServer(t, dir)
 	for range 2 {
-		ts.turnSwitch(pushSwitch, true)
+		ts.setPaused(pushSwitch, true)
 		ts.buffer("q", "p", "1", "2")
 		found, err := os.ReadDir(dir)
 		require.NoError(t, err)
@@ -185,7 +185,7 @@ func TestDamagedFilesOfTwoRunsAreBothKept(t *testing.T) {
 			}
 		}
 		ts = ts.restart()
-		ts.turnSwitch(pushSwitch, false)
+		ts.setPaused(pushSwitch, false)
 		ts.drainTo(func() bool { return ts.maintenance().BufferedMessages == 0 && ts.nextChunk() == nil })
 	}
 	kept, err := os.ReadDir(filepath.Join(dir, "failed"))
@@ -193,9 +193,9 @@ func TestDamagedFilesOfTwoRunsAreBothKept(t *testing.T) {
 	require.Len(t, kept, 2)
 	require.Equal(t, []string{"2", "2"}, ts.storedIn("q"))
 	// A file error is reported separately from database errors, and replay continues once it is fixed.
-	ts.turnSwitch(pushSwitch, true)
+	ts.setPaused(pushSwitch, true)
 	ts.buffer("q", "p", "3")
-	ts.turnSwitch(pushSwitch, false)
+	ts.setPaused(pushSwitch, false)
 	path := ts.nextChunk().Path()
 	require.NoError(t, os.Rename(path, path+".away"))
 	_, _, err = ts.DrainSpool(context.Background())

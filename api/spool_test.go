@@ -25,7 +25,7 @@ const preambleLen, headLen = 52, 39
 
 // newSpoolServer is a server with a spool in dir, whose database can be made unavailable. Nothing drains unless
 // the test does.
-func newSpoolServer(t *testing.T, dir string, change ...func(*Config)) (*testServer, *cable) {
+func newSpoolServer(t *testing.T, dir string, change ...func(*Config)) (*testServer, *databaseLink) {
 	t.Helper()
 	return newCutServer(t, append([]func(*Config){func(c *Config) { c.BufferDir, c.Listen = dir, false }}, change...)...)
 }
@@ -119,7 +119,7 @@ func TestPushIsBufferedWhileTheDatabaseIsUnavailable(t *testing.T) {
 func TestPausedPushIsBuffered(t *testing.T) {
 	t.Parallel()
 	ts, _ := newSpoolServer(t, t.TempDir())
-	on := ts.turnSwitch(pushSwitch, true)
+	on := ts.setPaused(pushSwitch, true)
 	require.Equal(t, true, on["bufferHealthy"])
 	ts.buffer("q", "p", "1", "2")
 	worked, done, err := ts.DrainSpool(context.Background())
@@ -127,7 +127,7 @@ func TestPausedPushIsBuffered(t *testing.T) {
 	require.True(t, done)
 	require.Zero(t, worked)
 	require.Zero(t, ts.count(`SELECT count(*) FROM queen.queues`))
-	require.EqualValues(t, 2, ts.turnSwitch(pushSwitch, false)["bufferedMessages"])
+	require.EqualValues(t, 2, ts.setPaused(pushSwitch, false)["bufferedMessages"])
 	ts.emptySpool()
 	require.Equal(t, []string{"1", "2"}, ts.storedIn("q"))
 	require.Equal(t, "queued", ts.pushOne("q", "p", "3").Status)
@@ -181,12 +181,12 @@ func TestReplayWithLostResponseIsExactlyOnce(t *testing.T) {
 	for _, steal := range []string{"answer", "call"} {
 		t.Run(steal, func(t *testing.T) {
 			t.Parallel()
-			ts, th := newRobbedServer(t, func(c *Config) { c.BufferDir, c.PoolSize = t.TempDir(), 2 })
+			ts, th := newFaultyServer(t, func(c *Config) { c.BufferDir, c.PoolSize = t.TempDir(), 2 })
 			require.Equal(t, http.StatusOK, ts.post("/api/v1/configure", `{"queue":"q","options":{"dedupWindowSeconds":0}}`).Status)
 			for _, payload := range []string{"1", "2"} { // the first round prepares the statements
-				ts.turnSwitch(pushSwitch, true)
+				ts.setPaused(pushSwitch, true)
 				ts.buffer("q", "p", payload)
-				ts.turnSwitch(pushSwitch, false)
+				ts.setPaused(pushSwitch, false)
 				if payload == "2" {
 					ts.quiet()
 					th.arm(steal, nil)
@@ -209,7 +209,7 @@ func TestPushWithUnknownOutcomeIsBufferedAndStoredOnce(t *testing.T) {
 	for _, steal := range []string{"answer", "call"} {
 		t.Run(steal, func(t *testing.T) {
 			t.Parallel()
-			ts, th := newRobbedServer(t, func(c *Config) { c.BufferDir = t.TempDir() })
+			ts, th := newFaultyServer(t, func(c *Config) { c.BufferDir = t.TempDir() })
 			require.Equal(t, http.StatusOK, ts.post("/api/v1/configure", `{"queue":"q","options":{"dedupWindowSeconds":0}}`).Status)
 			ts.quiet()
 			th.arm(steal, th.cut)
@@ -223,7 +223,7 @@ func TestPushWithUnknownOutcomeIsBufferedAndStoredOnce(t *testing.T) {
 			}
 			require.Len(t, ts.storedIn("q"), before)
 			ts.buffer("q", "Default", "4")
-			th.mend()
+			th.restore()
 			ts.emptySpool()
 			require.Equal(t, []string{"1", "2", "3", "4"}, ts.storedIn("q"))
 		})
@@ -234,14 +234,14 @@ func TestPushWithUnknownOutcomeIsBufferedAndStoredOnce(t *testing.T) {
 func TestFullSpoolIs503WithTheItems(t *testing.T) {
 	t.Parallel()
 	ts, _ := newSpoolServer(t, t.TempDir(), func(c *Config) { c.BufferMaxBytes = 2000 })
-	ts.turnSwitch(pushSwitch, true)
+	ts.setPaused(pushSwitch, true)
 	ts.buffer("q", "p", "1")
 	body := `{"items":[{"queue":"q","partition":"p","payload":2,"transactionId":"x"},{"queue":"r","payload":"` + strings.Repeat("x", 2000) + `"}]}`
 	ts.requireNotSpooled(body)
 	require.False(t, ts.maintenance().BufferHealthy)
 	ts.buffer("q", "p", "3")
 	require.True(t, ts.maintenance().BufferHealthy)
-	ts.turnSwitch(pushSwitch, false)
+	ts.setPaused(pushSwitch, false)
 	ts.emptySpool()
 	require.Equal(t, []string{"1", "3"}, ts.storedIn("q"))
 }
@@ -271,7 +271,7 @@ func TestFullDisk(t *testing.T) {
 	}
 	t.Cleanup(func() { _ = syscall.Unmount(dir, syscall.MNT_DETACH) })
 	ts, _ := newSpoolServer(t, dir)
-	ts.turnSwitch(pushSwitch, true)
+	ts.setPaused(pushSwitch, true)
 	large := `"` + strings.Repeat("x", 200_000) + `"`
 	buffered := 0
 	for ; buffered < 20; buffered++ {
@@ -284,12 +284,12 @@ func TestFullDisk(t *testing.T) {
 	require.Greater(t, buffered, 2)
 	require.Less(t, buffered, 6)
 	ts.buffer("q", "p", `"small"`)
-	ts.turnSwitch(pushSwitch, false)
+	ts.setPaused(pushSwitch, false)
 	ts.emptySpool()
 	require.Len(t, ts.storedIn("q"), buffered+1)
-	ts.turnSwitch(pushSwitch, true)
+	ts.setPaused(pushSwitch, true)
 	ts.buffer("q", "p", large)
-	ts.turnSwitch(pushSwitch, false)
+	ts.setPaused(pushSwitch, false)
 	ts.emptySpool()
 }
 
@@ -306,7 +306,7 @@ func TestUnusableFolder(t *testing.T) {
 	require.NoError(t, err)
 	require.EqualValues(t, 0o700, info.Mode().Perm(), "payloads are nobody else's business")
 
-	ts.turnSwitch(pushSwitch, true)
+	ts.setPaused(pushSwitch, true)
 	require.NoError(t, os.Rename(dir, dir+".away"))
 	ts.requireNotSpooled(`{"items":[{"queue":"q","payload":1},{"queue":"q","payload":2}]}`)
 	require.NoError(t, os.Rename(dir+".away", dir))
@@ -326,9 +326,9 @@ func TestRestartGoesOnInTheMiddle(t *testing.T) {
 	t.Parallel()
 	ts, _ := newSpoolServer(t, t.TempDir(), func(c *Config) { c.BufferBatch, c.BufferEvents = 1, 3 })
 	require.Equal(t, http.StatusOK, ts.post("/api/v1/configure", `{"queue":"q","options":{"dedupWindowSeconds":0}}`).Status)
-	ts.turnSwitch(pushSwitch, true)
+	ts.setPaused(pushSwitch, true)
 	ts.buffer("q", "p", "1", "2", "3", "4", "5")
-	ts.turnSwitch(pushSwitch, false)
+	ts.setPaused(pushSwitch, false)
 	for range 2 {
 		_, done, err := ts.DrainSpool(context.Background())
 		require.NoError(t, err)
@@ -391,7 +391,7 @@ func TestDamagedSpoolFiles(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ts, _ := newSpoolServer(t, t.TempDir())
-			ts.turnSwitch(pushSwitch, true)
+			ts.setPaused(pushSwitch, true)
 			ts.buffer("q", "p", "1", "2", "3")
 			ts.sql(`SELECT queen.set_maintenance_v1(false)`)
 			path := files(t, ts.cfg.BufferDir, "*.spool")[0]
@@ -415,12 +415,12 @@ func TestRejectedRecordIsSetAside(t *testing.T) {
 	log := &lockedBuffer{}
 	ts := newLoggedServer(t, log, func(c *Config) { c.BufferDir = t.TempDir() })
 	ts.sql(`ALTER TABLE queen.queues ADD CONSTRAINT never CHECK (name <> 'never')`)
-	ts.turnSwitch(pushSwitch, true)
+	ts.setPaused(pushSwitch, true)
 	ts.buffer("q", "p", "1")
 	results := ts.push(`{"items":[{"queue":"never","payload":{"s": "plain"},"transactionId":"a"},{"queue":"never","payload":8}]}`)
 	require.Equal(t, "buffered", results[0].Status)
 	ts.buffer("q", "p", "2")
-	ts.turnSwitch(pushSwitch, false)
+	ts.setPaused(pushSwitch, false)
 	ts.emptySpool()
 	require.Equal(t, []string{"1", "2"}, ts.storedIn("q"))
 	stats := ts.maintenance().BufferStats
@@ -442,7 +442,7 @@ func TestRejectedRecordIsSetAside(t *testing.T) {
 func TestSpooledPushWaitsForTheKey(t *testing.T) {
 	t.Parallel()
 	ts, _ := newSpoolServer(t, t.TempDir())
-	ts.turnSwitch(pushSwitch, true)
+	ts.setPaused(pushSwitch, true)
 	ts.buffer("q", "p", "1")
 	ts.push(`{"items":[{"queue":"secret","payload":1,"transactionId":"a"},{"queue":"secret","payload":2}]}`)
 	ts.buffer("q", "p", "2")
@@ -467,7 +467,7 @@ func TestSpooledPushWaitsForTheKey(t *testing.T) {
 	ts.holdNextRecord()
 
 	ts = ts.restart()
-	ts.turnSwitch(pushSwitch, false)
+	ts.setPaused(pushSwitch, false)
 	for range 2 {
 		require.Equal(t, Buffers{Pending: 4, DBHealthy: true}, waiting(ts), "held, and nothing else waits")
 		require.Equal(t, []string{"1", "2"}, ts.storedIn("q"))
@@ -493,7 +493,7 @@ func TestSpooledPushWaitsForTheKey(t *testing.T) {
 // spools for one; one that could not ask spools for none.
 func TestServerWithoutKeySpoolsNothingForEncryptedQueues(t *testing.T) {
 	t.Parallel()
-	ts, wire := newSpoolServer(t, t.TempDir(), deaf)
+	ts, wire := newSpoolServer(t, t.TempDir(), withoutListener)
 	ts.sql(`SELECT queen.configure_queue_v1('secret', '{"encryptionEnabled": true}'), queen.configure_queue_v1('gone', '{"encryptionEnabled": true}')`)
 	ts.sql(`SELECT queen.delete_queue_v1('gone')`)
 	ts.pause.Invalidate()
@@ -593,7 +593,7 @@ func TestSpoolIsEncryptedWhereThereIsAKey(t *testing.T) {
 	t.Parallel()
 	first, _ := newSpoolServer(t, t.TempDir(), withKeys(keyA, ""))
 	first.encrypt("secret", true)
-	first.turnSwitch(pushSwitch, true)
+	first.setPaused(pushSwitch, true)
 	first.buffer("secret", "p", `"hush 1"`, `{"n": "hush 2"}`)
 	first.buffer("open", "p", `"hush 3"`)
 	noPlaintext := func(ts *testServer, pattern string, some int) {
@@ -609,7 +609,7 @@ func TestSpoolIsEncryptedWhereThereIsAKey(t *testing.T) {
 	noPlaintext(first, "*.spool*", 1)
 
 	second := first.restart(withKeys(keyB, "old:"+keyA))
-	second.turnSwitch(pushSwitch, false)
+	second.setPaused(pushSwitch, false)
 	second.emptySpool()
 	require.Equal(t, []string{`"hush 1"`, `{"n": "hush 2"}`}, second.data("secret", "g"))
 	require.Equal(t, []string{`"hush 3"`}, second.rows("open"), "stored as it was sent")
@@ -617,11 +617,11 @@ func TestSpoolIsEncryptedWhereThereIsAKey(t *testing.T) {
 		require.NotContains(t, row, "hush")
 	}
 
-	second.turnSwitch(pushSwitch, true)
+	second.setPaused(pushSwitch, true)
 	second.buffer("secret", "p", `"hush 4"`)
 	second.buffer("open", "p", `"hush 5"`)
 	third := second.restart(withKeys(keyA, ""))
-	third.turnSwitch(pushSwitch, false)
+	third.setPaused(pushSwitch, false)
 	require.Eventually(t, func() bool {
 		_, done, err := third.DrainSpool(context.Background())
 		require.NoError(t, err)

@@ -65,8 +65,8 @@ func (of things) out(text string) string {
 	return anyNumber.ReplaceAllString(anyTime.ReplaceAllString(anyID.ReplaceAllString(text, "{id}"), "{time}"), "{number}")
 }
 
-// furnish gives a tenant one of everything.
-func furnish(ts *testServer, tenant string) things {
+// populate gives a tenant one of everything.
+func populate(ts *testServer, tenant string) things {
 	if tenant != tenantA {
 		ts = ts.by("x-queen-tenant", tenant)
 	}
@@ -127,9 +127,7 @@ var walkBodies = map[string]string{
 // namingQuery are the query parameters that name something.
 var namingQuery = map[string]string{"queue": "{queue}", "partition": "{partition}", "consumerGroup": "{group}", "group": "{group}", "namespace": "{namespace}", "subscriptionMode": "all"}
 
-// As another tenant every route answers about what is there as about what is
-// not, to the byte, and changes nothing (E-5). What is not there is asked for in
-// a database that holds nothing at all.
+// For another tenant, every route returns the same bytes as on an empty database, and changes nothing.
 func TestAnotherTenantSeesNothingOverHTTP(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ owner, stranger string }{
@@ -145,7 +143,7 @@ func TestAnotherTenantSeesNothingOverHTTP(t *testing.T) {
 func walkRoutes(t *testing.T, owner, stranger string) {
 	withHeader := func(cfg *Config) { cfg.TenancyHeader, cfg.TrustedProxy = true, true }
 	ts := newTestServer(t, withHeader)
-	there := furnish(ts, owner)
+	there := populate(ts, owner)
 	missing := there.missing()
 	before := state(t, ts.db, owner)
 	b, c := ts.by("x-queen-tenant", stranger), newTestServer(t, withHeader).by("X-Queen-Tenant", strings.ToUpper(stranger))
@@ -177,7 +175,7 @@ func walkRoutes(t *testing.T, owner, stranger string) {
 	}
 	require.Greater(t, walked, 60)
 	require.Equal(t, before, state(t, ts.db, owner), "nothing of the other tenant has changed")
-	// The test can see: the owner's own answers do differ.
+	// Control: the owner's responses differ.
 	require.Equal(t, 200, ts.by("x-queen-tenant", owner).get("/api/v1/messages/"+there["partitionId"]+"/kka4").Status)
 }
 
@@ -269,7 +267,7 @@ func TestAnotherTenantSeesNothingInSQL(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	require.NoError(t, migrate.Roles(t.Context(), ts.db.DSN, nil))
-	there := furnish(ts, tenantA)
+	there := populate(ts, tenantA)
 	missing := there.missing()
 	before := state(t, ts.db, tenantA)
 	as := func(tenant string) (*pgx.Conn, string) {
@@ -283,41 +281,41 @@ func TestAnotherTenantSeesNothingInSQL(t *testing.T) {
 	b, name := as(tenantB)
 	c, _ := as(tenantC)
 	walked := 0
-	for _, call := range peoplesCalls(t, ts, name) {
+	for _, call := range applicationCalls(t, ts, name) {
 		if function, _, _ := strings.Cut(strings.TrimPrefix(call, "SELECT to_jsonb(r)::text FROM queen."), "("); slices.Contains(wholeServer, function) {
-			require.Contains(t, answerOf(t, b, there.in(call)), "QN403", call)
+			require.Contains(t, resultOf(t, b, there.in(call)), "QN403", call)
 			continue
 		}
-		got, want := answerOf(t, b, there.in(call)), answerOf(t, c, missing.in(call))
+		got, want := resultOf(t, b, there.in(call)), resultOf(t, c, missing.in(call))
 		require.Equal(t, missing.out(want), there.out(got), "%s", there.in(call))
 		walked++
 	}
 	require.Greater(t, walked, 40)
 	require.Equal(t, before, state(t, ts.db, tenantA), "nothing of the other tenant has changed")
-	// Nobody can name another tenant, whatever else he sets, nor switch the server.
+	// A tenant's session can neither select another tenant nor pause the server.
 	for _, call := range []string{"queen.list_queues_v1('" + tenantA + "')", "queen.get_queue_v1('kka1.nn', '" + tenantA + "')"} {
-		require.Contains(t, answerOf(t, b, "SELECT r::text FROM "+call+" r"), "QN403", call)
+		require.Contains(t, resultOf(t, b, "SELECT r::text FROM "+call+" r"), "QN403", call)
 	}
 	_, err := b.Exec(t.Context(), "SET ROLE queen_admin")
 	require.NoError(t, err)
-	require.Contains(t, answerOf(t, b, "SELECT r::text FROM queen.get_queue_v1('kka1.nn', '"+tenantA+"') r"), "QN403")
-	require.Contains(t, answerOf(t, b, "SET SESSION AUTHORIZATION postgres"), "42501")
-	require.Contains(t, answerOf(t, b, "UPDATE queen.tenant_roles SET tenant_id = '"+tenantA+"'"), "42501")
+	require.Contains(t, resultOf(t, b, "SELECT r::text FROM queen.get_queue_v1('kka1.nn', '"+tenantA+"') r"), "QN403")
+	require.Contains(t, resultOf(t, b, "SET SESSION AUTHORIZATION postgres"), "42501")
+	require.Contains(t, resultOf(t, b, "UPDATE queen.tenant_roles SET tenant_id = '"+tenantA+"'"), "42501")
 	// Renaming the role moves nobody.
 	_, err = b.Exec(t.Context(), "RESET ROLE")
 	require.NoError(t, err)
 	ts.sql("ALTER ROLE " + name + " RENAME TO " + name + "_r")
 	defer ts.sql("ALTER ROLE " + name + "_r RENAME TO " + name)
-	require.Contains(t, answerOf(t, b, "SELECT r::text FROM queen.list_queues_v1('"+tenantA+"') r"), "QN403")
-	// The test can see: the owner's answer does differ.
+	require.Contains(t, resultOf(t, b, "SELECT r::text FROM queen.list_queues_v1('"+tenantA+"') r"), "QN403")
+	// Control: the owner's result differs.
 	owner, err := pgx.Connect(t.Context(), ts.db.DSN)
 	require.NoError(t, err)
 	defer owner.Close(context.WithoutCancel(t.Context()))
-	require.Contains(t, answerOf(t, owner, "SELECT r::text FROM queen.get_queue_v1('kka1.nn') r"), "retryLimit")
+	require.Contains(t, resultOf(t, owner, "SELECT r::text FROM queen.get_queue_v1('kka1.nn') r"), "retryLimit")
 }
 
-// peoplesCalls are calls of every function and view that a role may use.
-func peoplesCalls(t *testing.T, ts *testServer, role string) (calls []string) {
+// applicationCalls are calls of every function and view that a role may use.
+func applicationCalls(t *testing.T, ts *testServer, role string) (calls []string) {
 	t.Helper()
 	rows, err := ts.db.Pool.Query(t.Context(), `
 		SELECT p.proname, coalesce(p.proargnames[1:p.pronargs], '{}'), (p.pronargs - p.pronargdefaults)::integer
@@ -358,8 +356,8 @@ func peoplesCalls(t *testing.T, ts *testServer, role string) (calls []string) {
 	return append(calls, more...)
 }
 
-// answerOf is what a statement answers, or its error.
-func answerOf(t *testing.T, conn *pgx.Conn, statement string) string {
+// resultOf is what a statement returns, or its error.
+func resultOf(t *testing.T, conn *pgx.Conn, statement string) string {
 	t.Helper()
 	rows, err := conn.Query(t.Context(), statement, pgx.QueryExecModeSimpleProtocol)
 	var lines []string

@@ -139,7 +139,7 @@ func TestTransactionWakesWaitingPops(t *testing.T) {
 	m := ts.pop("in", "consumerGroup=g&subscriptionMode=all&batch=1").Messages[0]
 	forOut := ts.popLater("/api/v1/pop/queue/out?wait=true&timeout=60000")
 	forIn := ts.popLater("/api/v1/pop/queue/in?wait=true&timeout=60000&consumerGroup=g")
-	ts.parked(2)
+	ts.waitForWaiters(2)
 	require.True(t, ts.transact(`{"operations":[{"type":"push","queue":"out","payload":1},`+ackOp(m, "g", `,"leaseId":"`+m.LeaseID+`"`)+`]}`).Success)
 	for what, later := range map[string]<-chan timed{"push": forOut, "release": forIn} {
 		got := <-later

@@ -1,21 +1,21 @@
 package wire
 
-// AckRequest is one acknowledgment, for the document.
+// AckRequest is one acknowledgment.
 type AckRequest struct {
 	AckItem
-	ConsumerGroup *string `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that took the message." example:"billing"`
+	ConsumerGroup *string `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that received the message." example:"billing"`
 }
 
-// AckBatchRequest is many acknowledgments of one group, for the document.
+// AckBatchRequest is many acknowledgments of one group.
 type AckBatchRequest struct {
-	ConsumerGroup   *string   `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that took the messages." example:"billing"`
+	ConsumerGroup   *string   `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that received the messages." example:"billing"`
 	Acknowledgments []AckItem `json:"acknowledgments" doc:"At most 250000 by default (REGENT_MAX_ITEMS)."`
 }
 
-// AckItem says what became of one message.
+// AckItem is the acknowledgment of one message.
 type AckItem struct {
-	TransactionID       string  `json:"transactionId,omitempty" maxLength:"65535" doc:"As delivered." example:"order-4711"`
-	PartitionID         string  `json:"partitionId,omitempty" doc:"As delivered." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	TransactionID       string  `json:"transactionId,omitempty" maxLength:"65535" doc:"The value from the popped message." example:"order-4711"`
+	PartitionID         string  `json:"partitionId,omitempty" doc:"The value from the popped message." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
 	Status              *string `json:"status,omitempty" nullable:"true" doc:"completed (also success, acked, ok, or none), retry, dlq; anything else is failed." example:"completed"`
 	LeaseID             *string `json:"leaseId,omitempty" nullable:"true" doc:"As delivered. Without it the lease is not checked."`
 	Error               *string `json:"error,omitempty" nullable:"true" doc:"Reason, kept with a dead letter."`
@@ -23,14 +23,14 @@ type AckItem struct {
 	DefaultRetryAfterMs *int32  `json:"defaultRetryAfterMs,omitempty" minimum:"0" doc:"The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one."`
 }
 
-// AckResult is the verdict on one acknowledgment.
+// AckResult is the result of one acknowledgment.
 type AckResult struct {
 	Index         int     `json:"index"`
 	TransactionID string  `json:"transactionId"`
-	Success       bool    `json:"success" doc:"The instruction was carried out; of a processed failed, too."`
+	Success       bool    `json:"success" doc:"Whether the acknowledgment was applied, whatever its status."`
 	Error         *string `json:"error" nullable:"true" doc:"null on success."`
 	LeaseReleased bool    `json:"leaseReleased"`
 	DLQ           bool    `json:"dlq" doc:"The message is a dead letter now."`
-	Noop          bool    `json:"noop" doc:"It was completed before."`
-	Conflated     *int64  `json:"conflated,omitempty" doc:"Messages before it that a group with conflation skipped, completed with it."`
+	Noop          bool    `json:"noop" doc:"The message was already completed."`
+	Conflated     *int64  `json:"conflated,omitempty" doc:"Number of earlier messages that conflation skipped and completed."`
 }

@@ -37,13 +37,13 @@ type LaggingPartition struct {
 // ConsumerGroupDetail is a group by queue.
 type ConsumerGroupDetail map[string]ConsumerGroupQueue
 
-// ConsumerGroupQueue is where a group stands on a queue.
+// ConsumerGroupQueue is the position of a group for a queue.
 type ConsumerGroupQueue struct {
 	Conflation bool                     `json:"conflation"`
 	Partitions []ConsumerGroupPartition `json:"partitions" doc:"Those that the group has a cursor on, by name."`
 }
 
-// ConsumerGroupPartition is where a group stands on a partition.
+// ConsumerGroupPartition is the position of a group for a partition.
 type ConsumerGroupPartition struct {
 	Partition       string     `json:"partition" example:"customer-17"`
 	WorkerID        *string    `json:"workerId" nullable:"true" doc:"The lease on it, live or not."`
@@ -61,7 +61,7 @@ type SubscriptionRequest struct {
 	SubscriptionTimestamp string `json:"subscriptionTimestamp" doc:"A time that PostgreSQL can read; without a zone it is UTC." example:"2026-07-30T09:00:00Z"`
 }
 
-// SubscriptionResponse tells what was moved.
+// SubscriptionResponse reports what was moved.
 type SubscriptionResponse struct {
 	Success       bool      `json:"success"`
 	ConsumerGroup string    `json:"consumerGroup" example:"billing"`
@@ -69,13 +69,13 @@ type SubscriptionResponse struct {
 	RowsUpdated   int64     `json:"rowsUpdated" doc:"Queues on which the group is registered; 0 for one that never popped." example:"3"`
 }
 
-// SeekRequest says where to.
+// SeekRequest is the target of a seek.
 type SeekRequest struct {
-	ToEnd     *bool   `json:"toEnd,omitempty" nullable:"true" doc:"Behind the last message." example:"true"`
+	ToEnd     *bool   `json:"toEnd,omitempty" nullable:"true" doc:"Move past the last message." example:"true"`
 	Timestamp *string `json:"timestamp,omitempty" nullable:"true" doc:"Before the first messages stored at or after this time; without a zone it is UTC. Not read with toEnd." example:"2026-07-30T09:00:00Z"`
 }
 
-// SeekResponse tells what was moved on a queue.
+// SeekResponse reports what was moved on a queue.
 type SeekResponse struct {
 	Success           bool       `json:"success"`
 	ConsumerGroup     string     `json:"consumerGroup" example:"billing"`
@@ -85,7 +85,7 @@ type SeekResponse struct {
 	PartitionsUpdated int64      `json:"partitionsUpdated" example:"8"`
 }
 
-// SeekPartitionResponse tells what was moved on a partition.
+// SeekPartitionResponse reports what was moved on a partition.
 type SeekPartitionResponse struct {
 	Success         bool       `json:"success"`
 	ConsumerGroup   string     `json:"consumerGroup" example:"billing"`
@@ -96,11 +96,11 @@ type SeekPartitionResponse struct {
 	Updated         bool       `json:"updated"`
 }
 
-// DeleteGroupResponse tells what was forgotten.
+// DeleteGroupResponse reports what was deleted.
 type DeleteGroupResponse struct {
 	Success           bool    `json:"success"`
 	ConsumerGroup     string  `json:"consumerGroup" example:"billing"`
 	QueueName         *string `json:"queueName,omitempty" doc:"Only when one queue was named." example:"orders"`
 	DeletedPartitions int64   `json:"deletedPartitions" doc:"Cursors removed." example:"8"`
-	MetadataDeleted   bool    `json:"metadataDeleted" doc:"Whether the subscription was to go, too."`
+	MetadataDeleted   bool    `json:"metadataDeleted" doc:"Whether deletion of the subscription was requested."`
 }

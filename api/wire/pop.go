@@ -8,11 +8,11 @@ type PopResponse struct {
 	Queue             string          `json:"queue"`
 	Partition         string          `json:"partition" doc:"Of the first message."`
 	PartitionID       string          `json:"partitionId" doc:"Of the first message."`
-	LeaseID           string          `json:"leaseId" doc:"Empty with autoAck. One lease covers every partition of the answer."`
+	LeaseID           string          `json:"leaseId" doc:"Empty with autoAck. One lease covers every partition of the response."`
 	ConsumerGroup     string          `json:"consumerGroup"`
 	Messages          []PoppedMessage `json:"messages" doc:"In offset order inside each partition."`
 	PartitionsClaimed int             `json:"partitionsClaimed"`
-	Conflation        bool            `json:"conflation,omitempty" doc:"The group conflates: it gets the last message of a partition only. Told even when there is none."`
+	Conflation        bool            `json:"conflation,omitempty" doc:"Whether the group receives only the newest message of each partition. Also present when there are no messages."`
 	Conflict          bool            `json:"conflationConflict,omitempty" doc:"The pop asked for another policy than the one that the group's first pop stored."`
 	Skipped           int64           `json:"skipped,omitempty" doc:"Number of messages that retention deleted from these partitions before the group read them. Reported once; absent if 0."`
 }
@@ -20,7 +20,7 @@ type PopResponse struct {
 // PoppedMessage is one delivered message.
 type PoppedMessage struct {
 	ID              string    `json:"id" format:"uuid" doc:"Ids rise with the order inside a partition."`
-	TransactionID   string    `json:"transactionId" doc:"What to acknowledge by."`
+	TransactionID   string    `json:"transactionId" doc:"Identifies the message in an acknowledgment."`
 	TraceID         *string   `json:"traceId" nullable:"true"`
 	Data            any       `json:"data" doc:"The payload, byte for byte as pushed."`
 	ProducerSub     *string   `json:"producerSub" nullable:"true"`

@@ -5,28 +5,28 @@ import "time"
 // QueueSettings are the options of a queue but for its labels. Bounds hold for
 // what is sent; a stored value may be outside of them.
 type QueueSettings struct {
-	Priority                    int32  `json:"priority" doc:"Stored and shown; nothing reads it." example:"0"`
+	Priority                    int32  `json:"priority" doc:"Stored but not enforced." example:"0"`
 	LeaseTime                   int32  `json:"leaseTime" doc:"Seconds a consumer has for a batch before it is delivered again. 300 unless set; 60 when a push or pop made the queue." example:"120"`
 	RetryLimit                  int32  `json:"retryLimit" doc:"Failed deliveries of a batch before its poison message is set aside." example:"3"`
-	RetryDelay                  int32  `json:"retryDelay" doc:"Milliseconds. Stored and shown; nothing reads it." example:"1000"`
-	MaxSize                     int32  `json:"maxSize" doc:"Stored and shown; nothing reads it." example:"0"`
-	TTL                         int32  `json:"ttl" doc:"Seconds. Stored and shown; nothing reads it." example:"3600"`
+	RetryDelay                  int32  `json:"retryDelay" doc:"Milliseconds. Stored but not enforced." example:"1000"`
+	MaxSize                     int32  `json:"maxSize" doc:"Stored but not enforced." example:"0"`
+	TTL                         int32  `json:"ttl" doc:"Seconds. Stored but not enforced." example:"3600"`
 	DeadLetterQueue             bool   `json:"deadLetterQueue" doc:"Keep poison messages as dead letters. Off only when dlqAfterMaxRetries is off too." example:"true"`
 	DLQAfterMaxRetries          bool   `json:"dlqAfterMaxRetries" doc:"As deadLetterQueue; either one switches dead letters on." example:"true"`
 	DelayedProcessing           int32  `json:"delayedProcessing" doc:"Seconds a message must age before it is delivered." example:"0"`
 	WindowBuffer                int32  `json:"windowBuffer" doc:"Seconds a partition must be quiet before it is delivered." example:"0"`
 	RetentionSeconds            int32  `json:"retentionSeconds" doc:"Age in seconds at which messages are deleted, consumed or not. Needs retentionEnabled." example:"0"`
 	CompletedRetentionSeconds   int32  `json:"completedRetentionSeconds" doc:"Age in seconds at which messages that every group has consumed are deleted. Needs retentionEnabled." example:"0"`
-	RetentionEnabled            bool   `json:"retentionEnabled" doc:"Switch of the two retention rules." example:"false"`
+	RetentionEnabled            bool   `json:"retentionEnabled" doc:"Enables the age and size limits." example:"false"`
 	EncryptionEnabled           bool   `json:"encryptionEnabled" doc:"Payloads are stored encrypted from now on." example:"false"`
 	MaxWaitTimeSeconds          int32  `json:"maxWaitTimeSeconds" doc:"Age in seconds at which messages are deleted whatever else is set. This loses data by design." example:"0"`
-	MinPopWaitTime              int32  `json:"minPopWaitTime" doc:"Milliseconds a pop waits for a fuller batch; kept within 0 and 60000." example:"0"`
+	MinPopWaitTime              int32  `json:"minPopWaitTime" doc:"Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000." example:"0"`
 	DedupWindowSeconds          int32  `json:"dedupWindowSeconds" doc:"Seconds in which a repeated transactionId is a duplicate. 0: no check." example:"3600"`
 	RetentionSinkHold           string `json:"retentionSinkHold" doc:"Name of a sink that must have copied a message before retention deletes it: at most 64 letters, digits, dots, underscores or hyphens." example:""`
 	RetentionSinkHoldMaxSeconds int32  `json:"retentionSinkHoldMaxSeconds" doc:"Longest time the sink may hold retention up, 60 to 31536000 seconds." example:"604800"`
 	DeadLetterRetentionSeconds  int32  `json:"deadLetterRetentionSeconds,omitempty" doc:"Seconds after which a dead letter is deleted. Absent: never." example:"604800"`
 	RetentionBytes              int64  `json:"retentionBytes,omitempty" doc:"Bytes a partition may keep, as sent, before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit." example:"1073741824"`
-	RetentionMessages           int64  `json:"retentionMessages,omitempty" doc:"Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit." example:"1000000"`
+	RetentionMessages           int64  `json:"retentionMessages,omitempty" doc:"Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit." example:"1000000"`
 	CleanupPolicy               string `json:"cleanupPolicy,omitempty" pattern:"^(delete|compact|compact,delete)$" doc:"compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete." example:"compact"`
 	DeleteRetentionSeconds      *int32 `json:"deleteRetentionSeconds,omitempty" doc:"Seconds for which compaction keeps the message that deletes a key. Absent: 86400." example:"3600"`
 	MinCompactionLagSeconds     int32  `json:"minCompactionLagSeconds,omitempty" doc:"Age in seconds below which compaction leaves a message alone. Absent: 0." example:"60"`
@@ -63,17 +63,17 @@ type ConfigureOptions struct {
 	RetentionEnabled            *bool   `json:"retentionEnabled,omitempty" nullable:"true" doc:"Default false."`
 	EncryptionEnabled           *bool   `json:"encryptionEnabled,omitempty" nullable:"true" doc:"Default false."`
 	MaxWaitTimeSeconds          *int32  `json:"maxWaitTimeSeconds,omitempty" nullable:"true" doc:"Seconds; default 0."`
-	MinPopWaitTime              *int32  `json:"minPopWaitTime,omitempty" nullable:"true" doc:"Milliseconds; default 0; brought within 0 and 60000."`
+	MinPopWaitTime              *int32  `json:"minPopWaitTime,omitempty" nullable:"true" doc:"Milliseconds; default 0; clamped to between 0 and 60000."`
 	DedupWindowSeconds          *int32  `json:"dedupWindowSeconds,omitempty" nullable:"true" doc:"Seconds; default 3600; below 0 is 0." example:"600"`
-	RetentionSinkHold           *string `json:"retentionSinkHold,omitempty" nullable:"true" pattern:"^[A-Za-z0-9._-]{0,64}$" doc:"Default empty. Anything else than the pattern is refused."`
-	RetentionSinkHoldMaxSeconds *int32  `json:"retentionSinkHoldMaxSeconds,omitempty" nullable:"true" minimum:"60" maximum:"31536000" doc:"Seconds; default 604800. Refused out of range."`
+	RetentionSinkHold           *string `json:"retentionSinkHold,omitempty" nullable:"true" pattern:"^[A-Za-z0-9._-]{0,64}$" doc:"Default empty. Anything other than the pattern is rejected."`
+	RetentionSinkHoldMaxSeconds *int32  `json:"retentionSinkHoldMaxSeconds,omitempty" nullable:"true" minimum:"60" maximum:"31536000" doc:"Seconds; default 604800. Rejected out of range."`
 	DeadLetterRetentionSeconds  *int32  `json:"deadLetterRetentionSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 0: dead letters are kept."`
 	RetentionBytes              *int64  `json:"retentionBytes,omitempty" nullable:"true" minimum:"0" doc:"Bytes a partition may keep; default 0: no limit." example:"1073741824"`
-	RetentionMessages           *int64  `json:"retentionMessages,omitempty" nullable:"true" minimum:"0" doc:"Messages a partition may keep; default 0: no limit."`
+	RetentionMessages           *int64  `json:"retentionMessages,omitempty" nullable:"true" minimum:"0" doc:"Messages per partition may keep; default 0: no limit."`
 	CleanupPolicy               *string `json:"cleanupPolicy,omitempty" nullable:"true" pattern:"^(delete|compact|compact,delete)$" doc:"delete (the default), compact, or compact,delete." example:"delete"`
 	DeleteRetentionSeconds      *int32  `json:"deleteRetentionSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 86400; 0: no grace."`
 	MinCompactionLagSeconds     *int32  `json:"minCompactionLagSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 0."`
-	GroupIdleSeconds            *int32  `json:"groupIdleSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 0: a group never counts as idle. 1 to 299 are refused."`
+	GroupIdleSeconds            *int32  `json:"groupIdleSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 0: a group never counts as idle. 1 to 299 are rejected."`
 	RetryBackoffMs              *int32  `json:"retryBackoffMs,omitempty" nullable:"true" minimum:"0" doc:"Milliseconds that a partition waits after a failed ack; doubles with each failure. Default 0, no back-off."`
 	RetryBackoffMaxMs           *int32  `json:"retryBackoffMaxMs,omitempty" nullable:"true" minimum:"0" doc:"Upper limit of the back-off in milliseconds; 0 means no limit. Default 60000."`
 	MaxDeliveries               *int32  `json:"maxDeliveries,omitempty" nullable:"true" minimum:"0" doc:"Deliveries ending in an expired lease after which a message is dead-lettered. Default 0, no limit."`
@@ -86,7 +86,7 @@ type ConfigureRequest struct {
 	Task      *string           `json:"task,omitempty" nullable:"true" maxLength:"255" doc:"As options.task, which wins; empty or null is as absent beside an options object." example:"invoice"`
 	Mode      *string           `json:"mode,omitempty" nullable:"true" enum:"merge,replace" doc:"merge (the default) keeps what is not mentioned, replace sets it back to its default."`
 	Options   *ConfigureOptions `json:"options,omitempty" doc:"The options to set."`
-	DryRun    *bool             `json:"dryRun,omitempty" nullable:"true" doc:"Change nothing: answer the configuration as it would stand, and in retention what the next sweep would then delete."`
+	DryRun    *bool             `json:"dryRun,omitempty" nullable:"true" doc:"Changes nothing. Returns the resulting configuration, and what retention would then delete."`
 }
 
 // ConfigureResponse is the whole configuration as it now stands.
@@ -102,7 +102,7 @@ type ConfigureResponse struct {
 
 	Warnings  []string          `json:"warnings,omitempty" doc:"Options that are unknown, not enforced, or replaced by another value."`
 	DryRun    bool              `json:"dryRun,omitempty" doc:"Nothing was changed; configured is false then, and queueId all zero for a queue that does not exist."`
-	Retention *RetentionPreview `json:"retention,omitempty" doc:"With dryRun: what the next sweep would delete under these options."`
+	Retention *RetentionPreview `json:"retention,omitempty" doc:"With dryRun: what the next retention run would delete under these options."`
 }
 
 // QueueList is every queue, newest first.
@@ -132,7 +132,7 @@ type QueueSegments struct {
 // QueueTotalsList counts messages in a list.
 type QueueTotalsList struct {
 	Total      int64 `json:"total" doc:"Messages kept, consumed or not." example:"12904"`
-	Pending    int64 `json:"pending" doc:"Messages owed to the slowest group, those being processed included." example:"310"`
+	Pending    int64 `json:"pending" doc:"Messages pending for the slowest group, including those being processed." example:"310"`
 	Processing int64 `json:"processing" doc:"Messages under a live lease." example:"24"`
 }
 
@@ -163,7 +163,7 @@ type QueuePartition struct {
 // QueueCounts counts messages of a queue or partition.
 type QueueCounts struct {
 	Total      int64  `json:"total" doc:"Messages kept, consumed or not." example:"12904"`
-	Pending    int64  `json:"pending" doc:"Messages owed to the slowest group, those being processed included." example:"310"`
+	Pending    int64  `json:"pending" doc:"Messages pending for the slowest group, including those being processed." example:"310"`
 	Processing int64  `json:"processing" doc:"Messages under a live lease." example:"24"`
 	Completed  int64  `json:"completed" doc:"Total without pending and dead letters." example:"12594"`
 	Failed     *int64 `json:"failed" nullable:"true" doc:"Always null: there is no such state."`
@@ -174,7 +174,7 @@ type QueueCounts struct {
 type QueueDepth struct {
 	Queue             string           `json:"queue" example:"orders"`
 	Group             *string          `json:"group" nullable:"true" doc:"The group asked for, null for the slowest one."`
-	Pending           int64            `json:"pending" doc:"Messages owed, those being processed included." example:"310"`
+	Pending           int64            `json:"pending" doc:"Pending messages, including those being processed." example:"310"`
 	Processing        int64            `json:"processing" doc:"Messages under a live lease." example:"24"`
 	Ready             int64            `json:"ready" doc:"pending without processing." example:"286"`
 	PartitionsPending int64            `json:"partitionsPending" doc:"Partitions with something pending." example:"4"`
@@ -193,7 +193,7 @@ type PartitionDepth struct {
 	Ready      int64  `json:"ready" example:"286"`
 }
 
-// DeleteQueueResponse tells whether something was deleted.
+// DeleteQueueResponse reports whether something was deleted.
 type DeleteQueueResponse struct {
 	Deleted bool   `json:"deleted" example:"true"`
 	Queue   string `json:"queue" example:"orders"`

@@ -23,12 +23,12 @@ const deleteStep = 10_000
 type deadLettersInput struct {
 	Queue  string `query:"queue" doc:"Only those of this queue." example:"orders"`
 	Group  string `query:"consumerGroup" doc:"Only those of this group." example:"billing"`
-	Limit  int32  `query:"limit" default:"100" minimum:"0" maximum:"2147483647" doc:"Length of the page, at most 1000."`
-	Offset int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"How many to pass over."`
+	Limit  int32  `query:"limit" default:"100" minimum:"0" maximum:"2147483647" doc:"Page size, at most 1000."`
+	Offset int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"Number of rows to skip."`
 }
 
 type deleteDeadLettersInput struct {
-	Queue string `query:"queue" doc:"Queue whose dead letters go. Required." example:"orders"`
+	Queue string `query:"queue" doc:"Queue whose dead letters are deleted. Required." example:"orders"`
 	Group string `query:"consumerGroup" doc:"Only those of this group." example:"billing"`
 }
 
@@ -40,21 +40,24 @@ type replayInput struct {
 func (h *deadLetterHandler) register(api huma.API) {
 	route(api, auth.ReadOnly, h.letterOp(huma.Operation{
 		OperationID: "list-dead-letters", Method: http.MethodGet, Path: "/api/v1/dlq",
-		Summary:     "List dead letters, newest first",
-		Description: "Messages that a group gave up, with the reason and the payload as it was pushed. They stay until they are replayed or deleted, or deadLetterRetentionSeconds of the queue ends.",
-		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeadLetterList](api, "A page of dead letters.", deadLettersExample())},
+		Summary: "List dead letters, newest first",
+		Description: "Returns messages that a group could not process, with the error and the original payload. They are kept until " +
+			"they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.DeadLetterList](api, "A page of dead letters.", deadLettersExample())},
 	}), h.listDeadLetters)
 	route(api, auth.Admin, h.letterOp(huma.Operation{
 		OperationID: "delete-dead-letters", Method: http.MethodDelete, Path: "/api/v1/dlq",
 		Summary:     "Delete the dead letters of a queue",
-		Description: "Also 200 when there are none. In steps: when the call fails half way, call it again.",
+		Description: "Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteDeadLettersResponse](api, "How many were deleted.", nil)},
 	}), h.deleteDeadLetters)
 	body := jsonBody[wire.ReplayRequest](api, "Where to, when not where it came from.", map[string]any{"queue": "orders-repair"})
 	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
 		OperationID: "replay-dead-letter", Method: http.MethodPost, Path: "/api/v1/dlq/{id}/replay",
-		Summary:     "Move a dead letter back to its queue",
-		Description: "Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another one, and deletes the dead letter; both or neither. Every group sees the new message. When the partition has that transactionId already, nothing is stored and the dead letter stays. A plain payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.",
+		Summary: "Move a dead letter back to its queue",
+		Description: "In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead " +
+			"letter. Every group receives the new message. If the partition already has that transactionId, the dead letter " +
+			"is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.",
 		RequestBody: body, SkipValidateBody: true,
 		Responses: replayResponses[wire.MissingDeadLetter](api),
 	}), h.replayDeadLetter)

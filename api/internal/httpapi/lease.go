@@ -19,7 +19,7 @@ type leaseHandler struct{ *base }
 const defaultExtension = 60
 
 type extendInput struct {
-	LeaseID string `path:"leaseId" doc:"As delivered." example:"01890a5d-ac96-7000-8000-7d9f3b1e4a52"`
+	LeaseID string `path:"leaseId" doc:"The value from the popped message." example:"01890a5d-ac96-7000-8000-7d9f3b1e4a52"`
 	RawBody []byte
 }
 
@@ -28,7 +28,7 @@ func (h *leaseHandler) register(api huma.API) {
 	end := "2025-01-31T12:02:00.000000Z"
 	route(api, auth.ReadWrite, h.op(huma.Operation{
 		OperationID: "extend-lease", Method: http.MethodPost, Path: "/api/v1/lease/{leaseId}/extend", Tags: []string{"messages"},
-		Summary: "Keep a lease", Description: "Extends every live lease under the id. It may be repeated safely.",
+		Summary: "Extend a lease", Description: "Extends every live lease under the id. It is safe to retry.",
 		SkipValidateBody: true, RequestBody: body,
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.ExtendResponse](api, "What was extended.", map[string]any{
 			"leaseId": "01890a5d-ac96-7000-8000-7d9f3b1e4a52", "success": true, "renewed": 1, "newExpiresAt": end, "expiresAt": end, "lease_expires_at": end})},

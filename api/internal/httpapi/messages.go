@@ -17,28 +17,29 @@ import (
 type messageHandler struct{ *replayer }
 
 type messageInput struct {
-	PartitionID   string `path:"partitionId" doc:"As delivered." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	PartitionID   string `path:"partitionId" doc:"The value from the popped message." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
 	TransactionID string `path:"transactionId" doc:"As delivered, percent-encoded." example:"order-4711"`
 }
 
 func (h *messageHandler) register(api huma.API) {
 	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
 		OperationID: "list-messages", Method: http.MethodGet, Path: "/api/v1/messages",
-		Summary:     "Browse messages, newest first",
-		Description: "Those of the last hour, unless from says otherwise. A status is that of the consumers without a group; a message that any group gave up on is dead_letter. Looks at the 10000 partitions written last.",
-		Responses:   map[string]*huma.Response{"200": jsonReply[wire.MessageList](api, "A page of messages.", nil)},
+		Summary: "Browse messages, newest first",
+		Description: "Lists the last hour by default. The status refers to consumers without a group, but is dead_letter if any " +
+			"group has a dead letter for the message. Searches the 10000 most recently written partitions.",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.MessageList](api, "A page of messages.", nil)},
 	}), h.listMessages)
 	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
 		OperationID: "get-message", Method: http.MethodGet, Path: "/api/v1/messages/{partitionId}/{transactionId}",
-		Summary:     "One message in detail",
-		Description: "The newest with the transactionId. When the log does not have it any more but it is a dead letter, the dead letter answers.",
+		Summary:     "Get a message",
+		Description: "Returns the newest message with the transactionId, or its dead letter if the message was deleted.",
 		Errors:      []int{http.StatusNotFound},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.MessageDetail](api, "The message.", nil)},
 	}), h.getMessage)
 	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
 		OperationID: "delete-message", Method: http.MethodDelete, Path: "/api/v1/messages/{partitionId}/{transactionId}",
 		Summary:     "Delete the dead letters of a message",
-		Description: "Of every group. The log itself is never changed: a message that is no dead letter is a 404.",
+		Description: "Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.",
 		Responses: map[string]*huma.Response{
 			"200": jsonReply[wire.DeleteMessageResponse](api, "They are deleted.", nil),
 			"404": jsonReply[wire.MissingMessage](api, "It has no dead letter.", nil)},
@@ -46,7 +47,7 @@ func (h *messageHandler) register(api huma.API) {
 	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
 		OperationID: "retry-message", Method: http.MethodPost, Path: "/api/v1/messages/{partitionId}/{transactionId}/retry",
 		Summary:     "Move the newest dead letter of a message back to its queue",
-		Description: "As a replay of that dead letter.",
+		Description: "Equivalent to replaying that dead letter.",
 		Responses:   replayResponses[wire.MissingMessage](api),
 	}), h.retryMessage)
 	documentReplayFailures(api, api.OpenAPI().Paths["/api/v1/messages/{partitionId}/{transactionId}/retry"].Post)

@@ -25,19 +25,19 @@ type traceInput struct {
 
 type namedTracesInput struct {
 	TraceName string `path:"traceName" doc:"Percent-encoded." example:"order 4711"`
-	Limit     int32  `query:"limit" default:"100" minimum:"0" maximum:"2147483647" doc:"Length of the page, at most 1000."`
-	Offset    int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"How many to pass over."`
+	Limit     int32  `query:"limit" default:"100" minimum:"0" maximum:"2147483647" doc:"Page size, at most 1000."`
+	Offset    int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"Number of rows to skip."`
 }
 
 type traceNamesInput struct {
-	Limit  int32 `query:"limit" default:"50" minimum:"0" maximum:"2147483647" doc:"Length of the page, at most 1000."`
-	Offset int32 `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"How many to pass over."`
+	Limit  int32 `query:"limit" default:"50" minimum:"0" maximum:"2147483647" doc:"Page size, at most 1000."`
+	Offset int32 `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"Number of rows to skip."`
 }
 
 func (h *traceHandler) register(api huma.API) {
 	record := h.messageOp(huma.Operation{
 		OperationID: "record-trace", Method: http.MethodPost, Path: "/api/v1/traces",
-		Summary:     "Note something about a message",
+		Summary:     "Record a trace for a message",
 		Description: "Traces outlive their message, its partition and its queue; nothing purges them.",
 		RequestBody: jsonBody[wire.TraceRequest](api, "The note.", map[string]any{"transactionId": "order-4711", "partitionId": "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11", "data": map[string]any{"text": "charged"}, "traceNames": []string{"order 4711"}}),
 		Responses: map[string]*huma.Response{
@@ -49,20 +49,20 @@ func (h *traceHandler) register(api huma.API) {
 	route(api, auth.ReadWrite, record, h.recordTrace)
 	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
 		OperationID: "list-traces", Method: http.MethodGet, Path: "/api/v1/traces/{partitionId}/{transactionId}",
-		Summary:     "What was noted about a message, oldest first",
-		Description: "A message without traces, or that never was, is an empty list: traces outlive their message.",
+		Summary:     "List the traces of a message, oldest first",
+		Description: "Returns an empty list if there are no traces, whether or not the message exists.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.TraceList](api, "The first 1000 traces; none is an empty list.", nil)},
 	}), h.listTraces)
 	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
 		OperationID: "list-traces-by-name", Method: http.MethodGet, Path: "/api/v1/traces/by-name/{traceName}",
-		Summary:     "Traces of any message under one name, oldest first",
-		Description: "Follows one piece of work over queues: every trace that was recorded with the name in traceNames.",
+		Summary:     "List the traces with a given name, oldest first",
+		Description: "Returns the traces of all queues that have the name in traceNames.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.NamedTraceList](api, "A page of traces.", nil)},
 	}), h.listTracesByName)
 	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
 		OperationID: "list-trace-names", Method: http.MethodGet, Path: "/api/v1/traces/names",
-		Summary:     "The names that traces go by",
-		Description: "Every name that was given in traceNames, with how many traces and messages it ties together; the one used last first.",
+		Summary:     "List trace names",
+		Description: "Returns each name with its number of traces and messages, most recently used first.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.TraceNameList](api, "A page of names.", nil)},
 	}), h.listTraceNames)
 }

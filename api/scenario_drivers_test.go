@@ -29,11 +29,11 @@ func quoted(text string) string {
 	return string(raw)
 }
 
-// httpFace reaches the engine through the REST API.
-type httpFace struct{ *testServer }
+// httpDriver reaches the engine through the REST API.
+type httpDriver struct{ *testServer }
 
 // tree decodes a response; an error becomes its code and text.
-func (f httpFace) tree(r reply) any {
+func (f httpDriver) tree(r reply) any {
 	f.t.Helper()
 	if r.Status >= http.StatusBadRequest {
 		e := r.failure(f.t)
@@ -45,7 +45,7 @@ func (f httpFace) tree(r reply) any {
 	return value
 }
 
-func (f httpFace) configure(a scenarioArgs) any {
+func (f httpDriver) configure(a scenarioArgs) any {
 	body := `{"queue":` + quoted(a.Queue)
 	if a.Options != "" {
 		body += `,"options":` + a.Options
@@ -56,7 +56,7 @@ func (f httpFace) configure(a scenarioArgs) any {
 	return f.tree(f.post("/api/v1/configure", body+"}"))
 }
 
-func (f httpFace) push(a scenarioArgs) any {
+func (f httpDriver) push(a scenarioArgs) any {
 	items := make([]string, 0, len(a.Items))
 	for _, item := range a.Items {
 		text := `{"queue":` + quoted(a.Queue) + `,"payload":` + item.Payload
@@ -88,7 +88,7 @@ func (f httpFace) push(a scenarioArgs) any {
 	return out
 }
 
-func (f httpFace) pop(a scenarioArgs) any {
+func (f httpDriver) pop(a scenarioArgs) any {
 	q := url.Values{"batch": {fmt.Sprint(max(a.Batch, 1))}, "subscriptionMode": {"all"}}
 	set := func(key, value string) {
 		if value != "" {
@@ -126,7 +126,7 @@ func (f httpFace) pop(a scenarioArgs) any {
 	return f.messages(a, r)
 }
 
-func (f httpFace) messages(a scenarioArgs, r reply) []any {
+func (f httpDriver) messages(a scenarioArgs, r reply) []any {
 	var got struct {
 		Success           bool
 		Queue, Partition  string
@@ -161,7 +161,7 @@ func (f httpFace) messages(a scenarioArgs, r reply) []any {
 	return out
 }
 
-func (f httpFace) ack(a scenarioArgs) any {
+func (f httpDriver) ack(a scenarioArgs) any {
 	items := make([]string, 0, len(a.Acks))
 	for _, ack := range a.Acks {
 		text := `{"transactionId":` + quoted(ack.ID) + `,"partitionId":` + quoted(ack.Partition) + `,"status":` + quoted(ack.Status)
@@ -186,14 +186,14 @@ func (f httpFace) ack(a scenarioArgs) any {
 	out := make([]any, 0, len(results))
 	for i, v := range results {
 		require.Equal(f.t, a.Acks[i].ID, v.TransactionID)
-		out = append(out, retiring(ackVerdict(v.Success, v.Error, v.LeaseReleased, v.DLQ, v.Noop), v.Conflated))
+		out = append(out, retiring(ackOutcome(v.Success, v.Error, v.LeaseReleased, v.DLQ, v.Noop), v.Conflated))
 	}
 	return out
 }
 
-// ackVerdict is one response of an ack; its short form is the error, or ok, noop or dlq, and whether the lease
+// ackOutcome is one response of an ack; its short form is the error, or ok, noop or dlq, and whether the lease
 // was released.
-func ackVerdict(success bool, text *string, released, dlq, noop bool) map[string]any {
+func ackOutcome(success bool, text *string, released, dlq, noop bool) map[string]any {
 	v := map[string]any{"success": success, "error": nil, "released": released, "dlq": dlq, "noop": noop}
 	word := "ok"
 	switch {
@@ -220,7 +220,7 @@ func retiring(verdict map[string]any, conflated *int64) map[string]any {
 	return verdict
 }
 
-func (f httpFace) extend(a scenarioArgs) any {
+func (f httpDriver) extend(a scenarioArgs) any {
 	r := f.post("/api/v1/lease/"+url.PathEscape(a.Lease)+"/extend", fmt.Sprintf(`{"seconds":%d}`, a.Seconds))
 	require.Equal(f.t, http.StatusOK, r.Status)
 	var got struct {
@@ -234,7 +234,7 @@ func (f httpFace) extend(a scenarioArgs) any {
 	return map[string]any{"renewed": got.Renewed}
 }
 
-func (f httpFace) depth(a scenarioArgs) any {
+func (f httpDriver) depth(a scenarioArgs) any {
 	path := "/api/v1/resources/queues/" + url.PathEscape(a.Queue) + "/depth"
 	if a.Group != nil {
 		path += "?" + url.Values{"group": {*a.Group}}.Encode()
@@ -242,26 +242,26 @@ func (f httpFace) depth(a scenarioArgs) any {
 	return f.tree(f.get(path))
 }
 
-func (f httpFace) detail(a scenarioArgs) any {
+func (f httpDriver) detail(a scenarioArgs) any {
 	return f.tree(f.get("/api/v1/resources/queues/" + url.PathEscape(a.Queue)))
 }
 
 // list shows numbers that are stored now and then, so they are counted first.
-func (f httpFace) list() any {
+func (f httpDriver) list() any {
 	f.post("/api/v1/stats/refresh", "")
 	f.sql("SELECT queen.log_refresh_retained_bytes_v1()")
 	return f.tree(f.get("/api/v1/resources/queues"))
 }
 
-func (f httpFace) remove(a scenarioArgs) any {
+func (f httpDriver) remove(a scenarioArgs) any {
 	return f.tree(f.send("DELETE", "/api/v1/resources/queues/"+url.PathEscape(a.Queue), ""))
 }
 
-// sqlFace reaches the engine as a person in psql does.
-type sqlFace struct{ *testServer }
+// sqlDriver reaches the engine as a person in psql does.
+type sqlDriver struct{ *testServer }
 
 // refusal is the code and text of an error that the functions raised.
-func (f sqlFace) refusal(err error) any {
+func (f sqlDriver) refusal(err error) any {
 	f.t.Helper()
 	var pgErr *pgconn.PgError
 	require.True(f.t, errors.As(err, &pgErr), "%v", err)
@@ -270,7 +270,7 @@ func (f sqlFace) refusal(err error) any {
 }
 
 // document is the response of a function that returns one.
-func (f sqlFace) document(sql string, args ...any) any {
+func (f sqlDriver) document(sql string, args ...any) any {
 	f.t.Helper()
 	var text string
 	if err := f.db.Pool.QueryRow(context.Background(), sql, args...).Scan(&text); err != nil {
@@ -282,7 +282,7 @@ func (f sqlFace) document(sql string, args ...any) any {
 }
 
 // rows collects the rows of a function, or its error.
-func (f sqlFace) rows(each func(row pgx.CollectableRow) (map[string]any, error), sql string, args ...any) any {
+func (f sqlDriver) rows(each func(row pgx.CollectableRow) (map[string]any, error), sql string, args ...any) any {
 	f.t.Helper()
 	rows, err := f.db.Pool.Query(context.Background(), sql, args...)
 	require.NoError(f.t, err)
@@ -297,7 +297,7 @@ func (f sqlFace) rows(each func(row pgx.CollectableRow) (map[string]any, error),
 	return out
 }
 
-func (f sqlFace) configure(a scenarioArgs) any {
+func (f sqlDriver) configure(a scenarioArgs) any {
 	options := &a.Options
 	if a.Options == "" {
 		options = nil
@@ -305,7 +305,7 @@ func (f sqlFace) configure(a scenarioArgs) any {
 	return f.document("SELECT queen.configure_queue_v1($1, $2::text::jsonb, $3)::text", a.Queue, options, a.Mode)
 }
 
-func (f sqlFace) push(a scenarioArgs) any {
+func (f sqlDriver) push(a scenarioArgs) any {
 	var payloads, partitions []string
 	var ids []*string
 	for _, item := range a.Items {
@@ -323,7 +323,7 @@ func (f sqlFace) push(a scenarioArgs) any {
 	}, "SELECT status, message_id::text, transaction_id FROM queen.push_many_v1($1, ($2::text[])::json[], $3, $4) ORDER BY item", a.Queue, payloads, partitions, ids)
 }
 
-func (f sqlFace) pop(a scenarioArgs) any {
+func (f sqlDriver) pop(a scenarioArgs) any {
 	mode := "all"
 	if a.Subscription != "" {
 		mode = a.Subscription
@@ -341,7 +341,7 @@ func (f sqlFace) pop(a scenarioArgs) any {
 
 // ack uses ack_v1 where it can say it all: one partition, lease, status and
 // reason. Else it makes the call that the server makes.
-func (f sqlFace) ack(a scenarioArgs) any {
+func (f sqlDriver) ack(a scenarioArgs) any {
 	alike := true
 	for _, ack := range a.Acks {
 		first := a.Acks[0]
@@ -360,12 +360,12 @@ func (f sqlFace) ack(a scenarioArgs) any {
 		var text *string
 		var conflated *int64
 		err := row.Scan(&success, &text, &released, &dlq, &noop, &conflated)
-		return retiring(ackVerdict(success, text, released, dlq, noop), conflated), err
+		return retiring(ackOutcome(success, text, released, dlq, noop), conflated), err
 	}, `SELECT success, error, lease_released, dlq, noop, conflated FROM queen.ack_v1($1, $2, nullif($3, ''), $4, $5) ORDER BY item`,
 		first.Partition, ids, first.Lease, a.Group, first.Status)
 }
 
-func (f sqlFace) ackMixed(a scenarioArgs) any {
+func (f sqlDriver) ackMixed(a scenarioArgs) any {
 	arg := db.AckParams{TenantID: scenarioTenant}
 	group := "__QUEUE_MODE__"
 	if a.Group != nil {
@@ -385,31 +385,31 @@ func (f sqlFace) ackMixed(a scenarioArgs) any {
 	}
 	out := make([]any, len(a.Acks))
 	for _, row := range rows {
-		out[row.Item] = retiring(ackVerdict(row.Success, row.Error, row.LeaseReleased, row.Dlq, row.Noop), row.Conflated)
+		out[row.Item] = retiring(ackOutcome(row.Success, row.Error, row.LeaseReleased, row.Dlq, row.Noop), row.Conflated)
 	}
 	return out
 }
 
-func (f sqlFace) extend(a scenarioArgs) any {
+func (f sqlDriver) extend(a scenarioArgs) any {
 	row, err := db.New(f.db.Pool).ExtendLease(context.Background(), db.ExtendLeaseParams{LeaseID: a.Lease, Seconds: int32(a.Seconds), TenantID: scenarioTenant})
 	require.NoError(f.t, err)
 	return map[string]any{"renewed": int(row.Renewed)}
 }
 
-func (f sqlFace) depth(a scenarioArgs) any {
+func (f sqlDriver) depth(a scenarioArgs) any {
 	return f.document("SELECT queen.log_queue_depth_v1($1, $2)::text", a.Queue, a.Group)
 }
 
-func (f sqlFace) detail(a scenarioArgs) any {
+func (f sqlDriver) detail(a scenarioArgs) any {
 	return f.document("SELECT queen.get_queue_v1($1)::text", a.Queue)
 }
 
-func (f sqlFace) list() any {
+func (f sqlDriver) list() any {
 	f.document("SELECT queen.log_refresh_all_stats_v1()::text")
 	f.document("SELECT queen.log_refresh_retained_bytes_v1()::text")
 	return f.document("SELECT queen.list_queues_v1()::text")
 }
 
-func (f sqlFace) remove(a scenarioArgs) any {
+func (f sqlDriver) remove(a scenarioArgs) any {
 	return f.document("SELECT queen.delete_queue_v1($1)::text", a.Queue)
 }

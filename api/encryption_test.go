@@ -32,7 +32,7 @@ func withKeys(current, others string) func(*Config) {
 	return func(c *Config) { c.EncryptionKey, c.EncryptionKeys = current, others }
 }
 
-func testSealer(t testing.TB, current, others string) *encryption.Keyring {
+func testKeyring(t testing.TB, current, others string) *encryption.Keyring {
 	t.Helper()
 	s, err := encryption.NewKeyring(current, others, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
@@ -321,7 +321,7 @@ func TestDamagedEnvelopesAreDeliveredAsTheyAre(t *testing.T) {
 func TestPayloadsThatLookEncryptedComeBackAsSent(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, withKeys(keyA, "old:"+keyB))
-	ours, old := ts.keyring.For(ident.DefaultTenant).Encrypt(`"inner"`), testSealer(t, keyB, "old:"+keyB).For(ident.DefaultTenant).Encrypt(`"inner"`)
+	ours, old := ts.keyring.For(ident.DefaultTenant).Encrypt(`"inner"`), testKeyring(t, keyB, "old:"+keyB).For(ident.DefaultTenant).Encrypt(`"inner"`)
 	alike := []string{`{"encrypted":"x","iv":"x","authTag":"x","kid":"x"}`, ours, old, strings.Replace(ours, `","iv`, `A","iv`, 1), "{ " + ours[1:]}
 	for _, on := range []bool{false, true} {
 		queue := fmt.Sprintf("q%t", on)

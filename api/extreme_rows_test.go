@@ -13,25 +13,25 @@ import (
 
 // Extreme values for every timestamp column and every numeric option.
 var (
-	absurdStamps  = []string{"infinity", "-infinity", "99999-01-01 UTC", "0044-03-15 BC"}
-	absurdNumbers = []string{"-1", "-2147483648", "2147483647"}
+	absurdTimestamps = []string{"infinity", "-infinity", "99999-01-01 UTC", "0044-03-15 BC"}
+	absurdNumbers    = []string{"-1", "-2147483648", "2147483647"}
 )
 
 // absurdRows are manual updates. {partitions} stands for the affected partitions and {absurd} for an extreme value.
 var absurdRows = map[string][]string{
-	`UPDATE queen.log_segments SET created_at = '{absurd}' WHERE partition_id IN {partitions} AND base_offset = 1`:                                                              absurdStamps,
-	`UPDATE queen.log_segments SET created_at = '{absurd}' WHERE partition_id IN {partitions} AND base_offset = 2`:                                                              absurdStamps,
-	`UPDATE queen.log_txns SET created_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                                                      absurdStamps,
-	`UPDATE queen.log_partitions SET last_stamp = '{absurd}', last_offset = 2, settled = true WHERE id IN {partitions}`:                                                         absurdStamps,
-	`UPDATE queen.log_partitions SET last_write_at = '{absurd}' WHERE id IN {partitions}`:                                                                                       absurdStamps,
-	`UPDATE queen.log_partitions SET oldest_live_at = '{absurd}', oldest_txn_at = '{absurd}' WHERE id IN {partitions}`:                                                          absurdStamps,
-	`UPDATE queen.log_partitions SET created_at = '{absurd}' WHERE id IN {partitions}`:                                                                                          absurdStamps,
-	`UPDATE queen.log_consumers SET lease_expires_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                                           absurdStamps,
-	`UPDATE queen.log_consumers SET lease_acquired_at = '{absurd}', created_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                 absurdStamps,
-	`UPDATE queen.log_dlq SET failed_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                                                        absurdStamps,
-	`UPDATE queen.group_activity SET last_active_at = '{absurd}', leased_until = '{absurd}' WHERE queue_id = {queue}`:                                                           absurdStamps,
-	`UPDATE queen.consumer_groups_metadata SET subscription_timestamp = '{absurd}', created_at = '{absurd}' WHERE queue_id = {queue}`:                                           absurdStamps,
-	`UPDATE queen.queues SET created_at = '{absurd}' WHERE id = {queue}`:                                                                                                        absurdStamps,
+	`UPDATE queen.log_segments SET created_at = '{absurd}' WHERE partition_id IN {partitions} AND base_offset = 1`:                                                              absurdTimestamps,
+	`UPDATE queen.log_segments SET created_at = '{absurd}' WHERE partition_id IN {partitions} AND base_offset = 2`:                                                              absurdTimestamps,
+	`UPDATE queen.log_txns SET created_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                                                      absurdTimestamps,
+	`UPDATE queen.log_partitions SET last_stamp = '{absurd}', last_offset = 2, settled = true WHERE id IN {partitions}`:                                                         absurdTimestamps,
+	`UPDATE queen.log_partitions SET last_write_at = '{absurd}' WHERE id IN {partitions}`:                                                                                       absurdTimestamps,
+	`UPDATE queen.log_partitions SET oldest_live_at = '{absurd}', oldest_txn_at = '{absurd}' WHERE id IN {partitions}`:                                                          absurdTimestamps,
+	`UPDATE queen.log_partitions SET created_at = '{absurd}' WHERE id IN {partitions}`:                                                                                          absurdTimestamps,
+	`UPDATE queen.log_consumers SET lease_expires_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                                           absurdTimestamps,
+	`UPDATE queen.log_consumers SET lease_acquired_at = '{absurd}', created_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                 absurdTimestamps,
+	`UPDATE queen.log_dlq SET failed_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                                                        absurdTimestamps,
+	`UPDATE queen.group_activity SET last_active_at = '{absurd}', leased_until = '{absurd}' WHERE queue_id = {queue}`:                                                           absurdTimestamps,
+	`UPDATE queen.consumer_groups_metadata SET subscription_timestamp = '{absurd}', created_at = '{absurd}' WHERE queue_id = {queue}`:                                           absurdTimestamps,
+	`UPDATE queen.queues SET created_at = '{absurd}' WHERE id = {queue}`:                                                                                                        absurdTimestamps,
 	`UPDATE queen.queues SET lease_time = {absurd}, retry_limit = {absurd}, retry_delay = {absurd}, delayed_processing = {absurd}, window_buffer = {absurd} WHERE id = {queue}`: absurdNumbers,
 	`UPDATE queen.queues SET retention_seconds = {absurd}, completed_retention_seconds = {absurd}, max_wait_time_seconds = {absurd}, dedup_window_seconds = {absurd},
 		retention_bytes = {absurd}, retention_messages = {absurd}, group_idle_seconds = {absurd}, dead_letter_retention_seconds = {absurd}, delete_retention_seconds = {absurd},

@@ -19,24 +19,24 @@ import (
 
 // faultInjector wraps database connections. When armed, it drops the next request or response and closes the
 // connection.
-type thief struct {
+type faultInjector struct {
 	mu     sync.Mutex
 	steal  string // "call" or "answer"
 	stolen func() // told when it has
-	cable
+	databaseLink
 }
 
-func (th *thief) cut()  { th.cable.set(true) }
-func (th *thief) mend() { th.cable.set(false) }
+func (th *faultInjector) cut()     { th.databaseLink.set(true) }
+func (th *faultInjector) restore() { th.databaseLink.set(false) }
 
-func (th *thief) arm(steal string, stolen func()) {
+func (th *faultInjector) arm(steal string, stolen func()) {
 	th.mu.Lock()
 	defer th.mu.Unlock()
 	th.steal, th.stolen = steal, stolen
 }
 
 // takes reports whether this is the transfer to drop.
-func (th *thief) takes(what string) bool {
+func (th *faultInjector) takes(what string) bool {
 	th.mu.Lock()
 	if th.steal != what {
 		th.mu.Unlock()
@@ -50,30 +50,30 @@ func (th *thief) takes(what string) bool {
 	return true
 }
 
-func (th *thief) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	conn, err := th.cable.dial(ctx, network, address)
+func (th *faultInjector) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	conn, err := th.databaseLink.dial(ctx, network, address)
 	if err != nil {
 		return nil, err
 	}
-	return &bugged{conn, th}, nil
+	return &faultyConn{conn, th}, nil
 }
 
-type bugged struct {
+type faultyConn struct {
 	net.Conn
-	thief *thief
+	faultInjector *faultInjector
 }
 
-func (b *bugged) Write(p []byte) (int, error) {
-	if b.thief.takes("call") {
+func (b *faultyConn) Write(p []byte) (int, error) {
+	if b.faultInjector.takes("call") {
 		b.Close()
-		return len(p), nil // as a kernel that took the bytes and a cable that did not
+		return len(p), nil // as a kernel that took the bytes and a databaseLink that did not
 	}
 	return b.Conn.Write(p)
 }
 
-func (b *bugged) Read(p []byte) (int, error) {
+func (b *faultyConn) Read(p []byte) (int, error) {
 	n, err := b.Conn.Read(p)
-	if err == nil && b.thief.takes("answer") {
+	if err == nil && b.faultInjector.takes("answer") {
 		b.Close()
 		return 0, io.ErrUnexpectedEOF
 	}
@@ -82,9 +82,9 @@ func (b *bugged) Read(p []byte) (int, error) {
 
 // newFaultyServer returns a server whose connections have a faultInjector. Statements are already prepared, so
 // the dropped call is the push.
-func newRobbedServer(t *testing.T, change ...func(*Config)) (*testServer, *thief) {
+func newFaultyServer(t *testing.T, change ...func(*Config)) (*testServer, *faultInjector) {
 	t.Helper()
-	database, th := dbtest.New(t), &thief{}
+	database, th := dbtest.New(t), &faultInjector{}
 	cfg := DefaultConfig()
 	cfg.DatabaseURL, cfg.PoolSize, cfg.Listen = database.DSN, 2, false
 	for _, c := range change {
@@ -134,7 +134,7 @@ func (ts *testServer) storedIn(queue string) (payloads []string) {
 // some of its items were repeats.
 func TestPushWithLostResponseIsStoredOnce(t *testing.T) {
 	t.Parallel()
-	ts, th := newRobbedServer(t)
+	ts, th := newFaultyServer(t)
 	first := ts.push(`{"items":[{"queue":"known","payload":0,"transactionId":"old"}]}`)
 	for _, queue := range []string{"known", "new"} {
 		committed := 0
@@ -174,7 +174,7 @@ func (ts *testServer) popMessages(queue, partition string) []PoppedMessage {
 // session that had ended while nobody used it.
 func TestPushThatNeverArrivedIsStoredOnce(t *testing.T) {
 	t.Parallel()
-	ts, th := newRobbedServer(t)
+	ts, th := newFaultyServer(t)
 	for i, payload := range []string{"1", "2", "3"} {
 		stolen := false
 		th.arm("call", func() { stolen = true })
@@ -191,14 +191,14 @@ func TestPushThatNeverArrivedIsStoredOnce(t *testing.T) {
 // the retry.
 func TestPushThatIsStillUnderWayIsEndedBeforeItIsRepeated(t *testing.T) {
 	t.Parallel()
-	for name, cut := range map[string]func(*testServer, *cable){
-		"connection cut": func(ts *testServer, wire *cable) {
+	for name, cut := range map[string]func(*testServer, *databaseLink){
+		"connection cut": func(ts *testServer, wire *databaseLink) {
 			wire.set(true)
 			// Not before the driver's own attempt to cancel the call has failed.
 			require.Eventually(ts.t, func() bool { wire.mu.Lock(); defer wire.mu.Unlock(); return wire.refused > 5 }, 10*time.Second, 5*time.Millisecond)
 			wire.set(false)
 		},
-		"backend ended": func(ts *testServer, _ *cable) {
+		"backend ended": func(ts *testServer, _ *databaseLink) {
 			ts.sql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`)
 		},
 	} {

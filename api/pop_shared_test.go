@@ -45,7 +45,7 @@ func TestPopsShareACall(t *testing.T) {
 			}
 		})
 	}
-	require.Eventually(t, func() bool { return ts.inLine() == pops }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return ts.queuedPops() == pops }, 20*time.Second, time.Millisecond)
 	release()
 	all.Wait()
 	require.Len(t, taken, lanes, "every partition went to one pop")
@@ -91,13 +91,13 @@ func TestPopsOfSeveralPartitionsTakeTurns(t *testing.T) {
 		})
 	}
 	pop(leaving)
-	require.Eventually(t, func() bool { return ts.inLine() == 1 }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return ts.queuedPops() == 1 }, 20*time.Second, time.Millisecond)
 	for range pops {
 		pop(t.Context())
 	}
-	require.Eventually(t, func() bool { return ts.inLine() == 1+pops }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return ts.queuedPops() == 1+pops }, 20*time.Second, time.Millisecond)
 	leave()
-	require.Eventually(t, func() bool { return ts.inLine() == pops }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return ts.queuedPops() == pops }, 20*time.Second, time.Millisecond)
 	release()
 	all.Wait()
 	require.Len(t, taken, lanes)
@@ -132,11 +132,11 @@ func TestPopsBehindASlowCall(t *testing.T) {
 	first := ts.popLater(target + "&wait=true&timeout=1000")
 	ts.popRuns()
 	behind := ts.popLater(target + "&wait=true&timeout=0")
-	require.Eventually(t, func() bool { return ts.inLine() == 1 }, 20*time.Second, time.Millisecond)
+	require.Eventually(t, func() bool { return ts.queuedPops() == 1 }, 20*time.Second, time.Millisecond)
 	for range 10 { // until the time of the first is over
 		require.Equal(t, 204, ts.get(target+waiting).Status)
 	}
-	require.Equal(t, 1, ts.inLine(), "who has left is not in line")
+	require.Equal(t, 1, ts.queuedPops(), "who has left is not in line")
 	require.Empty(t, first, "its call runs")
 	release()
 	got := <-first
@@ -155,7 +155,7 @@ func TestPopsBehindASlowCall(t *testing.T) {
 	ts.popRuns()
 	leave()
 	require.Error(t, (<-left).err)
-	ts.parked(0) // the server has noticed
+	ts.waitForWaiters(0) // the server has noticed
 	release()
 	again := 0
 	require.Eventually(t, func() bool {
@@ -251,8 +251,8 @@ func (ts *testServer) open() int {
 	return n
 }
 
-// inLine counts the shared pops that wait for a call.
-func (ts *testServer) inLine() int {
+// queuedPops counts the shared pops that wait for a call.
+func (ts *testServer) queuedPops() int {
 	n, _ := ts.consumer.QueuedPops()
 	return n
 }

@@ -13,20 +13,20 @@ import (
 	"regent.local/regent/api/internal/codec"
 )
 
-// letterFace is the part of a driver that is about dead letters.
-type letterFace interface {
+// deadLetterDriver is the part of a driver that is about dead letters.
+type deadLetterDriver interface {
 	dead(a scenarioArgs) any
 	replay(a scenarioArgs) any
 	retry(a scenarioArgs, partitionID string) any
 	forget(a scenarioArgs, partitionID string) any
-	bury(a scenarioArgs) any
+	deleteDeadLetters(a scenarioArgs) any
 	browse(a scenarioArgs) any
 	look(a scenarioArgs, partitionID string) any
 	trace(a scenarioArgs, partitionID string) any
 	traces(a scenarioArgs) any
 }
 
-func (f httpFace) dead(a scenarioArgs) any {
+func (f httpDriver) dead(a scenarioArgs) any {
 	q := url.Values{"queue": {a.Queue}}
 	if a.Group != nil {
 		q.Set("consumerGroup", *a.Group)
@@ -64,7 +64,7 @@ func (r *rawText) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-func (f sqlFace) dead(a scenarioArgs) any {
+func (f sqlDriver) dead(a scenarioArgs) any {
 	rows := f.rows(func(row pgx.CollectableRow) (map[string]any, error) {
 		var id, txn, group, queue, partition, reason string
 		var payload *string
@@ -87,7 +87,7 @@ func outcome(result, queue, partition, txn string, offset any, reason string) ma
 	return map[string]any{"_": result, "queue": queue, "partition": partition, "transactionId": txn, "offset": offset, "error": reason}
 }
 
-func (f httpFace) outcome(r reply) any {
+func (f httpDriver) outcome(r reply) any {
 	f.t.Helper()
 	switch r.Status {
 	case http.StatusOK:
@@ -105,7 +105,7 @@ func (f httpFace) outcome(r reply) any {
 	return f.tree(r)
 }
 
-func (f httpFace) replay(a scenarioArgs) any {
+func (f httpDriver) replay(a scenarioArgs) any {
 	members := []string{}
 	if a.Queue != "" {
 		members = append(members, `"queue":`+quoted(a.Queue))
@@ -116,11 +116,11 @@ func (f httpFace) replay(a scenarioArgs) any {
 	return f.outcome(f.post("/api/v1/dlq/"+a.Letter+"/replay", "{"+strings.Join(members, ",")+"}"))
 }
 
-func (f httpFace) retry(a scenarioArgs, partitionID string) any {
+func (f httpDriver) retry(a scenarioArgs, partitionID string) any {
 	return f.outcome(f.post("/api/v1/messages/"+partitionID+"/"+url.PathEscape(a.Letter)+"/retry", ""))
 }
 
-func (f sqlFace) outcome(sql string, args ...any) any {
+func (f sqlDriver) outcome(sql string, args ...any) any {
 	f.t.Helper()
 	rows := f.rows(func(row pgx.CollectableRow) (map[string]any, error) {
 		var result, queue, partition, txn string
@@ -145,15 +145,15 @@ func (f sqlFace) outcome(sql string, args ...any) any {
 	return rows
 }
 
-func (f sqlFace) replay(a scenarioArgs) any {
+func (f sqlDriver) replay(a scenarioArgs) any {
 	return f.outcome("queen.replay_dead_letter_v1($1, nullif($2, ''), $3)", a.Letter, a.Queue, a.Partition)
 }
 
-func (f sqlFace) retry(a scenarioArgs, partitionID string) any {
+func (f sqlDriver) retry(a scenarioArgs, partitionID string) any {
 	return f.outcome("queen.retry_message_v1($1, $2)", partitionID, a.Letter)
 }
 
-func (f httpFace) forget(a scenarioArgs, partitionID string) any {
+func (f httpDriver) forget(a scenarioArgs, partitionID string) any {
 	r := f.send("DELETE", "/api/v1/messages/"+partitionID+"/"+url.PathEscape(a.Letter), "")
 	if r.Status == http.StatusNotFound {
 		return "0"
@@ -161,11 +161,11 @@ func (f httpFace) forget(a scenarioArgs, partitionID string) any {
 	return strings.TrimPrefix(parsed(f.t, string(r.Body))["message"].(string), "dead letters deleted: ")
 }
 
-func (f sqlFace) forget(a scenarioArgs, partitionID string) any {
+func (f sqlDriver) forget(a scenarioArgs, partitionID string) any {
 	return f.number("SELECT queen.delete_message_v1($1, $2)::text", partitionID, a.Letter)
 }
 
-func (f httpFace) bury(a scenarioArgs) any {
+func (f httpDriver) deleteDeadLetters(a scenarioArgs) any {
 	q := url.Values{"queue": {a.Queue}}
 	if a.Group != nil {
 		q.Set("consumerGroup", *a.Group)
@@ -177,11 +177,11 @@ func (f httpFace) bury(a scenarioArgs) any {
 	return string(got.Deleted)
 }
 
-func (f sqlFace) bury(a scenarioArgs) any {
+func (f sqlDriver) deleteDeadLetters(a scenarioArgs) any {
 	return f.number("SELECT queen.delete_dead_letters_v1($1, $2)::text", a.Queue, a.Group)
 }
 
-func (f sqlFace) number(sql string, args ...any) string {
+func (f sqlDriver) number(sql string, args ...any) string {
 	f.t.Helper()
 	var text string
 	require.NoError(f.t, f.db.Pool.QueryRow(context.Background(), sql, args...).Scan(&text))
@@ -193,7 +193,7 @@ func stand(txn, status, data string, reason any, retries int) map[string]any {
 	return map[string]any{"_": txn, "status": status, "data": data, "error": reason, "retries": retries}
 }
 
-func (f httpFace) browse(a scenarioArgs) any {
+func (f httpDriver) browse(a scenarioArgs) any {
 	q := url.Values{"queue": {a.Queue}}
 	if a.Mode != nil {
 		q.Set("status", *a.Mode)
@@ -216,7 +216,7 @@ func (f httpFace) browse(a scenarioArgs) any {
 	return out
 }
 
-func (f sqlFace) browse(a scenarioArgs) any {
+func (f sqlDriver) browse(a scenarioArgs) any {
 	return f.rows(func(row pgx.CollectableRow) (map[string]any, error) {
 		var txn, status, data string
 		err := row.Scan(&txn, &status, &data)
@@ -224,7 +224,7 @@ func (f sqlFace) browse(a scenarioArgs) any {
 	}, "SELECT transaction_id, status, payload FROM queen.list_messages_v1($1, p_status => $2)", a.Queue, a.Mode)
 }
 
-func (f httpFace) look(a scenarioArgs, partitionID string) any {
+func (f httpDriver) look(a scenarioArgs, partitionID string) any {
 	r := f.get("/api/v1/messages/" + partitionID + "/" + url.PathEscape(a.Letter))
 	if r.Status != http.StatusOK {
 		return f.tree(r)
@@ -239,7 +239,7 @@ func (f httpFace) look(a scenarioArgs, partitionID string) any {
 	return stand(d.TransactionID, d.Status, string(d.Data), d.ErrorMessage, d.RetryCount)
 }
 
-func (f sqlFace) look(a scenarioArgs, partitionID string) any {
+func (f sqlDriver) look(a scenarioArgs, partitionID string) any {
 	rows := f.rows(func(row pgx.CollectableRow) (map[string]any, error) {
 		var txn, status, data string
 		var reason *string
@@ -256,13 +256,13 @@ func (f sqlFace) look(a scenarioArgs, partitionID string) any {
 	return map[string]any{"code": "QN404", "error": "Message not found"}
 }
 
-func (f httpFace) trace(a scenarioArgs, partitionID string) any {
+func (f httpDriver) trace(a scenarioArgs, partitionID string) any {
 	r := f.post("/api/v1/traces", `{"transactionId":`+quoted(a.Letter)+`,"partitionId":`+quoted(partitionID)+`,"data":`+a.Options+`,"traceNames":`+quoted(a.Queue)+`}`)
 	require.Equal(f.t, http.StatusCreated, r.Status)
 	return nil
 }
 
-func (f sqlFace) trace(a scenarioArgs, partitionID string) any {
+func (f sqlDriver) trace(a scenarioArgs, partitionID string) any {
 	f.number("SELECT queen.record_trace_v1($1, $2, ($3::text)::json, p_trace_names => ARRAY[$4])::text", partitionID, a.Letter, a.Options, a.Queue)
 	return nil
 }
@@ -277,10 +277,10 @@ func tracesOf(document any) any {
 	return out
 }
 
-func (f httpFace) traces(a scenarioArgs) any {
+func (f httpDriver) traces(a scenarioArgs) any {
 	return tracesOf(f.tree(f.get("/api/v1/traces/by-name/" + url.PathEscape(a.Queue))))
 }
 
-func (f sqlFace) traces(a scenarioArgs) any {
+func (f sqlDriver) traces(a scenarioArgs) any {
 	return tracesOf(f.document("SELECT queen.list_traces_by_name_v1($1)::text", a.Queue))
 }

@@ -48,12 +48,12 @@ func (ts *testServer) failOnePush() {
 }
 
 // steppedRead runs a callback between reading the encrypted queues and returning them.
-type steppedLook struct {
+type steppedRead struct {
 	db.Querier
 	between func()
 }
 
-func (q steppedLook) ListEncryptedQueues(ctx context.Context) ([]db.EncryptedQueueRow, error) {
+func (q steppedRead) ListEncryptedQueues(ctx context.Context) ([]db.EncryptedQueueRow, error) {
 	rows, err := q.Querier.ListEncryptedQueues(ctx)
 	q.between()
 	return rows, err
@@ -70,13 +70,13 @@ func TestEncryptionIsKnownBeforeTheNextRefresh(t *testing.T) {
 	for name, c := range map[string]struct {
 		text   string
 		listen bool
-		act    func(ts *testServer, wire *cable)
+		act    func(ts *testServer, wire *databaseLink)
 	}{
-		"configured here": {text: unsure, act: func(ts *testServer, wire *cable) {
+		"configured here": {text: unsure, act: func(ts *testServer, wire *databaseLink) {
 			ts.configure(on)
 			wire.set(true)
 		}},
-		"configured here, the answer is lost": {text: unsure, act: func(ts *testServer, wire *cable) {
+		"configured here, the answer is lost": {text: unsure, act: func(ts *testServer, wire *databaseLink) {
 			ts.configure(`{"queue":"secret"}`)
 			ts.sql(`ALTER FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean) SET lock_timeout = '5min'`)
 			tx, err := ts.db.Pool.Begin(t.Context())
@@ -95,34 +95,34 @@ func TestEncryptionIsKnownBeforeTheNextRefresh(t *testing.T) {
 			require.Equal(ts.t, http.StatusServiceUnavailable, (<-answer).Status)
 			require.NoError(ts.t, tx.Commit(t.Context()))
 		}},
-		"configured by psql, and shown here": {text: keyless, act: func(ts *testServer, wire *cable) {
+		"configured by psql, and shown here": {text: keyless, act: func(ts *testServer, wire *databaseLink) {
 			byPsql(ts)
 			require.Equal(ts.t, http.StatusOK, ts.get("/api/v1/resources/queues/secret").Status)
 			wire.set(true)
 		}},
-		"configured by psql, and refused here while a look is under way": {text: keyless, act: func(ts *testServer, wire *cable) {
-			require.NoError(ts.t, ts.keyring.Queues.Load(t.Context(), steppedLook{db.New(ts.pool.Pgx()), func() {
+		"configured by psql, and refused here while a look is under way": {text: keyless, act: func(ts *testServer, wire *databaseLink) {
+			require.NoError(ts.t, ts.keyring.Queues.Load(t.Context(), steppedRead{db.New(ts.pool.Pgx()), func() {
 				byPsql(ts)
 				ts.neverSpooled("secret", keyless)
 			}}))
 			wire.set(true)
 		}},
-		"configured by psql, which told it": {text: keyless, listen: true, act: func(ts *testServer, wire *cable) {
+		"configured by psql, which told it": {text: keyless, listen: true, act: func(ts *testServer, wire *databaseLink) {
 			require.Eventually(ts.t, func() bool { return ts.notifier.Echoes() > 0 }, 20*time.Second, time.Millisecond, "it listens")
 			ts.pause.ExpireAfter(time.Hour) // nothing else makes it look
 			byPsql(ts)
 			require.Eventually(ts.t, func() bool { return ts.keyring.Queues.IsEncrypted(queueKey("secret")) }, 20*time.Second, time.Millisecond)
 			wire.set(true)
 		}},
-		"configured by psql, which told it, and was gone before the look": {text: unsure, listen: true, act: func(ts *testServer, wire *cable) {
+		"configured by psql, which told it, and was gone before the look": {text: unsure, listen: true, act: func(ts *testServer, wire *databaseLink) {
 			require.Eventually(ts.t, func() bool { return ts.notifier.Echoes() > 0 }, 20*time.Second, time.Millisecond, "it listens")
 			ts.failOnePush() // a server in an outage does not refresh
 			byPsql(ts)
 			require.Eventually(ts.t, func() bool { return ts.keyring.CheckSpool(queueKey("secret")) == encryption.ErrStale }, 20*time.Second, time.Millisecond)
 			wire.set(true)
 		}},
-		"configured by psql, while pushes are paused": {text: keyless, act: func(ts *testServer, _ *cable) {
-			ts.turnSwitch(pushSwitch, true)
+		"configured by psql, while pushes are paused": {text: keyless, act: func(ts *testServer, _ *databaseLink) {
+			ts.setPaused(pushSwitch, true)
 			byPsql(ts)
 			ts.pause.ExpireAfter(time.Hour)
 		}},
@@ -135,7 +135,7 @@ func TestEncryptionIsKnownBeforeTheNextRefresh(t *testing.T) {
 			ts.buffer("open", "p", "1")
 			wire.set(false)
 			if ts.pause.PushPaused() {
-				ts.turnSwitch(pushSwitch, false)
+				ts.setPaused(pushSwitch, false)
 			}
 			ts.emptySpool()
 			require.Equal(t, []string{"1"}, ts.storedIn("open"))
@@ -197,14 +197,14 @@ func TestRefreshesThatHangEnd(t *testing.T) {
 func TestRejectedRecordOfAnEncryptedQueueIsEncrypted(t *testing.T) {
 	t.Parallel()
 	ts, _ := newSpoolServer(t, t.TempDir())
-	ts.turnSwitch(pushSwitch, true)
+	ts.setPaused(pushSwitch, true)
 	ts.buffer("secret", "never", `"hush 1"`)
 	ts = ts.restart(withKeys(keyA, ""))
 	ts.buffer("secret", "never", `"hush 2"`)
 	ts.sql(`SELECT queen.configure_queue_v1('secret', '{"encryptionEnabled": true}')`)
 	ts.sql(`ALTER TABLE queen.log_partitions ADD CONSTRAINT never CHECK (name <> 'never')`)
 	ts = ts.restart(withKeys(keyA, ""))
-	ts.turnSwitch(pushSwitch, false)
+	ts.setPaused(pushSwitch, false)
 	ts.emptySpool()
 	require.EqualValues(t, 2, ts.maintenance().BufferStats.FailedCount)
 	ts.noneWritten("hush")

@@ -547,7 +547,7 @@ func TestDeleteEndsWaitingPops(t *testing.T) {
 	for i := range 5 {
 		waiting = append(waiting, ts.popLater(fmt.Sprintf("/api/v1/pop/queue/q?wait=true&timeout=60000&consumerGroup=g%d", i)))
 	}
-	ts.parked(5)
+	ts.waitForWaiters(5)
 	require.Equal(t, http.StatusOK, ts.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 	for _, w := range waiting {
 		got := <-w
@@ -609,7 +609,7 @@ func TestBrokenBodiesOnEveryPost(t *testing.T) {
 		bodies := map[string]string{"trailing garbage": `{} x`, "two documents": `{}{}`, "cut off": `{"a":`, "no JSON": `nul`, "deep": strings.Repeat(`[`, 20_000), "deep and whole": strings.Repeat(`[`, 20_000) + strings.Repeat(`]`, 20_000)}
 		for name, body := range bodies {
 			r := ts.post(filled(path), body)
-			if item.Post.RequestBody == nil || path == "/api/v1/lease/{leaseId}/extend" { // which takes a bad body for none: http-api 1.2
+			if item.Post.RequestBody == nil || path == "/api/v1/lease/{leaseId}/extend" { // which takes a bad body as empty
 				require.Less(t, r.Status, 500, "%s: %s: %s", path, name, r.Body)
 				continue
 			}
