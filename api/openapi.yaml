@@ -60,7 +60,7 @@ components:
             $ref: "#/components/schemas/AckItem"
           type: array
         consumerGroup:
-          description: Group that took the messages.
+          description: Group that received the messages.
           examples:
             - billing
           maxLength: 255
@@ -88,7 +88,7 @@ components:
             - string
             - "null"
         partitionId:
-          description: As delivered.
+          description: The value from the popped message.
           examples:
             - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
           type: string
@@ -105,7 +105,7 @@ components:
             - string
             - "null"
         transactionId:
-          description: As delivered.
+          description: The value from the popped message.
           examples:
             - order-4711
           maxLength: 65535
@@ -114,7 +114,7 @@ components:
     AckRequest:
       properties:
         consumerGroup:
-          description: Group that took the message.
+          description: Group that received the message.
           examples:
             - billing
           maxLength: 255
@@ -137,7 +137,7 @@ components:
             - string
             - "null"
         partitionId:
-          description: As delivered.
+          description: The value from the popped message.
           examples:
             - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
           type: string
@@ -154,7 +154,7 @@ components:
             - string
             - "null"
         transactionId:
-          description: As delivered.
+          description: The value from the popped message.
           examples:
             - order-4711
           maxLength: 65535
@@ -163,7 +163,7 @@ components:
     AckResult:
       properties:
         conflated:
-          description: Messages before it that a group with conflation skipped, completed with it.
+          description: Number of earlier messages that conflation skipped and completed.
           format: int64
           type: integer
         dlq:
@@ -180,10 +180,10 @@ components:
         leaseReleased:
           type: boolean
         noop:
-          description: It was completed before.
+          description: The message was already completed.
           type: boolean
         success:
-          description: The instruction was carried out; of a processed failed, too.
+          description: Whether the acknowledgment was applied, whatever its status.
           type: boolean
         transactionId:
           type: string
@@ -522,7 +522,7 @@ components:
             - boolean
             - "null"
         groupIdleSeconds:
-          description: "Seconds; default 0: a group never counts as idle. 1 to 299 are refused."
+          description: "Seconds; default 0: a group never counts as idle. 1 to 299 are rejected."
           format: int32
           minimum: 0
           type:
@@ -562,7 +562,7 @@ components:
             - integer
             - "null"
         minPopWaitTime:
-          description: Milliseconds; default 0; brought within 0 and 60000.
+          description: Milliseconds; default 0; clamped to between 0 and 60000.
           format: int32
           type:
             - integer
@@ -595,7 +595,7 @@ components:
             - boolean
             - "null"
         retentionMessages:
-          description: "Messages a partition may keep; default 0: no limit."
+          description: "Messages per partition may keep; default 0: no limit."
           format: int64
           minimum: 0
           type:
@@ -608,13 +608,13 @@ components:
             - integer
             - "null"
         retentionSinkHold:
-          description: Default empty. Anything else than the pattern is refused.
+          description: Default empty. Anything other than the pattern is rejected.
           pattern: ^[A-Za-z0-9._-]{0,64}$
           type:
             - string
             - "null"
         retentionSinkHoldMaxSeconds:
-          description: Seconds; default 604800. Refused out of range.
+          description: Seconds; default 604800. Rejected out of range.
           format: int32
           maximum: 31536000
           minimum: 60
@@ -673,7 +673,7 @@ components:
     ConfigureRequest:
       properties:
         dryRun:
-          description: "Change nothing: answer the configuration as it would stand, and in retention what the next sweep would then delete."
+          description: Changes nothing. Returns the resulting configuration, and what retention would then delete.
           type:
             - boolean
             - "null"
@@ -745,7 +745,7 @@ components:
           type: string
         retention:
           $ref: "#/components/schemas/RetentionPreview"
-          description: "With dryRun: what the next sweep would delete under these options."
+          description: "With dryRun: what the next retention run would delete under these options."
         storage:
           enum:
             - segments
@@ -756,6 +756,11 @@ components:
           examples:
             - invoice
           type: string
+        warnings:
+          description: Options that are unknown, not enforced, or replaced by another value.
+          items:
+            type: string
+          type: array
       required:
         - configured
         - queueId
@@ -1185,7 +1190,7 @@ components:
           format: int64
           type: integer
         metadataDeleted:
-          description: Whether the subscription was to go, too.
+          description: Whether deletion of the subscription was requested.
           type: boolean
         queueName:
           description: Only when one queue was named.
@@ -2581,7 +2586,7 @@ components:
     PopResponse:
       properties:
         conflation:
-          description: "The group conflates: it gets the last message of a partition only. Told even when there is none."
+          description: Whether the group receives only the newest message of each partition. Also present when there are no messages.
           type: boolean
         conflationConflict:
           description: The pop asked for another policy than the one that the group's first pop stored.
@@ -2589,7 +2594,7 @@ components:
         consumerGroup:
           type: string
         leaseId:
-          description: Empty with autoAck. One lease covers every partition of the answer.
+          description: Empty with autoAck. One lease covers every partition of the response.
           type: string
         messages:
           description: In offset order inside each partition.
@@ -2675,7 +2680,7 @@ components:
             - string
             - "null"
         transactionId:
-          description: What to acknowledge by.
+          description: Identifies the message in an acknowledgment.
           type: string
       required:
         - id
@@ -2934,7 +2939,7 @@ components:
             - integer
             - "null"
         pending:
-          description: Messages owed to the slowest group, those being processed included.
+          description: Messages pending for the slowest group, including those being processed.
           examples:
             - 310
           format: int64
@@ -3001,7 +3006,7 @@ components:
           format: int64
           type: integer
         pending:
-          description: Messages owed, those being processed included.
+          description: Pending messages, including those being processed.
           examples:
             - 310
           format: int64
@@ -3406,7 +3411,7 @@ components:
           format: int32
           type: integer
         maxSize:
-          description: Stored and shown; nothing reads it.
+          description: Stored but not enforced.
           examples:
             - 0
           format: int32
@@ -3424,7 +3429,7 @@ components:
           format: int32
           type: integer
         minPopWaitTime:
-          description: Milliseconds a pop waits for a fuller batch; kept within 0 and 60000.
+          description: Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
           examples:
             - 0
           format: int32
@@ -3435,7 +3440,7 @@ components:
             - billing
           type: string
         priority:
-          description: Stored and shown; nothing reads it.
+          description: Stored but not enforced.
           examples:
             - 0
           format: int32
@@ -3447,12 +3452,12 @@ components:
           format: int64
           type: integer
         retentionEnabled:
-          description: Switch of the two retention rules.
+          description: Enables the age and size limits.
           examples:
             - false
           type: boolean
         retentionMessages:
-          description: "Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit."
+          description: "Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit."
           examples:
             - 1000000
           format: int64
@@ -3483,7 +3488,7 @@ components:
           format: int32
           type: integer
         retryDelay:
-          description: Milliseconds. Stored and shown; nothing reads it.
+          description: Milliseconds. Stored but not enforced.
           examples:
             - 1000
           format: int32
@@ -3500,7 +3505,7 @@ components:
             - invoice
           type: string
         ttl:
-          description: Seconds. Stored and shown; nothing reads it.
+          description: Seconds. Stored but not enforced.
           examples:
             - 3600
           format: int32
@@ -3664,7 +3669,7 @@ components:
           format: int32
           type: integer
         maxSize:
-          description: Stored and shown; nothing reads it.
+          description: Stored but not enforced.
           examples:
             - 0
           format: int32
@@ -3682,13 +3687,13 @@ components:
           format: int32
           type: integer
         minPopWaitTime:
-          description: Milliseconds a pop waits for a fuller batch; kept within 0 and 60000.
+          description: Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
           examples:
             - 0
           format: int32
           type: integer
         priority:
-          description: Stored and shown; nothing reads it.
+          description: Stored but not enforced.
           examples:
             - 0
           format: int32
@@ -3700,12 +3705,12 @@ components:
           format: int64
           type: integer
         retentionEnabled:
-          description: Switch of the two retention rules.
+          description: Enables the age and size limits.
           examples:
             - false
           type: boolean
         retentionMessages:
-          description: "Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit."
+          description: "Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit."
           examples:
             - 1000000
           format: int64
@@ -3736,7 +3741,7 @@ components:
           format: int32
           type: integer
         retryDelay:
-          description: Milliseconds. Stored and shown; nothing reads it.
+          description: Milliseconds. Stored but not enforced.
           examples:
             - 1000
           format: int32
@@ -3748,7 +3753,7 @@ components:
           format: int32
           type: integer
         ttl:
-          description: Seconds. Stored and shown; nothing reads it.
+          description: Seconds. Stored but not enforced.
           examples:
             - 3600
           format: int32
@@ -3950,7 +3955,7 @@ components:
     QueueTotalsList:
       properties:
         pending:
-          description: Messages owed to the slowest group, those being processed included.
+          description: Messages pending for the slowest group, including those being processed.
           examples:
             - 310
           format: int64
@@ -4704,7 +4709,7 @@ components:
             - string
             - "null"
         toEnd:
-          description: Behind the last message.
+          description: Move past the last message.
           examples:
             - true
           type:
@@ -6459,7 +6464,7 @@ components:
       scheme: bearer
       type: http
 info:
-  description: A message log inside PostgreSQL, over HTTP. Pushed messages are durable when the answer arrives; consumers of a group get each partition in order, at least once.
+  description: A message log inside PostgreSQL, over HTTP. Pushed messages are durable when the response arrives; consumers of a group get each partition in order, at least once.
   license:
     name: Apache-2.0
   title: Regent
@@ -8221,7 +8226,7 @@ paths:
       x-access-level: read-only
   /api/v1/configure:
     post:
-      description: An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is rejected, with the option in invalid, and nothing is changed.
+      description: Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
       operationId: configure-queue
       requestBody:
         content:
@@ -9288,15 +9293,15 @@ paths:
       x-access-level: read-write
   /api/v1/dlq:
     delete:
-      description: "Also 200 when there are none. In steps: when the call fails half way, call it again."
+      description: Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.
       operationId: delete-dead-letters
       parameters:
-        - description: Queue whose dead letters go. Required.
+        - description: Queue whose dead letters are deleted. Required.
           explode: false
           in: query
           name: queue
           schema:
-            description: Queue whose dead letters go. Required.
+            description: Queue whose dead letters are deleted. Required.
             examples:
               - orders
             type: string
@@ -9391,7 +9396,7 @@ paths:
         - dead letters
       x-access-level: admin
     get:
-      description: Messages that a group gave up, with the reason and the payload as it was pushed. They stay until they are replayed or deleted, or deadLetterRetentionSeconds of the queue ends.
+      description: Returns messages that a group could not process, with the error and the original payload. They are kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
       operationId: list-dead-letters
       parameters:
         - description: Only those of this queue.
@@ -9412,24 +9417,24 @@ paths:
             examples:
               - billing
             type: string
-        - description: Length of the page, at most 1000.
+        - description: Page size, at most 1000.
           explode: false
           in: query
           name: limit
           schema:
             default: 100
-            description: Length of the page, at most 1000.
+            description: Page size, at most 1000.
             format: int32
             maximum: 2147483647
             minimum: 0
             type: integer
-        - description: How many to pass over.
+        - description: Number of rows to skip.
           explode: false
           in: query
           name: offset
           schema:
             default: 0
-            description: How many to pass over.
+            description: Number of rows to skip.
             format: int32
             maximum: 2147483647
             minimum: 0
@@ -9532,7 +9537,7 @@ paths:
       x-access-level: read-only
   /api/v1/dlq/{id}/replay:
     post:
-      description: Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another one, and deletes the dead letter; both or neither. Every group sees the new message. When the partition has that transactionId already, nothing is stored and the dead letter stays. A plain payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+      description: In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
       operationId: replay-dead-letter
       parameters:
         - description: Id of the dead letter.
@@ -9807,15 +9812,15 @@ paths:
       x-access-level: read-only
   /api/v1/lease/{leaseId}/extend:
     post:
-      description: Extends every live lease under the id. It may be repeated safely.
+      description: Extends every live lease under the id. It is safe to retry.
       operationId: extend-lease
       parameters:
-        - description: As delivered.
+        - description: The value from the popped message.
           in: path
           name: leaseId
           required: true
           schema:
-            description: As delivered.
+            description: The value from the popped message.
             examples:
               - 01890a5d-ac96-7000-8000-7d9f3b1e4a52
             type: string
@@ -9925,13 +9930,13 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Keep a lease
+      summary: Extend a lease
       tags:
         - messages
       x-access-level: read-write
   /api/v1/messages:
     get:
-      description: Those of the last hour, unless from says otherwise. A status is that of the consumers without a group; a message that any group gave up on is dead_letter. Looks at the 10000 partitions written last.
+      description: Lists the last hour by default. The status refers to consumers without a group, but is dead_letter if any group has a dead letter for the message. Searches the 10000 most recently written partitions.
       operationId: list-messages
       parameters:
         - description: Only of this queue.
@@ -10272,15 +10277,15 @@ paths:
       x-access-level: read-only
   /api/v1/messages/{partitionId}/{transactionId}:
     delete:
-      description: "Of every group. The log itself is never changed: a message that is no dead letter is a 404."
+      description: Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.
       operationId: delete-message
       parameters:
-        - description: As delivered.
+        - description: The value from the popped message.
           in: path
           name: partitionId
           required: true
           schema:
-            description: As delivered.
+            description: The value from the popped message.
             examples:
               - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
             type: string
@@ -10390,15 +10395,15 @@ paths:
         - dead letters
       x-access-level: read-write
     get:
-      description: The newest with the transactionId. When the log does not have it any more but it is a dead letter, the dead letter answers.
+      description: Returns the newest message with the transactionId, or its dead letter if the message was deleted.
       operationId: get-message
       parameters:
-        - description: As delivered.
+        - description: The value from the popped message.
           in: path
           name: partitionId
           required: true
           schema:
-            description: As delivered.
+            description: The value from the popped message.
             examples:
               - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
             type: string
@@ -10545,21 +10550,21 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: One message in detail
+      summary: Get a message
       tags:
         - browse
       x-access-level: read-only
   /api/v1/messages/{partitionId}/{transactionId}/retry:
     post:
-      description: As a replay of that dead letter.
+      description: Equivalent to replaying that dead letter.
       operationId: retry-message
       parameters:
-        - description: As delivered.
+        - description: The value from the popped message.
           in: path
           name: partitionId
           required: true
           schema:
-            description: As delivered.
+            description: The value from the popped message.
             examples:
               - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
             type: string
@@ -10828,19 +10833,19 @@ paths:
       description: Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
       operationId: pop-discovery
       parameters:
-        - description: Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
+        - description: Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
           in: query
           name: batch
           schema:
             default: 200
             type: integer
-        - description: Most partitions to claim; 0 or less is no cap. Not read when the partition is named. Without it 1, and of a group that conflates the batch, at most 64.
+        - description: Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.
           in: query
           name: partitions
           schema:
             default: 1
             type: integer
-        - description: "Commit at delivery, without a lease: at most once. A message whose answer is lost is lost."
+        - description: "Commit at delivery, without a lease: at most once. If the response is lost, so are its messages."
           in: query
           name: autoAck
           schema:
@@ -10852,12 +10857,12 @@ paths:
           schema:
             default: false
             type: boolean
-        - description: Longest wait in milliseconds, 0 or more. Without it the server's default.
+        - description: Longest wait in milliseconds, 0 or more. The server sets the default.
           in: query
           name: timeout
           schema:
             type: integer
-        - description: Length of the lease; 0 or less is the queue's own.
+        - description: Lease duration in seconds; 0 or less uses the queue's leaseTime.
           in: query
           name: leaseSeconds
           schema:
@@ -10868,12 +10873,12 @@ paths:
           schema:
             default: __QUEUE_MODE__
             type: string
-        - description: "Where a new group begins: new, or all (any other word). Without it the server's default."
+        - description: "Where a new group begins: new, or all (any other word). The server sets the default."
           in: query
           name: subscriptionMode
           schema:
             type: string
-        - description: "Where a new group begins: now, or a timestamp."
+        - description: "Where a new group begins: now, earliest, a timestamp, or a relative time such as 1h ago."
           in: query
           name: subscriptionFrom
           schema:
@@ -10927,7 +10932,7 @@ paths:
                 success: true
               schema:
                 $ref: "#/components/schemas/PopResponse"
-          description: Messages; none, when there is only a word about conflation.
+          description: The messages. The list is empty if the response only reports conflation.
         "204":
           description: Nothing to deliver.
         "400":
@@ -10996,7 +11001,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Take messages of every queue with a namespace, a task or both
+      summary: Pop messages from every queue with a namespace, a task or both
       tags:
         - messages
       x-access-level: read-write
@@ -11005,19 +11010,19 @@ paths:
       description: Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
       operationId: pop-queue
       parameters:
-        - description: Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
+        - description: Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
           in: query
           name: batch
           schema:
             default: 200
             type: integer
-        - description: Most partitions to claim; 0 or less is no cap. Not read when the partition is named. Without it 1, and of a group that conflates the batch, at most 64.
+        - description: Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.
           in: query
           name: partitions
           schema:
             default: 1
             type: integer
-        - description: "Commit at delivery, without a lease: at most once. A message whose answer is lost is lost."
+        - description: "Commit at delivery, without a lease: at most once. If the response is lost, so are its messages."
           in: query
           name: autoAck
           schema:
@@ -11029,12 +11034,12 @@ paths:
           schema:
             default: false
             type: boolean
-        - description: Longest wait in milliseconds, 0 or more. Without it the server's default.
+        - description: Longest wait in milliseconds, 0 or more. The server sets the default.
           in: query
           name: timeout
           schema:
             type: integer
-        - description: Length of the lease; 0 or less is the queue's own.
+        - description: Lease duration in seconds; 0 or less uses the queue's leaseTime.
           in: query
           name: leaseSeconds
           schema:
@@ -11045,12 +11050,12 @@ paths:
           schema:
             default: __QUEUE_MODE__
             type: string
-        - description: "Where a new group begins: new, or all (any other word). Without it the server's default."
+        - description: "Where a new group begins: new, or all (any other word). The server sets the default."
           in: query
           name: subscriptionMode
           schema:
             type: string
-        - description: "Where a new group begins: now, or a timestamp."
+        - description: "Where a new group begins: now, earliest, a timestamp, or a relative time such as 1h ago."
           in: query
           name: subscriptionFrom
           schema:
@@ -11104,7 +11109,7 @@ paths:
                 success: true
               schema:
                 $ref: "#/components/schemas/PopResponse"
-          description: Messages; none, when there is only a word about conflation.
+          description: The messages. The list is empty if the response only reports conflation.
         "204":
           description: Nothing to deliver.
         "400":
@@ -11173,7 +11178,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Take messages of a queue
+      summary: Pop messages from a queue
       tags:
         - messages
       x-access-level: read-write
@@ -11182,19 +11187,19 @@ paths:
       description: Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
       operationId: pop-partition
       parameters:
-        - description: Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
+        - description: Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
           in: query
           name: batch
           schema:
             default: 200
             type: integer
-        - description: Most partitions to claim; 0 or less is no cap. Not read when the partition is named. Without it 1, and of a group that conflates the batch, at most 64.
+        - description: Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.
           in: query
           name: partitions
           schema:
             default: 1
             type: integer
-        - description: "Commit at delivery, without a lease: at most once. A message whose answer is lost is lost."
+        - description: "Commit at delivery, without a lease: at most once. If the response is lost, so are its messages."
           in: query
           name: autoAck
           schema:
@@ -11206,12 +11211,12 @@ paths:
           schema:
             default: false
             type: boolean
-        - description: Longest wait in milliseconds, 0 or more. Without it the server's default.
+        - description: Longest wait in milliseconds, 0 or more. The server sets the default.
           in: query
           name: timeout
           schema:
             type: integer
-        - description: Length of the lease; 0 or less is the queue's own.
+        - description: Lease duration in seconds; 0 or less uses the queue's leaseTime.
           in: query
           name: leaseSeconds
           schema:
@@ -11222,12 +11227,12 @@ paths:
           schema:
             default: __QUEUE_MODE__
             type: string
-        - description: "Where a new group begins: new, or all (any other word). Without it the server's default."
+        - description: "Where a new group begins: new, or all (any other word). The server sets the default."
           in: query
           name: subscriptionMode
           schema:
             type: string
-        - description: "Where a new group begins: now, or a timestamp."
+        - description: "Where a new group begins: now, earliest, a timestamp, or a relative time such as 1h ago."
           in: query
           name: subscriptionFrom
           schema:
@@ -11291,7 +11296,7 @@ paths:
                 success: true
               schema:
                 $ref: "#/components/schemas/PopResponse"
-          description: Messages; none, when there is only a word about conflation.
+          description: The messages. The list is empty if the response only reports conflation.
         "204":
           description: Nothing to deliver.
         "400":
@@ -11360,7 +11365,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Take messages of one partition
+      summary: Pop messages from one partition
       tags:
         - messages
       x-access-level: read-write
@@ -13782,13 +13787,13 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Note something about a message
+      summary: Record a trace for a message
       tags:
         - browse
       x-access-level: read-write
   /api/v1/traces/by-name/{traceName}:
     get:
-      description: "Follows one piece of work over queues: every trace that was recorded with the name in traceNames."
+      description: Returns the traces of all queues that have the name in traceNames.
       operationId: list-traces-by-name
       parameters:
         - description: Percent-encoded.
@@ -13800,24 +13805,24 @@ paths:
             examples:
               - order 4711
             type: string
-        - description: Length of the page, at most 1000.
+        - description: Page size, at most 1000.
           explode: false
           in: query
           name: limit
           schema:
             default: 100
-            description: Length of the page, at most 1000.
+            description: Page size, at most 1000.
             format: int32
             maximum: 2147483647
             minimum: 0
             type: integer
-        - description: How many to pass over.
+        - description: Number of rows to skip.
           explode: false
           in: query
           name: offset
           schema:
             default: 0
-            description: How many to pass over.
+            description: Number of rows to skip.
             format: int32
             maximum: 2147483647
             minimum: 0
@@ -13915,33 +13920,33 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Traces of any message under one name, oldest first
+      summary: List the traces with a given name, oldest first
       tags:
         - browse
       x-access-level: read-only
   /api/v1/traces/names:
     get:
-      description: Every name that was given in traceNames, with how many traces and messages it ties together; the one used last first.
+      description: Returns each name with its number of traces and messages, most recently used first.
       operationId: list-trace-names
       parameters:
-        - description: Length of the page, at most 1000.
+        - description: Page size, at most 1000.
           explode: false
           in: query
           name: limit
           schema:
             default: 50
-            description: Length of the page, at most 1000.
+            description: Page size, at most 1000.
             format: int32
             maximum: 2147483647
             minimum: 0
             type: integer
-        - description: How many to pass over.
+        - description: Number of rows to skip.
           explode: false
           in: query
           name: offset
           schema:
             default: 0
-            description: How many to pass over.
+            description: Number of rows to skip.
             format: int32
             maximum: 2147483647
             minimum: 0
@@ -14029,21 +14034,21 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: The names that traces go by
+      summary: List trace names
       tags:
         - browse
       x-access-level: read-only
   /api/v1/traces/{partitionId}/{transactionId}:
     get:
-      description: "A message without traces, or that never was, is an empty list: traces outlive their message."
+      description: Returns an empty list if there are no traces, whether or not the message exists.
       operationId: list-traces
       parameters:
-        - description: As delivered.
+        - description: The value from the popped message.
           in: path
           name: partitionId
           required: true
           schema:
-            description: As delivered.
+            description: The value from the popped message.
             examples:
               - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
             type: string
@@ -14140,7 +14145,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: What was noted about a message, oldest first
+      summary: List the traces of a message, oldest first
       tags:
         - browse
       x-access-level: read-only
