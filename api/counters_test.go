@@ -239,14 +239,14 @@ func TestTwoServersFlushIntoOneMinute(t *testing.T) {
 	require.Equal(t, 4, one.ofQueue("q", "push_message_count"))
 	require.Equal(t, 4, one.ofQueue("q", "ack_success_count"))
 	// The minute may turn between the flushes; so the rows are added up here, as readers do.
-	parked := func(table string) float64 {
+	waiting := func(table string) float64 {
 		return float64(one.count(`SELECT round(100 * sum(p.parked_count)) FROM queen.`+table+` p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'idle'`)) / 100
 	}
 	// The servers also take a sample every second.
 	more := time.Since(began).Seconds() + 2
 	for _, table := range []string{"queue_lag_metrics", "queue_parked_replica"} {
-		require.GreaterOrEqual(t, waitForWaiters(table), 60/(60+more)+30/max(60, 30+more)-0.02, "a whole minute at one server, half of one at the other")
-		require.LessOrEqual(t, waitForWaiters(table), 1.52+more/60)
+		require.GreaterOrEqual(t, waiting(table), 60/(60+more)+30/max(60, 30+more)-0.02, "a whole minute at one server, half of one at the other")
+		require.LessOrEqual(t, waiting(table), 1.52+more/60)
 	}
 	lag := one.count(`SELECT round(sum(avg_lag_ms * lag_count) FILTER (WHERE max_lag_ms > 30000) / 1000) FROM queen.queue_lag_metrics`)
 	require.GreaterOrEqual(t, lag, 80+60+40+80-1, "the average is weighted by its samples")

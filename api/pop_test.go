@@ -77,7 +77,7 @@ func (ts *testServer) enrolled() (all, idle int) {
 }
 
 // waitForWaiters waits until n pops have scanned and found nothing.
-func (ts *testServer) parked(n int) {
+func (ts *testServer) waitForWaiters(n int) {
 	ts.t.Helper()
 	require.Eventually(ts.t, func() bool {
 		all, idle := ts.enrolled()
@@ -298,7 +298,7 @@ func TestPushWakesAWaitingPopAtOnce(t *testing.T) {
 		for _, route := range []string{"/api/v1/pop/queue/q?", "/api/v1/pop/queue/q/partition/p?"} {
 			inTime(t, 100*time.Millisecond, func() time.Duration {
 				waiting := ts.popLater(route + "wait=true&timeout=10000&autoAck=true")
-				ts.parked(1)
+				ts.waitForWaiters(1)
 				time.Sleep(time.Duration(round) * time.Millisecond)
 				ts.pushOne("q", "p", `1`)
 				pushed := time.Now()
@@ -337,11 +337,11 @@ func TestNoWakeIsLostBetweenTheEmptyCheckAndTheWait(t *testing.T) {
 
 func TestPushByPsqlWakesWithin500ms(t *testing.T) {
 	t.Parallel()
-	ts := newTestServer(t, deaf)
+	ts := newTestServer(t, withoutListener)
 	for range 3 {
 		inTime(t, 500*time.Millisecond, func() time.Duration {
 			waiting := ts.popLater("/api/v1/pop/queue/q?wait=true&timeout=10000&autoAck=true")
-			ts.parked(1)
+			ts.waitForWaiters(1)
 			ts.sql(`SELECT * FROM queen.push_v1('q', '1'::json)`)
 			pushed := time.Now()
 			got := <-waiting
@@ -351,8 +351,8 @@ func TestPushByPsqlWakesWithin500ms(t *testing.T) {
 	}
 }
 
-// calm waits until the server asks the database no more than its watcher does.
-func (ts *testServer) calm() {
+// waitUntilIdle waits until the server asks the database no more than its watcher does.
+func (ts *testServer) waitUntilIdle() {
 	ts.t.Helper()
 	require.Eventually(ts.t, func() bool {
 		before := ts.pool.Pgx().Stat().AcquireCount()
@@ -370,11 +370,11 @@ func TestOneMessageWakesOnePop(t *testing.T) {
 	for range 50 {
 		waiting = append(waiting, ts.popLater("/api/v1/pop/queue/q?wait=true&timeout=60000&consumerGroup=g"))
 	}
-	ts.parked(50)
-	ts.calm()
+	ts.waitForWaiters(50)
+	ts.waitUntilIdle()
 	began, before, claims := time.Now(), ts.pool.Pgx().Stat().AcquireCount(), ts.counters.Get(metrics.PopWildcard)
 	ts.pushOne("q", "p", `1`)
-	ts.parked(49)
+	ts.waitForWaiters(49)
 	cost := ts.pool.Pgx().Stat().AcquireCount() - before
 	require.Less(t, cost, int64(8+time.Since(began)/longpoll.PollInterval))
 	require.Less(t, int(ts.counters.Get(metrics.PopWildcard)-claims), 10, "a herd may share its calls, so the claims count too")
@@ -395,7 +395,7 @@ func TestManyPartitionsWakeManyPops(t *testing.T) {
 	for range 20 {
 		waiting = append(waiting, ts.popLater("/api/v1/pop/queue/q?wait=true&timeout=60000"))
 	}
-	ts.parked(20)
+	ts.waitForWaiters(20)
 	items := make([]string, 20)
 	for i := range items {
 		items[i] = fmt.Sprintf(`{"queue":"q","partition":"p%d","payload":1}`, i)
@@ -411,7 +411,7 @@ func TestManyPartitionsWakeManyPops(t *testing.T) {
 
 func TestAckThatFreesAPartitionWakes(t *testing.T) {
 	t.Parallel()
-	ts := newTestServer(t, deaf)
+	ts := newTestServer(t, withoutListener)
 	for _, status := range []string{"completed", "retry"} {
 		queue := status
 		inTime(t, 100*time.Millisecond, func() time.Duration {
@@ -419,7 +419,7 @@ func TestAckThatFreesAPartitionWakes(t *testing.T) {
 			ts.push(fmt.Sprintf(`{"items":[{"queue":%[1]q,"payload":1},{"queue":%[1]q,"payload":2}]}`, queue))
 			got := ts.pop(queue, "batch=1")
 			waiting := ts.popLater("/api/v1/pop/queue/" + queue + "?wait=true&timeout=5000")
-			ts.parked(1)
+			ts.waitForWaiters(1)
 			ts.ackAll(got, status)
 			acked := time.Now()
 			next := <-waiting
@@ -462,10 +462,10 @@ func TestStaleWaiterTakesNothing(t *testing.T) {
 	ctx, leave := context.WithCancel(t.Context())
 	defer leave()
 	waiting := ts.popUntil(ctx, "/api/v1/pop/queue/q?wait=true&timeout=30000&leaseSeconds=30")
-	ts.parked(1)
+	ts.waitForWaiters(1)
 	leave()
 	require.ErrorIs(t, (<-waiting).err, context.Canceled)
-	ts.parked(0)
+	ts.waitForWaiters(0)
 	ts.pushOne("q", "p", `1`)
 	got := ts.pop("q", "")
 	require.Len(t, got.Messages, 1, "a normal pop gets it at once")
@@ -522,7 +522,7 @@ func TestWaitingPopsHoldNoConnection(t *testing.T) {
 	for i := range 200 {
 		waiting = append(waiting, ts.popUntil(ctx, fmt.Sprintf("/api/v1/pop/queue/idle%d?wait=true&timeout=60000", i%20)))
 	}
-	ts.parked(200)
+	ts.waitForWaiters(200)
 	for range 4 {
 		inTime(t, 800*time.Millisecond, func() time.Duration { // four calls
 			began := time.Now()
@@ -534,12 +534,12 @@ func TestWaitingPopsHoldNoConnection(t *testing.T) {
 	}
 	require.LessOrEqual(t, ts.pool.Pgx().Stat().TotalConns(), int32(4))
 	require.Zero(t, ts.count(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle in transaction'`))
-	ts.parked(200)
+	ts.waitForWaiters(200)
 	leave()
 	for _, w := range waiting {
 		require.ErrorIs(t, (<-w).err, context.Canceled)
 	}
-	ts.parked(0)
+	ts.waitForWaiters(0)
 }
 
 func TestIdleWaitingPopsCostNextToNothing(t *testing.T) {
@@ -550,8 +550,8 @@ func TestIdleWaitingPopsCostNextToNothing(t *testing.T) {
 	for i := range 10 {
 		waiting = append(waiting, ts.popUntil(ctx, fmt.Sprintf("/api/v1/pop/queue/idle%d?wait=true&timeout=60000&consumerGroup=g", i)))
 	}
-	ts.parked(10)
-	ts.calm()
+	ts.waitForWaiters(10)
+	ts.waitUntilIdle()
 	began, before := time.Now(), ts.pool.Pgx().Stat().AcquireCount()
 	time.Sleep(2 * time.Second)
 	cost := ts.pool.Pgx().Stat().AcquireCount() - before
@@ -560,7 +560,7 @@ func TestIdleWaitingPopsCostNextToNothing(t *testing.T) {
 	for _, w := range waiting {
 		require.ErrorIs(t, (<-w).err, context.Canceled)
 	}
-	ts.parked(0)
+	ts.waitForWaiters(0)
 	require.Eventually(t, func() bool { // the watcher may have been on its way
 		before = ts.pool.Pgx().Stat().AcquireCount()
 		time.Sleep(longpoll.PollInterval)
@@ -579,7 +579,7 @@ func TestBrokenListenerReconnectsAndRechecks(t *testing.T) {
 
 	inTime(t, 2*time.Second, func() time.Duration {
 		waiting := ts.popLater("/api/v1/pop/queue/q?wait=true&timeout=20000&autoAck=true")
-		ts.parked(1)
+		ts.waitForWaiters(1)
 		ts.sql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'regent listen'`)
 		other.pushOne("q", "p", `1`)
 		pushed := time.Now()
@@ -602,7 +602,7 @@ func TestAnotherServerIsNotified(t *testing.T) {
 	for range 3 {
 		inTime(t, 200*time.Millisecond, func() time.Duration { // faster than the watcher
 			waiting := ts.popLater("/api/v1/pop/queue/" + strings.Repeat("%C3%BC", 255) + "?wait=true&timeout=10000&autoAck=true")
-			ts.parked(1)
+			ts.waitForWaiters(1)
 			time.Sleep(120 * time.Millisecond) // past the throttle
 			other.pushOne(name, "p", `1`)
 			pushed := time.Now()
@@ -680,7 +680,7 @@ func TestStopEndsWaitingPops(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
 	waiting := ts.popLater("/api/v1/pop/queue/q?wait=true&timeout=60000")
-	ts.parked(1)
+	ts.waitForWaiters(1)
 	ts.drain()
 	got := <-waiting
 	require.NoError(t, got.err)
