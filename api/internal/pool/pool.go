@@ -75,7 +75,7 @@ func (p *Pool) CallConn(ctx context.Context, fn func(context.Context, *pgx.Conn)
 // call writes nothing and so does not wait for the standby; Write always does.
 func (p *Pool) Write(ctx context.Context, fn func(context.Context, db.Querier) error) error {
 	return p.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
-		if err := fn(ctx, db.New(conn)); err != nil {
+		if err := fn(ctx, db.New(connect.UTF8(conn))); err != nil {
 			return err
 		}
 		return p.AwaitReplication(ctx, conn)
