@@ -26,7 +26,7 @@ func route[I, O any](api huma.API, rule auth.Rule, op huma.Operation, handler fu
 // AccessRules returns the rule of every route by its pattern, such as "GET /health". An operation
 // without a rule is an error.
 func AccessRules(document *huma.OpenAPI) (map[string]auth.Rule, error) {
-	rules := map[string]auth.Rule{"GET /docs": auth.Public}
+	rules := map[string]auth.Rule{docsPage: auth.Public, docsAssets: auth.Public}
 	for _, form := range Documents() {
 		rules["GET "+form.Path] = auth.Public
 	}

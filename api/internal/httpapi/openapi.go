@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	_ "embed"
 	"encoding/json"
 	"maps"
 	"net/http"
@@ -11,11 +10,6 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 )
-
-// docsPage renders the OpenAPI document without external resources.
-//
-//go:embed docs.html
-var docsPage []byte
 
 // Document is one format of the OpenAPI document.
 type Document struct {
@@ -47,11 +41,7 @@ func (h *base) serveDocuments(mux *http.ServeMux, openAPI *huma.OpenAPI) {
 			write(w, document.Type, body)
 		})
 	}
-	mux.HandleFunc("GET /docs", func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Cache-Control", "no-cache")
-		w.Header().Set("Content-Security-Policy", "default-src 'none'; connect-src 'self'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
-		write(w, "text/html; charset=utf-8", docsPage)
-	})
+	serveDocs(mux)
 }
 
 func write(w http.ResponseWriter, contentType string, body []byte) {
