@@ -17,6 +17,7 @@ import (
 	"regent.local/regent/db"
 	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
+	"regent.local/regent/db/session"
 )
 
 const (
@@ -119,6 +120,19 @@ func (c *SQL) Run(ctx context.Context, policy RetryPolicy, call func() error) er
 	})
 }
 
+// runFunc is Run or write.
+type runFunc func(ctx context.Context, policy RetryPolicy, call func() error) error
+
+// write is Run for a call that changes data. It succeeds only once the synchronous standbys, if any, have the change.
+func (c *SQL) write(ctx context.Context, policy RetryPolicy, call func() error) error {
+	if err := c.Run(ctx, policy, call); err != nil {
+		return err
+	}
+	return c.Run(ctx, RetryIdempotent, func() error {
+		return c.pool.AcquireFunc(ctx, func(conn *pgxpool.Conn) error { return session.AwaitReplication(ctx, conn.Conn()) })
+	})
+}
+
 // Push implements Client.
 func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) {
 	arg := db.PushManyParams{Queue: items[0].Queue}
@@ -129,7 +143,7 @@ func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) 
 		arg.Keys = append(arg.Keys, Optional(it.Key))
 	}
 	var rows []db.PushedMessage
-	err := c.Run(ctx, pushRetryPolicy(items), func() (err error) {
+	err := c.write(ctx, pushRetryPolicy(items), func() (err error) {
 		ctx, done := context.WithCancel(ctx)
 		defer done()
 		rows, err = c.Queries.PushMany(withGrace(ctx, responseGrace), arg)
@@ -212,8 +226,8 @@ type ReadRequest struct {
 }
 
 // document runs a call that returns one JSON document.
-func (c *SQL) document(ctx context.Context, policy RetryPolicy, call func() (json.RawMessage, error)) (text json.RawMessage, err error) {
-	err = c.Run(ctx, policy, func() (err error) {
+func document(ctx context.Context, run runFunc, policy RetryPolicy, call func() (json.RawMessage, error)) (text json.RawMessage, err error) {
+	err = run(ctx, policy, func() (err error) {
 		text, err = call()
 		return err
 	})
@@ -222,7 +236,7 @@ func (c *SQL) document(ctx context.Context, policy RetryPolicy, call func() (jso
 
 // Queues implements Client.
 func (c *SQL) Queues(ctx context.Context) (json.RawMessage, error) {
-	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListQueues(ctx, OwnTenant(), false) })
+	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListQueues(ctx, OwnTenant(), false) })
 	if err != nil {
 		return nil, fmt.Errorf("list queues: %w", err)
 	}
@@ -234,7 +248,7 @@ func OwnTenant() uuid.UUID { return uuid.MustParse("00000000-0000-0000-0000-0000
 
 // Queue implements Client.
 func (c *SQL) Queue(ctx context.Context, name string) (json.RawMessage, error) {
-	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetQueue(ctx, name, OwnTenant()) })
+	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetQueue(ctx, name, OwnTenant()) })
 	switch {
 	case err != nil && errors.Is(dberr.From(err), dberr.ErrNotFound):
 		return nil, noQueueError(name)
@@ -250,7 +264,7 @@ func (c *SQL) Configure(ctx context.Context, req ConfigureRequest) (json.RawMess
 	if err != nil {
 		return nil, fmt.Errorf("configure %q: %w", req.Queue, err)
 	}
-	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) {
+	text, err := document(ctx, c.write, RetryIdempotent, func() (json.RawMessage, error) {
 		return c.Queries.ConfigureQueue(ctx, db.ConfigureQueueParams{Queue: req.Queue, Options: options, Mode: Optional(req.Mode), TenantID: OwnTenant(), DryRun: req.DryRun})
 	})
 	if err != nil {
@@ -261,7 +275,7 @@ func (c *SQL) Configure(ctx context.Context, req ConfigureRequest) (json.RawMess
 
 // RetentionPreview implements Client.
 func (c *SQL) RetentionPreview(ctx context.Context, name string) (json.RawMessage, error) {
-	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetRetentionPreview(ctx, name, OwnTenant()) })
+	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetRetentionPreview(ctx, name, OwnTenant()) })
 	switch {
 	case err != nil && errors.Is(dberr.From(err), dberr.ErrNotFound):
 		return nil, noQueueError(name)
@@ -273,7 +287,7 @@ func (c *SQL) RetentionPreview(ctx context.Context, name string) (json.RawMessag
 
 // DeleteQueue implements Client.
 func (c *SQL) DeleteQueue(ctx context.Context, name string) (json.RawMessage, error) {
-	text, err := c.document(ctx, RetryUnsent, func() (json.RawMessage, error) { return c.Queries.DeleteQueue(ctx, name, OwnTenant()) })
+	text, err := document(ctx, c.write, RetryUnsent, func() (json.RawMessage, error) { return c.Queries.DeleteQueue(ctx, name, OwnTenant()) })
 	if err != nil {
 		return nil, fmt.Errorf("delete %q: %w", name, err)
 	}

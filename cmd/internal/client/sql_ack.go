@@ -66,7 +66,7 @@ func (c *SQL) sendAckGroup(ctx context.Context, group string, items []AckItem, a
 		arg.TransactionIds = append(arg.TransactionIds, items[at].TransactionID)
 	}
 	var rows []db.AckRow
-	err = c.Run(ctx, ackRetryPolicy(items), func() (err error) {
+	err = c.write(ctx, ackRetryPolicy(items), func() (err error) {
 		if delay := acks.first.RetryAfterMs; delay != nil {
 			rows, err = c.Queries.NackMessages(ctx, db.NackMessagesParams{PartitionID: partition, TransactionIds: arg.TransactionIds,
 				LeaseID: arg.LeaseID, ConsumerGroup: arg.ConsumerGroup, Status: arg.Status, Error: arg.Error, RetryAfterMs: *delay})

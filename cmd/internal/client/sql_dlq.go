@@ -39,7 +39,7 @@ func (c *SQL) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset
 func (c *SQL) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total int, err error) {
 	const step = 10_000
 	for deleted := int32(step); deleted == step; total += int(deleted) {
-		err = c.Run(ctx, RetryUnsent, func() (err error) {
+		err = c.write(ctx, RetryUnsent, func() (err error) {
 			deleted, err = c.Queries.DeleteDeadLetters(ctx, db.DeleteDeadLettersParams{Queue: f.Queue, ConsumerGroup: Optional(f.Group), MaxRows: step, TenantID: OwnTenant()})
 			return err
 		})
@@ -57,7 +57,7 @@ func (c *SQL) Replay(ctx context.Context, id, queue, partition string) (ReplayRe
 		return ReplayResult{DlqID: id, Result: "gone"}, nil
 	}
 	var row db.ReplayRow
-	err = c.Run(ctx, RetryUnsent, func() (err error) {
+	err = c.write(ctx, RetryUnsent, func() (err error) {
 		row, err = c.Queries.ReplayDeadLetter(ctx, db.ReplayDeadLetterParams{ID: letter, Queue: Optional(queue), Partition: Optional(partition), TenantID: OwnTenant()})
 		return err
 	})
@@ -79,7 +79,7 @@ func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, step int, dryRun 
 		Since: f.Since, Until: f.Until, MaxRows: int32(step), DryRun: dryRun, TenantID: OwnTenant()}
 	for {
 		var rows []db.ReplayRow
-		err := c.Run(ctx, RetryUnsent, func() (err error) {
+		err := c.write(ctx, RetryUnsent, func() (err error) {
 			rows, err = c.Queries.RedriveDeadLettersStep(ctx, arg)
 			return err
 		})

@@ -10,7 +10,7 @@ import (
 
 // Groups implements Client.
 func (c *SQL) Groups(ctx context.Context) (json.RawMessage, error) {
-	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListConsumerGroups(ctx, OwnTenant()) })
+	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListConsumerGroups(ctx, OwnTenant()) })
 	if err != nil {
 		return nil, fmt.Errorf("list groups: %w", err)
 	}
@@ -19,7 +19,7 @@ func (c *SQL) Groups(ctx context.Context) (json.RawMessage, error) {
 
 // Group implements Client.
 func (c *SQL) Group(ctx context.Context, name string) (json.RawMessage, error) {
-	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetConsumerGroup(ctx, name, OwnTenant()) })
+	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetConsumerGroup(ctx, name, OwnTenant()) })
 	if err != nil {
 		return nil, fmt.Errorf("show group %q: %w", name, err)
 	}
@@ -28,7 +28,7 @@ func (c *SQL) Group(ctx context.Context, name string) (json.RawMessage, error) {
 
 // Lagging implements Client.
 func (c *SQL) Lagging(ctx context.Context) (json.RawMessage, error) {
-	text, err := c.document(ctx, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListLaggingPartitions(ctx, 0, OwnTenant()) })
+	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListLaggingPartitions(ctx, 0, OwnTenant()) })
 	if err != nil {
 		return nil, fmt.Errorf("list lagging partitions: %w", err)
 	}
@@ -37,7 +37,7 @@ func (c *SQL) Lagging(ctx context.Context) (json.RawMessage, error) {
 
 // Seek implements Client.
 func (c *SQL) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) {
-	text, err := c.document(ctx, RetryUnsent, func() (json.RawMessage, error) {
+	text, err := document(ctx, c.write, RetryUnsent, func() (json.RawMessage, error) {
 		return c.Queries.SeekConsumerGroup(ctx, db.SeekConsumerGroupParams{Queue: s.Queue, ConsumerGroup: s.Group, ToEnd: s.To == nil,
 			Since: s.text(), Partition: Optional(s.Partition), TenantID: OwnTenant()})
 	})
@@ -49,7 +49,7 @@ func (c *SQL) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) {
 
 // DeleteGroup implements Client.
 func (c *SQL) DeleteGroup(ctx context.Context, name, queue string, keep bool) (json.RawMessage, error) {
-	text, err := c.document(ctx, RetryUnsent, func() (json.RawMessage, error) {
+	text, err := document(ctx, c.write, RetryUnsent, func() (json.RawMessage, error) {
 		return c.Queries.DeleteConsumerGroup(ctx, db.DeleteConsumerGroupParams{ConsumerGroup: name, Queue: Optional(queue), DeleteMetadata: !keep, TenantID: OwnTenant()})
 	})
 	if err != nil {

@@ -72,7 +72,7 @@ func (c *SQL) DeleteMessage(ctx context.Context, a MessageAddress) (int, error) 
 		return 0, nil
 	}
 	var deleted int32
-	err = c.Run(ctx, RetryUnsent, func() (err error) {
+	err = c.write(ctx, RetryUnsent, func() (err error) {
 		deleted, err = c.Queries.DeleteMessage(ctx, db.DeleteMessageParams{PartitionID: partition, TransactionID: a.TransactionID, TenantID: OwnTenant()})
 		return err
 	})
@@ -89,7 +89,7 @@ func (c *SQL) RetryMessage(ctx context.Context, a MessageAddress) (ReplayResult,
 		return ReplayResult{Result: "gone"}, nil
 	}
 	var rows []db.ReplayRow
-	err = c.Run(ctx, RetryUnsent, func() (err error) {
+	err = c.write(ctx, RetryUnsent, func() (err error) {
 		rows, err = c.Queries.RetryMessage(ctx, db.RetryMessageParams{PartitionID: partition, TransactionID: a.TransactionID, TenantID: OwnTenant()})
 		return err
 	})
