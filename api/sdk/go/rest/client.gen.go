@@ -482,9 +482,10 @@ func (e TransactionResultType) Valid() bool {
 
 // AckBatchRequest defines model for AckBatchRequest.
 type AckBatchRequest struct {
+	// Acknowledgments At most 250000 by default (REGENT_MAX_ITEMS).
 	Acknowledgments []AckItem `json:"acknowledgments"`
 
-	// ConsumerGroup Group that took the messages.
+	// ConsumerGroup Group that received the messages.
 	//
 	// Example: billing
 	ConsumerGroup *string `json:"consumerGroup,omitempty"`
@@ -501,7 +502,7 @@ type AckItem struct {
 	// LeaseID As delivered. Without it the lease is not checked.
 	LeaseID *string `json:"leaseId,omitempty"`
 
-	// PartitionID As delivered.
+	// PartitionID The value from the popped message.
 	//
 	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	PartitionID *string `json:"partitionId,omitempty"`
@@ -514,7 +515,7 @@ type AckItem struct {
 	// Example: completed
 	Status *string `json:"status,omitempty"`
 
-	// TransactionID As delivered.
+	// TransactionID The value from the popped message.
 	//
 	// Example: order-4711
 	TransactionID *string `json:"transactionId,omitempty"`
@@ -522,7 +523,7 @@ type AckItem struct {
 
 // AckRequest defines model for AckRequest.
 type AckRequest struct {
-	// ConsumerGroup Group that took the message.
+	// ConsumerGroup Group that received the message.
 	//
 	// Example: billing
 	ConsumerGroup *string `json:"consumerGroup,omitempty"`
@@ -536,7 +537,7 @@ type AckRequest struct {
 	// LeaseID As delivered. Without it the lease is not checked.
 	LeaseID *string `json:"leaseId,omitempty"`
 
-	// PartitionID As delivered.
+	// PartitionID The value from the popped message.
 	//
 	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	PartitionID *string `json:"partitionId,omitempty"`
@@ -549,7 +550,7 @@ type AckRequest struct {
 	// Example: completed
 	Status *string `json:"status,omitempty"`
 
-	// TransactionID As delivered.
+	// TransactionID The value from the popped message.
 	//
 	// Example: order-4711
 	TransactionID *string `json:"transactionId,omitempty"`
@@ -557,7 +558,7 @@ type AckRequest struct {
 
 // AckResult defines model for AckResult.
 type AckResult struct {
-	// Conflated Messages before it that a group with conflation skipped, completed with it.
+	// Conflated Number of earlier messages that conflation skipped and completed.
 	Conflated *int64 `json:"conflated,omitempty"`
 
 	// Dlq The message is a dead letter now.
@@ -568,10 +569,10 @@ type AckResult struct {
 	Index         int64   `json:"index"`
 	LeaseReleased bool    `json:"leaseReleased"`
 
-	// Noop It was completed before.
+	// Noop The message was already completed.
 	Noop bool `json:"noop"`
 
-	// Success The instruction was carried out; of a processed failed, too.
+	// Success Whether the acknowledgment was applied, whatever its status.
 	Success       bool   `json:"success"`
 	TransactionID string `json:"transactionId"`
 }
@@ -605,7 +606,7 @@ type BrowsedMessage struct {
 	// QueuePath Example: orders/customer-17
 	QueuePath string `json:"queuePath"`
 
-	// QueueStatus By the consumers without a group.
+	// QueueStatus Status for consumers without a group.
 	QueueStatus   BrowsedMessageQueueStatus `json:"queueStatus"`
 	Segment       SegmentPlace              `json:"segment"`
 	Status        BrowsedMessageStatus      `json:"status"`
@@ -619,7 +620,7 @@ type BrowsedMessage struct {
 	TxnHash string `json:"txnHash"`
 }
 
-// BrowsedMessageQueueStatus By the consumers without a group.
+// BrowsedMessageQueueStatus Status for consumers without a group.
 type BrowsedMessageQueueStatus string
 
 // BrowsedMessageStatus defines model for BrowsedMessage.Status.
@@ -640,10 +641,10 @@ type BufferStats struct {
 
 // Buffers defines model for Buffers.
 type Buffers struct {
-	// DBHealthy Whether the last call of the database went through.
+	// DBHealthy Whether the last database call succeeded.
 	DBHealthy bool `json:"dbHealthy"`
 
-	// Failed Messages that the database refused for good.
+	// Failed Messages that the database rejected permanently.
 	Failed int64 `json:"failed"`
 
 	// Pending Messages that wait in the spool.
@@ -661,10 +662,10 @@ type BusStatus struct {
 
 // ChangedEntry defines model for ChangedEntry.
 type ChangedEntry struct {
-	// Error No such queue, or an after of another mode or queue, or that was not given out.
+	// Error The queue does not exist, or after is not valid for this queue and mode.
 	Error *ChangedEntryError `json:"error,omitempty"`
 
-	// Next The after of the next page; null when the page is not full: that is the end. Absent with an error.
+	// Next Pass as after to get the next page; null on the last page. Absent with an error.
 	Next *string `json:"next,omitempty"`
 
 	// Partitions Absent with an error.
@@ -672,28 +673,28 @@ type ChangedEntry struct {
 	Queue      string              `json:"queue"`
 }
 
-// ChangedEntryError No such queue, or an after of another mode or queue, or that was not given out.
+// ChangedEntryError The queue does not exist, or after is not valid for this queue and mode.
 type ChangedEntryError string
 
 // ChangedPartition defines model for ChangedPartition.
 type ChangedPartition struct {
-	// LastOffset The last offset that was given, -1 before the first.
+	// LastOffset The newest offset, or -1 if there is none.
 	LastOffset int64 `json:"lastOffset"`
 
 	// LastWriteAt Up to a second before the newest message.
 	LastWriteAt time.Time `json:"lastWriteAt"`
 
-	// LogStart The oldest offset that is still there.
+	// LogStart The oldest retained offset.
 	LogStart int64  `json:"logStart"`
 	Name     string `json:"name"`
 }
 
 // ChangedQuery defines model for ChangedQuery.
 type ChangedQuery struct {
-	// After next of the page before. Do not look inside.
+	// After The opaque next value of the previous page.
 	After *string `json:"after,omitempty"`
 
-	// Limit Partitions of a page; kept within 1 and 1000.
+	// Limit Partitions of a page; clamped to between 1 and 1000.
 	//
 	// Example: 1000
 	Limit *int64 `json:"limit,omitempty"`
@@ -709,7 +710,7 @@ type ChangedQuery struct {
 
 // ChangedRequest defines model for ChangedRequest.
 type ChangedRequest struct {
-	// Entries Queues to list. Without any, the answer has the safe time only.
+	// Entries Queues to list. Without any, the response has the safe time only.
 	Entries []ChangedQuery `json:"entries"`
 }
 
@@ -720,7 +721,7 @@ type ChangedResponse struct {
 	// SafeTime No message with an earlier time can become visible any more. Once next is null, take it as the next since.
 	SafeTime time.Time `json:"safeTime"`
 
-	// SafeTimeDegraded Some transactions cannot be seen (masked by privileges, or prepared), so safeTime is a floor that the server noted before any of them.
+	// SafeTimeDegraded Some transactions are prepared or hidden by privileges, so safeTime is a time recorded before any of them began to write.
 	SafeTimeDegraded bool `json:"safeTimeDegraded"`
 
 	// SafeTimeHeldBy What holds safeTime back, when it is more than five seconds old.
@@ -760,7 +761,7 @@ type ConfigureOptions struct {
 	// EncryptionEnabled Default false.
 	EncryptionEnabled *bool `json:"encryptionEnabled,omitempty"`
 
-	// GroupIdleSeconds Seconds; default 0: a group never counts as idle. 1 to 299 are refused.
+	// GroupIdleSeconds Seconds; default 0: a group never counts as idle. 1 to 299 are rejected.
 	GroupIdleSeconds *int32 `json:"groupIdleSeconds,omitempty"`
 
 	// LeaseTime Seconds; default 300.
@@ -778,7 +779,7 @@ type ConfigureOptions struct {
 	// MinCompactionLagSeconds Seconds; default 0.
 	MinCompactionLagSeconds *int32 `json:"minCompactionLagSeconds,omitempty"`
 
-	// MinPopWaitTime Milliseconds; default 0; brought within 0 and 60000.
+	// MinPopWaitTime Milliseconds; default 0; clamped to between 0 and 60000.
 	MinPopWaitTime *int32 `json:"minPopWaitTime,omitempty"`
 
 	// Namespace Label to find queues by.
@@ -795,16 +796,16 @@ type ConfigureOptions struct {
 	// RetentionEnabled Default false.
 	RetentionEnabled *bool `json:"retentionEnabled,omitempty"`
 
-	// RetentionMessages Messages a partition may keep; default 0: no limit.
+	// RetentionMessages Messages per partition may keep; default 0: no limit.
 	RetentionMessages *int64 `json:"retentionMessages,omitempty"`
 
 	// RetentionSeconds Seconds; default 0.
 	RetentionSeconds *int32 `json:"retentionSeconds,omitempty"`
 
-	// RetentionSinkHold Default empty. Anything else than the pattern is refused.
+	// RetentionSinkHold Default empty. Anything other than the pattern is rejected.
 	RetentionSinkHold *string `json:"retentionSinkHold,omitempty"`
 
-	// RetentionSinkHoldMaxSeconds Seconds; default 604800. Refused out of range.
+	// RetentionSinkHoldMaxSeconds Seconds; default 604800. Rejected out of range.
 	RetentionSinkHoldMaxSeconds *int32 `json:"retentionSinkHoldMaxSeconds,omitempty"`
 
 	// RetryBackoffMaxMs Upper limit of the back-off in milliseconds; 0 means no limit. Default 60000.
@@ -835,7 +836,7 @@ type ConfigureOptions struct {
 
 // ConfigureRequest defines model for ConfigureRequest.
 type ConfigureRequest struct {
-	// DryRun Change nothing: answer the configuration as it would stand, and in retention what the next sweep would then delete.
+	// DryRun Changes nothing. Returns the resulting configuration, and what retention would then delete.
 	DryRun *bool `json:"dryRun,omitempty"`
 
 	// Mode merge (the default) keeps what is not mentioned, replace sets it back to its default.
@@ -888,6 +889,9 @@ type ConfigureResponse struct {
 
 	// Task Example: invoice
 	Task string `json:"task"`
+
+	// Warnings Options that are unknown, not enforced, or replaced by another value.
+	Warnings *[]string `json:"warnings,omitempty"`
 }
 
 // ConfigureResponseStorage Example: segments
@@ -1075,7 +1079,7 @@ type DeadLetter struct {
 	// Queue Example: orders
 	Queue string `json:"queue"`
 
-	// RetryCount Failed attempts before it was given up.
+	// RetryCount Failed attempts before the message became a dead letter.
 	//
 	// Example: 3
 	RetryCount int32 `json:"retryCount"`
@@ -1108,7 +1112,7 @@ type DeadLetterSignatures struct {
 	RetryCounts []RetryCount `json:"retryCounts"`
 	RowsNow     int64        `json:"rowsNow"`
 
-	// Sample How many of the newest were looked at for signatures and avgBytes.
+	// Sample Number of recent dead letters sampled for signatures and avgBytes.
 	Sample int64 `json:"sample"`
 
 	// Signatures The eight most frequent.
@@ -1138,7 +1142,7 @@ type DeleteGroupResponse struct {
 	// Example: 8
 	DeletedPartitions int64 `json:"deletedPartitions"`
 
-	// MetadataDeleted Whether the subscription was to go, too.
+	// MetadataDeleted Whether deletion of the subscription was requested.
 	MetadataDeleted bool `json:"metadataDeleted"`
 
 	// QueueName Only when one queue was named.
@@ -1188,17 +1192,17 @@ type DeliveredLag struct {
 
 // Error defines model for Error.
 type Error struct {
-	// Code What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
+	// Code Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
 	//
 	// Example: QN400
 	Code string `json:"code"`
 
-	// Error What went wrong, for people. Never repeats what was sent.
+	// Error Human-readable error message.
 	//
 	// Example: items[3].queue is longer than 255 characters
 	Error string `json:"error"`
 
-	// Invalid The option or argument at fault, where one is known.
+	// Invalid The invalid option or argument, if known.
 	Invalid *string `json:"invalid,omitempty"`
 
 	// Retryable Whether the same call may succeed later.
@@ -1218,7 +1222,7 @@ type ErrorSignature struct {
 
 // ExtendRequest defines model for ExtendRequest.
 type ExtendRequest struct {
-	// Seconds From now. Less than 1 acts as 1; a lease is never shortened.
+	// Seconds New duration from now, at least 1. A lease is never shortened.
 	//
 	// Example: 120
 	Seconds *int32 `json:"seconds,omitempty"`
@@ -1226,17 +1230,17 @@ type ExtendRequest struct {
 
 // ExtendResponse defines model for ExtendResponse.
 type ExtendResponse struct {
-	// ExpiresAt The same.
+	// ExpiresAt The same expiry time.
 	ExpiresAt *time.Time `json:"expiresAt"`
 	LeaseID   string     `json:"leaseId"`
 
-	// LeaseExpiresAt The same.
+	// LeaseExpiresAt The same expiry time.
 	LeaseExpiresAt *time.Time `json:"lease_expires_at"`
 
-	// NewExpiresAt Earliest end among them.
+	// NewExpiresAt Earliest expiry of the extended leases.
 	NewExpiresAt *time.Time `json:"newExpiresAt"`
 
-	// Renewed Leases that were extended: one a partition.
+	// Renewed Leases that were extended: one per partition.
 	Renewed int64 `json:"renewed"`
 
 	// Success Whether any lease was extended. An expired one is not.
@@ -1254,7 +1258,7 @@ type FailedFiles struct {
 
 // FetchEntry defines model for FetchEntry.
 type FetchEntry struct {
-	// MaxBytes Payload bytes as they are stored, compressed; kept within 1 and 8388608. Whole segments of up to 1000 messages are read; only the first one of a call may be larger.
+	// MaxBytes Payload bytes as they are stored, compressed; clamped to between 1 and 8388608. Whole segments of up to 1000 messages are read; only the first one of a call may be larger.
 	//
 	// Example: 1048576
 	MaxBytes *int64 `json:"maxBytes,omitempty"`
@@ -1264,7 +1268,7 @@ type FetchEntry struct {
 	// Example: 1400
 	Offset int64 `json:"offset"`
 
-	// Partition Default without one. A number counts as its text.
+	// Partition Partition name; Default if omitted. A number is read as text.
 	//
 	// Example: customer-17
 	Partition *string `json:"partition,omitempty"`
@@ -1278,7 +1282,7 @@ type FetchRequest struct {
 	// Entries What to read, answered in this order.
 	Entries []FetchEntry `json:"entries"`
 
-	// MaxWaitMs Longest wait for minBytes, in milliseconds; kept within 0 and 30000.
+	// MaxWaitMs Longest wait for minBytes, in milliseconds; clamped to between 0 and 30000.
 	//
 	// Example: 5000
 	MaxWaitMs *int64 `json:"maxWaitMs,omitempty"`
@@ -1302,12 +1306,12 @@ type FetchedEntry struct {
 	// HighWatermark The offset that the next message gets. To read from there is valid, and empty for now.
 	HighWatermark int64 `json:"highWatermark"`
 
-	// LogStartOffset The oldest offset that is still there.
+	// LogStartOffset The oldest retained offset.
 	LogStartOffset int64  `json:"logStartOffset"`
 	Partition      string `json:"partition"`
 	Queue          string `json:"queue"`
 
-	// Records In offset order, 10000 at most. Go on after the last one.
+	// Records At most 10000 records in offset order. Continue after the last one.
 	Records []FetchedRecord `json:"records"`
 }
 
@@ -1338,7 +1342,7 @@ type GroupCount struct {
 
 // Health defines model for Health.
 type Health struct {
-	// Database connected means that it answers and takes writes.
+	// Database connected means that the database responds and accepts writes.
 	//
 	// Example: connected
 	Database HealthDatabase `json:"database"`
@@ -1353,7 +1357,7 @@ type Health struct {
 	Version string `json:"version"`
 }
 
-// HealthDatabase connected means that it answers and takes writes.
+// HealthDatabase connected means that the database responds and accepts writes.
 //
 // Example: connected
 type HealthDatabase string
@@ -1363,7 +1367,7 @@ type HealthStatus string
 
 // LabelMessages defines model for LabelMessages.
 type LabelMessages struct {
-	// Pending Messages owed to the slowest group, those being processed included.
+	// Pending Messages pending for the slowest group, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -1481,10 +1485,10 @@ type MaintenanceStatus struct {
 	// BufferedMessages Messages in this server's spool.
 	BufferedMessages int64 `json:"bufferedMessages"`
 
-	// MaintenanceMode Pushes of all servers go to their spools.
+	// MaintenanceMode Whether pushes are paused on all servers.
 	MaintenanceMode bool `json:"maintenanceMode"`
 
-	// PopMaintenanceMode Pops of all servers find nothing.
+	// PopMaintenanceMode Whether pops are paused on all servers.
 	PopMaintenanceMode bool `json:"popMaintenanceMode"`
 }
 
@@ -1549,7 +1553,7 @@ type MessageConsumer struct {
 type MessageDetail struct {
 	ConsumerGroups []MessageConsumer `json:"consumerGroups"`
 
-	// CreatedAt When it was stored; of a message that only its dead letter is left of, when it failed.
+	// CreatedAt When the message was stored, or when it failed if only its dead letter remains.
 	CreatedAt time.Time       `json:"createdAt"`
 	Data      json.RawMessage `json:"data"`
 
@@ -1607,7 +1611,7 @@ type MessageMode struct {
 	// BusGroupsCount Named groups.
 	BusGroupsCount int64 `json:"busGroupsCount"`
 
-	// HasQueueMode Whether consumers without a group took from it.
+	// HasQueueMode Whether it has consumers without a group.
 	HasQueueMode bool            `json:"hasQueueMode"`
 	Type         MessageModeType `json:"type"`
 }
@@ -1620,7 +1624,7 @@ type MessagePoint struct {
 	// Messages Example: 120
 	Messages int64 `json:"messages"`
 
-	// Timestamp Begin of the interval.
+	// Timestamp Start of the interval.
 	//
 	// Example: 2026-07-30T09:00:00.000Z
 	Timestamp time.Time `json:"timestamp"`
@@ -1645,18 +1649,18 @@ type MessageSeriesInterval string
 
 // MissingDeadLetter defines model for MissingDeadLetter.
 type MissingDeadLetter struct {
-	// Code What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
+	// Code Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
 	//
 	// Example: QN400
 	Code  string `json:"code"`
 	DlqID string `json:"dlqId"`
 
-	// Error What went wrong, for people. Never repeats what was sent.
+	// Error Human-readable error message.
 	//
 	// Example: items[3].queue is longer than 255 characters
 	Error string `json:"error"`
 
-	// Invalid The option or argument at fault, where one is known.
+	// Invalid The invalid option or argument, if known.
 	Invalid *string                 `json:"invalid,omitempty"`
 	Message string                  `json:"message"`
 	Result  MissingDeadLetterResult `json:"result"`
@@ -1671,17 +1675,17 @@ type MissingDeadLetterResult string
 
 // MissingMessage defines model for MissingMessage.
 type MissingMessage struct {
-	// Code What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
+	// Code Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
 	//
 	// Example: QN400
 	Code string `json:"code"`
 
-	// Error What went wrong, for people. Never repeats what was sent.
+	// Error Human-readable error message.
 	//
 	// Example: items[3].queue is longer than 255 characters
 	Error string `json:"error"`
 
-	// Invalid The option or argument at fault, where one is known.
+	// Invalid The invalid option or argument, if known.
 	Invalid     *string `json:"invalid,omitempty"`
 	Message     string  `json:"message"`
 	PartitionID string  `json:"partitionId"`
@@ -1802,22 +1806,22 @@ type OverviewLag struct {
 
 // OverviewMessages defines model for OverviewMessages.
 type OverviewMessages struct {
-	// Completed Acknowledged since the beginning; for another tenant, total without pending and dead letters.
+	// Completed Acknowledged since installation; for another tenant, total without pending and dead letters.
 	//
 	// Example: 1290090
 	Completed int64 `json:"completed"`
 
-	// DeadLetter Dead-lettered since the beginning; for another tenant, dead letters now.
+	// DeadLetter Dead-lettered since installation; for another tenant, dead letters now.
 	//
 	// Example: 0
 	DeadLetter int64 `json:"deadLetter"`
 
-	// Failed Acks that said failed since the beginning; for another tenant 0.
+	// Failed Acks with status failed since installation; for another tenant 0.
 	//
 	// Example: 7
 	Failed int64 `json:"failed"`
 
-	// Pending Owed to the slowest group of each partition, those being processed included.
+	// Pending Pending for the slowest group of each partition, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -1827,7 +1831,7 @@ type OverviewMessages struct {
 	// Example: 24
 	Processing int64 `json:"processing"`
 
-	// Total Pushed since the beginning; for another tenant than the default one, kept.
+	// Total Pushed since installation; for another tenant than the default one, kept.
 	//
 	// Example: 1290400
 	Total int64 `json:"total"`
@@ -1835,12 +1839,12 @@ type OverviewMessages struct {
 
 // OverviewThroughput defines model for OverviewThroughput.
 type OverviewThroughput struct {
-	// IngestedPerSecond Messages pushed a second.
+	// IngestedPerSecond Messages pushed per second.
 	//
 	// Example: 41.5
 	IngestedPerSecond float64 `json:"ingestedPerSecond"`
 
-	// ProcessedPerSecond Messages acknowledged a second.
+	// ProcessedPerSecond Messages acknowledged per second.
 	//
 	// Example: 41.5
 	ProcessedPerSecond float64 `json:"processedPerSecond"`
@@ -1906,7 +1910,7 @@ type PartitionStatus struct {
 	// ID Example: 0198c0de-0000-7000-8000-000000000002
 	ID openapi_types.UUID `json:"id"`
 
-	// LastActivity When anything of it was last leased.
+	// LastActivity Time of the most recent lease.
 	//
 	// Example: 2026-07-30T10:44:02.9Z
 	LastActivity *time.Time  `json:"lastActivity"`
@@ -1938,14 +1942,14 @@ type PoolMetrics struct {
 
 // PopResponse defines model for PopResponse.
 type PopResponse struct {
-	// Conflation The group conflates: it gets the last message of a partition only. Told even when there is none.
+	// Conflation Whether the group receives only the newest message of each partition. Also present when there are no messages.
 	Conflation *bool `json:"conflation,omitempty"`
 
 	// ConflationConflict The pop asked for another policy than the one that the group's first pop stored.
 	ConflationConflict *bool  `json:"conflationConflict,omitempty"`
 	ConsumerGroup      string `json:"consumerGroup"`
 
-	// LeaseID Empty with autoAck. One lease covers every partition of the answer.
+	// LeaseID Empty with autoAck. One lease covers every partition of the response.
 	LeaseID string `json:"leaseId"`
 
 	// Messages In offset order inside each partition.
@@ -1997,7 +2001,7 @@ type PoppedMessage struct {
 	ProducerSub *string            `json:"producerSub"`
 	TraceID     *string            `json:"traceId"`
 
-	// TransactionID What to acknowledge by.
+	// TransactionID Identifies the message in an acknowledgment.
 	TransactionID string `json:"transactionId"`
 }
 
@@ -2079,7 +2083,7 @@ type PushItem struct {
 
 // PushRequest defines model for PushRequest.
 type PushRequest struct {
-	// Items Messages for any queues and partitions. Messages for one partition keep their order.
+	// Items Messages for any queues and partitions. Messages for one partition keep their order. At most 250000 by default (REGENT_MAX_ITEMS). They are stored in atomic parts of up to 10000 messages and 4 MiB for one partition.
 	Items []PushItem `json:"items"`
 }
 
@@ -2126,7 +2130,7 @@ type QueueCounts struct {
 	// Failed Always null: there is no such state.
 	Failed *int64 `json:"failed"`
 
-	// Pending Messages owed to the slowest group, those being processed included.
+	// Pending Messages pending for the slowest group, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -2175,7 +2179,7 @@ type QueueDepth struct {
 	// Example: 3
 	PartitionsReady int64 `json:"partitionsReady"`
 
-	// Pending Messages owed, those being processed included.
+	// Pending Pending messages, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -2277,7 +2281,7 @@ type QueueLiveness struct {
 	OldestWriteAt *time.Time `json:"oldestWriteAt"`
 	Partitions    int64      `json:"partitions"`
 
-	// Pending As the reconciler counted them last.
+	// Pending From the last refresh.
 	Pending int64  `json:"pending"`
 	Queue   string `json:"queue"`
 	Task    string `json:"task"`
@@ -2295,7 +2299,7 @@ type QueueOps struct {
 
 // QueueOpsPoint defines model for QueueOpsPoint.
 type QueueOpsPoint struct {
-	// AckFailed Refused, or anything but completed.
+	// AckFailed Rejected, or anything but completed.
 	AckFailed    int64   `json:"ackFailed"`
 	AckPerSecond float64 `json:"ackPerSecond"`
 	AckRequests  int64   `json:"ackRequests"`
@@ -2307,10 +2311,10 @@ type QueueOpsPoint struct {
 	EmptyPerSecond float64   `json:"emptyPerSecond"`
 	MaxLagMs       *int64    `json:"maxLagMs"`
 
-	// ParkedCount Pops parked on the average, at all servers.
+	// ParkedCount Average number of waiting pops on all servers.
 	ParkedCount float64 `json:"parkedCount"`
 
-	// PartitionCount As the reconciler counted them last; 0 when it had not.
+	// PartitionCount From the last refresh; 0 before the first.
 	PartitionCount    int64 `json:"partitionCount"`
 	PartitionsCreated int64 `json:"partitionsCreated"`
 	PartitionsDeleted int64 `json:"partitionsDeleted"`
@@ -2388,7 +2392,7 @@ type QueueOptions struct {
 	// MaxDeliveries Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit.
 	MaxDeliveries *int32 `json:"maxDeliveries,omitempty"`
 
-	// MaxSize Stored and shown; nothing reads it.
+	// MaxSize Stored but not enforced.
 	//
 	// Example: 0
 	MaxSize int32 `json:"maxSize"`
@@ -2403,7 +2407,7 @@ type QueueOptions struct {
 	// Example: 60
 	MinCompactionLagSeconds *int32 `json:"minCompactionLagSeconds,omitempty"`
 
-	// MinPopWaitTime Milliseconds a pop waits for a fuller batch; kept within 0 and 60000.
+	// MinPopWaitTime Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
 	//
 	// Example: 0
 	MinPopWaitTime int32 `json:"minPopWaitTime"`
@@ -2413,7 +2417,7 @@ type QueueOptions struct {
 	// Example: billing
 	Namespace string `json:"namespace"`
 
-	// Priority Stored and shown; nothing reads it.
+	// Priority Stored but not enforced.
 	//
 	// Example: 0
 	Priority int32 `json:"priority"`
@@ -2423,12 +2427,12 @@ type QueueOptions struct {
 	// Example: 1073741824
 	RetentionBytes *int64 `json:"retentionBytes,omitempty"`
 
-	// RetentionEnabled Switch of the two retention rules.
+	// RetentionEnabled Enables the age and size limits.
 	//
 	// Example: false
 	RetentionEnabled bool `json:"retentionEnabled"`
 
-	// RetentionMessages Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+	// RetentionMessages Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
 	//
 	// Example: 1000000
 	RetentionMessages *int64 `json:"retentionMessages,omitempty"`
@@ -2454,7 +2458,7 @@ type QueueOptions struct {
 	// RetryBackoffMs Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off.
 	RetryBackoffMs *int32 `json:"retryBackoffMs,omitempty"`
 
-	// RetryDelay Milliseconds. Stored and shown; nothing reads it.
+	// RetryDelay Milliseconds. Stored but not enforced.
 	//
 	// Example: 1000
 	RetryDelay int32 `json:"retryDelay"`
@@ -2469,7 +2473,7 @@ type QueueOptions struct {
 	// Example: invoice
 	Task string `json:"task"`
 
-	// TTL Seconds. Stored and shown; nothing reads it.
+	// TTL Seconds. Stored but not enforced.
 	//
 	// Example: 3600
 	TTL int32 `json:"ttl"`
@@ -2576,7 +2580,7 @@ type QueueSettings struct {
 	// MaxDeliveries Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit.
 	MaxDeliveries *int32 `json:"maxDeliveries,omitempty"`
 
-	// MaxSize Stored and shown; nothing reads it.
+	// MaxSize Stored but not enforced.
 	//
 	// Example: 0
 	MaxSize int32 `json:"maxSize"`
@@ -2591,12 +2595,12 @@ type QueueSettings struct {
 	// Example: 60
 	MinCompactionLagSeconds *int32 `json:"minCompactionLagSeconds,omitempty"`
 
-	// MinPopWaitTime Milliseconds a pop waits for a fuller batch; kept within 0 and 60000.
+	// MinPopWaitTime Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
 	//
 	// Example: 0
 	MinPopWaitTime int32 `json:"minPopWaitTime"`
 
-	// Priority Stored and shown; nothing reads it.
+	// Priority Stored but not enforced.
 	//
 	// Example: 0
 	Priority int32 `json:"priority"`
@@ -2606,12 +2610,12 @@ type QueueSettings struct {
 	// Example: 1073741824
 	RetentionBytes *int64 `json:"retentionBytes,omitempty"`
 
-	// RetentionEnabled Switch of the two retention rules.
+	// RetentionEnabled Enables the age and size limits.
 	//
 	// Example: false
 	RetentionEnabled bool `json:"retentionEnabled"`
 
-	// RetentionMessages Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+	// RetentionMessages Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
 	//
 	// Example: 1000000
 	RetentionMessages *int64 `json:"retentionMessages,omitempty"`
@@ -2637,7 +2641,7 @@ type QueueSettings struct {
 	// RetryBackoffMs Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off.
 	RetryBackoffMs *int32 `json:"retryBackoffMs,omitempty"`
 
-	// RetryDelay Milliseconds. Stored and shown; nothing reads it.
+	// RetryDelay Milliseconds. Stored but not enforced.
 	//
 	// Example: 1000
 	RetryDelay int32 `json:"retryDelay"`
@@ -2647,7 +2651,7 @@ type QueueSettings struct {
 	// Example: 3
 	RetryLimit int32 `json:"retryLimit"`
 
-	// TTL Seconds. Stored and shown; nothing reads it.
+	// TTL Seconds. Stored but not enforced.
 	//
 	// Example: 3600
 	TTL int32 `json:"ttl"`
@@ -2756,7 +2760,7 @@ type QueueSummary struct {
 
 // QueueTotalsList defines model for QueueTotalsList.
 type QueueTotalsList struct {
-	// Pending Messages owed to the slowest group, those being processed included.
+	// Pending Messages pending for the slowest group, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -2774,21 +2778,21 @@ type QueueTotalsList struct {
 
 // ReplayFailure defines model for ReplayFailure.
 type ReplayFailure struct {
-	// Code What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
+	// Code Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
 	//
 	// Example: QN400
 	Code  string              `json:"code"`
 	DlqID *openapi_types.UUID `json:"dlqId,omitempty"`
 
-	// DlqRowRemoved false: nothing happened. null: the answer of the database was lost, and so it is not known.
+	// DlqRowRemoved false if nothing changed; null if the outcome is unknown.
 	DlqRowRemoved *bool `json:"dlqRowRemoved"`
 
-	// Error What went wrong, for people. Never repeats what was sent.
+	// Error Human-readable error message.
 	//
 	// Example: items[3].queue is longer than 255 characters
 	Error string `json:"error"`
 
-	// Invalid The option or argument at fault, where one is known.
+	// Invalid The invalid option or argument, if known.
 	Invalid *string              `json:"invalid,omitempty"`
 	Result  *ReplayFailureResult `json:"result,omitempty"`
 
@@ -2802,10 +2806,10 @@ type ReplayFailureResult string
 
 // ReplayRequest defines model for ReplayRequest.
 type ReplayRequest struct {
-	// Partition Another partition, created when it is missing. Trimmed; blank is refused.
+	// Partition Another partition, created when it is missing. Trimmed; blank is rejected.
 	Partition *string `json:"partition,omitempty"`
 
-	// Queue Another queue, created when it is missing. Trimmed; blank is refused.
+	// Queue Another queue, created when it is missing. Trimmed; blank is rejected.
 	//
 	// Example: orders-repair
 	Queue *string `json:"queue,omitempty"`
@@ -2813,7 +2817,7 @@ type ReplayRequest struct {
 
 // ReplayResponse defines model for ReplayResponse.
 type ReplayResponse struct {
-	// ConsumerGroup Group that had given up.
+	// ConsumerGroup Group that the dead letter belonged to.
 	//
 	// Example: billing
 	ConsumerGroup string `json:"consumerGroup"`
@@ -2825,23 +2829,23 @@ type ReplayResponse struct {
 	// OriginalTransactionID Example: order-4711
 	OriginalTransactionID string `json:"originalTransactionId"`
 
-	// Partition Partition that it went to.
+	// Partition Destination partition.
 	//
 	// Example: customer-17
 	Partition string `json:"partition"`
 
-	// Queue Queue that it went to.
+	// Queue Destination queue.
 	//
 	// Example: orders
 	Queue      string     `json:"queue"`
 	ReplayedAs ReplayedAs `json:"replayedAs"`
 
-	// Result moved: stored anew, and no dead letter any more. duplicate: nothing was stored, the dead letter is kept.
+	// Result moved: the message was appended and the dead letter deleted. duplicate: nothing was stored and the dead letter is kept.
 	Result  ReplayResponseResult `json:"result"`
 	Success bool                 `json:"success"`
 }
 
-// ReplayResponseResult moved: stored anew, and no dead letter any more. duplicate: nothing was stored, the dead letter is kept.
+// ReplayResponseResult moved: the message was appended and the dead letter deleted. duplicate: nothing was stored and the dead letter is kept.
 type ReplayResponseResult string
 
 // ReplayedAs defines model for ReplayedAs.
@@ -2851,7 +2855,7 @@ type ReplayedAs struct {
 	// MessageID All zero for a duplicate.
 	MessageID openapi_types.UUID `json:"message_id"`
 
-	// Offset Place in the partition; of a duplicate, that of the message found.
+	// Offset Offset of the new message, or of the existing one for a duplicate.
 	//
 	// Example: 17
 	Offset *int64 `json:"offset"`
@@ -3040,16 +3044,16 @@ type RetentionHashes struct {
 
 // RetentionPreview defines model for RetentionPreview.
 type RetentionPreview struct {
-	// At The reading of the clock that all times of rules come from.
+	// At The time from which the cutoffs are computed.
 	//
 	// Example: 2026-07-30T09:00:00.000Z
 	At time.Time `json:"at"`
 
-	// Complete False when there is more than the preview looked at: 10000 partitions, 100000 segments in each.
+	// Complete False if the preview reached its limit of 10000 partitions or 100000 segments per partition.
 	Complete bool            `json:"complete"`
 	Hashes   RetentionHashes `json:"hashes"`
 
-	// Partitions At most 1000 of the runs that would go, by partition.
+	// Partitions At most 1000 of the ranges that would be deleted, by partition.
 	Partitions []RetentionCut `json:"partitions"`
 
 	// Queue Example: orders
@@ -3057,7 +3061,7 @@ type RetentionPreview struct {
 	Rules  RetentionRules `json:"rules"`
 	Totals RetentionSums  `json:"totals"`
 
-	// WouldDelete Sums by rule; none when nothing would go.
+	// WouldDelete Totals by rule; empty if nothing would be deleted.
 	WouldDelete []RetentionRuleSum `json:"wouldDelete"`
 }
 
@@ -3120,22 +3124,22 @@ type RetentionRuleSum struct {
 
 // RetentionRules defines model for RetentionRules.
 type RetentionRules struct {
-	// AgeBefore retentionSeconds: older messages go, read or not.
+	// AgeBefore Cutoff of retentionSeconds: older messages are deleted, consumed or not.
 	AgeBefore *time.Time `json:"ageBefore"`
 
-	// CompletedBefore completedRetentionSeconds: older messages go that every group has consumed.
+	// CompletedBefore Cutoff of completedRetentionSeconds: older messages are deleted if every group has consumed them.
 	CompletedBefore *time.Time `json:"completedBefore"`
 
-	// EvictBefore maxWaitTimeSeconds: older messages go, whatever holds them.
+	// EvictBefore Cutoff of maxWaitTimeSeconds: older messages are deleted unconditionally.
 	EvictBefore *time.Time `json:"evictBefore"`
 
-	// HashesBefore Older transaction ids are forgotten.
+	// HashesBefore Cutoff for deduplication entries.
 	HashesBefore *time.Time `json:"hashesBefore"`
 
-	// Hold What decides that: pointer or cap.
+	// Hold Source of that cutoff: pointer or cap.
 	Hold *string `json:"hold"`
 
-	// HoldBefore How far a sink lets the first two rules go.
+	// HoldBefore The latest cutoff that the sink hold allows for the two retention ages.
 	HoldBefore *time.Time `json:"holdBefore"`
 
 	// MaxBytes retentionBytes.
@@ -3212,7 +3216,7 @@ type SeekRequest struct {
 	// Example: 2026-07-30T09:00:00Z
 	Timestamp *string `json:"timestamp,omitempty"`
 
-	// ToEnd Behind the last message.
+	// ToEnd Move past the last message.
 	//
 	// Example: true
 	ToEnd *bool `json:"toEnd,omitempty"`
@@ -3271,7 +3275,7 @@ type StatsSummary struct {
 	Engine     StatsSummaryEngine           `json:"engine"`
 	Namespaces StatsSummaryNamespacesStruct `json:"namespaces"`
 
-	// QueuesChanged Queues of which a number is another than at the last count.
+	// QueuesChanged Queues whose counts changed since the last refresh.
 	//
 	// Example: 3
 	QueuesChanged int64 `json:"queuesChanged"`
@@ -3323,7 +3327,7 @@ type Status struct {
 	// PointCount Example: 60
 	PointCount int64 `json:"pointCount"`
 
-	// Queues Queues that keep messages, as last counted.
+	// Queues Queues that keep messages, from the last refresh.
 	Queues []ConsumedQueue `json:"queues"`
 
 	// StatsAge Seconds since the queues were counted; -1: never.
@@ -3380,10 +3384,10 @@ type StatusLetters struct {
 	// Example: 2
 	CurrentMessages int64 `json:"currentMessages"`
 
-	// TopErrors The five commonest reasons.
+	// TopErrors The five most common reasons.
 	TopErrors []LetterError `json:"topErrors"`
 
-	// TotalMessages Dead-lettered since the beginning.
+	// TotalMessages Dead-lettered since installation.
 	//
 	// Example: 7
 	TotalMessages int64 `json:"totalMessages"`
@@ -3393,22 +3397,22 @@ type StatusLetters struct {
 type StatusMessages struct {
 	BatchEfficiency RequestEfficiency `json:"batchEfficiency"`
 
-	// Completed Acknowledged since the beginning.
+	// Completed Acknowledged since installation.
 	//
 	// Example: 1290090
 	Completed int64 `json:"completed"`
 
-	// DeadLetter Dead-lettered since the beginning.
+	// DeadLetter Dead-lettered since installation.
 	//
 	// Example: 0
 	DeadLetter int64 `json:"deadLetter"`
 
-	// Failed Acks that said failed since the beginning.
+	// Failed Acks with status failed since installation.
 	//
 	// Example: 7
 	Failed int64 `json:"failed"`
 
-	// Pending Owed to the slowest group of each partition, those being processed included.
+	// Pending Pending for the slowest group of each partition, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -3419,7 +3423,7 @@ type StatusMessages struct {
 	Processing int64         `json:"processing"`
 	Requests   RequestCounts `json:"requests"`
 
-	// Total Pushed since the beginning.
+	// Total Pushed since installation.
 	//
 	// Example: 1290400
 	Total int64 `json:"total"`
@@ -3464,7 +3468,7 @@ type StoredCounts struct {
 	// DeadLetter Example: 0
 	DeadLetter int64 `json:"deadLetter"`
 
-	// Pending Messages owed to the slowest group, those being processed included.
+	// Pending Messages pending for the slowest group, including those being processed.
 	//
 	// Example: 310
 	Pending int64 `json:"pending"`
@@ -3521,7 +3525,7 @@ type SystemMetrics struct {
 type SystemPoint struct {
 	Metrics SystemValues `json:"metrics"`
 
-	// SampleCount Looks, one a second.
+	// SampleCount Number of samples, one per second.
 	SampleCount int64     `json:"sampleCount"`
 	Timestamp   time.Time `json:"timestamp"`
 }
@@ -3668,7 +3672,7 @@ type ThroughputPoint struct {
 	// QueenRssMb Example: 48.2
 	QueenRssMb float64 `json:"queenRssMb"`
 
-	// Timestamp Begin of the bucket.
+	// Timestamp Start of the bucket.
 	//
 	// Example: 2026-07-30T09:12:00.000Z
 	Timestamp time.Time `json:"timestamp"`
@@ -3720,7 +3724,7 @@ type TraceName struct {
 type TraceNameList struct {
 	Pagination Pagination `json:"pagination"`
 
-	// Total Names there are.
+	// Total Total number of names.
 	//
 	// Example: 1
 	Total      int64       `json:"total"`
@@ -3729,17 +3733,17 @@ type TraceNameList struct {
 
 // TraceRefusal defines model for TraceRefusal.
 type TraceRefusal struct {
-	// Code What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
+	// Code Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
 	//
 	// Example: QN400
 	Code string `json:"code"`
 
-	// Error What went wrong, for people. Never repeats what was sent.
+	// Error Human-readable error message.
 	//
 	// Example: items[3].queue is longer than 255 characters
 	Error string `json:"error"`
 
-	// Invalid The option or argument at fault, where one is known.
+	// Invalid The invalid option or argument, if known.
 	Invalid *string `json:"invalid,omitempty"`
 
 	// Retryable Whether the same call may succeed later.
@@ -3762,13 +3766,13 @@ type TraceRequest struct {
 	// Example: step
 	EventType *string `json:"eventType,omitempty"`
 
-	// PartitionID Of the message.
+	// PartitionID Identifies the message.
 	PartitionID openapi_types.UUID `json:"partitionId"`
 
 	// TraceNames A name or several that tie traces of many messages together; anything else is ignored.
 	TraceNames interface{} `json:"traceNames,omitempty"`
 
-	// TransactionID Of the message. Whether there is one is not checked.
+	// TransactionID Identifies the message, which need not exist.
 	//
 	// Example: order-4711
 	TransactionID string `json:"transactionId"`
@@ -3872,7 +3876,7 @@ type TransactionOperationType string
 
 // TransactionRequest defines model for TransactionRequest.
 type TransactionRequest struct {
-	// Operations Pushes and acknowledgments for any queues, partitions and groups.
+	// Operations Pushes and acknowledgments for any queues, partitions and groups. At most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS).
 	Operations []TransactionOperation `json:"operations"`
 
 	// RequiredLeases Leases under which the acknowledged messages were delivered.
@@ -3952,7 +3956,7 @@ type WorkerPoint struct {
 	AckRequests  int64   `json:"ackRequests"`
 	AckSuccess   int64   `json:"ackSuccess"`
 
-	// AvgEventLoopLagMs How late a timer of the process came.
+	// AvgEventLoopLagMs Timer delay of the process.
 	AvgEventLoopLagMs float64 `json:"avgEventLoopLagMs"`
 
 	// AvgFreeSlots Free connections of a pool.
@@ -3968,7 +3972,7 @@ type WorkerPoint struct {
 	DBErrors      int64  `json:"dbErrors"`
 	DlqCount      int64  `json:"dlqCount"`
 
-	// JobsDone Database calls that went well.
+	// JobsDone Successful database calls.
 	JobsDone          int64 `json:"jobsDone"`
 	LagCount          int64 `json:"lagCount"`
 	MaxEventLoopLagMs int64 `json:"maxEventLoopLagMs"`
@@ -4008,7 +4012,7 @@ type WorkerStatus struct {
 
 // WorkerSummary defines model for WorkerSummary.
 type WorkerSummary struct {
-	// PendingMessages As the reconciler counted them last.
+	// PendingMessages From the last refresh.
 	PendingMessages   int64 `json:"pendingMessages"`
 	TotalAckFailed    int64 `json:"totalAckFailed"`
 	TotalAckMessages  int64 `json:"totalAckMessages"`
@@ -4026,7 +4030,7 @@ type Workload struct {
 	// BucketMinutes Example: 1
 	BucketMinutes int32 `json:"bucketMinutes"`
 
-	// Buckets Begin of each bucket in which something was counted on a queue of the tenant, oldest first.
+	// Buckets Start of each bucket in which something was counted on a queue of the tenant, oldest first.
 	Buckets []time.Time `json:"buckets"`
 
 	// GroupBy Example: namespace
@@ -4105,7 +4109,7 @@ type WorkloadSeries struct {
 	AvgLagMs  []*float64 `json:"avgLagMs"`
 	MaxLagMs  []*int64   `json:"maxLagMs"`
 
-	// Parked Pops parked on the average.
+	// Parked Average number of waiting pops.
 	Parked []*float64 `json:"parked"`
 
 	// Pop Messages delivered.
@@ -4128,7 +4132,7 @@ type WorkloadSums struct {
 
 // WorkloadWindow defines model for WorkloadWindow.
 type WorkloadWindow struct {
-	// AckFailed Refused, or anything but completed.
+	// AckFailed Rejected, or anything but completed.
 	//
 	// Example: 1
 	AckFailed int64 `json:"ackFailed"`
@@ -4146,7 +4150,7 @@ type WorkloadWindow struct {
 	// Example: 8.5
 	AvgLagMs *float64 `json:"avgLagMs"`
 
-	// Conflated Messages passed over because a newer one of the same key stood for them.
+	// Conflated Messages skipped by conflation.
 	//
 	// Example: 0
 	Conflated int64 `json:"conflated"`
@@ -4154,7 +4158,7 @@ type WorkloadWindow struct {
 	// MaxLagMs Example: 40
 	MaxLagMs *int64 `json:"maxLagMs"`
 
-	// ParkedAvg Pops parked on the average of the range, at all servers.
+	// ParkedAvg Average number of waiting pops on all servers during the range.
 	//
 	// Example: 2.5
 	ParkedAvg float64 `json:"parkedAvg"`
@@ -4190,7 +4194,7 @@ type GetDeadLetterSignaturesParams struct {
 	// Queue The queue; required.
 	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
 
-	// Limit How many of the newest dead letters to look at, at most 1000.
+	// Limit Number of recent dead letters to sample, at most 1000.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
 }
 
@@ -4202,16 +4206,16 @@ type GetPartitionLivenessParams struct {
 	// Task Only queues with this label.
 	Task *string `form:"task,omitempty" json:"task,omitempty"`
 
-	// Limit How many queues, at most 200.
+	// Limit Number of queues, at most 200.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
 
-	// Namespace Only queues with this label; given and empty: queues without one.
+	// Namespace Only queues with this label. An empty value selects queues without a label.
 	Namespace *string `form:"namespace,omitempty" json:"namespace,omitempty"`
 }
 
 // GetQueueLagParams defines parameters for GetQueueLag.
 type GetQueueLagParams struct {
-	// From Begin of the range; an hour ago by default.
+	// From Start of the range; an hour ago by default.
 	From *string `form:"from,omitempty" json:"from,omitempty"`
 
 	// To End of the range; now by default.
@@ -4223,7 +4227,7 @@ type GetQueueLagParams struct {
 
 // GetQueueOpsParams defines parameters for GetQueueOps.
 type GetQueueOpsParams struct {
-	// From Begin of the range; an hour ago by default.
+	// From Start of the range; an hour ago by default.
 	From *string `form:"from,omitempty" json:"from,omitempty"`
 
 	// To End of the range; now by default.
@@ -4235,7 +4239,7 @@ type GetQueueOpsParams struct {
 
 // GetQueueParkedReplicasParams defines parameters for GetQueueParkedReplicas.
 type GetQueueParkedReplicasParams struct {
-	// From Begin of the range; an hour ago by default.
+	// From Start of the range; an hour ago by default.
 	From *string `form:"from,omitempty" json:"from,omitempty"`
 
 	// To End of the range; now by default.
@@ -4247,7 +4251,7 @@ type GetQueueParkedReplicasParams struct {
 
 // GetRetentionSeriesParams defines parameters for GetRetentionSeries.
 type GetRetentionSeriesParams struct {
-	// From Begin of the range; an hour ago by default.
+	// From Start of the range; an hour ago by default.
 	From *string `form:"from,omitempty" json:"from,omitempty"`
 
 	// To End of the range; now by default.
@@ -4256,13 +4260,13 @@ type GetRetentionSeriesParams struct {
 	// Queue Only this queue.
 	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
 
-	// GroupBy namespace, task or queue: adds rows. Anything else is refused.
+	// GroupBy namespace, task or queue: adds rows. Anything else is rejected.
 	GroupBy *string `form:"groupBy,omitempty" json:"groupBy,omitempty"`
 }
 
 // GetSystemMetricsParams defines parameters for GetSystemMetrics.
 type GetSystemMetricsParams struct {
-	// From Begin of the range; an hour ago by default.
+	// From Start of the range; an hour ago by default.
 	From *string `form:"from,omitempty" json:"from,omitempty"`
 
 	// To End of the range; now by default.
@@ -4277,7 +4281,7 @@ type GetSystemMetricsParams struct {
 
 // GetWorkerMetricsParams defines parameters for GetWorkerMetrics.
 type GetWorkerMetricsParams struct {
-	// From Begin of the range; an hour ago by default.
+	// From Start of the range; an hour ago by default.
 	From *string `form:"from,omitempty" json:"from,omitempty"`
 
 	// To End of the range; now by default.
@@ -4295,13 +4299,13 @@ type GetWorkerMetricsParams struct {
 
 // GetWorkloadParams defines parameters for GetWorkload.
 type GetWorkloadParams struct {
-	// From Begin of the range; an hour ago by default.
+	// From Start of the range; an hour ago by default.
 	From *string `form:"from,omitempty" json:"from,omitempty"`
 
 	// To End of the range; now by default.
 	To *string `form:"to,omitempty" json:"to,omitempty"`
 
-	// GroupBy namespace, task or queue. Anything else is refused.
+	// GroupBy namespace, task or queue. Anything else is rejected.
 	GroupBy *string `form:"groupBy,omitempty" json:"groupBy,omitempty"`
 
 	// Namespace Only queues with this label, in rows.
@@ -4316,25 +4320,25 @@ type GetWorkloadParams struct {
 
 // ListLaggingPartitionsParams defines parameters for ListLaggingPartitions.
 type ListLaggingPartitionsParams struct {
-	// MinLagSeconds Seconds behind at least, 0 or more; 3600 when absent.
+	// MinLagSeconds Minimum lag in seconds. The default is 3600.
 	MinLagSeconds *string `form:"minLagSeconds,omitempty" json:"minLagSeconds,omitempty"`
 }
 
 // DeleteConsumerGroupParams defines parameters for DeleteConsumerGroup.
 type DeleteConsumerGroupParams struct {
-	// DeleteMetadata Whether the subscription goes, too: true, false, 1, 0, yes or no. True when absent.
+	// DeleteMetadata Whether to delete the subscription too: true (the default), false, 1, 0, yes or no.
 	DeleteMetadata *string `form:"deleteMetadata,omitempty" json:"deleteMetadata,omitempty"`
 }
 
 // DeleteConsumerGroupOnQueueParams defines parameters for DeleteConsumerGroupOnQueue.
 type DeleteConsumerGroupOnQueueParams struct {
-	// DeleteMetadata Whether the subscription goes, too: true, false, 1, 0, yes or no. True when absent.
+	// DeleteMetadata Whether to delete the subscription too: true (the default), false, 1, 0, yes or no.
 	DeleteMetadata *string `form:"deleteMetadata,omitempty" json:"deleteMetadata,omitempty"`
 }
 
 // DeleteDeadLettersParams defines parameters for DeleteDeadLetters.
 type DeleteDeadLettersParams struct {
-	// Queue Queue whose dead letters go. Required.
+	// Queue Queue whose dead letters are deleted. Required.
 	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
 
 	// ConsumerGroup Only those of this group.
@@ -4349,10 +4353,10 @@ type ListDeadLettersParams struct {
 	// ConsumerGroup Only those of this group.
 	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
 
-	// Limit Length of the page, at most 1000.
+	// Limit Page size, at most 1000.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
 
-	// Offset How many to pass over.
+	// Offset Number of rows to skip.
 	Offset *int32 `form:"offset,omitempty" json:"offset,omitempty"`
 }
 
@@ -4392,10 +4396,10 @@ type ListMessagesParams struct {
 	// To Stored before the end of the minute of this time; now by default.
 	To *string `form:"to,omitempty" json:"to,omitempty"`
 
-	// Limit Length of the page, at most 1000.
+	// Limit Page size, at most 1000.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
 
-	// Offset How many to pass over.
+	// Offset Number of rows to skip.
 	Offset *int32 `form:"offset,omitempty" json:"offset,omitempty"`
 }
 
@@ -4423,31 +4427,31 @@ type RetryMessage503JSONResponseBody struct {
 
 // PopDiscoveryParams defines parameters for PopDiscovery.
 type PopDiscoveryParams struct {
-	// Batch Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
+	// Batch Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
 	Batch *int `form:"batch,omitempty" json:"batch,omitempty"`
 
-	// Partitions Most partitions to claim; 0 or less is no cap. Not read when the partition is named. Without it 1, and of a group that conflates the batch, at most 64.
+	// Partitions Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.
 	Partitions *int `form:"partitions,omitempty" json:"partitions,omitempty"`
 
-	// AutoAck Commit at delivery, without a lease: at most once. A message whose answer is lost is lost.
+	// AutoAck Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.
 	AutoAck *bool `form:"autoAck,omitempty" json:"autoAck,omitempty"`
 
 	// Wait Wait for messages.
 	Wait *bool `form:"wait,omitempty" json:"wait,omitempty"`
 
-	// Timeout Longest wait in milliseconds, 0 or more. Without it the server's default.
+	// Timeout Longest wait in milliseconds, 0 or more. The server sets the default.
 	Timeout *int `form:"timeout,omitempty" json:"timeout,omitempty"`
 
-	// LeaseSeconds Length of the lease; 0 or less is the queue's own.
+	// LeaseSeconds Lease duration in seconds; 0 or less uses the queue's leaseTime.
 	LeaseSeconds *int `form:"leaseSeconds,omitempty" json:"leaseSeconds,omitempty"`
 
 	// ConsumerGroup Group that consumes. Each group gets every message.
 	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
 
-	// SubscriptionMode Where a new group begins: new, or all (any other word). Without it the server's default.
+	// SubscriptionMode Where a new group begins: new, or all (any other word). The server sets the default.
 	SubscriptionMode *string `form:"subscriptionMode,omitempty" json:"subscriptionMode,omitempty"`
 
-	// SubscriptionFrom Where a new group begins: now, or a timestamp.
+	// SubscriptionFrom Where a new group begins: now, earliest, a timestamp, or a relative time such as 1h ago.
 	SubscriptionFrom *string `form:"subscriptionFrom,omitempty" json:"subscriptionFrom,omitempty"`
 
 	// Conflation Take only the last message of each partition; acknowledging it completes all before it. The first pop of a group decides. Needs a consumerGroup, and no autoAck.
@@ -4465,31 +4469,31 @@ type PopDiscoveryParams struct {
 
 // PopQueueParams defines parameters for PopQueue.
 type PopQueueParams struct {
-	// Batch Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
+	// Batch Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
 	Batch *int `form:"batch,omitempty" json:"batch,omitempty"`
 
-	// Partitions Most partitions to claim; 0 or less is no cap. Not read when the partition is named. Without it 1, and of a group that conflates the batch, at most 64.
+	// Partitions Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.
 	Partitions *int `form:"partitions,omitempty" json:"partitions,omitempty"`
 
-	// AutoAck Commit at delivery, without a lease: at most once. A message whose answer is lost is lost.
+	// AutoAck Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.
 	AutoAck *bool `form:"autoAck,omitempty" json:"autoAck,omitempty"`
 
 	// Wait Wait for messages.
 	Wait *bool `form:"wait,omitempty" json:"wait,omitempty"`
 
-	// Timeout Longest wait in milliseconds, 0 or more. Without it the server's default.
+	// Timeout Longest wait in milliseconds, 0 or more. The server sets the default.
 	Timeout *int `form:"timeout,omitempty" json:"timeout,omitempty"`
 
-	// LeaseSeconds Length of the lease; 0 or less is the queue's own.
+	// LeaseSeconds Lease duration in seconds; 0 or less uses the queue's leaseTime.
 	LeaseSeconds *int `form:"leaseSeconds,omitempty" json:"leaseSeconds,omitempty"`
 
 	// ConsumerGroup Group that consumes. Each group gets every message.
 	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
 
-	// SubscriptionMode Where a new group begins: new, or all (any other word). Without it the server's default.
+	// SubscriptionMode Where a new group begins: new, or all (any other word). The server sets the default.
 	SubscriptionMode *string `form:"subscriptionMode,omitempty" json:"subscriptionMode,omitempty"`
 
-	// SubscriptionFrom Where a new group begins: now, or a timestamp.
+	// SubscriptionFrom Where a new group begins: now, earliest, a timestamp, or a relative time such as 1h ago.
 	SubscriptionFrom *string `form:"subscriptionFrom,omitempty" json:"subscriptionFrom,omitempty"`
 
 	// Conflation Take only the last message of each partition; acknowledging it completes all before it. The first pop of a group decides. Needs a consumerGroup, and no autoAck.
@@ -4501,31 +4505,31 @@ type PopQueueParams struct {
 
 // PopPartitionParams defines parameters for PopPartition.
 type PopPartitionParams struct {
-	// Batch Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
+	// Batch Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
 	Batch *int `form:"batch,omitempty" json:"batch,omitempty"`
 
-	// Partitions Most partitions to claim; 0 or less is no cap. Not read when the partition is named. Without it 1, and of a group that conflates the batch, at most 64.
+	// Partitions Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.
 	Partitions *int `form:"partitions,omitempty" json:"partitions,omitempty"`
 
-	// AutoAck Commit at delivery, without a lease: at most once. A message whose answer is lost is lost.
+	// AutoAck Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.
 	AutoAck *bool `form:"autoAck,omitempty" json:"autoAck,omitempty"`
 
 	// Wait Wait for messages.
 	Wait *bool `form:"wait,omitempty" json:"wait,omitempty"`
 
-	// Timeout Longest wait in milliseconds, 0 or more. Without it the server's default.
+	// Timeout Longest wait in milliseconds, 0 or more. The server sets the default.
 	Timeout *int `form:"timeout,omitempty" json:"timeout,omitempty"`
 
-	// LeaseSeconds Length of the lease; 0 or less is the queue's own.
+	// LeaseSeconds Lease duration in seconds; 0 or less uses the queue's leaseTime.
 	LeaseSeconds *int `form:"leaseSeconds,omitempty" json:"leaseSeconds,omitempty"`
 
 	// ConsumerGroup Group that consumes. Each group gets every message.
 	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
 
-	// SubscriptionMode Where a new group begins: new, or all (any other word). Without it the server's default.
+	// SubscriptionMode Where a new group begins: new, or all (any other word). The server sets the default.
 	SubscriptionMode *string `form:"subscriptionMode,omitempty" json:"subscriptionMode,omitempty"`
 
-	// SubscriptionFrom Where a new group begins: now, or a timestamp.
+	// SubscriptionFrom Where a new group begins: now, earliest, a timestamp, or a relative time such as 1h ago.
 	SubscriptionFrom *string `form:"subscriptionFrom,omitempty" json:"subscriptionFrom,omitempty"`
 
 	// Conflation Take only the last message of each partition; acknowledging it completes all before it. The first pop of a group decides. Needs a consumerGroup, and no autoAck.
@@ -4545,7 +4549,7 @@ type Push503JSONResponseBody struct {
 
 // ListQueuesParams defines parameters for ListQueues.
 type ListQueuesParams struct {
-	// Stats cached: all numbers as they were last stored. Otherwise partitions and messages.total are of this moment.
+	// Stats With cached, all counts come from the last refresh. Otherwise partitions and messages.total are current.
 	Stats *string `form:"stats,omitempty" json:"stats,omitempty"`
 }
 
@@ -4557,7 +4561,7 @@ type GetQueueDepthParams struct {
 
 // GetStatusParams defines parameters for GetStatus.
 type GetStatusParams struct {
-	// From Begin of the range; an hour ago by default.
+	// From Start of the range; an hour ago by default.
 	From *string `form:"from,omitempty" json:"from,omitempty"`
 
 	// To End of the range; now by default.
@@ -4575,7 +4579,7 @@ type GetStatusParams struct {
 
 // GetMessageSeriesParams defines parameters for GetMessageSeries.
 type GetMessageSeriesParams struct {
-	// From Begin of the range; 24 hours ago by default.
+	// From Start of the range; 24 hours ago by default.
 	From *string `form:"from,omitempty" json:"from,omitempty"`
 
 	// To End of the range; now by default.
@@ -4605,34 +4609,34 @@ type ListQueueStatusParams struct {
 	// Task Only queues with this label.
 	Task *string `form:"task,omitempty" json:"task,omitempty"`
 
-	// From Without effect: the numbers are those of the last count.
+	// From Ignored: counts come from the last refresh.
 	From *string `form:"from,omitempty" json:"from,omitempty"`
 
-	// To Without effect.
+	// To Ignored.
 	To *string `form:"to,omitempty" json:"to,omitempty"`
 
-	// Limit Length of the page, at most 1000.
+	// Limit Page size, at most 1000.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
 
-	// Offset How many to pass over.
+	// Offset Number of rows to skip.
 	Offset *int32 `form:"offset,omitempty" json:"offset,omitempty"`
 }
 
 // ListTracesByNameParams defines parameters for ListTracesByName.
 type ListTracesByNameParams struct {
-	// Limit Length of the page, at most 1000.
+	// Limit Page size, at most 1000.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
 
-	// Offset How many to pass over.
+	// Offset Number of rows to skip.
 	Offset *int32 `form:"offset,omitempty" json:"offset,omitempty"`
 }
 
 // ListTraceNamesParams defines parameters for ListTraceNames.
 type ListTraceNamesParams struct {
-	// Limit Length of the page, at most 1000.
+	// Limit Page size, at most 1000.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
 
-	// Offset How many to pass over.
+	// Offset Number of rows to skip.
 	Offset *int32 `form:"offset,omitempty" json:"offset,omitempty"`
 }
 
@@ -5067,7 +5071,7 @@ type ClientInterface interface {
 
 	// AckWithBody Acknowledge one message
 	//
-	// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+	// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -5076,7 +5080,7 @@ type ClientInterface interface {
 
 	// Ack Acknowledge one message
 	//
-	// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+	// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -5085,7 +5089,7 @@ type ClientInterface interface {
 
 	// AckBatchWithBody Acknowledge messages of a group
 	//
-	// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+	// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -5094,7 +5098,7 @@ type ClientInterface interface {
 
 	// AckBatch Acknowledge messages of a group
 	//
-	// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+	// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -5143,7 +5147,7 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/analytics/queue-parked-replicas (the `GetQueueParkedReplicas` operationId).
 	GetQueueParkedReplicas(ctx context.Context, params *GetQueueParkedReplicasParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetRetentionSeries Messages that retention deleted, by rule, over time
+	// GetRetentionSeries Get retention history by rule
 	//
 	// Counts are messages, not segments. Goes back METRICS_RETENTION_DAYS.
 	//
@@ -5173,7 +5177,7 @@ type ClientInterface interface {
 
 	// ConfigureQueueWithBody Create a queue or edit its options
 	//
-	// An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is refused, with the option in invalid, and nothing is changed.
+	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -5182,7 +5186,7 @@ type ClientInterface interface {
 
 	// ConfigureQueue Create a queue or edit its options
 	//
-	// An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is refused, with the option in invalid, and nothing is changed.
+	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -5191,42 +5195,42 @@ type ClientInterface interface {
 
 	// ListConsumerGroups List all consumer groups, once for each queue
 	//
-	// Every group that has a cursor on a partition, with how far it is behind. All numbers are of this moment.
+	// Returns every group that has a cursor, with its current lag.
 	//
 	// Corresponds with GET /api/v1/consumer-groups (the `ListConsumerGroups` operationId).
 	ListConsumerGroups(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ListLaggingPartitions List the partitions on which a group is far behind
 	//
-	// Of all groups: partitions whose oldest unfinished message is older than minLagSeconds.
+	// Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
 	//
 	// Corresponds with GET /api/v1/consumer-groups/lagging (the `ListLaggingPartitions` operationId).
 	ListLaggingPartitions(ctx context.Context, params *ListLaggingPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// DeleteConsumerGroup Forget a consumer group on every queue
+	// DeleteConsumerGroup Delete a consumer group from every queue
 	//
-	// Also 200 when there is no such group. If it pops again it begins as a new one.
+	// Returns 200 even if the group does not exist. Its next pop starts a new group.
 	//
 	// Corresponds with DELETE /api/v1/consumer-groups/{group} (the `DeleteConsumerGroup` operationId).
 	DeleteConsumerGroup(ctx context.Context, group string, params *DeleteConsumerGroupParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetConsumerGroup One consumer group in detail, by queue and partition
+	// GetConsumerGroup Get a consumer group
 	//
-	// Where the group stands on each partition that it has a cursor on, and who holds the lease. A group that nobody knows is an empty object, no 404.
+	// Returns the group's position and lease for each partition in which it has a cursor. An unknown group returns an empty object.
 	//
 	// Corresponds with GET /api/v1/consumer-groups/{group} (the `GetConsumerGroup` operationId).
 	GetConsumerGroup(ctx context.Context, group string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// DeleteConsumerGroupOnQueue Forget a consumer group on one queue
+	// DeleteConsumerGroupOnQueue Delete a consumer group from one queue
 	//
-	// Also 200 when there is no such group or queue.
+	// Returns 200 even if the group or queue does not exist.
 	//
 	// Corresponds with DELETE /api/v1/consumer-groups/{group}/queues/{queue} (the `DeleteConsumerGroupOnQueue` operationId).
 	DeleteConsumerGroupOnQueue(ctx context.Context, group string, queue string, params *DeleteConsumerGroupOnQueueParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// SeekPartitionWithBody Move a group on one partition, to the end or to a time
 	//
-	// Without a body: to the end.
+	// Without a body, moves the group to the end.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -5235,7 +5239,7 @@ type ClientInterface interface {
 
 	// SeekPartition Move a group on one partition, to the end or to a time
 	//
-	// Without a body: to the end.
+	// Without a body, moves the group to the end.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -5244,7 +5248,7 @@ type ClientInterface interface {
 
 	// SeekQueueWithBody Move a group on all partitions of a queue, to the end or to a time
 	//
-	// The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and its acknowledgment is refused.
+	// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -5253,25 +5257,25 @@ type ClientInterface interface {
 
 	// SeekQueue Move a group on all partitions of a queue, to the end or to a time
 	//
-	// The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and its acknowledgment is refused.
+	// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/seek (the `SeekQueue` operationId).
 	SeekQueue(ctx context.Context, group string, queue string, body SeekQueueJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// UpdateSubscriptionWithBody Change where a group begins on partitions it has not touched yet
+	// UpdateSubscriptionWithBody Change where a group starts in partitions it has not read
 	//
-	// Moves no cursor; seek does.
+	// Does not move existing cursors. Use a seek for that.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /api/v1/consumer-groups/{group}/subscription (the `UpdateSubscription` operationId).
 	UpdateSubscriptionWithBody(ctx context.Context, group string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// UpdateSubscription Change where a group begins on partitions it has not touched yet
+	// UpdateSubscription Change where a group starts in partitions it has not read
 	//
-	// Moves no cursor; seek does.
+	// Does not move existing cursors. Use a seek for that.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -5280,21 +5284,21 @@ type ClientInterface interface {
 
 	// DeleteDeadLetters Delete the dead letters of a queue
 	//
-	// Also 200 when there are none. In steps: when the call fails half way, call it again.
+	// Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.
 	//
 	// Corresponds with DELETE /api/v1/dlq (the `DeleteDeadLetters` operationId).
 	DeleteDeadLetters(ctx context.Context, params *DeleteDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ListDeadLetters List dead letters, newest first
 	//
-	// Messages that a group gave up, with the reason and the payload as it was pushed. They stay until they are replayed or deleted, or deadLetterRetentionSeconds of the queue ends.
+	// Returns messages that a group could not process, with the error and the original payload. They are kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
 	//
 	// Corresponds with GET /api/v1/dlq (the `ListDeadLetters` operationId).
 	ListDeadLetters(ctx context.Context, params *ListDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ReplayDeadLetterWithBody Move a dead letter back to its queue
 	//
-	// Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another one, and deletes the dead letter; both or neither. Every group sees the new message. When the partition has that transactionId already, nothing is stored and the dead letter stays. A plain payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -5303,7 +5307,7 @@ type ClientInterface interface {
 
 	// ReplayDeadLetter Move a dead letter back to its queue
 	//
-	// Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another one, and deletes the dead letter; both or neither. Every group sees the new message. When the partition has that transactionId already, nothing is stored and the dead letter stays. A plain payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -5312,7 +5316,7 @@ type ClientInterface interface {
 
 	// FetchWithBody Read messages by offset
 	//
-	// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most 64 MiB.
+	// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -5321,25 +5325,25 @@ type ClientInterface interface {
 
 	// Fetch Read messages by offset
 	//
-	// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most 64 MiB.
+	// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /api/v1/fetch (the `Fetch` operationId).
 	Fetch(ctx context.Context, body FetchJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ExtendLeaseWithBody Keep a lease
+	// ExtendLeaseWithBody Extend a lease
 	//
-	// Extends every live lease under the id. It may be repeated safely.
+	// Extends every live lease under the id. It is safe to retry.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /api/v1/lease/{leaseId}/extend (the `ExtendLease` operationId).
 	ExtendLeaseWithBody(ctx context.Context, leaseID string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ExtendLease Keep a lease
+	// ExtendLease Extend a lease
 	//
-	// Extends every live lease under the id. It may be repeated safely.
+	// Extends every live lease under the id. It is safe to retry.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -5348,42 +5352,42 @@ type ClientInterface interface {
 
 	// ListMessages Browse messages, newest first
 	//
-	// Those of the last hour, unless from says otherwise. A status is that of the consumers without a group; a message that any group gave up on is dead_letter. Looks at the 10000 partitions written last.
+	// Lists the last hour by default. The status refers to consumers without a group, but is dead_letter if any group has a dead letter for the message. Searches the 10000 most recently written partitions.
 	//
 	// Corresponds with GET /api/v1/messages (the `ListMessages` operationId).
 	ListMessages(ctx context.Context, params *ListMessagesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetLatest The newest message of a key
+	// GetLatest Get the newest message of a key
 	//
-	// Of one partition of a queue whose cleanupPolicy is compact or compact,delete; of another queue it is a 409. What is pushed is found at once, whether or not compaction has come by. A key that was never pushed, or whose newest message is a null (which deletes it), is a 404.
+	// Reads one partition of a compacted queue; other queues return 409. The result does not depend on whether compaction has run. Returns 404 if the key has no message or its newest payload is null.
 	//
 	// Corresponds with GET /api/v1/messages/latest (the `GetLatest` operationId).
 	GetLatest(ctx context.Context, params *GetLatestParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// DeleteMessage Delete the dead letters of a message
 	//
-	// Of every group. The log itself is never changed: a message that is no dead letter is a 404.
+	// Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.
 	//
 	// Corresponds with DELETE /api/v1/messages/{partitionId}/{transactionId} (the `DeleteMessage` operationId).
 	DeleteMessage(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetMessage One message in detail
+	// GetMessage Get a message
 	//
-	// The newest with the transactionId. When the log does not have it any more but it is a dead letter, the dead letter answers.
+	// Returns the newest message with the transactionId, or its dead letter if the message was deleted.
 	//
 	// Corresponds with GET /api/v1/messages/{partitionId}/{transactionId} (the `GetMessage` operationId).
 	GetMessage(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// RetryMessage Move the newest dead letter of a message back to its queue
 	//
-	// As a replay of that dead letter.
+	// Equivalent to replaying that dead letter.
 	//
 	// Corresponds with POST /api/v1/messages/{partitionId}/{transactionId}/retry (the `RetryMessage` operationId).
 	RetryMessage(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// PartitionsChangedWithBody List partitions, all or those written since a time
 	//
-	// To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime of this answer. A partition that is written between two pages is shown again, never missed.
+	// To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new safeTime. A partition that is written between two pages is listed again.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -5392,37 +5396,37 @@ type ClientInterface interface {
 
 	// PartitionsChanged List partitions, all or those written since a time
 	//
-	// To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime of this answer. A partition that is written between two pages is shown again, never missed.
+	// To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new safeTime. A partition that is written between two pages is listed again.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /api/v1/partitions/changed (the `PartitionsChanged` operationId).
 	PartitionsChanged(ctx context.Context, body PartitionsChangedJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// PopDiscovery Take messages of every queue with a namespace, a task or both
+	// PopDiscovery Pop messages from every queue with a namespace, a task or both
 	//
-	// Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 	//
 	// Corresponds with GET /api/v1/pop (the `PopDiscovery` operationId).
 	PopDiscovery(ctx context.Context, params *PopDiscoveryParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// PopQueue Take messages of a queue
+	// PopQueue Pop messages from a queue
 	//
-	// Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 	//
 	// Corresponds with GET /api/v1/pop/queue/{queue} (the `PopQueue` operationId).
 	PopQueue(ctx context.Context, queue string, params *PopQueueParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// PopPartition Take messages of one partition
+	// PopPartition Pop messages from one partition
 	//
-	// Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 	//
 	// Corresponds with GET /api/v1/pop/queue/{queue}/partition/{partition} (the `PopPartition` operationId).
 	PopPartition(ctx context.Context, queue string, partition string, params *PopPartitionParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// PushWithBody Store messages
 	//
-	// Each item is stored or refused on its own; the answer has one element an item, in request order. An error status means that nothing was stored; only when the database was lost during the commit and stays away is that not known. With a transactionId the call may be repeated safely. A server with a spool answers buffered while the database is away or pushes are paused.
+	// Returns one result per item, in request order. An error status means that nothing was stored, unless the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A server with a spool returns the status buffered while the database is unavailable or pushes are paused.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -5431,107 +5435,107 @@ type ClientInterface interface {
 
 	// Push Store messages
 	//
-	// Each item is stored or refused on its own; the answer has one element an item, in request order. An error status means that nothing was stored; only when the database was lost during the commit and stays away is that not known. With a transactionId the call may be repeated safely. A server with a spool answers buffered while the database is away or pushes are paused.
+	// Returns one result per item, in request order. An error status means that nothing was stored, unless the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A server with a spool returns the status buffered while the database is unavailable or pushes are paused.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /api/v1/push (the `Push` operationId).
 	Push(ctx context.Context, body PushJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListNamespaces Every namespace with its queues and messages
+	// ListNamespaces List namespaces
 	//
-	// Partitions are of this moment, messages as last counted.
+	// Partition counts are current. Message counts come from the last refresh.
 	//
 	// Corresponds with GET /api/v1/resources/namespaces (the `ListNamespaces` operationId).
 	ListNamespaces(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetOverview Queues, messages, lag and throughput in one document
+	// GetOverview Get an overview of queues, messages, lag and throughput
 	//
-	// Counted every STATS_INTERVAL_MS; statsAge tells how old the numbers are. The default tenant sees all tenants, and for total, completed, failed and deadLetter what the servers counted since the beginning; another tenant sees what it keeps. lag.time is the age of messages when they were delivered in the last five minutes, or without deliveries the age of what waits.
+	// Refreshed every STATS_INTERVAL_MS; statsAge is the age. For the default tenant it covers all tenants, and total, completed, failed and deadLetter are lifetime counts. Other tenants get counts of their retained messages. lag.time is the age of messages at delivery in the last five minutes, or the age of the backlog if none were delivered.
 	//
 	// Corresponds with GET /api/v1/resources/overview (the `GetOverview` operationId).
 	GetOverview(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ListQueues List all queues with their counts, newest first
 	//
-	// Three clocks: partitions and messages.total are of this moment; pending and processing as last counted (STATS_INTERVAL_MS); retainedBytes and segments as last measured (RETAINED_BYTES_INTERVAL_MS), 0 for a queue that is newer.
+	// partitions and messages.total are current. pending and processing are refreshed every STATS_INTERVAL_MS. retainedBytes and segments are refreshed every RETAINED_BYTES_INTERVAL_MS, and are 0 until then.
 	//
 	// Corresponds with GET /api/v1/resources/queues (the `ListQueues` operationId).
 	ListQueues(ctx context.Context, params *ListQueuesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// DeleteQueue Delete a queue with its messages, cursors and dead letters
 	//
-	// Also 200 when there is no such queue: look at deleted.
+	// Returns 200 even if the queue does not exist; check the field deleted.
 	//
 	// Corresponds with DELETE /api/v1/resources/queues/{queue} (the `DeleteQueue` operationId).
 	DeleteQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetQueue One queue in detail: options, partitions, totals
+	// GetQueue Get a queue with its options, partitions and totals
 	//
-	// All numbers are of this moment, counted over every partition: for a queue with many ask get-queue-depth or get-queue-status.
+	// Computes current counts for every partition. With many partitions, prefer get-queue-depth.
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue} (the `GetQueue` operationId).
 	GetQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetQueueDepth How much work waits in a queue
+	// GetQueueDepth Get the backlog of a queue
 	//
-	// Always live. pending is all that is owed, processing the part under a live lease, ready the rest.
+	// Returns current counts. pending is the sum of processing (under a live lease) and ready.
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue}/depth (the `GetQueueDepth` operationId).
 	GetQueueDepth(ctx context.Context, queue string, params *GetQueueDepthParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetRetentionPreview What the next sweep would delete from a queue, and by which rule
+	// GetRetentionPreview Preview what retention would delete
 	//
-	// Deletes nothing. What an edit would bring: configure with dryRun.
+	// Deletes nothing. To preview a change of options, configure the queue with dryRun.
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue}/retention-preview (the `GetRetentionPreview` operationId).
 	GetRetentionPreview(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListTasks Every task with its queues and messages
+	// ListTasks List tasks
 	//
-	// Partitions are of this moment, messages as last counted.
+	// Partition counts are current. Message counts come from the last refresh.
 	//
 	// Corresponds with GET /api/v1/resources/tasks (the `ListTasks` operationId).
 	ListTasks(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// RefreshStats Count all queues now
+	// RefreshStats Refresh queue statistics
 	//
-	// Runs the cycle that runs every STATS_INTERVAL_MS anyway and does not move its schedule. Bytes and segments are not measured by it. A rate over less than three seconds is 0.
+	// Runs the periodic refresh now, without changing its schedule. Does not measure bytes or segments. A rate over less than three seconds is 0.
 	//
 	// Corresponds with POST /api/v1/stats/refresh (the `RefreshStats` operationId).
 	RefreshStats(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetStatus What all servers did, and how queues, leases and dead letters stand
+	// GetStatus Get the status of all servers, queues, leases and dead letters
 	//
-	// Over all tenants. A point a minute up to an hour, then 5 (6 hours), 15 (a day), 60 (a week) and 360 minutes. What servers did is known up to their last flush (METRICS_FLUSH_MS); with a filter, throughput is that of the queues that match.
+	// Covers all tenants. Points are 1 minute apart for a range of up to an hour, 5 up to 6 hours, 15 up to a day, 60 up to a week, and otherwise 360. Server counters are written every METRICS_FLUSH_MS. With a filter, throughput covers the matching queues.
 	//
 	// Corresponds with GET /api/v1/status (the `GetStatus` operationId).
 	GetStatus(ctx context.Context, params *GetStatusParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetMessageSeries How many of the messages kept were stored when
+	// GetMessageSeries Count retained messages by time
 	//
-	// Counts what is still there: retention and compaction lower it.
+	// Messages removed by retention or compaction are not counted.
 	//
 	// Corresponds with GET /api/v1/status/analytics (the `GetMessageSeries` operationId).
 	GetMessageSeries(ctx context.Context, params *GetMessageSeriesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetBuffers This server's spool
+	// GetBuffers Get the status of this server's spool
 	//
-	// What pushes wait in the files of this server for the database, and what could not be stored. All zero without a spool (FILE_BUFFER_DIR).
+	// Counts spooled messages and those that could not be stored. All counts are 0 without FILE_BUFFER_DIR.
 	//
 	// Corresponds with GET /api/v1/status/buffers (the `GetBuffers` operationId).
 	GetBuffers(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListQueueStatus Queues with their stored counts, newest first
+	// ListQueueStatus List queues with their cached counts, newest first
 	//
-	// All numbers as last counted (STATS_INTERVAL_MS).
+	// All numbers from the last refresh (STATS_INTERVAL_MS).
 	//
 	// Corresponds with GET /api/v1/status/queues (the `ListQueueStatus` operationId).
 	ListQueueStatus(ctx context.Context, params *ListQueueStatusParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetQueueStatus One queue and how far it was consumed
+	// GetQueueStatus Get the consumption progress of a queue
 	//
-	// Counted now.
+	// Returns current counts.
 	//
 	// Corresponds with GET /api/v1/status/queues/{queue} (the `GetQueueStatus` operationId).
 	GetQueueStatus(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -5593,7 +5597,7 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/system/shared-state (the `GetSharedState` operationId).
 	GetSharedState(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// RecordTraceWithBody Note something about a message
+	// RecordTraceWithBody Record a trace for a message
 	//
 	// Traces outlive their message, its partition and its queue; nothing purges them.
 	//
@@ -5602,7 +5606,7 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/traces (the `RecordTrace` operationId).
 	RecordTraceWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// RecordTrace Note something about a message
+	// RecordTrace Record a trace for a message
 	//
 	// Traces outlive their message, its partition and its queue; nothing purges them.
 	//
@@ -5611,30 +5615,30 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/traces (the `RecordTrace` operationId).
 	RecordTrace(ctx context.Context, body RecordTraceJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListTracesByName Traces of any message under one name, oldest first
+	// ListTracesByName List the traces with a given name, oldest first
 	//
-	// Follows one piece of work over queues: every trace that was recorded with the name in traceNames.
+	// Returns the traces of all queues that have the name in traceNames.
 	//
 	// Corresponds with GET /api/v1/traces/by-name/{traceName} (the `ListTracesByName` operationId).
 	ListTracesByName(ctx context.Context, traceName string, params *ListTracesByNameParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListTraceNames The names that traces go by
+	// ListTraceNames List trace names
 	//
-	// Every name that was given in traceNames, with how many traces and messages it ties together; the one used last first.
+	// Returns each name with its number of traces and messages, most recently used first.
 	//
 	// Corresponds with GET /api/v1/traces/names (the `ListTraceNames` operationId).
 	ListTraceNames(ctx context.Context, params *ListTraceNamesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListTraces What was noted about a message, oldest first
+	// ListTraces List the traces of a message, oldest first
 	//
-	// A message without traces, or that never was, is an empty list: traces outlive their message.
+	// Returns an empty list if there are no traces, whether or not the message exists.
 	//
 	// Corresponds with GET /api/v1/traces/{partitionId}/{transactionId} (the `ListTraces` operationId).
 	ListTraces(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// TransactionWithBody Store and acknowledge messages, all or nothing
 	//
-	// One database transaction over any queues, partitions and groups. A call that was rolled back is a 200 with success false. An error status means that nothing happened; only when the database was lost during the commit is that not known. With a transactionId on every message the call may be repeated safely: if it had happened, the answer is duplicate.
+	// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -5643,7 +5647,7 @@ type ClientInterface interface {
 
 	// Transaction Store and acknowledge messages, all or nothing
 	//
-	// One database transaction over any queues, partitions and groups. A call that was rolled back is a 200 with success false. An error status means that nothing happened; only when the database was lost during the commit is that not known. With a transactionId on every message the call may be repeated safely: if it had happened, the answer is duplicate.
+	// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -5652,63 +5656,70 @@ type ClientInterface interface {
 
 	// Login Log in with a browser
 	//
-	// Leads to / where no token is asked for; otherwise a page that says how to send one.
+	// Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.
 	//
 	// Corresponds with GET /auth/login (the `Login` operationId).
 	Login(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// Logout Log out
 	//
-	// There is no session to end: always ok.
+	// Always succeeds, because the server has no sessions.
 	//
 	// Corresponds with POST /auth/logout (the `Logout` operationId).
 	Logout(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetMe Who am I
+	// GetMe Get the current user
 	//
-	// A server that asks for no token answers with its one user. One that does answers 401: it keeps no sessions.
+	// Returns a fixed user if authentication is disabled. Otherwise returns 401, because the server has no sessions.
 	//
 	// Corresponds with GET /auth/me (the `GetMe` operationId).
 	GetMe(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetHealth Health of the process and of its database
+	// GetHealth Check the server and its database
 	//
-	// Makes a round trip to the database. 503 when it is away or takes no writes.
+	// Queries the database. Returns 503 if it is unavailable or read-only.
 	//
 	// Corresponds with GET /health (the `GetHealth` operationId).
 	GetHealth(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetLivez Is the process alive
+	// GetLivez Check liveness
 	//
-	// Never touches the database.
+	// Does not query the database.
 	//
 	// Corresponds with GET /livez (the `GetLivez` operationId).
 	GetLivez(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetMetrics What this process did since it started
+	// GetMetrics Get the counters of this server
 	//
-	// Counters of this process alone, without a look at the database; get-worker-metrics shows all servers.
+	// Does not query the database. get-worker-metrics covers all servers.
 	//
 	// Corresponds with GET /metrics (the `GetMetrics` operationId).
 	GetMetrics(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetPrometheusMetrics All series for Prometheus
+	// GetPrometheusMetrics Get Prometheus metrics
 	//
-	// queen_process_ series are of this process, queen_cluster_ series lifetime totals of all servers, which every server shows alike; the rest are gauges. While the database is away its part is missing and the answer is still 200.
+	// queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.
 	//
 	// Corresponds with GET /metrics/prometheus (the `GetPrometheusMetrics` operationId).
 	GetPrometheusMetrics(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetReadyz Should this process get traffic
+	// GetReadyz Check readiness
 	//
-	// 503 while the database is away or takes no writes, and while the process stops.
+	// Returns 503 while the database is unavailable or read-only, and during shutdown.
 	//
 	// Corresponds with GET /readyz (the `GetReadyz` operationId).
 	GetReadyz(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// GetServerStatus Is the server up
+	// GetReadyzPush Check whether this server accepts pushes
 	//
-	// Never touches the database.
+	// Like /readyz, but stays ready during a database outage as long as pushes can be spooled.
+	//
+	// Corresponds with GET /readyz/push (the `GetReadyzPush` operationId).
+	GetReadyzPush(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetServerStatus Get the server status
+	//
+	// Does not query the database.
 	//
 	// Corresponds with GET /status (the `GetServerStatus` operationId).
 	GetServerStatus(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -5716,7 +5727,7 @@ type ClientInterface interface {
 
 // AckWithBody Acknowledge one message
 //
-// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5735,7 +5746,7 @@ func (c *Client) AckWithBody(ctx context.Context, contentType string, body io.Re
 
 // Ack Acknowledge one message
 //
-// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5754,7 +5765,7 @@ func (c *Client) Ack(ctx context.Context, body AckJSONRequestBody, reqEditors ..
 
 // AckBatchWithBody Acknowledge messages of a group
 //
-// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5773,7 +5784,7 @@ func (c *Client) AckBatchWithBody(ctx context.Context, contentType string, body 
 
 // AckBatch Acknowledge messages of a group
 //
-// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -5892,7 +5903,7 @@ func (c *Client) GetQueueParkedReplicas(ctx context.Context, params *GetQueuePar
 	return c.Client.Do(req)
 }
 
-// GetRetentionSeries Messages that retention deleted, by rule, over time
+// GetRetentionSeries Get retention history by rule
 //
 // Counts are messages, not segments. Goes back METRICS_RETENTION_DAYS.
 //
@@ -5962,7 +5973,7 @@ func (c *Client) GetWorkload(ctx context.Context, params *GetWorkloadParams, req
 
 // ConfigureQueueWithBody Create a queue or edit its options
 //
-// An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is refused, with the option in invalid, and nothing is changed.
+// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 //
 // Takes any type of body and a specified content type.
 //
@@ -5981,7 +5992,7 @@ func (c *Client) ConfigureQueueWithBody(ctx context.Context, contentType string,
 
 // ConfigureQueue Create a queue or edit its options
 //
-// An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is refused, with the option in invalid, and nothing is changed.
+// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6000,7 +6011,7 @@ func (c *Client) ConfigureQueue(ctx context.Context, body ConfigureQueueJSONRequ
 
 // ListConsumerGroups List all consumer groups, once for each queue
 //
-// Every group that has a cursor on a partition, with how far it is behind. All numbers are of this moment.
+// Returns every group that has a cursor, with its current lag.
 //
 // Corresponds with GET /api/v1/consumer-groups (the `ListConsumerGroups` operationId).
 func (c *Client) ListConsumerGroups(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6017,7 +6028,7 @@ func (c *Client) ListConsumerGroups(ctx context.Context, reqEditors ...RequestEd
 
 // ListLaggingPartitions List the partitions on which a group is far behind
 //
-// Of all groups: partitions whose oldest unfinished message is older than minLagSeconds.
+// Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
 //
 // Corresponds with GET /api/v1/consumer-groups/lagging (the `ListLaggingPartitions` operationId).
 func (c *Client) ListLaggingPartitions(ctx context.Context, params *ListLaggingPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6032,9 +6043,9 @@ func (c *Client) ListLaggingPartitions(ctx context.Context, params *ListLaggingP
 	return c.Client.Do(req)
 }
 
-// DeleteConsumerGroup Forget a consumer group on every queue
+// DeleteConsumerGroup Delete a consumer group from every queue
 //
-// Also 200 when there is no such group. If it pops again it begins as a new one.
+// Returns 200 even if the group does not exist. Its next pop starts a new group.
 //
 // Corresponds with DELETE /api/v1/consumer-groups/{group} (the `DeleteConsumerGroup` operationId).
 func (c *Client) DeleteConsumerGroup(ctx context.Context, group string, params *DeleteConsumerGroupParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6049,9 +6060,9 @@ func (c *Client) DeleteConsumerGroup(ctx context.Context, group string, params *
 	return c.Client.Do(req)
 }
 
-// GetConsumerGroup One consumer group in detail, by queue and partition
+// GetConsumerGroup Get a consumer group
 //
-// Where the group stands on each partition that it has a cursor on, and who holds the lease. A group that nobody knows is an empty object, no 404.
+// Returns the group's position and lease for each partition in which it has a cursor. An unknown group returns an empty object.
 //
 // Corresponds with GET /api/v1/consumer-groups/{group} (the `GetConsumerGroup` operationId).
 func (c *Client) GetConsumerGroup(ctx context.Context, group string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6066,9 +6077,9 @@ func (c *Client) GetConsumerGroup(ctx context.Context, group string, reqEditors 
 	return c.Client.Do(req)
 }
 
-// DeleteConsumerGroupOnQueue Forget a consumer group on one queue
+// DeleteConsumerGroupOnQueue Delete a consumer group from one queue
 //
-// Also 200 when there is no such group or queue.
+// Returns 200 even if the group or queue does not exist.
 //
 // Corresponds with DELETE /api/v1/consumer-groups/{group}/queues/{queue} (the `DeleteConsumerGroupOnQueue` operationId).
 func (c *Client) DeleteConsumerGroupOnQueue(ctx context.Context, group string, queue string, params *DeleteConsumerGroupOnQueueParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6085,7 +6096,7 @@ func (c *Client) DeleteConsumerGroupOnQueue(ctx context.Context, group string, q
 
 // SeekPartitionWithBody Move a group on one partition, to the end or to a time
 //
-// Without a body: to the end.
+// Without a body, moves the group to the end.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6104,7 +6115,7 @@ func (c *Client) SeekPartitionWithBody(ctx context.Context, group string, queue 
 
 // SeekPartition Move a group on one partition, to the end or to a time
 //
-// Without a body: to the end.
+// Without a body, moves the group to the end.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6123,7 +6134,7 @@ func (c *Client) SeekPartition(ctx context.Context, group string, queue string, 
 
 // SeekQueueWithBody Move a group on all partitions of a queue, to the end or to a time
 //
-// The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and its acknowledgment is refused.
+// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6142,7 +6153,7 @@ func (c *Client) SeekQueueWithBody(ctx context.Context, group string, queue stri
 
 // SeekQueue Move a group on all partitions of a queue, to the end or to a time
 //
-// The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and its acknowledgment is refused.
+// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6159,9 +6170,9 @@ func (c *Client) SeekQueue(ctx context.Context, group string, queue string, body
 	return c.Client.Do(req)
 }
 
-// UpdateSubscriptionWithBody Change where a group begins on partitions it has not touched yet
+// UpdateSubscriptionWithBody Change where a group starts in partitions it has not read
 //
-// Moves no cursor; seek does.
+// Does not move existing cursors. Use a seek for that.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6178,9 +6189,9 @@ func (c *Client) UpdateSubscriptionWithBody(ctx context.Context, group string, c
 	return c.Client.Do(req)
 }
 
-// UpdateSubscription Change where a group begins on partitions it has not touched yet
+// UpdateSubscription Change where a group starts in partitions it has not read
 //
-// Moves no cursor; seek does.
+// Does not move existing cursors. Use a seek for that.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6199,7 +6210,7 @@ func (c *Client) UpdateSubscription(ctx context.Context, group string, body Upda
 
 // DeleteDeadLetters Delete the dead letters of a queue
 //
-// Also 200 when there are none. In steps: when the call fails half way, call it again.
+// Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.
 //
 // Corresponds with DELETE /api/v1/dlq (the `DeleteDeadLetters` operationId).
 func (c *Client) DeleteDeadLetters(ctx context.Context, params *DeleteDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6216,7 +6227,7 @@ func (c *Client) DeleteDeadLetters(ctx context.Context, params *DeleteDeadLetter
 
 // ListDeadLetters List dead letters, newest first
 //
-// Messages that a group gave up, with the reason and the payload as it was pushed. They stay until they are replayed or deleted, or deadLetterRetentionSeconds of the queue ends.
+// Returns messages that a group could not process, with the error and the original payload. They are kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
 //
 // Corresponds with GET /api/v1/dlq (the `ListDeadLetters` operationId).
 func (c *Client) ListDeadLetters(ctx context.Context, params *ListDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6233,7 +6244,7 @@ func (c *Client) ListDeadLetters(ctx context.Context, params *ListDeadLettersPar
 
 // ReplayDeadLetterWithBody Move a dead letter back to its queue
 //
-// Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another one, and deletes the dead letter; both or neither. Every group sees the new message. When the partition has that transactionId already, nothing is stored and the dead letter stays. A plain payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6252,7 +6263,7 @@ func (c *Client) ReplayDeadLetterWithBody(ctx context.Context, id string, conten
 
 // ReplayDeadLetter Move a dead letter back to its queue
 //
-// Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another one, and deletes the dead letter; both or neither. Every group sees the new message. When the partition has that transactionId already, nothing is stored and the dead letter stays. A plain payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6271,7 +6282,7 @@ func (c *Client) ReplayDeadLetter(ctx context.Context, id string, body ReplayDea
 
 // FetchWithBody Read messages by offset
 //
-// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most 64 MiB.
+// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6290,7 +6301,7 @@ func (c *Client) FetchWithBody(ctx context.Context, contentType string, body io.
 
 // Fetch Read messages by offset
 //
-// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most 64 MiB.
+// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6307,9 +6318,9 @@ func (c *Client) Fetch(ctx context.Context, body FetchJSONRequestBody, reqEditor
 	return c.Client.Do(req)
 }
 
-// ExtendLeaseWithBody Keep a lease
+// ExtendLeaseWithBody Extend a lease
 //
-// Extends every live lease under the id. It may be repeated safely.
+// Extends every live lease under the id. It is safe to retry.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6326,9 +6337,9 @@ func (c *Client) ExtendLeaseWithBody(ctx context.Context, leaseID string, conten
 	return c.Client.Do(req)
 }
 
-// ExtendLease Keep a lease
+// ExtendLease Extend a lease
 //
-// Extends every live lease under the id. It may be repeated safely.
+// Extends every live lease under the id. It is safe to retry.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6347,7 +6358,7 @@ func (c *Client) ExtendLease(ctx context.Context, leaseID string, body ExtendLea
 
 // ListMessages Browse messages, newest first
 //
-// Those of the last hour, unless from says otherwise. A status is that of the consumers without a group; a message that any group gave up on is dead_letter. Looks at the 10000 partitions written last.
+// Lists the last hour by default. The status refers to consumers without a group, but is dead_letter if any group has a dead letter for the message. Searches the 10000 most recently written partitions.
 //
 // Corresponds with GET /api/v1/messages (the `ListMessages` operationId).
 func (c *Client) ListMessages(ctx context.Context, params *ListMessagesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6362,9 +6373,9 @@ func (c *Client) ListMessages(ctx context.Context, params *ListMessagesParams, r
 	return c.Client.Do(req)
 }
 
-// GetLatest The newest message of a key
+// GetLatest Get the newest message of a key
 //
-// Of one partition of a queue whose cleanupPolicy is compact or compact,delete; of another queue it is a 409. What is pushed is found at once, whether or not compaction has come by. A key that was never pushed, or whose newest message is a null (which deletes it), is a 404.
+// Reads one partition of a compacted queue; other queues return 409. The result does not depend on whether compaction has run. Returns 404 if the key has no message or its newest payload is null.
 //
 // Corresponds with GET /api/v1/messages/latest (the `GetLatest` operationId).
 func (c *Client) GetLatest(ctx context.Context, params *GetLatestParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6381,7 +6392,7 @@ func (c *Client) GetLatest(ctx context.Context, params *GetLatestParams, reqEdit
 
 // DeleteMessage Delete the dead letters of a message
 //
-// Of every group. The log itself is never changed: a message that is no dead letter is a 404.
+// Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.
 //
 // Corresponds with DELETE /api/v1/messages/{partitionId}/{transactionId} (the `DeleteMessage` operationId).
 func (c *Client) DeleteMessage(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6396,9 +6407,9 @@ func (c *Client) DeleteMessage(ctx context.Context, partitionID string, transact
 	return c.Client.Do(req)
 }
 
-// GetMessage One message in detail
+// GetMessage Get a message
 //
-// The newest with the transactionId. When the log does not have it any more but it is a dead letter, the dead letter answers.
+// Returns the newest message with the transactionId, or its dead letter if the message was deleted.
 //
 // Corresponds with GET /api/v1/messages/{partitionId}/{transactionId} (the `GetMessage` operationId).
 func (c *Client) GetMessage(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6415,7 +6426,7 @@ func (c *Client) GetMessage(ctx context.Context, partitionID string, transaction
 
 // RetryMessage Move the newest dead letter of a message back to its queue
 //
-// As a replay of that dead letter.
+// Equivalent to replaying that dead letter.
 //
 // Corresponds with POST /api/v1/messages/{partitionId}/{transactionId}/retry (the `RetryMessage` operationId).
 func (c *Client) RetryMessage(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6432,7 +6443,7 @@ func (c *Client) RetryMessage(ctx context.Context, partitionID string, transacti
 
 // PartitionsChangedWithBody List partitions, all or those written since a time
 //
-// To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime of this answer. A partition that is written between two pages is shown again, never missed.
+// To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new safeTime. A partition that is written between two pages is listed again.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6451,7 +6462,7 @@ func (c *Client) PartitionsChangedWithBody(ctx context.Context, contentType stri
 
 // PartitionsChanged List partitions, all or those written since a time
 //
-// To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime of this answer. A partition that is written between two pages is shown again, never missed.
+// To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new safeTime. A partition that is written between two pages is listed again.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6468,9 +6479,9 @@ func (c *Client) PartitionsChanged(ctx context.Context, body PartitionsChangedJS
 	return c.Client.Do(req)
 }
 
-// PopDiscovery Take messages of every queue with a namespace, a task or both
+// PopDiscovery Pop messages from every queue with a namespace, a task or both
 //
-// Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 //
 // Corresponds with GET /api/v1/pop (the `PopDiscovery` operationId).
 func (c *Client) PopDiscovery(ctx context.Context, params *PopDiscoveryParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6485,9 +6496,9 @@ func (c *Client) PopDiscovery(ctx context.Context, params *PopDiscoveryParams, r
 	return c.Client.Do(req)
 }
 
-// PopQueue Take messages of a queue
+// PopQueue Pop messages from a queue
 //
-// Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 //
 // Corresponds with GET /api/v1/pop/queue/{queue} (the `PopQueue` operationId).
 func (c *Client) PopQueue(ctx context.Context, queue string, params *PopQueueParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6502,9 +6513,9 @@ func (c *Client) PopQueue(ctx context.Context, queue string, params *PopQueuePar
 	return c.Client.Do(req)
 }
 
-// PopPartition Take messages of one partition
+// PopPartition Pop messages from one partition
 //
-// Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 //
 // Corresponds with GET /api/v1/pop/queue/{queue}/partition/{partition} (the `PopPartition` operationId).
 func (c *Client) PopPartition(ctx context.Context, queue string, partition string, params *PopPartitionParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6521,7 +6532,7 @@ func (c *Client) PopPartition(ctx context.Context, queue string, partition strin
 
 // PushWithBody Store messages
 //
-// Each item is stored or refused on its own; the answer has one element an item, in request order. An error status means that nothing was stored; only when the database was lost during the commit and stays away is that not known. With a transactionId the call may be repeated safely. A server with a spool answers buffered while the database is away or pushes are paused.
+// Returns one result per item, in request order. An error status means that nothing was stored, unless the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A server with a spool returns the status buffered while the database is unavailable or pushes are paused.
 //
 // Takes any type of body and a specified content type.
 //
@@ -6540,7 +6551,7 @@ func (c *Client) PushWithBody(ctx context.Context, contentType string, body io.R
 
 // Push Store messages
 //
-// Each item is stored or refused on its own; the answer has one element an item, in request order. An error status means that nothing was stored; only when the database was lost during the commit and stays away is that not known. With a transactionId the call may be repeated safely. A server with a spool answers buffered while the database is away or pushes are paused.
+// Returns one result per item, in request order. An error status means that nothing was stored, unless the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A server with a spool returns the status buffered while the database is unavailable or pushes are paused.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -6557,9 +6568,9 @@ func (c *Client) Push(ctx context.Context, body PushJSONRequestBody, reqEditors 
 	return c.Client.Do(req)
 }
 
-// ListNamespaces Every namespace with its queues and messages
+// ListNamespaces List namespaces
 //
-// Partitions are of this moment, messages as last counted.
+// Partition counts are current. Message counts come from the last refresh.
 //
 // Corresponds with GET /api/v1/resources/namespaces (the `ListNamespaces` operationId).
 func (c *Client) ListNamespaces(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6574,9 +6585,9 @@ func (c *Client) ListNamespaces(ctx context.Context, reqEditors ...RequestEditor
 	return c.Client.Do(req)
 }
 
-// GetOverview Queues, messages, lag and throughput in one document
+// GetOverview Get an overview of queues, messages, lag and throughput
 //
-// Counted every STATS_INTERVAL_MS; statsAge tells how old the numbers are. The default tenant sees all tenants, and for total, completed, failed and deadLetter what the servers counted since the beginning; another tenant sees what it keeps. lag.time is the age of messages when they were delivered in the last five minutes, or without deliveries the age of what waits.
+// Refreshed every STATS_INTERVAL_MS; statsAge is the age. For the default tenant it covers all tenants, and total, completed, failed and deadLetter are lifetime counts. Other tenants get counts of their retained messages. lag.time is the age of messages at delivery in the last five minutes, or the age of the backlog if none were delivered.
 //
 // Corresponds with GET /api/v1/resources/overview (the `GetOverview` operationId).
 func (c *Client) GetOverview(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6593,7 +6604,7 @@ func (c *Client) GetOverview(ctx context.Context, reqEditors ...RequestEditorFn)
 
 // ListQueues List all queues with their counts, newest first
 //
-// Three clocks: partitions and messages.total are of this moment; pending and processing as last counted (STATS_INTERVAL_MS); retainedBytes and segments as last measured (RETAINED_BYTES_INTERVAL_MS), 0 for a queue that is newer.
+// partitions and messages.total are current. pending and processing are refreshed every STATS_INTERVAL_MS. retainedBytes and segments are refreshed every RETAINED_BYTES_INTERVAL_MS, and are 0 until then.
 //
 // Corresponds with GET /api/v1/resources/queues (the `ListQueues` operationId).
 func (c *Client) ListQueues(ctx context.Context, params *ListQueuesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6610,7 +6621,7 @@ func (c *Client) ListQueues(ctx context.Context, params *ListQueuesParams, reqEd
 
 // DeleteQueue Delete a queue with its messages, cursors and dead letters
 //
-// Also 200 when there is no such queue: look at deleted.
+// Returns 200 even if the queue does not exist; check the field deleted.
 //
 // Corresponds with DELETE /api/v1/resources/queues/{queue} (the `DeleteQueue` operationId).
 func (c *Client) DeleteQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6625,9 +6636,9 @@ func (c *Client) DeleteQueue(ctx context.Context, queue string, reqEditors ...Re
 	return c.Client.Do(req)
 }
 
-// GetQueue One queue in detail: options, partitions, totals
+// GetQueue Get a queue with its options, partitions and totals
 //
-// All numbers are of this moment, counted over every partition: for a queue with many ask get-queue-depth or get-queue-status.
+// Computes current counts for every partition. With many partitions, prefer get-queue-depth.
 //
 // Corresponds with GET /api/v1/resources/queues/{queue} (the `GetQueue` operationId).
 func (c *Client) GetQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6642,9 +6653,9 @@ func (c *Client) GetQueue(ctx context.Context, queue string, reqEditors ...Reque
 	return c.Client.Do(req)
 }
 
-// GetQueueDepth How much work waits in a queue
+// GetQueueDepth Get the backlog of a queue
 //
-// Always live. pending is all that is owed, processing the part under a live lease, ready the rest.
+// Returns current counts. pending is the sum of processing (under a live lease) and ready.
 //
 // Corresponds with GET /api/v1/resources/queues/{queue}/depth (the `GetQueueDepth` operationId).
 func (c *Client) GetQueueDepth(ctx context.Context, queue string, params *GetQueueDepthParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6659,9 +6670,9 @@ func (c *Client) GetQueueDepth(ctx context.Context, queue string, params *GetQue
 	return c.Client.Do(req)
 }
 
-// GetRetentionPreview What the next sweep would delete from a queue, and by which rule
+// GetRetentionPreview Preview what retention would delete
 //
-// Deletes nothing. What an edit would bring: configure with dryRun.
+// Deletes nothing. To preview a change of options, configure the queue with dryRun.
 //
 // Corresponds with GET /api/v1/resources/queues/{queue}/retention-preview (the `GetRetentionPreview` operationId).
 func (c *Client) GetRetentionPreview(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6676,9 +6687,9 @@ func (c *Client) GetRetentionPreview(ctx context.Context, queue string, reqEdito
 	return c.Client.Do(req)
 }
 
-// ListTasks Every task with its queues and messages
+// ListTasks List tasks
 //
-// Partitions are of this moment, messages as last counted.
+// Partition counts are current. Message counts come from the last refresh.
 //
 // Corresponds with GET /api/v1/resources/tasks (the `ListTasks` operationId).
 func (c *Client) ListTasks(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6693,9 +6704,9 @@ func (c *Client) ListTasks(ctx context.Context, reqEditors ...RequestEditorFn) (
 	return c.Client.Do(req)
 }
 
-// RefreshStats Count all queues now
+// RefreshStats Refresh queue statistics
 //
-// Runs the cycle that runs every STATS_INTERVAL_MS anyway and does not move its schedule. Bytes and segments are not measured by it. A rate over less than three seconds is 0.
+// Runs the periodic refresh now, without changing its schedule. Does not measure bytes or segments. A rate over less than three seconds is 0.
 //
 // Corresponds with POST /api/v1/stats/refresh (the `RefreshStats` operationId).
 func (c *Client) RefreshStats(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6710,9 +6721,9 @@ func (c *Client) RefreshStats(ctx context.Context, reqEditors ...RequestEditorFn
 	return c.Client.Do(req)
 }
 
-// GetStatus What all servers did, and how queues, leases and dead letters stand
+// GetStatus Get the status of all servers, queues, leases and dead letters
 //
-// Over all tenants. A point a minute up to an hour, then 5 (6 hours), 15 (a day), 60 (a week) and 360 minutes. What servers did is known up to their last flush (METRICS_FLUSH_MS); with a filter, throughput is that of the queues that match.
+// Covers all tenants. Points are 1 minute apart for a range of up to an hour, 5 up to 6 hours, 15 up to a day, 60 up to a week, and otherwise 360. Server counters are written every METRICS_FLUSH_MS. With a filter, throughput covers the matching queues.
 //
 // Corresponds with GET /api/v1/status (the `GetStatus` operationId).
 func (c *Client) GetStatus(ctx context.Context, params *GetStatusParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6727,9 +6738,9 @@ func (c *Client) GetStatus(ctx context.Context, params *GetStatusParams, reqEdit
 	return c.Client.Do(req)
 }
 
-// GetMessageSeries How many of the messages kept were stored when
+// GetMessageSeries Count retained messages by time
 //
-// Counts what is still there: retention and compaction lower it.
+// Messages removed by retention or compaction are not counted.
 //
 // Corresponds with GET /api/v1/status/analytics (the `GetMessageSeries` operationId).
 func (c *Client) GetMessageSeries(ctx context.Context, params *GetMessageSeriesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6744,9 +6755,9 @@ func (c *Client) GetMessageSeries(ctx context.Context, params *GetMessageSeriesP
 	return c.Client.Do(req)
 }
 
-// GetBuffers This server's spool
+// GetBuffers Get the status of this server's spool
 //
-// What pushes wait in the files of this server for the database, and what could not be stored. All zero without a spool (FILE_BUFFER_DIR).
+// Counts spooled messages and those that could not be stored. All counts are 0 without FILE_BUFFER_DIR.
 //
 // Corresponds with GET /api/v1/status/buffers (the `GetBuffers` operationId).
 func (c *Client) GetBuffers(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6761,9 +6772,9 @@ func (c *Client) GetBuffers(ctx context.Context, reqEditors ...RequestEditorFn) 
 	return c.Client.Do(req)
 }
 
-// ListQueueStatus Queues with their stored counts, newest first
+// ListQueueStatus List queues with their cached counts, newest first
 //
-// All numbers as last counted (STATS_INTERVAL_MS).
+// All numbers from the last refresh (STATS_INTERVAL_MS).
 //
 // Corresponds with GET /api/v1/status/queues (the `ListQueueStatus` operationId).
 func (c *Client) ListQueueStatus(ctx context.Context, params *ListQueueStatusParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6778,9 +6789,9 @@ func (c *Client) ListQueueStatus(ctx context.Context, params *ListQueueStatusPar
 	return c.Client.Do(req)
 }
 
-// GetQueueStatus One queue and how far it was consumed
+// GetQueueStatus Get the consumption progress of a queue
 //
-// Counted now.
+// Returns current counts.
 //
 // Corresponds with GET /api/v1/status/queues/{queue} (the `GetQueueStatus` operationId).
 func (c *Client) GetQueueStatus(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6922,7 +6933,7 @@ func (c *Client) GetSharedState(ctx context.Context, reqEditors ...RequestEditor
 	return c.Client.Do(req)
 }
 
-// RecordTraceWithBody Note something about a message
+// RecordTraceWithBody Record a trace for a message
 //
 // Traces outlive their message, its partition and its queue; nothing purges them.
 //
@@ -6941,7 +6952,7 @@ func (c *Client) RecordTraceWithBody(ctx context.Context, contentType string, bo
 	return c.Client.Do(req)
 }
 
-// RecordTrace Note something about a message
+// RecordTrace Record a trace for a message
 //
 // Traces outlive their message, its partition and its queue; nothing purges them.
 //
@@ -6960,9 +6971,9 @@ func (c *Client) RecordTrace(ctx context.Context, body RecordTraceJSONRequestBod
 	return c.Client.Do(req)
 }
 
-// ListTracesByName Traces of any message under one name, oldest first
+// ListTracesByName List the traces with a given name, oldest first
 //
-// Follows one piece of work over queues: every trace that was recorded with the name in traceNames.
+// Returns the traces of all queues that have the name in traceNames.
 //
 // Corresponds with GET /api/v1/traces/by-name/{traceName} (the `ListTracesByName` operationId).
 func (c *Client) ListTracesByName(ctx context.Context, traceName string, params *ListTracesByNameParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6977,9 +6988,9 @@ func (c *Client) ListTracesByName(ctx context.Context, traceName string, params 
 	return c.Client.Do(req)
 }
 
-// ListTraceNames The names that traces go by
+// ListTraceNames List trace names
 //
-// Every name that was given in traceNames, with how many traces and messages it ties together; the one used last first.
+// Returns each name with its number of traces and messages, most recently used first.
 //
 // Corresponds with GET /api/v1/traces/names (the `ListTraceNames` operationId).
 func (c *Client) ListTraceNames(ctx context.Context, params *ListTraceNamesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -6994,9 +7005,9 @@ func (c *Client) ListTraceNames(ctx context.Context, params *ListTraceNamesParam
 	return c.Client.Do(req)
 }
 
-// ListTraces What was noted about a message, oldest first
+// ListTraces List the traces of a message, oldest first
 //
-// A message without traces, or that never was, is an empty list: traces outlive their message.
+// Returns an empty list if there are no traces, whether or not the message exists.
 //
 // Corresponds with GET /api/v1/traces/{partitionId}/{transactionId} (the `ListTraces` operationId).
 func (c *Client) ListTraces(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -7013,7 +7024,7 @@ func (c *Client) ListTraces(ctx context.Context, partitionID string, transaction
 
 // TransactionWithBody Store and acknowledge messages, all or nothing
 //
-// One database transaction over any queues, partitions and groups. A call that was rolled back is a 200 with success false. An error status means that nothing happened; only when the database was lost during the commit is that not known. With a transactionId on every message the call may be repeated safely: if it had happened, the answer is duplicate.
+// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 //
 // Takes any type of body and a specified content type.
 //
@@ -7032,7 +7043,7 @@ func (c *Client) TransactionWithBody(ctx context.Context, contentType string, bo
 
 // Transaction Store and acknowledge messages, all or nothing
 //
-// One database transaction over any queues, partitions and groups. A call that was rolled back is a 200 with success false. An error status means that nothing happened; only when the database was lost during the commit is that not known. With a transactionId on every message the call may be repeated safely: if it had happened, the answer is duplicate.
+// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -7051,7 +7062,7 @@ func (c *Client) Transaction(ctx context.Context, body TransactionJSONRequestBod
 
 // Login Log in with a browser
 //
-// Leads to / where no token is asked for; otherwise a page that says how to send one.
+// Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.
 //
 // Corresponds with GET /auth/login (the `Login` operationId).
 func (c *Client) Login(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -7068,7 +7079,7 @@ func (c *Client) Login(ctx context.Context, reqEditors ...RequestEditorFn) (*htt
 
 // Logout Log out
 //
-// There is no session to end: always ok.
+// Always succeeds, because the server has no sessions.
 //
 // Corresponds with POST /auth/logout (the `Logout` operationId).
 func (c *Client) Logout(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -7083,9 +7094,9 @@ func (c *Client) Logout(ctx context.Context, reqEditors ...RequestEditorFn) (*ht
 	return c.Client.Do(req)
 }
 
-// GetMe Who am I
+// GetMe Get the current user
 //
-// A server that asks for no token answers with its one user. One that does answers 401: it keeps no sessions.
+// Returns a fixed user if authentication is disabled. Otherwise returns 401, because the server has no sessions.
 //
 // Corresponds with GET /auth/me (the `GetMe` operationId).
 func (c *Client) GetMe(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -7100,9 +7111,9 @@ func (c *Client) GetMe(ctx context.Context, reqEditors ...RequestEditorFn) (*htt
 	return c.Client.Do(req)
 }
 
-// GetHealth Health of the process and of its database
+// GetHealth Check the server and its database
 //
-// Makes a round trip to the database. 503 when it is away or takes no writes.
+// Queries the database. Returns 503 if it is unavailable or read-only.
 //
 // Corresponds with GET /health (the `GetHealth` operationId).
 func (c *Client) GetHealth(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -7117,9 +7128,9 @@ func (c *Client) GetHealth(ctx context.Context, reqEditors ...RequestEditorFn) (
 	return c.Client.Do(req)
 }
 
-// GetLivez Is the process alive
+// GetLivez Check liveness
 //
-// Never touches the database.
+// Does not query the database.
 //
 // Corresponds with GET /livez (the `GetLivez` operationId).
 func (c *Client) GetLivez(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -7134,9 +7145,9 @@ func (c *Client) GetLivez(ctx context.Context, reqEditors ...RequestEditorFn) (*
 	return c.Client.Do(req)
 }
 
-// GetMetrics What this process did since it started
+// GetMetrics Get the counters of this server
 //
-// Counters of this process alone, without a look at the database; get-worker-metrics shows all servers.
+// Does not query the database. get-worker-metrics covers all servers.
 //
 // Corresponds with GET /metrics (the `GetMetrics` operationId).
 func (c *Client) GetMetrics(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -7151,9 +7162,9 @@ func (c *Client) GetMetrics(ctx context.Context, reqEditors ...RequestEditorFn) 
 	return c.Client.Do(req)
 }
 
-// GetPrometheusMetrics All series for Prometheus
+// GetPrometheusMetrics Get Prometheus metrics
 //
-// queen_process_ series are of this process, queen_cluster_ series lifetime totals of all servers, which every server shows alike; the rest are gauges. While the database is away its part is missing and the answer is still 200.
+// queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.
 //
 // Corresponds with GET /metrics/prometheus (the `GetPrometheusMetrics` operationId).
 func (c *Client) GetPrometheusMetrics(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -7168,9 +7179,9 @@ func (c *Client) GetPrometheusMetrics(ctx context.Context, reqEditors ...Request
 	return c.Client.Do(req)
 }
 
-// GetReadyz Should this process get traffic
+// GetReadyz Check readiness
 //
-// 503 while the database is away or takes no writes, and while the process stops.
+// Returns 503 while the database is unavailable or read-only, and during shutdown.
 //
 // Corresponds with GET /readyz (the `GetReadyz` operationId).
 func (c *Client) GetReadyz(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -7185,9 +7196,26 @@ func (c *Client) GetReadyz(ctx context.Context, reqEditors ...RequestEditorFn) (
 	return c.Client.Do(req)
 }
 
-// GetServerStatus Is the server up
+// GetReadyzPush Check whether this server accepts pushes
 //
-// Never touches the database.
+// Like /readyz, but stays ready during a database outage as long as pushes can be spooled.
+//
+// Corresponds with GET /readyz/push (the `GetReadyzPush` operationId).
+func (c *Client) GetReadyzPush(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetReadyzPushRequest(c.Server)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetServerStatus Get the server status
+//
+// Does not query the database.
 //
 // Corresponds with GET /status (the `GetServerStatus` operationId).
 func (c *Client) GetServerStatus(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -11198,6 +11226,33 @@ func NewGetReadyzRequest(server string) (*http.Request, error) {
 	return req, nil
 }
 
+// NewGetReadyzPushRequest constructs an http.Request for the GetReadyzPush method
+func NewGetReadyzPushRequest(server string) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/readyz/push")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewGetServerStatusRequest constructs an http.Request for the GetServerStatus method
 func NewGetServerStatusRequest(server string) (*http.Request, error) {
 	var err error
@@ -11271,7 +11326,7 @@ type ClientWithResponsesInterface interface {
 
 	// AckWithBodyWithResponse Acknowledge one message
 	//
-	// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+	// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11280,7 +11335,7 @@ type ClientWithResponsesInterface interface {
 
 	// AckWithResponse Acknowledge one message
 	//
-	// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+	// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11289,7 +11344,7 @@ type ClientWithResponsesInterface interface {
 
 	// AckBatchWithBodyWithResponse Acknowledge messages of a group
 	//
-	// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+	// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11298,7 +11353,7 @@ type ClientWithResponsesInterface interface {
 
 	// AckBatchWithResponse Acknowledge messages of a group
 	//
-	// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+	// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11359,7 +11414,7 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/analytics/queue-parked-replicas (the `GetQueueParkedReplicas` operationId).
 	GetQueueParkedReplicasWithResponse(ctx context.Context, params *GetQueueParkedReplicasParams, reqEditors ...RequestEditorFn) (*GetQueueParkedReplicasReply, error)
 
-	// GetRetentionSeriesWithResponse Messages that retention deleted, by rule, over time
+	// GetRetentionSeriesWithResponse Get retention history by rule
 	//
 	// Counts are messages, not segments. Goes back METRICS_RETENTION_DAYS.
 	//
@@ -11397,7 +11452,7 @@ type ClientWithResponsesInterface interface {
 
 	// ConfigureQueueWithBodyWithResponse Create a queue or edit its options
 	//
-	// An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is refused, with the option in invalid, and nothing is changed.
+	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11406,7 +11461,7 @@ type ClientWithResponsesInterface interface {
 
 	// ConfigureQueueWithResponse Create a queue or edit its options
 	//
-	// An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is refused, with the option in invalid, and nothing is changed.
+	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11415,7 +11470,7 @@ type ClientWithResponsesInterface interface {
 
 	// ListConsumerGroupsWithResponse List all consumer groups, once for each queue
 	//
-	// Every group that has a cursor on a partition, with how far it is behind. All numbers are of this moment.
+	// Returns every group that has a cursor, with its current lag.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11424,34 +11479,34 @@ type ClientWithResponsesInterface interface {
 
 	// ListLaggingPartitionsWithResponse List the partitions on which a group is far behind
 	//
-	// Of all groups: partitions whose oldest unfinished message is older than minLagSeconds.
+	// Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/consumer-groups/lagging (the `ListLaggingPartitions` operationId).
 	ListLaggingPartitionsWithResponse(ctx context.Context, params *ListLaggingPartitionsParams, reqEditors ...RequestEditorFn) (*ListLaggingPartitionsReply, error)
 
-	// DeleteConsumerGroupWithResponse Forget a consumer group on every queue
+	// DeleteConsumerGroupWithResponse Delete a consumer group from every queue
 	//
-	// Also 200 when there is no such group. If it pops again it begins as a new one.
+	// Returns 200 even if the group does not exist. Its next pop starts a new group.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with DELETE /api/v1/consumer-groups/{group} (the `DeleteConsumerGroup` operationId).
 	DeleteConsumerGroupWithResponse(ctx context.Context, group string, params *DeleteConsumerGroupParams, reqEditors ...RequestEditorFn) (*DeleteConsumerGroupReply, error)
 
-	// GetConsumerGroupWithResponse One consumer group in detail, by queue and partition
+	// GetConsumerGroupWithResponse Get a consumer group
 	//
-	// Where the group stands on each partition that it has a cursor on, and who holds the lease. A group that nobody knows is an empty object, no 404.
+	// Returns the group's position and lease for each partition in which it has a cursor. An unknown group returns an empty object.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/consumer-groups/{group} (the `GetConsumerGroup` operationId).
 	GetConsumerGroupWithResponse(ctx context.Context, group string, reqEditors ...RequestEditorFn) (*GetConsumerGroupReply, error)
 
-	// DeleteConsumerGroupOnQueueWithResponse Forget a consumer group on one queue
+	// DeleteConsumerGroupOnQueueWithResponse Delete a consumer group from one queue
 	//
-	// Also 200 when there is no such group or queue.
+	// Returns 200 even if the group or queue does not exist.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11460,7 +11515,7 @@ type ClientWithResponsesInterface interface {
 
 	// SeekPartitionWithBodyWithResponse Move a group on one partition, to the end or to a time
 	//
-	// Without a body: to the end.
+	// Without a body, moves the group to the end.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11469,7 +11524,7 @@ type ClientWithResponsesInterface interface {
 
 	// SeekPartitionWithResponse Move a group on one partition, to the end or to a time
 	//
-	// Without a body: to the end.
+	// Without a body, moves the group to the end.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11478,7 +11533,7 @@ type ClientWithResponsesInterface interface {
 
 	// SeekQueueWithBodyWithResponse Move a group on all partitions of a queue, to the end or to a time
 	//
-	// The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and its acknowledgment is refused.
+	// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11487,25 +11542,25 @@ type ClientWithResponsesInterface interface {
 
 	// SeekQueueWithResponse Move a group on all partitions of a queue, to the end or to a time
 	//
-	// The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and its acknowledgment is refused.
+	// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/seek (the `SeekQueue` operationId).
 	SeekQueueWithResponse(ctx context.Context, group string, queue string, body SeekQueueJSONRequestBody, reqEditors ...RequestEditorFn) (*SeekQueueReply, error)
 
-	// UpdateSubscriptionWithBodyWithResponse Change where a group begins on partitions it has not touched yet
+	// UpdateSubscriptionWithBodyWithResponse Change where a group starts in partitions it has not read
 	//
-	// Moves no cursor; seek does.
+	// Does not move existing cursors. Use a seek for that.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/consumer-groups/{group}/subscription (the `UpdateSubscription` operationId).
 	UpdateSubscriptionWithBodyWithResponse(ctx context.Context, group string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*UpdateSubscriptionReply, error)
 
-	// UpdateSubscriptionWithResponse Change where a group begins on partitions it has not touched yet
+	// UpdateSubscriptionWithResponse Change where a group starts in partitions it has not read
 	//
-	// Moves no cursor; seek does.
+	// Does not move existing cursors. Use a seek for that.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11514,7 +11569,7 @@ type ClientWithResponsesInterface interface {
 
 	// DeleteDeadLettersWithResponse Delete the dead letters of a queue
 	//
-	// Also 200 when there are none. In steps: when the call fails half way, call it again.
+	// Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11523,7 +11578,7 @@ type ClientWithResponsesInterface interface {
 
 	// ListDeadLettersWithResponse List dead letters, newest first
 	//
-	// Messages that a group gave up, with the reason and the payload as it was pushed. They stay until they are replayed or deleted, or deadLetterRetentionSeconds of the queue ends.
+	// Returns messages that a group could not process, with the error and the original payload. They are kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11532,7 +11587,7 @@ type ClientWithResponsesInterface interface {
 
 	// ReplayDeadLetterWithBodyWithResponse Move a dead letter back to its queue
 	//
-	// Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another one, and deletes the dead letter; both or neither. Every group sees the new message. When the partition has that transactionId already, nothing is stored and the dead letter stays. A plain payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11541,7 +11596,7 @@ type ClientWithResponsesInterface interface {
 
 	// ReplayDeadLetterWithResponse Move a dead letter back to its queue
 	//
-	// Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another one, and deletes the dead letter; both or neither. Every group sees the new message. When the partition has that transactionId already, nothing is stored and the dead letter stays. A plain payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11550,7 +11605,7 @@ type ClientWithResponsesInterface interface {
 
 	// FetchWithBodyWithResponse Read messages by offset
 	//
-	// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most 64 MiB.
+	// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11559,25 +11614,25 @@ type ClientWithResponsesInterface interface {
 
 	// FetchWithResponse Read messages by offset
 	//
-	// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most 64 MiB.
+	// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/fetch (the `Fetch` operationId).
 	FetchWithResponse(ctx context.Context, body FetchJSONRequestBody, reqEditors ...RequestEditorFn) (*FetchReply, error)
 
-	// ExtendLeaseWithBodyWithResponse Keep a lease
+	// ExtendLeaseWithBodyWithResponse Extend a lease
 	//
-	// Extends every live lease under the id. It may be repeated safely.
+	// Extends every live lease under the id. It is safe to retry.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/lease/{leaseId}/extend (the `ExtendLease` operationId).
 	ExtendLeaseWithBodyWithResponse(ctx context.Context, leaseID string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ExtendLeaseReply, error)
 
-	// ExtendLeaseWithResponse Keep a lease
+	// ExtendLeaseWithResponse Extend a lease
 	//
-	// Extends every live lease under the id. It may be repeated safely.
+	// Extends every live lease under the id. It is safe to retry.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11586,16 +11641,16 @@ type ClientWithResponsesInterface interface {
 
 	// ListMessagesWithResponse Browse messages, newest first
 	//
-	// Those of the last hour, unless from says otherwise. A status is that of the consumers without a group; a message that any group gave up on is dead_letter. Looks at the 10000 partitions written last.
+	// Lists the last hour by default. The status refers to consumers without a group, but is dead_letter if any group has a dead letter for the message. Searches the 10000 most recently written partitions.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/messages (the `ListMessages` operationId).
 	ListMessagesWithResponse(ctx context.Context, params *ListMessagesParams, reqEditors ...RequestEditorFn) (*ListMessagesReply, error)
 
-	// GetLatestWithResponse The newest message of a key
+	// GetLatestWithResponse Get the newest message of a key
 	//
-	// Of one partition of a queue whose cleanupPolicy is compact or compact,delete; of another queue it is a 409. What is pushed is found at once, whether or not compaction has come by. A key that was never pushed, or whose newest message is a null (which deletes it), is a 404.
+	// Reads one partition of a compacted queue; other queues return 409. The result does not depend on whether compaction has run. Returns 404 if the key has no message or its newest payload is null.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11604,16 +11659,16 @@ type ClientWithResponsesInterface interface {
 
 	// DeleteMessageWithResponse Delete the dead letters of a message
 	//
-	// Of every group. The log itself is never changed: a message that is no dead letter is a 404.
+	// Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with DELETE /api/v1/messages/{partitionId}/{transactionId} (the `DeleteMessage` operationId).
 	DeleteMessageWithResponse(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*DeleteMessageReply, error)
 
-	// GetMessageWithResponse One message in detail
+	// GetMessageWithResponse Get a message
 	//
-	// The newest with the transactionId. When the log does not have it any more but it is a dead letter, the dead letter answers.
+	// Returns the newest message with the transactionId, or its dead letter if the message was deleted.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11622,7 +11677,7 @@ type ClientWithResponsesInterface interface {
 
 	// RetryMessageWithResponse Move the newest dead letter of a message back to its queue
 	//
-	// As a replay of that dead letter.
+	// Equivalent to replaying that dead letter.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11631,7 +11686,7 @@ type ClientWithResponsesInterface interface {
 
 	// PartitionsChangedWithBodyWithResponse List partitions, all or those written since a time
 	//
-	// To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime of this answer. A partition that is written between two pages is shown again, never missed.
+	// To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new safeTime. A partition that is written between two pages is listed again.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11640,34 +11695,34 @@ type ClientWithResponsesInterface interface {
 
 	// PartitionsChangedWithResponse List partitions, all or those written since a time
 	//
-	// To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime of this answer. A partition that is written between two pages is shown again, never missed.
+	// To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new safeTime. A partition that is written between two pages is listed again.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/partitions/changed (the `PartitionsChanged` operationId).
 	PartitionsChangedWithResponse(ctx context.Context, body PartitionsChangedJSONRequestBody, reqEditors ...RequestEditorFn) (*PartitionsChangedReply, error)
 
-	// PopDiscoveryWithResponse Take messages of every queue with a namespace, a task or both
+	// PopDiscoveryWithResponse Pop messages from every queue with a namespace, a task or both
 	//
-	// Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/pop (the `PopDiscovery` operationId).
 	PopDiscoveryWithResponse(ctx context.Context, params *PopDiscoveryParams, reqEditors ...RequestEditorFn) (*PopDiscoveryReply, error)
 
-	// PopQueueWithResponse Take messages of a queue
+	// PopQueueWithResponse Pop messages from a queue
 	//
-	// Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/pop/queue/{queue} (the `PopQueue` operationId).
 	PopQueueWithResponse(ctx context.Context, queue string, params *PopQueueParams, reqEditors ...RequestEditorFn) (*PopQueueReply, error)
 
-	// PopPartitionWithResponse Take messages of one partition
+	// PopPartitionWithResponse Pop messages from one partition
 	//
-	// Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11676,7 +11731,7 @@ type ClientWithResponsesInterface interface {
 
 	// PushWithBodyWithResponse Store messages
 	//
-	// Each item is stored or refused on its own; the answer has one element an item, in request order. An error status means that nothing was stored; only when the database was lost during the commit and stays away is that not known. With a transactionId the call may be repeated safely. A server with a spool answers buffered while the database is away or pushes are paused.
+	// Returns one result per item, in request order. An error status means that nothing was stored, unless the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A server with a spool returns the status buffered while the database is unavailable or pushes are paused.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11685,25 +11740,25 @@ type ClientWithResponsesInterface interface {
 
 	// PushWithResponse Store messages
 	//
-	// Each item is stored or refused on its own; the answer has one element an item, in request order. An error status means that nothing was stored; only when the database was lost during the commit and stays away is that not known. With a transactionId the call may be repeated safely. A server with a spool answers buffered while the database is away or pushes are paused.
+	// Returns one result per item, in request order. An error status means that nothing was stored, unless the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A server with a spool returns the status buffered while the database is unavailable or pushes are paused.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/push (the `Push` operationId).
 	PushWithResponse(ctx context.Context, body PushJSONRequestBody, reqEditors ...RequestEditorFn) (*PushReply, error)
 
-	// ListNamespacesWithResponse Every namespace with its queues and messages
+	// ListNamespacesWithResponse List namespaces
 	//
-	// Partitions are of this moment, messages as last counted.
+	// Partition counts are current. Message counts come from the last refresh.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/resources/namespaces (the `ListNamespaces` operationId).
 	ListNamespacesWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListNamespacesReply, error)
 
-	// GetOverviewWithResponse Queues, messages, lag and throughput in one document
+	// GetOverviewWithResponse Get an overview of queues, messages, lag and throughput
 	//
-	// Counted every STATS_INTERVAL_MS; statsAge tells how old the numbers are. The default tenant sees all tenants, and for total, completed, failed and deadLetter what the servers counted since the beginning; another tenant sees what it keeps. lag.time is the age of messages when they were delivered in the last five minutes, or without deliveries the age of what waits.
+	// Refreshed every STATS_INTERVAL_MS; statsAge is the age. For the default tenant it covers all tenants, and total, completed, failed and deadLetter are lifetime counts. Other tenants get counts of their retained messages. lag.time is the age of messages at delivery in the last five minutes, or the age of the backlog if none were delivered.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11712,7 +11767,7 @@ type ClientWithResponsesInterface interface {
 
 	// ListQueuesWithResponse List all queues with their counts, newest first
 	//
-	// Three clocks: partitions and messages.total are of this moment; pending and processing as last counted (STATS_INTERVAL_MS); retainedBytes and segments as last measured (RETAINED_BYTES_INTERVAL_MS), 0 for a queue that is newer.
+	// partitions and messages.total are current. pending and processing are refreshed every STATS_INTERVAL_MS. retainedBytes and segments are refreshed every RETAINED_BYTES_INTERVAL_MS, and are 0 until then.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11721,97 +11776,97 @@ type ClientWithResponsesInterface interface {
 
 	// DeleteQueueWithResponse Delete a queue with its messages, cursors and dead letters
 	//
-	// Also 200 when there is no such queue: look at deleted.
+	// Returns 200 even if the queue does not exist; check the field deleted.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with DELETE /api/v1/resources/queues/{queue} (the `DeleteQueue` operationId).
 	DeleteQueueWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*DeleteQueueReply, error)
 
-	// GetQueueWithResponse One queue in detail: options, partitions, totals
+	// GetQueueWithResponse Get a queue with its options, partitions and totals
 	//
-	// All numbers are of this moment, counted over every partition: for a queue with many ask get-queue-depth or get-queue-status.
+	// Computes current counts for every partition. With many partitions, prefer get-queue-depth.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue} (the `GetQueue` operationId).
 	GetQueueWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*GetQueueReply, error)
 
-	// GetQueueDepthWithResponse How much work waits in a queue
+	// GetQueueDepthWithResponse Get the backlog of a queue
 	//
-	// Always live. pending is all that is owed, processing the part under a live lease, ready the rest.
+	// Returns current counts. pending is the sum of processing (under a live lease) and ready.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue}/depth (the `GetQueueDepth` operationId).
 	GetQueueDepthWithResponse(ctx context.Context, queue string, params *GetQueueDepthParams, reqEditors ...RequestEditorFn) (*GetQueueDepthReply, error)
 
-	// GetRetentionPreviewWithResponse What the next sweep would delete from a queue, and by which rule
+	// GetRetentionPreviewWithResponse Preview what retention would delete
 	//
-	// Deletes nothing. What an edit would bring: configure with dryRun.
+	// Deletes nothing. To preview a change of options, configure the queue with dryRun.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue}/retention-preview (the `GetRetentionPreview` operationId).
 	GetRetentionPreviewWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*GetRetentionPreviewReply, error)
 
-	// ListTasksWithResponse Every task with its queues and messages
+	// ListTasksWithResponse List tasks
 	//
-	// Partitions are of this moment, messages as last counted.
+	// Partition counts are current. Message counts come from the last refresh.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/resources/tasks (the `ListTasks` operationId).
 	ListTasksWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListTasksReply, error)
 
-	// RefreshStatsWithResponse Count all queues now
+	// RefreshStatsWithResponse Refresh queue statistics
 	//
-	// Runs the cycle that runs every STATS_INTERVAL_MS anyway and does not move its schedule. Bytes and segments are not measured by it. A rate over less than three seconds is 0.
+	// Runs the periodic refresh now, without changing its schedule. Does not measure bytes or segments. A rate over less than three seconds is 0.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/stats/refresh (the `RefreshStats` operationId).
 	RefreshStatsWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*RefreshStatsReply, error)
 
-	// GetStatusWithResponse What all servers did, and how queues, leases and dead letters stand
+	// GetStatusWithResponse Get the status of all servers, queues, leases and dead letters
 	//
-	// Over all tenants. A point a minute up to an hour, then 5 (6 hours), 15 (a day), 60 (a week) and 360 minutes. What servers did is known up to their last flush (METRICS_FLUSH_MS); with a filter, throughput is that of the queues that match.
+	// Covers all tenants. Points are 1 minute apart for a range of up to an hour, 5 up to 6 hours, 15 up to a day, 60 up to a week, and otherwise 360. Server counters are written every METRICS_FLUSH_MS. With a filter, throughput covers the matching queues.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/status (the `GetStatus` operationId).
 	GetStatusWithResponse(ctx context.Context, params *GetStatusParams, reqEditors ...RequestEditorFn) (*GetStatusReply, error)
 
-	// GetMessageSeriesWithResponse How many of the messages kept were stored when
+	// GetMessageSeriesWithResponse Count retained messages by time
 	//
-	// Counts what is still there: retention and compaction lower it.
+	// Messages removed by retention or compaction are not counted.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/status/analytics (the `GetMessageSeries` operationId).
 	GetMessageSeriesWithResponse(ctx context.Context, params *GetMessageSeriesParams, reqEditors ...RequestEditorFn) (*GetMessageSeriesReply, error)
 
-	// GetBuffersWithResponse This server's spool
+	// GetBuffersWithResponse Get the status of this server's spool
 	//
-	// What pushes wait in the files of this server for the database, and what could not be stored. All zero without a spool (FILE_BUFFER_DIR).
+	// Counts spooled messages and those that could not be stored. All counts are 0 without FILE_BUFFER_DIR.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/status/buffers (the `GetBuffers` operationId).
 	GetBuffersWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetBuffersReply, error)
 
-	// ListQueueStatusWithResponse Queues with their stored counts, newest first
+	// ListQueueStatusWithResponse List queues with their cached counts, newest first
 	//
-	// All numbers as last counted (STATS_INTERVAL_MS).
+	// All numbers from the last refresh (STATS_INTERVAL_MS).
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/status/queues (the `ListQueueStatus` operationId).
 	ListQueueStatusWithResponse(ctx context.Context, params *ListQueueStatusParams, reqEditors ...RequestEditorFn) (*ListQueueStatusReply, error)
 
-	// GetQueueStatusWithResponse One queue and how far it was consumed
+	// GetQueueStatusWithResponse Get the consumption progress of a queue
 	//
-	// Counted now.
+	// Returns current counts.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11881,7 +11936,7 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/system/shared-state (the `GetSharedState` operationId).
 	GetSharedStateWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetSharedStateReply, error)
 
-	// RecordTraceWithBodyWithResponse Note something about a message
+	// RecordTraceWithBodyWithResponse Record a trace for a message
 	//
 	// Traces outlive their message, its partition and its queue; nothing purges them.
 	//
@@ -11890,7 +11945,7 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/traces (the `RecordTrace` operationId).
 	RecordTraceWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RecordTraceReply, error)
 
-	// RecordTraceWithResponse Note something about a message
+	// RecordTraceWithResponse Record a trace for a message
 	//
 	// Traces outlive their message, its partition and its queue; nothing purges them.
 	//
@@ -11899,27 +11954,27 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/traces (the `RecordTrace` operationId).
 	RecordTraceWithResponse(ctx context.Context, body RecordTraceJSONRequestBody, reqEditors ...RequestEditorFn) (*RecordTraceReply, error)
 
-	// ListTracesByNameWithResponse Traces of any message under one name, oldest first
+	// ListTracesByNameWithResponse List the traces with a given name, oldest first
 	//
-	// Follows one piece of work over queues: every trace that was recorded with the name in traceNames.
+	// Returns the traces of all queues that have the name in traceNames.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/traces/by-name/{traceName} (the `ListTracesByName` operationId).
 	ListTracesByNameWithResponse(ctx context.Context, traceName string, params *ListTracesByNameParams, reqEditors ...RequestEditorFn) (*ListTracesByNameReply, error)
 
-	// ListTraceNamesWithResponse The names that traces go by
+	// ListTraceNamesWithResponse List trace names
 	//
-	// Every name that was given in traceNames, with how many traces and messages it ties together; the one used last first.
+	// Returns each name with its number of traces and messages, most recently used first.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/traces/names (the `ListTraceNames` operationId).
 	ListTraceNamesWithResponse(ctx context.Context, params *ListTraceNamesParams, reqEditors ...RequestEditorFn) (*ListTraceNamesReply, error)
 
-	// ListTracesWithResponse What was noted about a message, oldest first
+	// ListTracesWithResponse List the traces of a message, oldest first
 	//
-	// A message without traces, or that never was, is an empty list: traces outlive their message.
+	// Returns an empty list if there are no traces, whether or not the message exists.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11928,7 +11983,7 @@ type ClientWithResponsesInterface interface {
 
 	// TransactionWithBodyWithResponse Store and acknowledge messages, all or nothing
 	//
-	// One database transaction over any queues, partitions and groups. A call that was rolled back is a 200 with success false. An error status means that nothing happened; only when the database was lost during the commit is that not known. With a transactionId on every message the call may be repeated safely: if it had happened, the answer is duplicate.
+	// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11937,7 +11992,7 @@ type ClientWithResponsesInterface interface {
 
 	// TransactionWithResponse Store and acknowledge messages, all or nothing
 	//
-	// One database transaction over any queues, partitions and groups. A call that was rolled back is a 200 with success false. An error status means that nothing happened; only when the database was lost during the commit is that not known. With a transactionId on every message the call may be repeated safely: if it had happened, the answer is duplicate.
+	// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -11946,7 +12001,7 @@ type ClientWithResponsesInterface interface {
 
 	// LoginWithResponse Log in with a browser
 	//
-	// Leads to / where no token is asked for; otherwise a page that says how to send one.
+	// Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -11955,70 +12010,79 @@ type ClientWithResponsesInterface interface {
 
 	// LogoutWithResponse Log out
 	//
-	// There is no session to end: always ok.
+	// Always succeeds, because the server has no sessions.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /auth/logout (the `Logout` operationId).
 	LogoutWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*LogoutReply, error)
 
-	// GetMeWithResponse Who am I
+	// GetMeWithResponse Get the current user
 	//
-	// A server that asks for no token answers with its one user. One that does answers 401: it keeps no sessions.
+	// Returns a fixed user if authentication is disabled. Otherwise returns 401, because the server has no sessions.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /auth/me (the `GetMe` operationId).
 	GetMeWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetMeReply, error)
 
-	// GetHealthWithResponse Health of the process and of its database
+	// GetHealthWithResponse Check the server and its database
 	//
-	// Makes a round trip to the database. 503 when it is away or takes no writes.
+	// Queries the database. Returns 503 if it is unavailable or read-only.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /health (the `GetHealth` operationId).
 	GetHealthWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetHealthReply, error)
 
-	// GetLivezWithResponse Is the process alive
+	// GetLivezWithResponse Check liveness
 	//
-	// Never touches the database.
+	// Does not query the database.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /livez (the `GetLivez` operationId).
 	GetLivezWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetLivezReply, error)
 
-	// GetMetricsWithResponse What this process did since it started
+	// GetMetricsWithResponse Get the counters of this server
 	//
-	// Counters of this process alone, without a look at the database; get-worker-metrics shows all servers.
+	// Does not query the database. get-worker-metrics covers all servers.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /metrics (the `GetMetrics` operationId).
 	GetMetricsWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetMetricsReply, error)
 
-	// GetPrometheusMetricsWithResponse All series for Prometheus
+	// GetPrometheusMetricsWithResponse Get Prometheus metrics
 	//
-	// queen_process_ series are of this process, queen_cluster_ series lifetime totals of all servers, which every server shows alike; the rest are gauges. While the database is away its part is missing and the answer is still 200.
+	// queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /metrics/prometheus (the `GetPrometheusMetrics` operationId).
 	GetPrometheusMetricsWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetPrometheusMetricsReply, error)
 
-	// GetReadyzWithResponse Should this process get traffic
+	// GetReadyzWithResponse Check readiness
 	//
-	// 503 while the database is away or takes no writes, and while the process stops.
+	// Returns 503 while the database is unavailable or read-only, and during shutdown.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /readyz (the `GetReadyz` operationId).
 	GetReadyzWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetReadyzReply, error)
 
-	// GetServerStatusWithResponse Is the server up
+	// GetReadyzPushWithResponse Check whether this server accepts pushes
 	//
-	// Never touches the database.
+	// Like /readyz, but stays ready during a database outage as long as pushes can be spooled.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /readyz/push (the `GetReadyzPush` operationId).
+	GetReadyzPushWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetReadyzPushReply, error)
+
+	// GetServerStatusWithResponse Get the server status
+	//
+	// Does not query the database.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -18538,6 +18602,61 @@ func (r GetReadyzReply) ContentType() string {
 	return ""
 }
 
+type GetReadyzPushReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *Probe
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Probe
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetReadyzPushReply) GetJSON200() *Probe {
+	return r.JSON200
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetReadyzPushReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetReadyzPushReply) GetJSON503() *Probe {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetReadyzPushReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetReadyzPushReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetReadyzPushReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetReadyzPushReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // GetServerStatusReply429Headers the declared response headers of an HTTP 429 response for GetServerStatus
 type GetServerStatusReply429Headers struct {
 	RetryAfter *int
@@ -18630,7 +18749,7 @@ func (r GetServerStatusReply) ContentType() string {
 
 // AckWithBodyWithResponse Acknowledge one message
 //
-// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -18645,7 +18764,7 @@ func (c *ClientWithResponses) AckWithBodyWithResponse(ctx context.Context, conte
 
 // AckWithResponse Acknowledge one message
 //
-// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -18660,7 +18779,7 @@ func (c *ClientWithResponses) AckWithResponse(ctx context.Context, body AckJSONR
 
 // AckBatchWithBodyWithResponse Acknowledge messages of a group
 //
-// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -18675,7 +18794,7 @@ func (c *ClientWithResponses) AckBatchWithBodyWithResponse(ctx context.Context, 
 
 // AckBatchWithResponse Acknowledge messages of a group
 //
-// Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+// Returns 200 with a result for each acknowledgment. The request is safe to retry.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -18778,7 +18897,7 @@ func (c *ClientWithResponses) GetQueueParkedReplicasWithResponse(ctx context.Con
 	return ParseGetQueueParkedReplicasReply(rsp)
 }
 
-// GetRetentionSeriesWithResponse Messages that retention deleted, by rule, over time
+// GetRetentionSeriesWithResponse Get retention history by rule
 //
 // Counts are messages, not segments. Goes back METRICS_RETENTION_DAYS.
 //
@@ -18840,7 +18959,7 @@ func (c *ClientWithResponses) GetWorkloadWithResponse(ctx context.Context, param
 
 // ConfigureQueueWithBodyWithResponse Create a queue or edit its options
 //
-// An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is refused, with the option in invalid, and nothing is changed.
+// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -18855,7 +18974,7 @@ func (c *ClientWithResponses) ConfigureQueueWithBodyWithResponse(ctx context.Con
 
 // ConfigureQueueWithResponse Create a queue or edit its options
 //
-// An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is refused, with the option in invalid, and nothing is changed.
+// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -18870,7 +18989,7 @@ func (c *ClientWithResponses) ConfigureQueueWithResponse(ctx context.Context, bo
 
 // ListConsumerGroupsWithResponse List all consumer groups, once for each queue
 //
-// Every group that has a cursor on a partition, with how far it is behind. All numbers are of this moment.
+// Returns every group that has a cursor, with its current lag.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -18885,7 +19004,7 @@ func (c *ClientWithResponses) ListConsumerGroupsWithResponse(ctx context.Context
 
 // ListLaggingPartitionsWithResponse List the partitions on which a group is far behind
 //
-// Of all groups: partitions whose oldest unfinished message is older than minLagSeconds.
+// Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -18898,9 +19017,9 @@ func (c *ClientWithResponses) ListLaggingPartitionsWithResponse(ctx context.Cont
 	return ParseListLaggingPartitionsReply(rsp)
 }
 
-// DeleteConsumerGroupWithResponse Forget a consumer group on every queue
+// DeleteConsumerGroupWithResponse Delete a consumer group from every queue
 //
-// Also 200 when there is no such group. If it pops again it begins as a new one.
+// Returns 200 even if the group does not exist. Its next pop starts a new group.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -18913,9 +19032,9 @@ func (c *ClientWithResponses) DeleteConsumerGroupWithResponse(ctx context.Contex
 	return ParseDeleteConsumerGroupReply(rsp)
 }
 
-// GetConsumerGroupWithResponse One consumer group in detail, by queue and partition
+// GetConsumerGroupWithResponse Get a consumer group
 //
-// Where the group stands on each partition that it has a cursor on, and who holds the lease. A group that nobody knows is an empty object, no 404.
+// Returns the group's position and lease for each partition in which it has a cursor. An unknown group returns an empty object.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -18928,9 +19047,9 @@ func (c *ClientWithResponses) GetConsumerGroupWithResponse(ctx context.Context, 
 	return ParseGetConsumerGroupReply(rsp)
 }
 
-// DeleteConsumerGroupOnQueueWithResponse Forget a consumer group on one queue
+// DeleteConsumerGroupOnQueueWithResponse Delete a consumer group from one queue
 //
-// Also 200 when there is no such group or queue.
+// Returns 200 even if the group or queue does not exist.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -18945,7 +19064,7 @@ func (c *ClientWithResponses) DeleteConsumerGroupOnQueueWithResponse(ctx context
 
 // SeekPartitionWithBodyWithResponse Move a group on one partition, to the end or to a time
 //
-// Without a body: to the end.
+// Without a body, moves the group to the end.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -18960,7 +19079,7 @@ func (c *ClientWithResponses) SeekPartitionWithBodyWithResponse(ctx context.Cont
 
 // SeekPartitionWithResponse Move a group on one partition, to the end or to a time
 //
-// Without a body: to the end.
+// Without a body, moves the group to the end.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -18975,7 +19094,7 @@ func (c *ClientWithResponses) SeekPartitionWithResponse(ctx context.Context, gro
 
 // SeekQueueWithBodyWithResponse Move a group on all partitions of a queue, to the end or to a time
 //
-// The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and its acknowledgment is refused.
+// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -18990,7 +19109,7 @@ func (c *ClientWithResponses) SeekQueueWithBodyWithResponse(ctx context.Context,
 
 // SeekQueueWithResponse Move a group on all partitions of a queue, to the end or to a time
 //
-// The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and its acknowledgment is refused.
+// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19003,9 +19122,9 @@ func (c *ClientWithResponses) SeekQueueWithResponse(ctx context.Context, group s
 	return ParseSeekQueueReply(rsp)
 }
 
-// UpdateSubscriptionWithBodyWithResponse Change where a group begins on partitions it has not touched yet
+// UpdateSubscriptionWithBodyWithResponse Change where a group starts in partitions it has not read
 //
-// Moves no cursor; seek does.
+// Does not move existing cursors. Use a seek for that.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19018,9 +19137,9 @@ func (c *ClientWithResponses) UpdateSubscriptionWithBodyWithResponse(ctx context
 	return ParseUpdateSubscriptionReply(rsp)
 }
 
-// UpdateSubscriptionWithResponse Change where a group begins on partitions it has not touched yet
+// UpdateSubscriptionWithResponse Change where a group starts in partitions it has not read
 //
-// Moves no cursor; seek does.
+// Does not move existing cursors. Use a seek for that.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19035,7 +19154,7 @@ func (c *ClientWithResponses) UpdateSubscriptionWithResponse(ctx context.Context
 
 // DeleteDeadLettersWithResponse Delete the dead letters of a queue
 //
-// Also 200 when there are none. In steps: when the call fails half way, call it again.
+// Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19050,7 +19169,7 @@ func (c *ClientWithResponses) DeleteDeadLettersWithResponse(ctx context.Context,
 
 // ListDeadLettersWithResponse List dead letters, newest first
 //
-// Messages that a group gave up, with the reason and the payload as it was pushed. They stay until they are replayed or deleted, or deadLetterRetentionSeconds of the queue ends.
+// Returns messages that a group could not process, with the error and the original payload. They are kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19065,7 +19184,7 @@ func (c *ClientWithResponses) ListDeadLettersWithResponse(ctx context.Context, p
 
 // ReplayDeadLetterWithBodyWithResponse Move a dead letter back to its queue
 //
-// Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another one, and deletes the dead letter; both or neither. Every group sees the new message. When the partition has that transactionId already, nothing is stored and the dead letter stays. A plain payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19080,7 +19199,7 @@ func (c *ClientWithResponses) ReplayDeadLetterWithBodyWithResponse(ctx context.C
 
 // ReplayDeadLetterWithResponse Move a dead letter back to its queue
 //
-// Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another one, and deletes the dead letter; both or neither. Every group sees the new message. When the partition has that transactionId already, nothing is stored and the dead letter stays. A plain payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19095,7 +19214,7 @@ func (c *ClientWithResponses) ReplayDeadLetterWithResponse(ctx context.Context, 
 
 // FetchWithBodyWithResponse Read messages by offset
 //
-// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most 64 MiB.
+// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19110,7 +19229,7 @@ func (c *ClientWithResponses) FetchWithBodyWithResponse(ctx context.Context, con
 
 // FetchWithResponse Read messages by offset
 //
-// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most 64 MiB.
+// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19123,9 +19242,9 @@ func (c *ClientWithResponses) FetchWithResponse(ctx context.Context, body FetchJ
 	return ParseFetchReply(rsp)
 }
 
-// ExtendLeaseWithBodyWithResponse Keep a lease
+// ExtendLeaseWithBodyWithResponse Extend a lease
 //
-// Extends every live lease under the id. It may be repeated safely.
+// Extends every live lease under the id. It is safe to retry.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19138,9 +19257,9 @@ func (c *ClientWithResponses) ExtendLeaseWithBodyWithResponse(ctx context.Contex
 	return ParseExtendLeaseReply(rsp)
 }
 
-// ExtendLeaseWithResponse Keep a lease
+// ExtendLeaseWithResponse Extend a lease
 //
-// Extends every live lease under the id. It may be repeated safely.
+// Extends every live lease under the id. It is safe to retry.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19155,7 +19274,7 @@ func (c *ClientWithResponses) ExtendLeaseWithResponse(ctx context.Context, lease
 
 // ListMessagesWithResponse Browse messages, newest first
 //
-// Those of the last hour, unless from says otherwise. A status is that of the consumers without a group; a message that any group gave up on is dead_letter. Looks at the 10000 partitions written last.
+// Lists the last hour by default. The status refers to consumers without a group, but is dead_letter if any group has a dead letter for the message. Searches the 10000 most recently written partitions.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19168,9 +19287,9 @@ func (c *ClientWithResponses) ListMessagesWithResponse(ctx context.Context, para
 	return ParseListMessagesReply(rsp)
 }
 
-// GetLatestWithResponse The newest message of a key
+// GetLatestWithResponse Get the newest message of a key
 //
-// Of one partition of a queue whose cleanupPolicy is compact or compact,delete; of another queue it is a 409. What is pushed is found at once, whether or not compaction has come by. A key that was never pushed, or whose newest message is a null (which deletes it), is a 404.
+// Reads one partition of a compacted queue; other queues return 409. The result does not depend on whether compaction has run. Returns 404 if the key has no message or its newest payload is null.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19185,7 +19304,7 @@ func (c *ClientWithResponses) GetLatestWithResponse(ctx context.Context, params 
 
 // DeleteMessageWithResponse Delete the dead letters of a message
 //
-// Of every group. The log itself is never changed: a message that is no dead letter is a 404.
+// Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19198,9 +19317,9 @@ func (c *ClientWithResponses) DeleteMessageWithResponse(ctx context.Context, par
 	return ParseDeleteMessageReply(rsp)
 }
 
-// GetMessageWithResponse One message in detail
+// GetMessageWithResponse Get a message
 //
-// The newest with the transactionId. When the log does not have it any more but it is a dead letter, the dead letter answers.
+// Returns the newest message with the transactionId, or its dead letter if the message was deleted.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19215,7 +19334,7 @@ func (c *ClientWithResponses) GetMessageWithResponse(ctx context.Context, partit
 
 // RetryMessageWithResponse Move the newest dead letter of a message back to its queue
 //
-// As a replay of that dead letter.
+// Equivalent to replaying that dead letter.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19230,7 +19349,7 @@ func (c *ClientWithResponses) RetryMessageWithResponse(ctx context.Context, part
 
 // PartitionsChangedWithBodyWithResponse List partitions, all or those written since a time
 //
-// To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime of this answer. A partition that is written between two pages is shown again, never missed.
+// To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new safeTime. A partition that is written between two pages is listed again.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19245,7 +19364,7 @@ func (c *ClientWithResponses) PartitionsChangedWithBodyWithResponse(ctx context.
 
 // PartitionsChangedWithResponse List partitions, all or those written since a time
 //
-// To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime of this answer. A partition that is written between two pages is shown again, never missed.
+// To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new safeTime. A partition that is written between two pages is listed again.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19258,9 +19377,9 @@ func (c *ClientWithResponses) PartitionsChangedWithResponse(ctx context.Context,
 	return ParsePartitionsChangedReply(rsp)
 }
 
-// PopDiscoveryWithResponse Take messages of every queue with a namespace, a task or both
+// PopDiscoveryWithResponse Pop messages from every queue with a namespace, a task or both
 //
-// Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19273,9 +19392,9 @@ func (c *ClientWithResponses) PopDiscoveryWithResponse(ctx context.Context, para
 	return ParsePopDiscoveryReply(rsp)
 }
 
-// PopQueueWithResponse Take messages of a queue
+// PopQueueWithResponse Pop messages from a queue
 //
-// Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19288,9 +19407,9 @@ func (c *ClientWithResponses) PopQueueWithResponse(ctx context.Context, queue st
 	return ParsePopQueueReply(rsp)
 }
 
-// PopPartitionWithResponse Take messages of one partition
+// PopPartitionWithResponse Pop messages from one partition
 //
-// Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19305,7 +19424,7 @@ func (c *ClientWithResponses) PopPartitionWithResponse(ctx context.Context, queu
 
 // PushWithBodyWithResponse Store messages
 //
-// Each item is stored or refused on its own; the answer has one element an item, in request order. An error status means that nothing was stored; only when the database was lost during the commit and stays away is that not known. With a transactionId the call may be repeated safely. A server with a spool answers buffered while the database is away or pushes are paused.
+// Returns one result per item, in request order. An error status means that nothing was stored, unless the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A server with a spool returns the status buffered while the database is unavailable or pushes are paused.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19320,7 +19439,7 @@ func (c *ClientWithResponses) PushWithBodyWithResponse(ctx context.Context, cont
 
 // PushWithResponse Store messages
 //
-// Each item is stored or refused on its own; the answer has one element an item, in request order. An error status means that nothing was stored; only when the database was lost during the commit and stays away is that not known. With a transactionId the call may be repeated safely. A server with a spool answers buffered while the database is away or pushes are paused.
+// Returns one result per item, in request order. An error status means that nothing was stored, unless the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A server with a spool returns the status buffered while the database is unavailable or pushes are paused.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19333,9 +19452,9 @@ func (c *ClientWithResponses) PushWithResponse(ctx context.Context, body PushJSO
 	return ParsePushReply(rsp)
 }
 
-// ListNamespacesWithResponse Every namespace with its queues and messages
+// ListNamespacesWithResponse List namespaces
 //
-// Partitions are of this moment, messages as last counted.
+// Partition counts are current. Message counts come from the last refresh.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19348,9 +19467,9 @@ func (c *ClientWithResponses) ListNamespacesWithResponse(ctx context.Context, re
 	return ParseListNamespacesReply(rsp)
 }
 
-// GetOverviewWithResponse Queues, messages, lag and throughput in one document
+// GetOverviewWithResponse Get an overview of queues, messages, lag and throughput
 //
-// Counted every STATS_INTERVAL_MS; statsAge tells how old the numbers are. The default tenant sees all tenants, and for total, completed, failed and deadLetter what the servers counted since the beginning; another tenant sees what it keeps. lag.time is the age of messages when they were delivered in the last five minutes, or without deliveries the age of what waits.
+// Refreshed every STATS_INTERVAL_MS; statsAge is the age. For the default tenant it covers all tenants, and total, completed, failed and deadLetter are lifetime counts. Other tenants get counts of their retained messages. lag.time is the age of messages at delivery in the last five minutes, or the age of the backlog if none were delivered.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19365,7 +19484,7 @@ func (c *ClientWithResponses) GetOverviewWithResponse(ctx context.Context, reqEd
 
 // ListQueuesWithResponse List all queues with their counts, newest first
 //
-// Three clocks: partitions and messages.total are of this moment; pending and processing as last counted (STATS_INTERVAL_MS); retainedBytes and segments as last measured (RETAINED_BYTES_INTERVAL_MS), 0 for a queue that is newer.
+// partitions and messages.total are current. pending and processing are refreshed every STATS_INTERVAL_MS. retainedBytes and segments are refreshed every RETAINED_BYTES_INTERVAL_MS, and are 0 until then.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19380,7 +19499,7 @@ func (c *ClientWithResponses) ListQueuesWithResponse(ctx context.Context, params
 
 // DeleteQueueWithResponse Delete a queue with its messages, cursors and dead letters
 //
-// Also 200 when there is no such queue: look at deleted.
+// Returns 200 even if the queue does not exist; check the field deleted.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19393,9 +19512,9 @@ func (c *ClientWithResponses) DeleteQueueWithResponse(ctx context.Context, queue
 	return ParseDeleteQueueReply(rsp)
 }
 
-// GetQueueWithResponse One queue in detail: options, partitions, totals
+// GetQueueWithResponse Get a queue with its options, partitions and totals
 //
-// All numbers are of this moment, counted over every partition: for a queue with many ask get-queue-depth or get-queue-status.
+// Computes current counts for every partition. With many partitions, prefer get-queue-depth.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19408,9 +19527,9 @@ func (c *ClientWithResponses) GetQueueWithResponse(ctx context.Context, queue st
 	return ParseGetQueueReply(rsp)
 }
 
-// GetQueueDepthWithResponse How much work waits in a queue
+// GetQueueDepthWithResponse Get the backlog of a queue
 //
-// Always live. pending is all that is owed, processing the part under a live lease, ready the rest.
+// Returns current counts. pending is the sum of processing (under a live lease) and ready.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19423,9 +19542,9 @@ func (c *ClientWithResponses) GetQueueDepthWithResponse(ctx context.Context, que
 	return ParseGetQueueDepthReply(rsp)
 }
 
-// GetRetentionPreviewWithResponse What the next sweep would delete from a queue, and by which rule
+// GetRetentionPreviewWithResponse Preview what retention would delete
 //
-// Deletes nothing. What an edit would bring: configure with dryRun.
+// Deletes nothing. To preview a change of options, configure the queue with dryRun.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19438,9 +19557,9 @@ func (c *ClientWithResponses) GetRetentionPreviewWithResponse(ctx context.Contex
 	return ParseGetRetentionPreviewReply(rsp)
 }
 
-// ListTasksWithResponse Every task with its queues and messages
+// ListTasksWithResponse List tasks
 //
-// Partitions are of this moment, messages as last counted.
+// Partition counts are current. Message counts come from the last refresh.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19453,9 +19572,9 @@ func (c *ClientWithResponses) ListTasksWithResponse(ctx context.Context, reqEdit
 	return ParseListTasksReply(rsp)
 }
 
-// RefreshStatsWithResponse Count all queues now
+// RefreshStatsWithResponse Refresh queue statistics
 //
-// Runs the cycle that runs every STATS_INTERVAL_MS anyway and does not move its schedule. Bytes and segments are not measured by it. A rate over less than three seconds is 0.
+// Runs the periodic refresh now, without changing its schedule. Does not measure bytes or segments. A rate over less than three seconds is 0.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19468,9 +19587,9 @@ func (c *ClientWithResponses) RefreshStatsWithResponse(ctx context.Context, reqE
 	return ParseRefreshStatsReply(rsp)
 }
 
-// GetStatusWithResponse What all servers did, and how queues, leases and dead letters stand
+// GetStatusWithResponse Get the status of all servers, queues, leases and dead letters
 //
-// Over all tenants. A point a minute up to an hour, then 5 (6 hours), 15 (a day), 60 (a week) and 360 minutes. What servers did is known up to their last flush (METRICS_FLUSH_MS); with a filter, throughput is that of the queues that match.
+// Covers all tenants. Points are 1 minute apart for a range of up to an hour, 5 up to 6 hours, 15 up to a day, 60 up to a week, and otherwise 360. Server counters are written every METRICS_FLUSH_MS. With a filter, throughput covers the matching queues.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19483,9 +19602,9 @@ func (c *ClientWithResponses) GetStatusWithResponse(ctx context.Context, params 
 	return ParseGetStatusReply(rsp)
 }
 
-// GetMessageSeriesWithResponse How many of the messages kept were stored when
+// GetMessageSeriesWithResponse Count retained messages by time
 //
-// Counts what is still there: retention and compaction lower it.
+// Messages removed by retention or compaction are not counted.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19498,9 +19617,9 @@ func (c *ClientWithResponses) GetMessageSeriesWithResponse(ctx context.Context, 
 	return ParseGetMessageSeriesReply(rsp)
 }
 
-// GetBuffersWithResponse This server's spool
+// GetBuffersWithResponse Get the status of this server's spool
 //
-// What pushes wait in the files of this server for the database, and what could not be stored. All zero without a spool (FILE_BUFFER_DIR).
+// Counts spooled messages and those that could not be stored. All counts are 0 without FILE_BUFFER_DIR.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19513,9 +19632,9 @@ func (c *ClientWithResponses) GetBuffersWithResponse(ctx context.Context, reqEdi
 	return ParseGetBuffersReply(rsp)
 }
 
-// ListQueueStatusWithResponse Queues with their stored counts, newest first
+// ListQueueStatusWithResponse List queues with their cached counts, newest first
 //
-// All numbers as last counted (STATS_INTERVAL_MS).
+// All numbers from the last refresh (STATS_INTERVAL_MS).
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19528,9 +19647,9 @@ func (c *ClientWithResponses) ListQueueStatusWithResponse(ctx context.Context, p
 	return ParseListQueueStatusReply(rsp)
 }
 
-// GetQueueStatusWithResponse One queue and how far it was consumed
+// GetQueueStatusWithResponse Get the consumption progress of a queue
 //
-// Counted now.
+// Returns current counts.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19648,7 +19767,7 @@ func (c *ClientWithResponses) GetSharedStateWithResponse(ctx context.Context, re
 	return ParseGetSharedStateReply(rsp)
 }
 
-// RecordTraceWithBodyWithResponse Note something about a message
+// RecordTraceWithBodyWithResponse Record a trace for a message
 //
 // Traces outlive their message, its partition and its queue; nothing purges them.
 //
@@ -19663,7 +19782,7 @@ func (c *ClientWithResponses) RecordTraceWithBodyWithResponse(ctx context.Contex
 	return ParseRecordTraceReply(rsp)
 }
 
-// RecordTraceWithResponse Note something about a message
+// RecordTraceWithResponse Record a trace for a message
 //
 // Traces outlive their message, its partition and its queue; nothing purges them.
 //
@@ -19678,9 +19797,9 @@ func (c *ClientWithResponses) RecordTraceWithResponse(ctx context.Context, body 
 	return ParseRecordTraceReply(rsp)
 }
 
-// ListTracesByNameWithResponse Traces of any message under one name, oldest first
+// ListTracesByNameWithResponse List the traces with a given name, oldest first
 //
-// Follows one piece of work over queues: every trace that was recorded with the name in traceNames.
+// Returns the traces of all queues that have the name in traceNames.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19693,9 +19812,9 @@ func (c *ClientWithResponses) ListTracesByNameWithResponse(ctx context.Context, 
 	return ParseListTracesByNameReply(rsp)
 }
 
-// ListTraceNamesWithResponse The names that traces go by
+// ListTraceNamesWithResponse List trace names
 //
-// Every name that was given in traceNames, with how many traces and messages it ties together; the one used last first.
+// Returns each name with its number of traces and messages, most recently used first.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19708,9 +19827,9 @@ func (c *ClientWithResponses) ListTraceNamesWithResponse(ctx context.Context, pa
 	return ParseListTraceNamesReply(rsp)
 }
 
-// ListTracesWithResponse What was noted about a message, oldest first
+// ListTracesWithResponse List the traces of a message, oldest first
 //
-// A message without traces, or that never was, is an empty list: traces outlive their message.
+// Returns an empty list if there are no traces, whether or not the message exists.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19725,7 +19844,7 @@ func (c *ClientWithResponses) ListTracesWithResponse(ctx context.Context, partit
 
 // TransactionWithBodyWithResponse Store and acknowledge messages, all or nothing
 //
-// One database transaction over any queues, partitions and groups. A call that was rolled back is a 200 with success false. An error status means that nothing happened; only when the database was lost during the commit is that not known. With a transactionId on every message the call may be repeated safely: if it had happened, the answer is duplicate.
+// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19740,7 +19859,7 @@ func (c *ClientWithResponses) TransactionWithBodyWithResponse(ctx context.Contex
 
 // TransactionWithResponse Store and acknowledge messages, all or nothing
 //
-// One database transaction over any queues, partitions and groups. A call that was rolled back is a 200 with success false. An error status means that nothing happened; only when the database was lost during the commit is that not known. With a transactionId on every message the call may be repeated safely: if it had happened, the answer is duplicate.
+// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -19755,7 +19874,7 @@ func (c *ClientWithResponses) TransactionWithResponse(ctx context.Context, body 
 
 // LoginWithResponse Log in with a browser
 //
-// Leads to / where no token is asked for; otherwise a page that says how to send one.
+// Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19770,7 +19889,7 @@ func (c *ClientWithResponses) LoginWithResponse(ctx context.Context, reqEditors 
 
 // LogoutWithResponse Log out
 //
-// There is no session to end: always ok.
+// Always succeeds, because the server has no sessions.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19783,9 +19902,9 @@ func (c *ClientWithResponses) LogoutWithResponse(ctx context.Context, reqEditors
 	return ParseLogoutReply(rsp)
 }
 
-// GetMeWithResponse Who am I
+// GetMeWithResponse Get the current user
 //
-// A server that asks for no token answers with its one user. One that does answers 401: it keeps no sessions.
+// Returns a fixed user if authentication is disabled. Otherwise returns 401, because the server has no sessions.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19798,9 +19917,9 @@ func (c *ClientWithResponses) GetMeWithResponse(ctx context.Context, reqEditors 
 	return ParseGetMeReply(rsp)
 }
 
-// GetHealthWithResponse Health of the process and of its database
+// GetHealthWithResponse Check the server and its database
 //
-// Makes a round trip to the database. 503 when it is away or takes no writes.
+// Queries the database. Returns 503 if it is unavailable or read-only.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19813,9 +19932,9 @@ func (c *ClientWithResponses) GetHealthWithResponse(ctx context.Context, reqEdit
 	return ParseGetHealthReply(rsp)
 }
 
-// GetLivezWithResponse Is the process alive
+// GetLivezWithResponse Check liveness
 //
-// Never touches the database.
+// Does not query the database.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19828,9 +19947,9 @@ func (c *ClientWithResponses) GetLivezWithResponse(ctx context.Context, reqEdito
 	return ParseGetLivezReply(rsp)
 }
 
-// GetMetricsWithResponse What this process did since it started
+// GetMetricsWithResponse Get the counters of this server
 //
-// Counters of this process alone, without a look at the database; get-worker-metrics shows all servers.
+// Does not query the database. get-worker-metrics covers all servers.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19843,9 +19962,9 @@ func (c *ClientWithResponses) GetMetricsWithResponse(ctx context.Context, reqEdi
 	return ParseGetMetricsReply(rsp)
 }
 
-// GetPrometheusMetricsWithResponse All series for Prometheus
+// GetPrometheusMetricsWithResponse Get Prometheus metrics
 //
-// queen_process_ series are of this process, queen_cluster_ series lifetime totals of all servers, which every server shows alike; the rest are gauges. While the database is away its part is missing and the answer is still 200.
+// queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19858,9 +19977,9 @@ func (c *ClientWithResponses) GetPrometheusMetricsWithResponse(ctx context.Conte
 	return ParseGetPrometheusMetricsReply(rsp)
 }
 
-// GetReadyzWithResponse Should this process get traffic
+// GetReadyzWithResponse Check readiness
 //
-// 503 while the database is away or takes no writes, and while the process stops.
+// Returns 503 while the database is unavailable or read-only, and during shutdown.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19873,9 +19992,24 @@ func (c *ClientWithResponses) GetReadyzWithResponse(ctx context.Context, reqEdit
 	return ParseGetReadyzReply(rsp)
 }
 
-// GetServerStatusWithResponse Is the server up
+// GetReadyzPushWithResponse Check whether this server accepts pushes
 //
-// Never touches the database.
+// Like /readyz, but stays ready during a database outage as long as pushes can be spooled.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /readyz/push (the `GetReadyzPush` operationId).
+func (c *ClientWithResponses) GetReadyzPushWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetReadyzPushReply, error) {
+	rsp, err := c.GetReadyzPush(ctx, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetReadyzPushReply(rsp)
+}
+
+// GetServerStatusWithResponse Get the server status
+//
+// Does not query the database.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -25901,6 +26035,46 @@ func ParseGetReadyzReply(rsp *http.Response) (*GetReadyzReply, error) {
 	}
 
 	response := &GetReadyzReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest Probe
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Probe
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	return response, nil
+}
+
+// ParseGetReadyzPushReply parses an HTTP response from a GetReadyzPushWithResponse call
+func ParseGetReadyzPushReply(rsp *http.Response) (*GetReadyzPushReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetReadyzPushReply{
 		Body:         bodyBytes,
 		HTTPResponse: rsp,
 	}

@@ -2,7 +2,7 @@
 
 import { client } from './client.gen.js';
 import type { Client, ClientMeta, Options as Options2, RequestResult, TDataShape } from './client/index.js';
-import type { AckBatchData, AckBatchErrors, AckBatchResponses, AckData, AckErrors, AckResponses, ConfigureQueueData, ConfigureQueueErrors, ConfigureQueueResponses, DeleteConsumerGroupData, DeleteConsumerGroupErrors, DeleteConsumerGroupOnQueueData, DeleteConsumerGroupOnQueueErrors, DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupResponses, DeleteDeadLettersData, DeleteDeadLettersErrors, DeleteDeadLettersResponses, DeleteMessageData, DeleteMessageErrors, DeleteMessageResponses, DeleteQueueData, DeleteQueueErrors, DeleteQueueResponses, ExtendLeaseData, ExtendLeaseErrors, ExtendLeaseResponses, FetchData, FetchErrors, FetchResponses, GetBuffersData, GetBuffersErrors, GetBuffersResponses, GetConsumerGroupData, GetConsumerGroupErrors, GetConsumerGroupResponses, GetDeadLetterSignaturesData, GetDeadLetterSignaturesErrors, GetDeadLetterSignaturesResponses, GetHealthData, GetHealthErrors, GetHealthResponses, GetLatestData, GetLatestErrors, GetLatestResponses, GetLivezData, GetLivezErrors, GetLivezResponses, GetMaintenanceData, GetMaintenanceErrors, GetMaintenanceResponses, GetMeData, GetMeErrors, GetMeResponses, GetMessageData, GetMessageErrors, GetMessageResponses, GetMessageSeriesData, GetMessageSeriesErrors, GetMessageSeriesResponses, GetMetricsData, GetMetricsErrors, GetMetricsResponses, GetOverviewData, GetOverviewErrors, GetOverviewResponses, GetPartitionLivenessData, GetPartitionLivenessErrors, GetPartitionLivenessResponses, GetPopMaintenanceData, GetPopMaintenanceErrors, GetPopMaintenanceResponses, GetPostgresStatsData, GetPostgresStatsErrors, GetPostgresStatsResponses, GetPrometheusMetricsData, GetPrometheusMetricsErrors, GetPrometheusMetricsResponses, GetQueueData, GetQueueDepthData, GetQueueDepthErrors, GetQueueDepthResponses, GetQueueErrors, GetQueueLagData, GetQueueLagErrors, GetQueueLagResponses, GetQueueOpsData, GetQueueOpsErrors, GetQueueOpsResponses, GetQueueParkedReplicasData, GetQueueParkedReplicasErrors, GetQueueParkedReplicasResponses, GetQueueResponses, GetQueueStatusData, GetQueueStatusErrors, GetQueueStatusResponses, GetReadyzData, GetReadyzErrors, GetReadyzResponses, GetRetentionPreviewData, GetRetentionPreviewErrors, GetRetentionPreviewResponses, GetRetentionSeriesData, GetRetentionSeriesErrors, GetRetentionSeriesResponses, GetServerStatusData, GetServerStatusErrors, GetServerStatusResponses, GetSharedStateData, GetSharedStateErrors, GetSharedStateResponses, GetStatusData, GetStatusErrors, GetStatusResponses, GetSystemMetricsData, GetSystemMetricsErrors, GetSystemMetricsResponses, GetWorkerMetricsData, GetWorkerMetricsErrors, GetWorkerMetricsResponses, GetWorkloadData, GetWorkloadErrors, GetWorkloadResponses, ListConsumerGroupsData, ListConsumerGroupsErrors, ListConsumerGroupsResponses, ListDeadLettersData, ListDeadLettersErrors, ListDeadLettersResponses, ListLaggingPartitionsData, ListLaggingPartitionsErrors, ListLaggingPartitionsResponses, ListMessagesData, ListMessagesErrors, ListMessagesResponses, ListNamespacesData, ListNamespacesErrors, ListNamespacesResponses, ListQueuesData, ListQueuesErrors, ListQueuesResponses, ListQueueStatusData, ListQueueStatusErrors, ListQueueStatusResponses, ListTasksData, ListTasksErrors, ListTasksResponses, ListTraceNamesData, ListTraceNamesErrors, ListTraceNamesResponses, ListTracesByNameData, ListTracesByNameErrors, ListTracesByNameResponses, ListTracesData, ListTracesErrors, ListTracesResponses, LoginData, LoginResponses, LogoutData, LogoutResponses, PartitionsChangedData, PartitionsChangedErrors, PartitionsChangedResponses, PopDiscoveryData, PopDiscoveryErrors, PopDiscoveryResponses, PopPartitionData, PopPartitionErrors, PopPartitionResponses, PopQueueData, PopQueueErrors, PopQueueResponses, PushData, PushErrors, PushResponses, RecordTraceData, RecordTraceErrors, RecordTraceResponses, RefreshStatsData, RefreshStatsErrors, RefreshStatsResponses, ReplayDeadLetterData, ReplayDeadLetterErrors, ReplayDeadLetterResponses, RetryMessageData, RetryMessageErrors, RetryMessageResponses, SeekPartitionData, SeekPartitionErrors, SeekPartitionResponses, SeekQueueData, SeekQueueErrors, SeekQueueResponses, SetMaintenanceData, SetMaintenanceErrors, SetMaintenanceResponses, SetPopMaintenanceData, SetPopMaintenanceErrors, SetPopMaintenanceResponses, TransactionData, TransactionErrors, TransactionResponses, UpdateSubscriptionData, UpdateSubscriptionErrors, UpdateSubscriptionResponses } from './types.gen.js';
+import type { AckBatchData, AckBatchErrors, AckBatchResponses, AckData, AckErrors, AckResponses, ConfigureQueueData, ConfigureQueueErrors, ConfigureQueueResponses, DeleteConsumerGroupData, DeleteConsumerGroupErrors, DeleteConsumerGroupOnQueueData, DeleteConsumerGroupOnQueueErrors, DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupResponses, DeleteDeadLettersData, DeleteDeadLettersErrors, DeleteDeadLettersResponses, DeleteMessageData, DeleteMessageErrors, DeleteMessageResponses, DeleteQueueData, DeleteQueueErrors, DeleteQueueResponses, ExtendLeaseData, ExtendLeaseErrors, ExtendLeaseResponses, FetchData, FetchErrors, FetchResponses, GetBuffersData, GetBuffersErrors, GetBuffersResponses, GetConsumerGroupData, GetConsumerGroupErrors, GetConsumerGroupResponses, GetDeadLetterSignaturesData, GetDeadLetterSignaturesErrors, GetDeadLetterSignaturesResponses, GetHealthData, GetHealthErrors, GetHealthResponses, GetLatestData, GetLatestErrors, GetLatestResponses, GetLivezData, GetLivezErrors, GetLivezResponses, GetMaintenanceData, GetMaintenanceErrors, GetMaintenanceResponses, GetMeData, GetMeErrors, GetMeResponses, GetMessageData, GetMessageErrors, GetMessageResponses, GetMessageSeriesData, GetMessageSeriesErrors, GetMessageSeriesResponses, GetMetricsData, GetMetricsErrors, GetMetricsResponses, GetOverviewData, GetOverviewErrors, GetOverviewResponses, GetPartitionLivenessData, GetPartitionLivenessErrors, GetPartitionLivenessResponses, GetPopMaintenanceData, GetPopMaintenanceErrors, GetPopMaintenanceResponses, GetPostgresStatsData, GetPostgresStatsErrors, GetPostgresStatsResponses, GetPrometheusMetricsData, GetPrometheusMetricsErrors, GetPrometheusMetricsResponses, GetQueueData, GetQueueDepthData, GetQueueDepthErrors, GetQueueDepthResponses, GetQueueErrors, GetQueueLagData, GetQueueLagErrors, GetQueueLagResponses, GetQueueOpsData, GetQueueOpsErrors, GetQueueOpsResponses, GetQueueParkedReplicasData, GetQueueParkedReplicasErrors, GetQueueParkedReplicasResponses, GetQueueResponses, GetQueueStatusData, GetQueueStatusErrors, GetQueueStatusResponses, GetReadyzData, GetReadyzErrors, GetReadyzPushData, GetReadyzPushErrors, GetReadyzPushResponses, GetReadyzResponses, GetRetentionPreviewData, GetRetentionPreviewErrors, GetRetentionPreviewResponses, GetRetentionSeriesData, GetRetentionSeriesErrors, GetRetentionSeriesResponses, GetServerStatusData, GetServerStatusErrors, GetServerStatusResponses, GetSharedStateData, GetSharedStateErrors, GetSharedStateResponses, GetStatusData, GetStatusErrors, GetStatusResponses, GetSystemMetricsData, GetSystemMetricsErrors, GetSystemMetricsResponses, GetWorkerMetricsData, GetWorkerMetricsErrors, GetWorkerMetricsResponses, GetWorkloadData, GetWorkloadErrors, GetWorkloadResponses, ListConsumerGroupsData, ListConsumerGroupsErrors, ListConsumerGroupsResponses, ListDeadLettersData, ListDeadLettersErrors, ListDeadLettersResponses, ListLaggingPartitionsData, ListLaggingPartitionsErrors, ListLaggingPartitionsResponses, ListMessagesData, ListMessagesErrors, ListMessagesResponses, ListNamespacesData, ListNamespacesErrors, ListNamespacesResponses, ListQueuesData, ListQueuesErrors, ListQueuesResponses, ListQueueStatusData, ListQueueStatusErrors, ListQueueStatusResponses, ListTasksData, ListTasksErrors, ListTasksResponses, ListTraceNamesData, ListTraceNamesErrors, ListTraceNamesResponses, ListTracesByNameData, ListTracesByNameErrors, ListTracesByNameResponses, ListTracesData, ListTracesErrors, ListTracesResponses, LoginData, LoginResponses, LogoutData, LogoutResponses, PartitionsChangedData, PartitionsChangedErrors, PartitionsChangedResponses, PopDiscoveryData, PopDiscoveryErrors, PopDiscoveryResponses, PopPartitionData, PopPartitionErrors, PopPartitionResponses, PopQueueData, PopQueueErrors, PopQueueResponses, PushData, PushErrors, PushResponses, RecordTraceData, RecordTraceErrors, RecordTraceResponses, RefreshStatsData, RefreshStatsErrors, RefreshStatsResponses, ReplayDeadLetterData, ReplayDeadLetterErrors, ReplayDeadLetterResponses, RetryMessageData, RetryMessageErrors, RetryMessageResponses, SeekPartitionData, SeekPartitionErrors, SeekPartitionResponses, SeekQueueData, SeekQueueErrors, SeekQueueResponses, SetMaintenanceData, SetMaintenanceErrors, SetMaintenanceResponses, SetPopMaintenanceData, SetPopMaintenanceErrors, SetPopMaintenanceResponses, TransactionData, TransactionErrors, TransactionResponses, UpdateSubscriptionData, UpdateSubscriptionErrors, UpdateSubscriptionResponses } from './types.gen.js';
 
 export type Options<TData extends TDataShape = TDataShape, ThrowOnError extends boolean = boolean, TResponse = unknown> = Options2<TData, ThrowOnError, TResponse> & {
     /**
@@ -21,7 +21,7 @@ export type Options<TData extends TDataShape = TDataShape, ThrowOnError extends 
 /**
  * Acknowledge one message
  *
- * Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+ * Returns 200 with a result for each acknowledgment. The request is safe to retry.
  */
 export const ack = <ThrowOnError extends boolean = false>(options: Options<AckData, ThrowOnError>): RequestResult<AckResponses, AckErrors, ThrowOnError> => (options.client ?? client).post<AckResponses, AckErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -36,7 +36,7 @@ export const ack = <ThrowOnError extends boolean = false>(options: Options<AckDa
 /**
  * Acknowledge messages of a group
  *
- * Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error status means that nothing was carried out. It may be repeated safely.
+ * Returns 200 with a result for each acknowledgment. The request is safe to retry.
  */
 export const ackBatch = <ThrowOnError extends boolean = false>(options: Options<AckBatchData, ThrowOnError>): RequestResult<AckBatchResponses, AckBatchErrors, ThrowOnError> => (options.client ?? client).post<AckBatchResponses, AckBatchErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -115,7 +115,7 @@ export const getQueueParkedReplicas = <ThrowOnError extends boolean = false>(opt
 });
 
 /**
- * Messages that retention deleted, by rule, over time
+ * Get retention history by rule
  *
  * Counts are messages, not segments. Goes back METRICS_RETENTION_DAYS.
  */
@@ -161,7 +161,7 @@ export const getWorkload = <ThrowOnError extends boolean = false>(options?: Opti
 /**
  * Create a queue or edit its options
  *
- * An edit keeps what the body does not mention and sets back to its default what is null. With mode replace, what is not mentioned is set back as well. Options may also stand at the top level when there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds is refused, with the option in invalid, and nothing is changed.
+ * Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
  */
 export const configureQueue = <ThrowOnError extends boolean = false>(options: Options<ConfigureQueueData, ThrowOnError>): RequestResult<ConfigureQueueResponses, ConfigureQueueErrors, ThrowOnError> => (options.client ?? client).post<ConfigureQueueResponses, ConfigureQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -176,7 +176,7 @@ export const configureQueue = <ThrowOnError extends boolean = false>(options: Op
 /**
  * List all consumer groups, once for each queue
  *
- * Every group that has a cursor on a partition, with how far it is behind. All numbers are of this moment.
+ * Returns every group that has a cursor, with its current lag.
  */
 export const listConsumerGroups = <ThrowOnError extends boolean = false>(options?: Options<ListConsumerGroupsData, ThrowOnError>): RequestResult<ListConsumerGroupsResponses, ListConsumerGroupsErrors, ThrowOnError> => (options?.client ?? client).get<ListConsumerGroupsResponses, ListConsumerGroupsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -187,7 +187,7 @@ export const listConsumerGroups = <ThrowOnError extends boolean = false>(options
 /**
  * List the partitions on which a group is far behind
  *
- * Of all groups: partitions whose oldest unfinished message is older than minLagSeconds.
+ * Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
  */
 export const listLaggingPartitions = <ThrowOnError extends boolean = false>(options?: Options<ListLaggingPartitionsData, ThrowOnError>): RequestResult<ListLaggingPartitionsResponses, ListLaggingPartitionsErrors, ThrowOnError> => (options?.client ?? client).get<ListLaggingPartitionsResponses, ListLaggingPartitionsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -196,9 +196,9 @@ export const listLaggingPartitions = <ThrowOnError extends boolean = false>(opti
 });
 
 /**
- * Forget a consumer group on every queue
+ * Delete a consumer group from every queue
  *
- * Also 200 when there is no such group. If it pops again it begins as a new one.
+ * Returns 200 even if the group does not exist. Its next pop starts a new group.
  */
 export const deleteConsumerGroup = <ThrowOnError extends boolean = false>(options: Options<DeleteConsumerGroupData, ThrowOnError>): RequestResult<DeleteConsumerGroupResponses, DeleteConsumerGroupErrors, ThrowOnError> => (options.client ?? client).delete<DeleteConsumerGroupResponses, DeleteConsumerGroupErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -207,9 +207,9 @@ export const deleteConsumerGroup = <ThrowOnError extends boolean = false>(option
 });
 
 /**
- * One consumer group in detail, by queue and partition
+ * Get a consumer group
  *
- * Where the group stands on each partition that it has a cursor on, and who holds the lease. A group that nobody knows is an empty object, no 404.
+ * Returns the group's position and lease for each partition in which it has a cursor. An unknown group returns an empty object.
  */
 export const getConsumerGroup = <ThrowOnError extends boolean = false>(options: Options<GetConsumerGroupData, ThrowOnError>): RequestResult<GetConsumerGroupResponses, GetConsumerGroupErrors, ThrowOnError> => (options.client ?? client).get<GetConsumerGroupResponses, GetConsumerGroupErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -218,9 +218,9 @@ export const getConsumerGroup = <ThrowOnError extends boolean = false>(options: 
 });
 
 /**
- * Forget a consumer group on one queue
+ * Delete a consumer group from one queue
  *
- * Also 200 when there is no such group or queue.
+ * Returns 200 even if the group or queue does not exist.
  */
 export const deleteConsumerGroupOnQueue = <ThrowOnError extends boolean = false>(options: Options<DeleteConsumerGroupOnQueueData, ThrowOnError>): RequestResult<DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupOnQueueErrors, ThrowOnError> => (options.client ?? client).delete<DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupOnQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -231,7 +231,7 @@ export const deleteConsumerGroupOnQueue = <ThrowOnError extends boolean = false>
 /**
  * Move a group on one partition, to the end or to a time
  *
- * Without a body: to the end.
+ * Without a body, moves the group to the end.
  */
 export const seekPartition = <ThrowOnError extends boolean = false>(options: Options<SeekPartitionData, ThrowOnError>): RequestResult<SeekPartitionResponses, SeekPartitionErrors, ThrowOnError> => (options.client ?? client).post<SeekPartitionResponses, SeekPartitionErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -246,7 +246,7 @@ export const seekPartition = <ThrowOnError extends boolean = false>(options: Opt
 /**
  * Move a group on all partitions of a queue, to the end or to a time
  *
- * The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and its acknowledgment is refused.
+ * Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
  */
 export const seekQueue = <ThrowOnError extends boolean = false>(options: Options<SeekQueueData, ThrowOnError>): RequestResult<SeekQueueResponses, SeekQueueErrors, ThrowOnError> => (options.client ?? client).post<SeekQueueResponses, SeekQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -259,9 +259,9 @@ export const seekQueue = <ThrowOnError extends boolean = false>(options: Options
 });
 
 /**
- * Change where a group begins on partitions it has not touched yet
+ * Change where a group starts in partitions it has not read
  *
- * Moves no cursor; seek does.
+ * Does not move existing cursors. Use a seek for that.
  */
 export const updateSubscription = <ThrowOnError extends boolean = false>(options: Options<UpdateSubscriptionData, ThrowOnError>): RequestResult<UpdateSubscriptionResponses, UpdateSubscriptionErrors, ThrowOnError> => (options.client ?? client).post<UpdateSubscriptionResponses, UpdateSubscriptionErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -276,7 +276,7 @@ export const updateSubscription = <ThrowOnError extends boolean = false>(options
 /**
  * Delete the dead letters of a queue
  *
- * Also 200 when there are none. In steps: when the call fails half way, call it again.
+ * Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.
  */
 export const deleteDeadLetters = <ThrowOnError extends boolean = false>(options?: Options<DeleteDeadLettersData, ThrowOnError>): RequestResult<DeleteDeadLettersResponses, DeleteDeadLettersErrors, ThrowOnError> => (options?.client ?? client).delete<DeleteDeadLettersResponses, DeleteDeadLettersErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -287,7 +287,7 @@ export const deleteDeadLetters = <ThrowOnError extends boolean = false>(options?
 /**
  * List dead letters, newest first
  *
- * Messages that a group gave up, with the reason and the payload as it was pushed. They stay until they are replayed or deleted, or deadLetterRetentionSeconds of the queue ends.
+ * Returns messages that a group could not process, with the error and the original payload. They are kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
  */
 export const listDeadLetters = <ThrowOnError extends boolean = false>(options?: Options<ListDeadLettersData, ThrowOnError>): RequestResult<ListDeadLettersResponses, ListDeadLettersErrors, ThrowOnError> => (options?.client ?? client).get<ListDeadLettersResponses, ListDeadLettersErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -298,7 +298,7 @@ export const listDeadLetters = <ThrowOnError extends boolean = false>(options?: 
 /**
  * Move a dead letter back to its queue
  *
- * Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another one, and deletes the dead letter; both or neither. Every group sees the new message. When the partition has that transactionId already, nothing is stored and the dead letter stays. A plain payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+ * In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
  */
 export const replayDeadLetter = <ThrowOnError extends boolean = false>(options: Options<ReplayDeadLetterData, ThrowOnError>): RequestResult<ReplayDeadLetterResponses, ReplayDeadLetterErrors, ThrowOnError> => (options.client ?? client).post<ReplayDeadLetterResponses, ReplayDeadLetterErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -313,7 +313,7 @@ export const replayDeadLetter = <ThrowOnError extends boolean = false>(options: 
 /**
  * Read messages by offset
  *
- * Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most 64 MiB.
+ * Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
  */
 export const fetch_ = <ThrowOnError extends boolean = false>(options: Options<FetchData, ThrowOnError>): RequestResult<FetchResponses, FetchErrors, ThrowOnError> => (options.client ?? client).post<FetchResponses, FetchErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -326,9 +326,9 @@ export const fetch_ = <ThrowOnError extends boolean = false>(options: Options<Fe
 });
 
 /**
- * Keep a lease
+ * Extend a lease
  *
- * Extends every live lease under the id. It may be repeated safely.
+ * Extends every live lease under the id. It is safe to retry.
  */
 export const extendLease = <ThrowOnError extends boolean = false>(options: Options<ExtendLeaseData, ThrowOnError>): RequestResult<ExtendLeaseResponses, ExtendLeaseErrors, ThrowOnError> => (options.client ?? client).post<ExtendLeaseResponses, ExtendLeaseErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -343,7 +343,7 @@ export const extendLease = <ThrowOnError extends boolean = false>(options: Optio
 /**
  * Browse messages, newest first
  *
- * Those of the last hour, unless from says otherwise. A status is that of the consumers without a group; a message that any group gave up on is dead_letter. Looks at the 10000 partitions written last.
+ * Lists the last hour by default. The status refers to consumers without a group, but is dead_letter if any group has a dead letter for the message. Searches the 10000 most recently written partitions.
  */
 export const listMessages = <ThrowOnError extends boolean = false>(options?: Options<ListMessagesData, ThrowOnError>): RequestResult<ListMessagesResponses, ListMessagesErrors, ThrowOnError> => (options?.client ?? client).get<ListMessagesResponses, ListMessagesErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -352,9 +352,9 @@ export const listMessages = <ThrowOnError extends boolean = false>(options?: Opt
 });
 
 /**
- * The newest message of a key
+ * Get the newest message of a key
  *
- * Of one partition of a queue whose cleanupPolicy is compact or compact,delete; of another queue it is a 409. What is pushed is found at once, whether or not compaction has come by. A key that was never pushed, or whose newest message is a null (which deletes it), is a 404.
+ * Reads one partition of a compacted queue; other queues return 409. The result does not depend on whether compaction has run. Returns 404 if the key has no message or its newest payload is null.
  */
 export const getLatest = <ThrowOnError extends boolean = false>(options: Options<GetLatestData, ThrowOnError>): RequestResult<GetLatestResponses, GetLatestErrors, ThrowOnError> => (options.client ?? client).get<GetLatestResponses, GetLatestErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -365,7 +365,7 @@ export const getLatest = <ThrowOnError extends boolean = false>(options: Options
 /**
  * Delete the dead letters of a message
  *
- * Of every group. The log itself is never changed: a message that is no dead letter is a 404.
+ * Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.
  */
 export const deleteMessage = <ThrowOnError extends boolean = false>(options: Options<DeleteMessageData, ThrowOnError>): RequestResult<DeleteMessageResponses, DeleteMessageErrors, ThrowOnError> => (options.client ?? client).delete<DeleteMessageResponses, DeleteMessageErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -374,9 +374,9 @@ export const deleteMessage = <ThrowOnError extends boolean = false>(options: Opt
 });
 
 /**
- * One message in detail
+ * Get a message
  *
- * The newest with the transactionId. When the log does not have it any more but it is a dead letter, the dead letter answers.
+ * Returns the newest message with the transactionId, or its dead letter if the message was deleted.
  */
 export const getMessage = <ThrowOnError extends boolean = false>(options: Options<GetMessageData, ThrowOnError>): RequestResult<GetMessageResponses, GetMessageErrors, ThrowOnError> => (options.client ?? client).get<GetMessageResponses, GetMessageErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -387,7 +387,7 @@ export const getMessage = <ThrowOnError extends boolean = false>(options: Option
 /**
  * Move the newest dead letter of a message back to its queue
  *
- * As a replay of that dead letter.
+ * Equivalent to replaying that dead letter.
  */
 export const retryMessage = <ThrowOnError extends boolean = false>(options: Options<RetryMessageData, ThrowOnError>): RequestResult<RetryMessageResponses, RetryMessageErrors, ThrowOnError> => (options.client ?? client).post<RetryMessageResponses, RetryMessageErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -398,7 +398,7 @@ export const retryMessage = <ThrowOnError extends boolean = false>(options: Opti
 /**
  * List partitions, all or those written since a time
  *
- * To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime of this answer. A partition that is written between two pages is shown again, never missed.
+ * To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new safeTime. A partition that is written between two pages is listed again.
  */
 export const partitionsChanged = <ThrowOnError extends boolean = false>(options: Options<PartitionsChangedData, ThrowOnError>): RequestResult<PartitionsChangedResponses, PartitionsChangedErrors, ThrowOnError> => (options.client ?? client).post<PartitionsChangedResponses, PartitionsChangedErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -411,9 +411,9 @@ export const partitionsChanged = <ThrowOnError extends boolean = false>(options:
 });
 
 /**
- * Take messages of every queue with a namespace, a task or both
+ * Pop messages from every queue with a namespace, a task or both
  *
- * Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+ * Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
  */
 export const popDiscovery = <ThrowOnError extends boolean = false>(options?: Options<PopDiscoveryData, ThrowOnError>): RequestResult<PopDiscoveryResponses, PopDiscoveryErrors, ThrowOnError> => (options?.client ?? client).get<PopDiscoveryResponses, PopDiscoveryErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -422,9 +422,9 @@ export const popDiscovery = <ThrowOnError extends boolean = false>(options?: Opt
 });
 
 /**
- * Take messages of a queue
+ * Pop messages from a queue
  *
- * Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+ * Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
  */
 export const popQueue = <ThrowOnError extends boolean = false>(options: Options<PopQueueData, ThrowOnError>): RequestResult<PopQueueResponses, PopQueueErrors, ThrowOnError> => (options.client ?? client).get<PopQueueResponses, PopQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -433,9 +433,9 @@ export const popQueue = <ThrowOnError extends boolean = false>(options: Options<
 });
 
 /**
- * Take messages of one partition
+ * Pop messages from one partition
  *
- * Claims messages for a consumer group under a lease: acknowledge them, or they come again when the lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+ * Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
  */
 export const popPartition = <ThrowOnError extends boolean = false>(options: Options<PopPartitionData, ThrowOnError>): RequestResult<PopPartitionResponses, PopPartitionErrors, ThrowOnError> => (options.client ?? client).get<PopPartitionResponses, PopPartitionErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -446,7 +446,7 @@ export const popPartition = <ThrowOnError extends boolean = false>(options: Opti
 /**
  * Store messages
  *
- * Each item is stored or refused on its own; the answer has one element an item, in request order. An error status means that nothing was stored; only when the database was lost during the commit and stays away is that not known. With a transactionId the call may be repeated safely. A server with a spool answers buffered while the database is away or pushes are paused.
+ * Returns one result per item, in request order. An error status means that nothing was stored, unless the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A server with a spool returns the status buffered while the database is unavailable or pushes are paused.
  */
 export const push = <ThrowOnError extends boolean = false>(options: Options<PushData, ThrowOnError>): RequestResult<PushResponses, PushErrors, ThrowOnError> => (options.client ?? client).post<PushResponses, PushErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -459,9 +459,9 @@ export const push = <ThrowOnError extends boolean = false>(options: Options<Push
 });
 
 /**
- * Every namespace with its queues and messages
+ * List namespaces
  *
- * Partitions are of this moment, messages as last counted.
+ * Partition counts are current. Message counts come from the last refresh.
  */
 export const listNamespaces = <ThrowOnError extends boolean = false>(options?: Options<ListNamespacesData, ThrowOnError>): RequestResult<ListNamespacesResponses, ListNamespacesErrors, ThrowOnError> => (options?.client ?? client).get<ListNamespacesResponses, ListNamespacesErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -470,9 +470,9 @@ export const listNamespaces = <ThrowOnError extends boolean = false>(options?: O
 });
 
 /**
- * Queues, messages, lag and throughput in one document
+ * Get an overview of queues, messages, lag and throughput
  *
- * Counted every STATS_INTERVAL_MS; statsAge tells how old the numbers are. The default tenant sees all tenants, and for total, completed, failed and deadLetter what the servers counted since the beginning; another tenant sees what it keeps. lag.time is the age of messages when they were delivered in the last five minutes, or without deliveries the age of what waits.
+ * Refreshed every STATS_INTERVAL_MS; statsAge is the age. For the default tenant it covers all tenants, and total, completed, failed and deadLetter are lifetime counts. Other tenants get counts of their retained messages. lag.time is the age of messages at delivery in the last five minutes, or the age of the backlog if none were delivered.
  */
 export const getOverview = <ThrowOnError extends boolean = false>(options?: Options<GetOverviewData, ThrowOnError>): RequestResult<GetOverviewResponses, GetOverviewErrors, ThrowOnError> => (options?.client ?? client).get<GetOverviewResponses, GetOverviewErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -483,7 +483,7 @@ export const getOverview = <ThrowOnError extends boolean = false>(options?: Opti
 /**
  * List all queues with their counts, newest first
  *
- * Three clocks: partitions and messages.total are of this moment; pending and processing as last counted (STATS_INTERVAL_MS); retainedBytes and segments as last measured (RETAINED_BYTES_INTERVAL_MS), 0 for a queue that is newer.
+ * partitions and messages.total are current. pending and processing are refreshed every STATS_INTERVAL_MS. retainedBytes and segments are refreshed every RETAINED_BYTES_INTERVAL_MS, and are 0 until then.
  */
 export const listQueues = <ThrowOnError extends boolean = false>(options?: Options<ListQueuesData, ThrowOnError>): RequestResult<ListQueuesResponses, ListQueuesErrors, ThrowOnError> => (options?.client ?? client).get<ListQueuesResponses, ListQueuesErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -494,7 +494,7 @@ export const listQueues = <ThrowOnError extends boolean = false>(options?: Optio
 /**
  * Delete a queue with its messages, cursors and dead letters
  *
- * Also 200 when there is no such queue: look at deleted.
+ * Returns 200 even if the queue does not exist; check the field deleted.
  */
 export const deleteQueue = <ThrowOnError extends boolean = false>(options: Options<DeleteQueueData, ThrowOnError>): RequestResult<DeleteQueueResponses, DeleteQueueErrors, ThrowOnError> => (options.client ?? client).delete<DeleteQueueResponses, DeleteQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -503,9 +503,9 @@ export const deleteQueue = <ThrowOnError extends boolean = false>(options: Optio
 });
 
 /**
- * One queue in detail: options, partitions, totals
+ * Get a queue with its options, partitions and totals
  *
- * All numbers are of this moment, counted over every partition: for a queue with many ask get-queue-depth or get-queue-status.
+ * Computes current counts for every partition. With many partitions, prefer get-queue-depth.
  */
 export const getQueue = <ThrowOnError extends boolean = false>(options: Options<GetQueueData, ThrowOnError>): RequestResult<GetQueueResponses, GetQueueErrors, ThrowOnError> => (options.client ?? client).get<GetQueueResponses, GetQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -514,9 +514,9 @@ export const getQueue = <ThrowOnError extends boolean = false>(options: Options<
 });
 
 /**
- * How much work waits in a queue
+ * Get the backlog of a queue
  *
- * Always live. pending is all that is owed, processing the part under a live lease, ready the rest.
+ * Returns current counts. pending is the sum of processing (under a live lease) and ready.
  */
 export const getQueueDepth = <ThrowOnError extends boolean = false>(options: Options<GetQueueDepthData, ThrowOnError>): RequestResult<GetQueueDepthResponses, GetQueueDepthErrors, ThrowOnError> => (options.client ?? client).get<GetQueueDepthResponses, GetQueueDepthErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -525,9 +525,9 @@ export const getQueueDepth = <ThrowOnError extends boolean = false>(options: Opt
 });
 
 /**
- * What the next sweep would delete from a queue, and by which rule
+ * Preview what retention would delete
  *
- * Deletes nothing. What an edit would bring: configure with dryRun.
+ * Deletes nothing. To preview a change of options, configure the queue with dryRun.
  */
 export const getRetentionPreview = <ThrowOnError extends boolean = false>(options: Options<GetRetentionPreviewData, ThrowOnError>): RequestResult<GetRetentionPreviewResponses, GetRetentionPreviewErrors, ThrowOnError> => (options.client ?? client).get<GetRetentionPreviewResponses, GetRetentionPreviewErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -536,9 +536,9 @@ export const getRetentionPreview = <ThrowOnError extends boolean = false>(option
 });
 
 /**
- * Every task with its queues and messages
+ * List tasks
  *
- * Partitions are of this moment, messages as last counted.
+ * Partition counts are current. Message counts come from the last refresh.
  */
 export const listTasks = <ThrowOnError extends boolean = false>(options?: Options<ListTasksData, ThrowOnError>): RequestResult<ListTasksResponses, ListTasksErrors, ThrowOnError> => (options?.client ?? client).get<ListTasksResponses, ListTasksErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -547,9 +547,9 @@ export const listTasks = <ThrowOnError extends boolean = false>(options?: Option
 });
 
 /**
- * Count all queues now
+ * Refresh queue statistics
  *
- * Runs the cycle that runs every STATS_INTERVAL_MS anyway and does not move its schedule. Bytes and segments are not measured by it. A rate over less than three seconds is 0.
+ * Runs the periodic refresh now, without changing its schedule. Does not measure bytes or segments. A rate over less than three seconds is 0.
  */
 export const refreshStats = <ThrowOnError extends boolean = false>(options?: Options<RefreshStatsData, ThrowOnError>): RequestResult<RefreshStatsResponses, RefreshStatsErrors, ThrowOnError> => (options?.client ?? client).post<RefreshStatsResponses, RefreshStatsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -558,9 +558,9 @@ export const refreshStats = <ThrowOnError extends boolean = false>(options?: Opt
 });
 
 /**
- * What all servers did, and how queues, leases and dead letters stand
+ * Get the status of all servers, queues, leases and dead letters
  *
- * Over all tenants. A point a minute up to an hour, then 5 (6 hours), 15 (a day), 60 (a week) and 360 minutes. What servers did is known up to their last flush (METRICS_FLUSH_MS); with a filter, throughput is that of the queues that match.
+ * Covers all tenants. Points are 1 minute apart for a range of up to an hour, 5 up to 6 hours, 15 up to a day, 60 up to a week, and otherwise 360. Server counters are written every METRICS_FLUSH_MS. With a filter, throughput covers the matching queues.
  */
 export const getStatus = <ThrowOnError extends boolean = false>(options?: Options<GetStatusData, ThrowOnError>): RequestResult<GetStatusResponses, GetStatusErrors, ThrowOnError> => (options?.client ?? client).get<GetStatusResponses, GetStatusErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -569,9 +569,9 @@ export const getStatus = <ThrowOnError extends boolean = false>(options?: Option
 });
 
 /**
- * How many of the messages kept were stored when
+ * Count retained messages by time
  *
- * Counts what is still there: retention and compaction lower it.
+ * Messages removed by retention or compaction are not counted.
  */
 export const getMessageSeries = <ThrowOnError extends boolean = false>(options?: Options<GetMessageSeriesData, ThrowOnError>): RequestResult<GetMessageSeriesResponses, GetMessageSeriesErrors, ThrowOnError> => (options?.client ?? client).get<GetMessageSeriesResponses, GetMessageSeriesErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -580,9 +580,9 @@ export const getMessageSeries = <ThrowOnError extends boolean = false>(options?:
 });
 
 /**
- * This server's spool
+ * Get the status of this server's spool
  *
- * What pushes wait in the files of this server for the database, and what could not be stored. All zero without a spool (FILE_BUFFER_DIR).
+ * Counts spooled messages and those that could not be stored. All counts are 0 without FILE_BUFFER_DIR.
  */
 export const getBuffers = <ThrowOnError extends boolean = false>(options?: Options<GetBuffersData, ThrowOnError>): RequestResult<GetBuffersResponses, GetBuffersErrors, ThrowOnError> => (options?.client ?? client).get<GetBuffersResponses, GetBuffersErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -591,9 +591,9 @@ export const getBuffers = <ThrowOnError extends boolean = false>(options?: Optio
 });
 
 /**
- * Queues with their stored counts, newest first
+ * List queues with their cached counts, newest first
  *
- * All numbers as last counted (STATS_INTERVAL_MS).
+ * All numbers from the last refresh (STATS_INTERVAL_MS).
  */
 export const listQueueStatus = <ThrowOnError extends boolean = false>(options?: Options<ListQueueStatusData, ThrowOnError>): RequestResult<ListQueueStatusResponses, ListQueueStatusErrors, ThrowOnError> => (options?.client ?? client).get<ListQueueStatusResponses, ListQueueStatusErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -602,9 +602,9 @@ export const listQueueStatus = <ThrowOnError extends boolean = false>(options?: 
 });
 
 /**
- * One queue and how far it was consumed
+ * Get the consumption progress of a queue
  *
- * Counted now.
+ * Returns current counts.
  */
 export const getQueueStatus = <ThrowOnError extends boolean = false>(options: Options<GetQueueStatusData, ThrowOnError>): RequestResult<GetQueueStatusResponses, GetQueueStatusErrors, ThrowOnError> => (options.client ?? client).get<GetQueueStatusResponses, GetQueueStatusErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -676,7 +676,7 @@ export const getSharedState = <ThrowOnError extends boolean = false>(options?: O
 });
 
 /**
- * Note something about a message
+ * Record a trace for a message
  *
  * Traces outlive their message, its partition and its queue; nothing purges them.
  */
@@ -691,9 +691,9 @@ export const recordTrace = <ThrowOnError extends boolean = false>(options: Optio
 });
 
 /**
- * Traces of any message under one name, oldest first
+ * List the traces with a given name, oldest first
  *
- * Follows one piece of work over queues: every trace that was recorded with the name in traceNames.
+ * Returns the traces of all queues that have the name in traceNames.
  */
 export const listTracesByName = <ThrowOnError extends boolean = false>(options: Options<ListTracesByNameData, ThrowOnError>): RequestResult<ListTracesByNameResponses, ListTracesByNameErrors, ThrowOnError> => (options.client ?? client).get<ListTracesByNameResponses, ListTracesByNameErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -702,9 +702,9 @@ export const listTracesByName = <ThrowOnError extends boolean = false>(options: 
 });
 
 /**
- * The names that traces go by
+ * List trace names
  *
- * Every name that was given in traceNames, with how many traces and messages it ties together; the one used last first.
+ * Returns each name with its number of traces and messages, most recently used first.
  */
 export const listTraceNames = <ThrowOnError extends boolean = false>(options?: Options<ListTraceNamesData, ThrowOnError>): RequestResult<ListTraceNamesResponses, ListTraceNamesErrors, ThrowOnError> => (options?.client ?? client).get<ListTraceNamesResponses, ListTraceNamesErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -713,9 +713,9 @@ export const listTraceNames = <ThrowOnError extends boolean = false>(options?: O
 });
 
 /**
- * What was noted about a message, oldest first
+ * List the traces of a message, oldest first
  *
- * A message without traces, or that never was, is an empty list: traces outlive their message.
+ * Returns an empty list if there are no traces, whether or not the message exists.
  */
 export const listTraces = <ThrowOnError extends boolean = false>(options: Options<ListTracesData, ThrowOnError>): RequestResult<ListTracesResponses, ListTracesErrors, ThrowOnError> => (options.client ?? client).get<ListTracesResponses, ListTracesErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -726,7 +726,7 @@ export const listTraces = <ThrowOnError extends boolean = false>(options: Option
 /**
  * Store and acknowledge messages, all or nothing
  *
- * One database transaction over any queues, partitions and groups. A call that was rolled back is a 200 with success false. An error status means that nothing happened; only when the database was lost during the commit is that not known. With a transactionId on every message the call may be repeated safely: if it had happened, the answer is duplicate.
+ * Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
  */
 export const transaction = <ThrowOnError extends boolean = false>(options: Options<TransactionData, ThrowOnError>): RequestResult<TransactionResponses, TransactionErrors, ThrowOnError> => (options.client ?? client).post<TransactionResponses, TransactionErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -741,63 +741,70 @@ export const transaction = <ThrowOnError extends boolean = false>(options: Optio
 /**
  * Log in with a browser
  *
- * Leads to / where no token is asked for; otherwise a page that says how to send one.
+ * Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.
  */
 export const login = <ThrowOnError extends boolean = false>(options?: Options<LoginData, ThrowOnError>): RequestResult<LoginResponses, unknown, ThrowOnError> => (options?.client ?? client).get<LoginResponses, unknown, ThrowOnError>({ url: '/auth/login', ...options });
 
 /**
  * Log out
  *
- * There is no session to end: always ok.
+ * Always succeeds, because the server has no sessions.
  */
 export const logout = <ThrowOnError extends boolean = false>(options?: Options<LogoutData, ThrowOnError>): RequestResult<LogoutResponses, unknown, ThrowOnError> => (options?.client ?? client).post<LogoutResponses, unknown, ThrowOnError>({ url: '/auth/logout', ...options });
 
 /**
- * Who am I
+ * Get the current user
  *
- * A server that asks for no token answers with its one user. One that does answers 401: it keeps no sessions.
+ * Returns a fixed user if authentication is disabled. Otherwise returns 401, because the server has no sessions.
  */
 export const getMe = <ThrowOnError extends boolean = false>(options?: Options<GetMeData, ThrowOnError>): RequestResult<GetMeResponses, GetMeErrors, ThrowOnError> => (options?.client ?? client).get<GetMeResponses, GetMeErrors, ThrowOnError>({ url: '/auth/me', ...options });
 
 /**
- * Health of the process and of its database
+ * Check the server and its database
  *
- * Makes a round trip to the database. 503 when it is away or takes no writes.
+ * Queries the database. Returns 503 if it is unavailable or read-only.
  */
 export const getHealth = <ThrowOnError extends boolean = false>(options?: Options<GetHealthData, ThrowOnError>): RequestResult<GetHealthResponses, GetHealthErrors, ThrowOnError> => (options?.client ?? client).get<GetHealthResponses, GetHealthErrors, ThrowOnError>({ url: '/health', ...options });
 
 /**
- * Is the process alive
+ * Check liveness
  *
- * Never touches the database.
+ * Does not query the database.
  */
 export const getLivez = <ThrowOnError extends boolean = false>(options?: Options<GetLivezData, ThrowOnError>): RequestResult<GetLivezResponses, GetLivezErrors, ThrowOnError> => (options?.client ?? client).get<GetLivezResponses, GetLivezErrors, ThrowOnError>({ url: '/livez', ...options });
 
 /**
- * What this process did since it started
+ * Get the counters of this server
  *
- * Counters of this process alone, without a look at the database; get-worker-metrics shows all servers.
+ * Does not query the database. get-worker-metrics covers all servers.
  */
 export const getMetrics = <ThrowOnError extends boolean = false>(options?: Options<GetMetricsData, ThrowOnError>): RequestResult<GetMetricsResponses, GetMetricsErrors, ThrowOnError> => (options?.client ?? client).get<GetMetricsResponses, GetMetricsErrors, ThrowOnError>({ url: '/metrics', ...options });
 
 /**
- * All series for Prometheus
+ * Get Prometheus metrics
  *
- * queen_process_ series are of this process, queen_cluster_ series lifetime totals of all servers, which every server shows alike; the rest are gauges. While the database is away its part is missing and the answer is still 200.
+ * queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.
  */
 export const getPrometheusMetrics = <ThrowOnError extends boolean = false>(options?: Options<GetPrometheusMetricsData, ThrowOnError>): RequestResult<GetPrometheusMetricsResponses, GetPrometheusMetricsErrors, ThrowOnError> => (options?.client ?? client).get<GetPrometheusMetricsResponses, GetPrometheusMetricsErrors, ThrowOnError>({ url: '/metrics/prometheus', ...options });
 
 /**
- * Should this process get traffic
+ * Check readiness
  *
- * 503 while the database is away or takes no writes, and while the process stops.
+ * Returns 503 while the database is unavailable or read-only, and during shutdown.
  */
 export const getReadyz = <ThrowOnError extends boolean = false>(options?: Options<GetReadyzData, ThrowOnError>): RequestResult<GetReadyzResponses, GetReadyzErrors, ThrowOnError> => (options?.client ?? client).get<GetReadyzResponses, GetReadyzErrors, ThrowOnError>({ url: '/readyz', ...options });
 
 /**
- * Is the server up
+ * Check whether this server accepts pushes
  *
- * Never touches the database.
+ * Like /readyz, but stays ready during a database outage as long as pushes can be spooled.
+ */
+export const getReadyzPush = <ThrowOnError extends boolean = false>(options?: Options<GetReadyzPushData, ThrowOnError>): RequestResult<GetReadyzPushResponses, GetReadyzPushErrors, ThrowOnError> => (options?.client ?? client).get<GetReadyzPushResponses, GetReadyzPushErrors, ThrowOnError>({ url: '/readyz/push', ...options });
+
+/**
+ * Get the server status
+ *
+ * Does not query the database.
  */
 export const getServerStatus = <ThrowOnError extends boolean = false>(options?: Options<GetServerStatusData, ThrowOnError>): RequestResult<GetServerStatusResponses, GetServerStatusErrors, ThrowOnError> => (options?.client ?? client).get<GetServerStatusResponses, GetServerStatusErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

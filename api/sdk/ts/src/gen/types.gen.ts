@@ -5,9 +5,12 @@ export type ClientOptions = {
 };
 
 export type AckBatchRequest = {
+    /**
+     * At most 250000 by default (REGENT_MAX_ITEMS).
+     */
     acknowledgments: Array<AckItem>;
     /**
-     * Group that took the messages.
+     * Group that received the messages.
      */
     consumerGroup?: string | null;
 };
@@ -26,7 +29,7 @@ export type AckItem = {
      */
     leaseId?: string | null;
     /**
-     * As delivered.
+     * The value from the popped message.
      */
     partitionId?: string;
     /**
@@ -38,14 +41,14 @@ export type AckItem = {
      */
     status?: string | null;
     /**
-     * As delivered.
+     * The value from the popped message.
      */
     transactionId?: string;
 };
 
 export type AckRequest = {
     /**
-     * Group that took the message.
+     * Group that received the message.
      */
     consumerGroup?: string | null;
     /**
@@ -61,7 +64,7 @@ export type AckRequest = {
      */
     leaseId?: string | null;
     /**
-     * As delivered.
+     * The value from the popped message.
      */
     partitionId?: string;
     /**
@@ -73,14 +76,14 @@ export type AckRequest = {
      */
     status?: string | null;
     /**
-     * As delivered.
+     * The value from the popped message.
      */
     transactionId?: string;
 };
 
 export type AckResult = {
     /**
-     * Messages before it that a group with conflation skipped, completed with it.
+     * Number of earlier messages that conflation skipped and completed.
      */
     conflated?: number;
     /**
@@ -94,11 +97,11 @@ export type AckResult = {
     index: number;
     leaseReleased: boolean;
     /**
-     * It was completed before.
+     * The message was already completed.
      */
     noop: boolean;
     /**
-     * The instruction was carried out; of a processed failed, too.
+     * Whether the acknowledgment was applied, whatever its status.
      */
     success: boolean;
     transactionId: string;
@@ -129,7 +132,7 @@ export type BrowsedMessage = {
     queue: string;
     queuePath: string;
     /**
-     * By the consumers without a group.
+     * Status for consumers without a group.
      */
     queueStatus: 'pending' | 'processing' | 'completed';
     segment: SegmentPlace;
@@ -161,11 +164,11 @@ export type BufferStats = {
 
 export type Buffers = {
     /**
-     * Whether the last call of the database went through.
+     * Whether the last database call succeeded.
      */
     dbHealthy: boolean;
     /**
-     * Messages that the database refused for good.
+     * Messages that the database rejected permanently.
      */
     failed: number;
     /**
@@ -185,11 +188,11 @@ export type BusStatus = {
 
 export type ChangedEntry = {
     /**
-     * No such queue, or an after of another mode or queue, or that was not given out.
+     * The queue does not exist, or after is not valid for this queue and mode.
      */
     error?: 'UNKNOWN_TOPIC_OR_PARTITION' | 'BAD_CURSOR';
     /**
-     * The after of the next page; null when the page is not full: that is the end. Absent with an error.
+     * Pass as after to get the next page; null on the last page. Absent with an error.
      */
     next?: string | null;
     /**
@@ -201,7 +204,7 @@ export type ChangedEntry = {
 
 export type ChangedPartition = {
     /**
-     * The last offset that was given, -1 before the first.
+     * The newest offset, or -1 if there is none.
      */
     lastOffset: number;
     /**
@@ -209,7 +212,7 @@ export type ChangedPartition = {
      */
     lastWriteAt: string;
     /**
-     * The oldest offset that is still there.
+     * The oldest retained offset.
      */
     logStart: number;
     name: string;
@@ -217,11 +220,11 @@ export type ChangedPartition = {
 
 export type ChangedQuery = {
     /**
-     * next of the page before. Do not look inside.
+     * The opaque next value of the previous page.
      */
     after?: string | null;
     /**
-     * Partitions of a page; kept within 1 and 1000.
+     * Partitions of a page; clamped to between 1 and 1000.
      */
     limit?: number | null;
     queue: string;
@@ -233,7 +236,7 @@ export type ChangedQuery = {
 
 export type ChangedRequest = {
     /**
-     * Queues to list. Without any, the answer has the safe time only.
+     * Queues to list. Without any, the response has the safe time only.
      */
     entries: Array<ChangedQuery>;
 };
@@ -245,7 +248,7 @@ export type ChangedResponse = {
      */
     safeTime: string;
     /**
-     * Some transactions cannot be seen (masked by privileges, or prepared), so safeTime is a floor that the server noted before any of them.
+     * Some transactions are prepared or hidden by privileges, so safeTime is a time recorded before any of them began to write.
      */
     safeTimeDegraded: boolean;
     /**
@@ -292,7 +295,7 @@ export type ConfigureOptions = {
      */
     encryptionEnabled?: boolean | null;
     /**
-     * Seconds; default 0: a group never counts as idle. 1 to 299 are refused.
+     * Seconds; default 0: a group never counts as idle. 1 to 299 are rejected.
      */
     groupIdleSeconds?: number | null;
     /**
@@ -313,7 +316,7 @@ export type ConfigureOptions = {
      */
     minCompactionLagSeconds?: number | null;
     /**
-     * Milliseconds; default 0; brought within 0 and 60000.
+     * Milliseconds; default 0; clamped to between 0 and 60000.
      */
     minPopWaitTime?: number | null;
     /**
@@ -330,7 +333,7 @@ export type ConfigureOptions = {
      */
     retentionEnabled?: boolean | null;
     /**
-     * Messages a partition may keep; default 0: no limit.
+     * Messages per partition may keep; default 0: no limit.
      */
     retentionMessages?: number | null;
     /**
@@ -338,11 +341,11 @@ export type ConfigureOptions = {
      */
     retentionSeconds?: number | null;
     /**
-     * Default empty. Anything else than the pattern is refused.
+     * Default empty. Anything other than the pattern is rejected.
      */
     retentionSinkHold?: string | null;
     /**
-     * Seconds; default 604800. Refused out of range.
+     * Seconds; default 604800. Rejected out of range.
      */
     retentionSinkHoldMaxSeconds?: number | null;
     /**
@@ -377,7 +380,7 @@ export type ConfigureOptions = {
 
 export type ConfigureRequest = {
     /**
-     * Change nothing: answer the configuration as it would stand, and in retention what the next sweep would then delete.
+     * Changes nothing. Returns the resulting configuration, and what retention would then delete.
      */
     dryRun?: boolean | null;
     /**
@@ -417,11 +420,15 @@ export type ConfigureResponse = {
     queue: string;
     queueId: string;
     /**
-     * With dryRun: what the next sweep would delete under these options.
+     * With dryRun: what the next retention run would delete under these options.
      */
     retention?: RetentionPreview;
     storage: 'segments';
     task: string;
+    /**
+     * Options that are unknown, not enforced, or replaced by another value.
+     */
+    warnings?: Array<string>;
 };
 
 export type ConsumedCursor = {
@@ -556,7 +563,7 @@ export type DeadLetter = {
     producerSub: string | null;
     queue: string;
     /**
-     * Failed attempts before it was given up.
+     * Failed attempts before the message became a dead letter.
      */
     retryCount: number;
     transactionId: string;
@@ -584,7 +591,7 @@ export type DeadLetterSignatures = {
     retryCounts: Array<RetryCount>;
     rowsNow: number;
     /**
-     * How many of the newest were looked at for signatures and avgBytes.
+     * Number of recent dead letters sampled for signatures and avgBytes.
      */
     sample: number;
     /**
@@ -607,7 +614,7 @@ export type DeleteGroupResponse = {
      */
     deletedPartitions: number;
     /**
-     * Whether the subscription was to go, too.
+     * Whether deletion of the subscription was requested.
      */
     metadataDeleted: boolean;
     /**
@@ -643,15 +650,15 @@ export type DeliveredLag = {
 
 export type Error = {
     /**
-     * What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
+     * Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
      */
     code: string;
     /**
-     * What went wrong, for people. Never repeats what was sent.
+     * Human-readable error message.
      */
     error: string;
     /**
-     * The option or argument at fault, where one is known.
+     * The invalid option or argument, if known.
      */
     invalid?: string;
     /**
@@ -674,27 +681,27 @@ export type ErrorSignature = {
 
 export type ExtendRequest = {
     /**
-     * From now. Less than 1 acts as 1; a lease is never shortened.
+     * New duration from now, at least 1. A lease is never shortened.
      */
     seconds?: number;
 };
 
 export type ExtendResponse = {
     /**
-     * The same.
+     * The same expiry time.
      */
     expiresAt: string | null;
     leaseId: string;
     /**
-     * The same.
+     * The same expiry time.
      */
     lease_expires_at: string | null;
     /**
-     * Earliest end among them.
+     * Earliest expiry of the extended leases.
      */
     newExpiresAt: string | null;
     /**
-     * Leases that were extended: one a partition.
+     * Leases that were extended: one per partition.
      */
     renewed: number;
     /**
@@ -713,7 +720,7 @@ export type FailedFiles = {
 
 export type FetchEntry = {
     /**
-     * Payload bytes as they are stored, compressed; kept within 1 and 8388608. Whole segments of up to 1000 messages are read; only the first one of a call may be larger.
+     * Payload bytes as they are stored, compressed; clamped to between 1 and 8388608. Whole segments of up to 1000 messages are read; only the first one of a call may be larger.
      */
     maxBytes?: number;
     /**
@@ -721,7 +728,7 @@ export type FetchEntry = {
      */
     offset: number;
     /**
-     * Default without one. A number counts as its text.
+     * Partition name; Default if omitted. A number is read as text.
      */
     partition?: string | null;
     queue: string;
@@ -733,7 +740,7 @@ export type FetchRequest = {
      */
     entries: Array<FetchEntry>;
     /**
-     * Longest wait for minBytes, in milliseconds; kept within 0 and 30000.
+     * Longest wait for minBytes, in milliseconds; clamped to between 0 and 30000.
      */
     maxWaitMs?: number;
     /**
@@ -756,13 +763,13 @@ export type FetchedEntry = {
      */
     highWatermark: number;
     /**
-     * The oldest offset that is still there.
+     * The oldest retained offset.
      */
     logStartOffset: number;
     partition: string;
     queue: string;
     /**
-     * In offset order, 10000 at most. Go on after the last one.
+     * At most 10000 records in offset order. Continue after the last one.
      */
     records: Array<FetchedRecord>;
 };
@@ -794,7 +801,7 @@ export type GroupCount = {
 
 export type Health = {
     /**
-     * connected means that it answers and takes writes.
+     * connected means that the database responds and accepts writes.
      */
     database: 'connected' | 'disconnected';
     engine: string;
@@ -804,7 +811,7 @@ export type Health = {
 
 export type LabelMessages = {
     /**
-     * Messages owed to the slowest group, those being processed included.
+     * Messages pending for the slowest group, including those being processed.
      */
     pending: number;
     /**
@@ -890,11 +897,11 @@ export type MaintenanceStatus = {
      */
     bufferedMessages: number;
     /**
-     * Pushes of all servers go to their spools.
+     * Whether pushes are paused on all servers.
      */
     maintenanceMode: boolean;
     /**
-     * Pops of all servers find nothing.
+     * Whether pops are paused on all servers.
      */
     popMaintenanceMode: boolean;
 };
@@ -953,7 +960,7 @@ export type MessageConsumer = {
 export type MessageDetail = {
     consumerGroups: Array<MessageConsumer>;
     /**
-     * When it was stored; of a message that only its dead letter is left of, when it failed.
+     * When the message was stored, or when it failed if only its dead letter remains.
      */
     createdAt: string;
     data: unknown;
@@ -1004,7 +1011,7 @@ export type MessageMode = {
      */
     busGroupsCount: number;
     /**
-     * Whether consumers without a group took from it.
+     * Whether it has consumers without a group.
      */
     hasQueueMode: boolean;
     type: 'queue' | 'bus' | 'hybrid' | 'none';
@@ -1013,7 +1020,7 @@ export type MessageMode = {
 export type MessagePoint = {
     messages: number;
     /**
-     * Begin of the interval.
+     * Start of the interval.
      */
     timestamp: string;
 };
@@ -1027,16 +1034,16 @@ export type MessageSeries = {
 
 export type MissingDeadLetter = {
     /**
-     * What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
+     * Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
      */
     code: string;
     dlqId: string;
     /**
-     * What went wrong, for people. Never repeats what was sent.
+     * Human-readable error message.
      */
     error: string;
     /**
-     * The option or argument at fault, where one is known.
+     * The invalid option or argument, if known.
      */
     invalid?: string;
     message: string;
@@ -1050,15 +1057,15 @@ export type MissingDeadLetter = {
 
 export type MissingMessage = {
     /**
-     * What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
+     * Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
      */
     code: string;
     /**
-     * What went wrong, for people. Never repeats what was sent.
+     * Human-readable error message.
      */
     error: string;
     /**
-     * The option or argument at fault, where one is known.
+     * The invalid option or argument, if known.
      */
     invalid?: string;
     message: string;
@@ -1139,7 +1146,7 @@ export type Overview = {
 
 export type OverviewLag = {
     /**
-     * Messages a queue.
+     * Messages per queue.
      */
     offset: LagNumbers;
     /**
@@ -1150,19 +1157,19 @@ export type OverviewLag = {
 
 export type OverviewMessages = {
     /**
-     * Acknowledged since the beginning; for another tenant, total without pending and dead letters.
+     * Acknowledged since installation; for another tenant, total without pending and dead letters.
      */
     completed: number;
     /**
-     * Dead-lettered since the beginning; for another tenant, dead letters now.
+     * Dead-lettered since installation; for another tenant, dead letters now.
      */
     deadLetter: number;
     /**
-     * Acks that said failed since the beginning; for another tenant 0.
+     * Acks with status failed since installation; for another tenant 0.
      */
     failed: number;
     /**
-     * Owed to the slowest group of each partition, those being processed included.
+     * Pending for the slowest group of each partition, including those being processed.
      */
     pending: number;
     /**
@@ -1170,18 +1177,18 @@ export type OverviewMessages = {
      */
     processing: number;
     /**
-     * Pushed since the beginning; for another tenant than the default one, kept.
+     * Pushed since installation; for another tenant than the default one, kept.
      */
     total: number;
 };
 
 export type OverviewThroughput = {
     /**
-     * Messages pushed a second.
+     * Messages pushed per second.
      */
     ingestedPerSecond: number;
     /**
-     * Messages acknowledged a second.
+     * Messages acknowledged per second.
      */
     processedPerSecond: number;
 };
@@ -1229,7 +1236,7 @@ export type PartitionStatus = {
     cursor: ConsumedCursor;
     id: string;
     /**
-     * When anything of it was last leased.
+     * Time of the most recent lease.
      */
     lastActivity: string | null;
     messages: QueueCounts;
@@ -1259,7 +1266,7 @@ export type PoolMetrics = {
 
 export type PopResponse = {
     /**
-     * The group conflates: it gets the last message of a partition only. Told even when there is none.
+     * Whether the group receives only the newest message of each partition. Also present when there are no messages.
      */
     conflation?: boolean;
     /**
@@ -1268,7 +1275,7 @@ export type PopResponse = {
     conflationConflict?: boolean;
     consumerGroup: string;
     /**
-     * Empty with autoAck. One lease covers every partition of the answer.
+     * Empty with autoAck. One lease covers every partition of the response.
      */
     leaseId: string;
     /**
@@ -1329,7 +1336,7 @@ export type PoppedMessage = {
     producerSub: string | null;
     traceId: string | null;
     /**
-     * What to acknowledge by.
+     * Identifies the message in an acknowledgment.
      */
     transactionId: string;
 };
@@ -1441,7 +1448,7 @@ export type PushItem = {
 
 export type PushRequest = {
     /**
-     * Messages for any queues and partitions. Messages for one partition keep their order.
+     * Messages for any queues and partitions. Messages for one partition keep their order. At most 250000 by default (REGENT_MAX_ITEMS). They are stored in atomic parts of up to 10000 messages and 4 MiB for one partition.
      */
     items: Array<PushItem>;
 };
@@ -1488,7 +1495,7 @@ export type QueueCounts = {
      */
     failed: number | null;
     /**
-     * Messages owed to the slowest group, those being processed included.
+     * Messages pending for the slowest group, including those being processed.
      */
     pending: number;
     /**
@@ -1531,7 +1538,7 @@ export type QueueDepth = {
      */
     partitionsReady: number;
     /**
-     * Messages owed, those being processed included.
+     * Pending messages, including those being processed.
      */
     pending: number;
     /**
@@ -1606,7 +1613,7 @@ export type QueueLiveness = {
     oldestWriteAt: string | null;
     partitions: number;
     /**
-     * As the reconciler counted them last.
+     * From the last refresh.
      */
     pending: number;
     queue: string;
@@ -1625,7 +1632,7 @@ export type QueueOps = {
 
 export type QueueOpsPoint = {
     /**
-     * Refused, or anything but completed.
+     * Rejected, or anything but completed.
      */
     ackFailed: number;
     ackPerSecond: number;
@@ -1639,11 +1646,11 @@ export type QueueOpsPoint = {
     emptyPerSecond: number;
     maxLagMs: number | null;
     /**
-     * Pops parked on the average, at all servers.
+     * Average number of waiting pops on all servers.
      */
     parkedCount: number;
     /**
-     * As the reconciler counted them last; 0 when it had not.
+     * From the last refresh; 0 before the first.
      */
     partitionCount: number;
     partitionsCreated: number;
@@ -1714,7 +1721,7 @@ export type QueueOptions = {
      */
     maxDeliveries?: number;
     /**
-     * Stored and shown; nothing reads it.
+     * Stored but not enforced.
      */
     maxSize: number;
     /**
@@ -1726,7 +1733,7 @@ export type QueueOptions = {
      */
     minCompactionLagSeconds?: number;
     /**
-     * Milliseconds a pop waits for a fuller batch; kept within 0 and 60000.
+     * Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
      */
     minPopWaitTime: number;
     /**
@@ -1734,7 +1741,7 @@ export type QueueOptions = {
      */
     namespace: string;
     /**
-     * Stored and shown; nothing reads it.
+     * Stored but not enforced.
      */
     priority: number;
     /**
@@ -1742,11 +1749,11 @@ export type QueueOptions = {
      */
     retentionBytes?: number;
     /**
-     * Switch of the two retention rules.
+     * Enables the age and size limits.
      */
     retentionEnabled: boolean;
     /**
-     * Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+     * Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
      */
     retentionMessages?: number;
     /**
@@ -1770,7 +1777,7 @@ export type QueueOptions = {
      */
     retryBackoffMs?: number;
     /**
-     * Milliseconds. Stored and shown; nothing reads it.
+     * Milliseconds. Stored but not enforced.
      */
     retryDelay: number;
     /**
@@ -1782,7 +1789,7 @@ export type QueueOptions = {
      */
     task: string;
     /**
-     * Seconds. Stored and shown; nothing reads it.
+     * Seconds. Stored but not enforced.
      */
     ttl: number;
     /**
@@ -1867,7 +1874,7 @@ export type QueueSettings = {
      */
     maxDeliveries?: number;
     /**
-     * Stored and shown; nothing reads it.
+     * Stored but not enforced.
      */
     maxSize: number;
     /**
@@ -1879,11 +1886,11 @@ export type QueueSettings = {
      */
     minCompactionLagSeconds?: number;
     /**
-     * Milliseconds a pop waits for a fuller batch; kept within 0 and 60000.
+     * Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
      */
     minPopWaitTime: number;
     /**
-     * Stored and shown; nothing reads it.
+     * Stored but not enforced.
      */
     priority: number;
     /**
@@ -1891,11 +1898,11 @@ export type QueueSettings = {
      */
     retentionBytes?: number;
     /**
-     * Switch of the two retention rules.
+     * Enables the age and size limits.
      */
     retentionEnabled: boolean;
     /**
-     * Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+     * Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
      */
     retentionMessages?: number;
     /**
@@ -1919,7 +1926,7 @@ export type QueueSettings = {
      */
     retryBackoffMs?: number;
     /**
-     * Milliseconds. Stored and shown; nothing reads it.
+     * Milliseconds. Stored but not enforced.
      */
     retryDelay: number;
     /**
@@ -1927,7 +1934,7 @@ export type QueueSettings = {
      */
     retryLimit: number;
     /**
-     * Seconds. Stored and shown; nothing reads it.
+     * Seconds. Stored but not enforced.
      */
     ttl: number;
     /**
@@ -1999,7 +2006,7 @@ export type QueueSummary = {
 
 export type QueueTotalsList = {
     /**
-     * Messages owed to the slowest group, those being processed included.
+     * Messages pending for the slowest group, including those being processed.
      */
     pending: number;
     /**
@@ -2014,20 +2021,20 @@ export type QueueTotalsList = {
 
 export type ReplayFailure = {
     /**
-     * What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
+     * Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
      */
     code: string;
     dlqId?: string;
     /**
-     * false: nothing happened. null: the answer of the database was lost, and so it is not known.
+     * false if nothing changed; null if the outcome is unknown.
      */
     dlqRowRemoved: boolean | null;
     /**
-     * What went wrong, for people. Never repeats what was sent.
+     * Human-readable error message.
      */
     error: string;
     /**
-     * The option or argument at fault, where one is known.
+     * The invalid option or argument, if known.
      */
     invalid?: string;
     result?: 'failed' | 'maintenance';
@@ -2040,34 +2047,34 @@ export type ReplayFailure = {
 
 export type ReplayRequest = {
     /**
-     * Another partition, created when it is missing. Trimmed; blank is refused.
+     * Another partition, created when it is missing. Trimmed; blank is rejected.
      */
     partition?: string | null;
     /**
-     * Another queue, created when it is missing. Trimmed; blank is refused.
+     * Another queue, created when it is missing. Trimmed; blank is rejected.
      */
     queue?: string | null;
 };
 
 export type ReplayResponse = {
     /**
-     * Group that had given up.
+     * Group that the dead letter belonged to.
      */
     consumerGroup: string;
     dlqId: string;
     dlqRowRemoved: boolean;
     originalTransactionId: string;
     /**
-     * Partition that it went to.
+     * Destination partition.
      */
     partition: string;
     /**
-     * Queue that it went to.
+     * Destination queue.
      */
     queue: string;
     replayedAs: ReplayedAs;
     /**
-     * moved: stored anew, and no dead letter any more. duplicate: nothing was stored, the dead letter is kept.
+     * moved: the message was appended and the dead letter deleted. duplicate: nothing was stored and the dead letter is kept.
      */
     result: 'moved' | 'duplicate';
     success: boolean;
@@ -2080,7 +2087,7 @@ export type ReplayedAs = {
      */
     message_id: string;
     /**
-     * Place in the partition; of a duplicate, that of the message found.
+     * Offset of the new message, or of the existing one for a duplicate.
      */
     offset: number | null;
     queueName: string;
@@ -2214,26 +2221,26 @@ export type RetentionHashes = {
 
 export type RetentionPreview = {
     /**
-     * The reading of the clock that all times of rules come from.
+     * The time from which the cutoffs are computed.
      */
     at: string;
     /**
-     * False when there is more than the preview looked at: 10000 partitions, 100000 segments in each.
+     * False if the preview reached its limit of 10000 partitions or 100000 segments per partition.
      */
     complete: boolean;
     /**
-     * Old transaction ids that would be forgotten; no message goes by that.
+     * Expired deduplication entries that would be deleted. Their messages stay.
      */
     hashes: RetentionHashes;
     /**
-     * At most 1000 of the runs that would go, by partition.
+     * At most 1000 of the ranges that would be deleted, by partition.
      */
     partitions: Array<RetentionCut>;
     queue: string;
     rules: RetentionRules;
     totals: RetentionSums;
     /**
-     * Sums by rule; none when nothing would go.
+     * Totals by rule; empty if nothing would be deleted.
      */
     wouldDelete: Array<RetentionRuleSum>;
 };
@@ -2279,27 +2286,27 @@ export type RetentionRuleSum = {
 
 export type RetentionRules = {
     /**
-     * retentionSeconds: older messages go, read or not.
+     * Cutoff of retentionSeconds: older messages are deleted, consumed or not.
      */
     ageBefore: string | null;
     /**
-     * completedRetentionSeconds: older messages go that every group has consumed.
+     * Cutoff of completedRetentionSeconds: older messages are deleted if every group has consumed them.
      */
     completedBefore: string | null;
     /**
-     * maxWaitTimeSeconds: older messages go, whatever holds them.
+     * Cutoff of maxWaitTimeSeconds: older messages are deleted unconditionally.
      */
     evictBefore: string | null;
     /**
-     * Older transaction ids are forgotten.
+     * Cutoff for deduplication entries.
      */
     hashesBefore: string | null;
     /**
-     * What decides that: pointer or cap.
+     * Source of that cutoff: pointer or cap.
      */
     hold: string | null;
     /**
-     * How far a sink lets the first two rules go.
+     * The latest cutoff that the sink hold allows for the two retention ages.
      */
     holdBefore: string | null;
     /**
@@ -2361,7 +2368,7 @@ export type SeekRequest = {
      */
     timestamp?: string | null;
     /**
-     * Behind the last message.
+     * Move past the last message.
      */
     toEnd?: boolean | null;
 };
@@ -2405,7 +2412,7 @@ export type StatsSummary = {
     engine: 'segments';
     namespaces: StatsSummaryNamespacesStruct;
     /**
-     * Queues of which a number is another than at the last count.
+     * Queues whose counts changed since the last refresh.
      */
     queuesChanged: number;
     queuesUpdated: number;
@@ -2441,7 +2448,7 @@ export type Status = {
     messages: StatusMessages;
     pointCount: number;
     /**
-     * Queues that keep messages, as last counted.
+     * Queues that keep messages, from the last refresh.
      */
     queues: Array<ConsumedQueue>;
     /**
@@ -2485,34 +2492,34 @@ export type StatusLetters = {
      */
     currentMessages: number;
     /**
-     * The five commonest reasons.
+     * The five most common reasons.
      */
     topErrors: Array<LetterError>;
     /**
-     * Dead-lettered since the beginning.
+     * Dead-lettered since installation.
      */
     totalMessages: number;
 };
 
 export type StatusMessages = {
     /**
-     * Messages a call.
+     * Messages per call.
      */
     batchEfficiency: RequestEfficiency;
     /**
-     * Acknowledged since the beginning.
+     * Acknowledged since installation.
      */
     completed: number;
     /**
-     * Dead-lettered since the beginning.
+     * Dead-lettered since installation.
      */
     deadLetter: number;
     /**
-     * Acks that said failed since the beginning.
+     * Acks with status failed since installation.
      */
     failed: number;
     /**
-     * Owed to the slowest group of each partition, those being processed included.
+     * Pending for the slowest group of each partition, including those being processed.
      */
     pending: number;
     /**
@@ -2520,11 +2527,11 @@ export type StatusMessages = {
      */
     processing: number;
     /**
-     * Calls since the beginning.
+     * Calls since installation.
      */
     requests: RequestCounts;
     /**
-     * Pushed since the beginning.
+     * Pushed since installation.
      */
     total: number;
 };
@@ -2553,7 +2560,7 @@ export type StoredCounts = {
     completed: number;
     deadLetter: number;
     /**
-     * Messages owed to the slowest group, those being processed included.
+     * Messages pending for the slowest group, including those being processed.
      */
     pending: number;
     /**
@@ -2598,7 +2605,7 @@ export type SystemMetrics = {
 export type SystemPoint = {
     metrics: SystemValues;
     /**
-     * Looks, one a second.
+     * Number of samples, one per second.
      */
     sampleCount: number;
     timestamp: string;
@@ -2707,7 +2714,7 @@ export type ThroughputPoint = {
     queenCpuUserPct: number;
     queenRssMb: number;
     /**
-     * Begin of the bucket.
+     * Start of the bucket.
      */
     timestamp: string;
 };
@@ -2741,7 +2748,7 @@ export type TraceName = {
 export type TraceNameList = {
     pagination: Pagination;
     /**
-     * Names there are.
+     * Total number of names.
      */
     total: number;
     trace_names: Array<TraceName>;
@@ -2749,15 +2756,15 @@ export type TraceNameList = {
 
 export type TraceRefusal = {
     /**
-     * What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
+     * Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
      */
     code: string;
     /**
-     * What went wrong, for people. Never repeats what was sent.
+     * Human-readable error message.
      */
     error: string;
     /**
-     * The option or argument at fault, where one is known.
+     * The invalid option or argument, if known.
      */
     invalid?: string;
     /**
@@ -2781,7 +2788,7 @@ export type TraceRequest = {
      */
     eventType?: string | null;
     /**
-     * Of the message.
+     * Identifies the message.
      */
     partitionId: string;
     /**
@@ -2789,7 +2796,7 @@ export type TraceRequest = {
      */
     traceNames?: unknown;
     /**
-     * Of the message. Whether there is one is not checked.
+     * Identifies the message, which need not exist.
      */
     transactionId: string;
 };
@@ -2888,7 +2895,7 @@ export type TransactionOperation = {
 
 export type TransactionRequest = {
     /**
-     * Pushes and acknowledgments for any queues, partitions and groups.
+     * Pushes and acknowledgments for any queues, partitions and groups. At most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS).
      */
     operations: Array<TransactionOperation>;
     /**
@@ -2976,7 +2983,7 @@ export type WorkerPoint = {
     ackRequests: number;
     ackSuccess: number;
     /**
-     * How late a timer of the process came.
+     * Timer delay of the process.
      */
     avgEventLoopLagMs: number;
     /**
@@ -2996,7 +3003,7 @@ export type WorkerPoint = {
     dbErrors: number;
     dlqCount: number;
     /**
-     * Database calls that went well.
+     * Successful database calls.
      */
     jobsDone: number;
     lagCount: number;
@@ -3040,7 +3047,7 @@ export type WorkerStatus = {
 
 export type WorkerSummary = {
     /**
-     * As the reconciler counted them last.
+     * From the last refresh.
      */
     pendingMessages: number;
     totalAckFailed: number;
@@ -3057,7 +3064,7 @@ export type WorkerSummary = {
 export type Workload = {
     bucketMinutes: number;
     /**
-     * Begin of each bucket in which something was counted on a queue of the tenant, oldest first.
+     * Start of each bucket in which something was counted on a queue of the tenant, oldest first.
      */
     buckets: Array<string>;
     groupBy: string;
@@ -3066,7 +3073,7 @@ export type Workload = {
      */
     rows: Array<WorkloadRow>;
     /**
-     * All queues of the tenant, whatever was asked for.
+     * Totals for all queues of the tenant, regardless of filters.
      */
     tenant: WorkloadSums;
     timeRange: TimeRange;
@@ -3121,7 +3128,7 @@ export type WorkloadSeries = {
     avgLagMs: Array<number | null>;
     maxLagMs: Array<number | null>;
     /**
-     * Pops parked on the average.
+     * Average number of waiting pops.
      */
     parked: Array<number | null>;
     /**
@@ -3144,7 +3151,7 @@ export type WorkloadSums = {
 
 export type WorkloadWindow = {
     /**
-     * Refused, or anything but completed.
+     * Rejected, or anything but completed.
      */
     ackFailed: number;
     ackRequests: number;
@@ -3157,12 +3164,12 @@ export type WorkloadWindow = {
      */
     avgLagMs: number | null;
     /**
-     * Messages passed over because a newer one of the same key stood for them.
+     * Messages skipped by conflation.
      */
     conflated: number;
     maxLagMs: number | null;
     /**
-     * Pops parked on the average of the range, at all servers.
+     * Average number of waiting pops on all servers during the range.
      */
     parkedAvg: number;
     partitionsCreated: number;
@@ -3301,7 +3308,7 @@ export type GetDeadLetterSignaturesData = {
          */
         queue?: string;
         /**
-         * How many of the newest dead letters to look at, at most 1000.
+         * Number of recent dead letters to sample, at most 1000.
          */
         limit?: number;
     };
@@ -3363,11 +3370,11 @@ export type GetPartitionLivenessData = {
          */
         task?: string;
         /**
-         * How many queues, at most 200.
+         * Number of queues, at most 200.
          */
         limit?: number;
         /**
-         * Only queues with this label; given and empty: queues without one.
+         * Only queues with this label. An empty value selects queues without a label.
          */
         namespace?: string;
     };
@@ -3462,7 +3469,7 @@ export type GetQueueLagData = {
     path?: never;
     query?: {
         /**
-         * Begin of the range; an hour ago by default.
+         * Start of the range; an hour ago by default.
          */
         from?: string;
         /**
@@ -3520,7 +3527,7 @@ export type GetQueueOpsData = {
     path?: never;
     query?: {
         /**
-         * Begin of the range; an hour ago by default.
+         * Start of the range; an hour ago by default.
          */
         from?: string;
         /**
@@ -3578,7 +3585,7 @@ export type GetQueueParkedReplicasData = {
     path?: never;
     query?: {
         /**
-         * Begin of the range; an hour ago by default.
+         * Start of the range; an hour ago by default.
          */
         from?: string;
         /**
@@ -3636,7 +3643,7 @@ export type GetRetentionSeriesData = {
     path?: never;
     query?: {
         /**
-         * Begin of the range; an hour ago by default.
+         * Start of the range; an hour ago by default.
          */
         from?: string;
         /**
@@ -3648,7 +3655,7 @@ export type GetRetentionSeriesData = {
          */
         queue?: string;
         /**
-         * namespace, task or queue: adds rows. Anything else is refused.
+         * namespace, task or queue: adds rows. Anything else is rejected.
          */
         groupBy?: string;
     };
@@ -3698,7 +3705,7 @@ export type GetSystemMetricsData = {
     path?: never;
     query?: {
         /**
-         * Begin of the range; an hour ago by default.
+         * Start of the range; an hour ago by default.
          */
         from?: string;
         /**
@@ -3760,7 +3767,7 @@ export type GetWorkerMetricsData = {
     path?: never;
     query?: {
         /**
-         * Begin of the range; an hour ago by default.
+         * Start of the range; an hour ago by default.
          */
         from?: string;
         /**
@@ -3826,7 +3833,7 @@ export type GetWorkloadData = {
     path?: never;
     query?: {
         /**
-         * Begin of the range; an hour ago by default.
+         * Start of the range; an hour ago by default.
          */
         from?: string;
         /**
@@ -3834,7 +3841,7 @@ export type GetWorkloadData = {
          */
         to?: string;
         /**
-         * namespace, task or queue. Anything else is refused.
+         * namespace, task or queue. Anything else is rejected.
          */
         groupBy?: string;
         /**
@@ -3993,7 +4000,7 @@ export type ListLaggingPartitionsData = {
     path?: never;
     query?: {
         /**
-         * Seconds behind at least, 0 or more; 3600 when absent.
+         * Minimum lag in seconds. The default is 3600.
          */
         minLagSeconds?: string;
     };
@@ -4048,7 +4055,7 @@ export type DeleteConsumerGroupData = {
     };
     query?: {
         /**
-         * Whether the subscription goes, too: true, false, 1, 0, yes or no. True when absent.
+         * Whether to delete the subscription too: true (the default), false, 1, 0, yes or no.
          */
         deleteMetadata?: string;
     };
@@ -4159,7 +4166,7 @@ export type DeleteConsumerGroupOnQueueData = {
     };
     query?: {
         /**
-         * Whether the subscription goes, too: true, false, 1, 0, yes or no. True when absent.
+         * Whether to delete the subscription too: true (the default), false, 1, 0, yes or no.
          */
         deleteMetadata?: string;
     };
@@ -4412,7 +4419,7 @@ export type DeleteDeadLettersData = {
     path?: never;
     query?: {
         /**
-         * Queue whose dead letters go. Required.
+         * Queue whose dead letters are deleted. Required.
          */
         queue?: string;
         /**
@@ -4474,11 +4481,11 @@ export type ListDeadLettersData = {
          */
         consumerGroup?: string;
         /**
-         * Length of the page, at most 1000.
+         * Page size, at most 1000.
          */
         limit?: number;
         /**
-         * How many to pass over.
+         * Number of rows to skip.
          */
         offset?: number;
     };
@@ -4651,7 +4658,7 @@ export type ExtendLeaseData = {
     body?: ExtendRequest;
     path: {
         /**
-         * As delivered.
+         * The value from the popped message.
          */
         leaseId: string;
     };
@@ -4742,11 +4749,11 @@ export type ListMessagesData = {
          */
         to?: string;
         /**
-         * Length of the page, at most 1000.
+         * Page size, at most 1000.
          */
         limit?: number;
         /**
-         * How many to pass over.
+         * Number of rows to skip.
          */
         offset?: number;
     };
@@ -4861,7 +4868,7 @@ export type DeleteMessageData = {
     body?: never;
     path: {
         /**
-         * As delivered.
+         * The value from the popped message.
          */
         partitionId: string;
         /**
@@ -4919,7 +4926,7 @@ export type GetMessageData = {
     body?: never;
     path: {
         /**
-         * As delivered.
+         * The value from the popped message.
          */
         partitionId: string;
         /**
@@ -4977,7 +4984,7 @@ export type RetryMessageData = {
     body?: never;
     path: {
         /**
-         * As delivered.
+         * The value from the popped message.
          */
         partitionId: string;
         /**
@@ -5100,15 +5107,15 @@ export type PopDiscoveryData = {
     path?: never;
     query?: {
         /**
-         * Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
+         * Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
          */
         batch?: number;
         /**
-         * Most partitions to claim; 0 or less is no cap. Not read when the partition is named. Without it 1, and of a group that conflates the batch, at most 64.
+         * Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.
          */
         partitions?: number;
         /**
-         * Commit at delivery, without a lease: at most once. A message whose answer is lost is lost.
+         * Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.
          */
         autoAck?: boolean;
         /**
@@ -5116,11 +5123,11 @@ export type PopDiscoveryData = {
          */
         wait?: boolean;
         /**
-         * Longest wait in milliseconds, 0 or more. Without it the server's default.
+         * Longest wait in milliseconds, 0 or more. The server sets the default.
          */
         timeout?: number;
         /**
-         * Length of the lease; 0 or less is the queue's own.
+         * Lease duration in seconds; 0 or less uses the queue's leaseTime.
          */
         leaseSeconds?: number;
         /**
@@ -5128,11 +5135,11 @@ export type PopDiscoveryData = {
          */
         consumerGroup?: string;
         /**
-         * Where a new group begins: new, or all (any other word). Without it the server's default.
+         * Where a new group begins: new, or all (any other word). The server sets the default.
          */
         subscriptionMode?: string;
         /**
-         * Where a new group begins: now, or a timestamp.
+         * Where a new group begins: now, earliest, a timestamp, or a relative time such as 1h ago.
          */
         subscriptionFrom?: string;
         /**
@@ -5186,7 +5193,7 @@ export type PopDiscoveryError = PopDiscoveryErrors[keyof PopDiscoveryErrors];
 
 export type PopDiscoveryResponses = {
     /**
-     * Messages; none, when there is only a word about conflation.
+     * The messages. The list is empty if the response only reports conflation.
      */
     200: PopResponse;
     /**
@@ -5207,15 +5214,15 @@ export type PopQueueData = {
     };
     query?: {
         /**
-         * Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
+         * Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
          */
         batch?: number;
         /**
-         * Most partitions to claim; 0 or less is no cap. Not read when the partition is named. Without it 1, and of a group that conflates the batch, at most 64.
+         * Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.
          */
         partitions?: number;
         /**
-         * Commit at delivery, without a lease: at most once. A message whose answer is lost is lost.
+         * Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.
          */
         autoAck?: boolean;
         /**
@@ -5223,11 +5230,11 @@ export type PopQueueData = {
          */
         wait?: boolean;
         /**
-         * Longest wait in milliseconds, 0 or more. Without it the server's default.
+         * Longest wait in milliseconds, 0 or more. The server sets the default.
          */
         timeout?: number;
         /**
-         * Length of the lease; 0 or less is the queue's own.
+         * Lease duration in seconds; 0 or less uses the queue's leaseTime.
          */
         leaseSeconds?: number;
         /**
@@ -5235,11 +5242,11 @@ export type PopQueueData = {
          */
         consumerGroup?: string;
         /**
-         * Where a new group begins: new, or all (any other word). Without it the server's default.
+         * Where a new group begins: new, or all (any other word). The server sets the default.
          */
         subscriptionMode?: string;
         /**
-         * Where a new group begins: now, or a timestamp.
+         * Where a new group begins: now, earliest, a timestamp, or a relative time such as 1h ago.
          */
         subscriptionFrom?: string;
         /**
@@ -5285,7 +5292,7 @@ export type PopQueueError = PopQueueErrors[keyof PopQueueErrors];
 
 export type PopQueueResponses = {
     /**
-     * Messages; none, when there is only a word about conflation.
+     * The messages. The list is empty if the response only reports conflation.
      */
     200: PopResponse;
     /**
@@ -5310,15 +5317,15 @@ export type PopPartitionData = {
     };
     query?: {
         /**
-         * Most messages of the answer, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
+         * Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
          */
         batch?: number;
         /**
-         * Most partitions to claim; 0 or less is no cap. Not read when the partition is named. Without it 1, and of a group that conflates the batch, at most 64.
+         * Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.
          */
         partitions?: number;
         /**
-         * Commit at delivery, without a lease: at most once. A message whose answer is lost is lost.
+         * Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.
          */
         autoAck?: boolean;
         /**
@@ -5326,11 +5333,11 @@ export type PopPartitionData = {
          */
         wait?: boolean;
         /**
-         * Longest wait in milliseconds, 0 or more. Without it the server's default.
+         * Longest wait in milliseconds, 0 or more. The server sets the default.
          */
         timeout?: number;
         /**
-         * Length of the lease; 0 or less is the queue's own.
+         * Lease duration in seconds; 0 or less uses the queue's leaseTime.
          */
         leaseSeconds?: number;
         /**
@@ -5338,11 +5345,11 @@ export type PopPartitionData = {
          */
         consumerGroup?: string;
         /**
-         * Where a new group begins: new, or all (any other word). Without it the server's default.
+         * Where a new group begins: new, or all (any other word). The server sets the default.
          */
         subscriptionMode?: string;
         /**
-         * Where a new group begins: now, or a timestamp.
+         * Where a new group begins: now, earliest, a timestamp, or a relative time such as 1h ago.
          */
         subscriptionFrom?: string;
         /**
@@ -5388,7 +5395,7 @@ export type PopPartitionError = PopPartitionErrors[keyof PopPartitionErrors];
 
 export type PopPartitionResponses = {
     /**
-     * Messages; none, when there is only a word about conflation.
+     * The messages. The list is empty if the response only reports conflation.
      */
     200: PopResponse;
     /**
@@ -5554,7 +5561,7 @@ export type ListQueuesData = {
     path?: never;
     query?: {
         /**
-         * cached: all numbers as they were last stored. Otherwise partitions and messages.total are of this moment.
+         * With cached, all counts come from the last refresh. Otherwise partitions and messages.total are current.
          */
         stats?: string;
     };
@@ -5907,7 +5914,7 @@ export type GetStatusData = {
     path?: never;
     query?: {
         /**
-         * Begin of the range; an hour ago by default.
+         * Start of the range; an hour ago by default.
          */
         from?: string;
         /**
@@ -5973,7 +5980,7 @@ export type GetMessageSeriesData = {
     path?: never;
     query?: {
         /**
-         * Begin of the range; 24 hours ago by default.
+         * Start of the range; 24 hours ago by default.
          */
         from?: string;
         /**
@@ -6096,19 +6103,19 @@ export type ListQueueStatusData = {
          */
         task?: string;
         /**
-         * Without effect: the numbers are those of the last count.
+         * Ignored: counts come from the last refresh.
          */
         from?: string;
         /**
-         * Without effect.
+         * Ignored.
          */
         to?: string;
         /**
-         * Length of the page, at most 1000.
+         * Page size, at most 1000.
          */
         limit?: number;
         /**
-         * How many to pass over.
+         * Number of rows to skip.
          */
         offset?: number;
     };
@@ -6524,11 +6531,11 @@ export type ListTracesByNameData = {
     };
     query?: {
         /**
-         * Length of the page, at most 1000.
+         * Page size, at most 1000.
          */
         limit?: number;
         /**
-         * How many to pass over.
+         * Number of rows to skip.
          */
         offset?: number;
     };
@@ -6578,11 +6585,11 @@ export type ListTraceNamesData = {
     path?: never;
     query?: {
         /**
-         * Length of the page, at most 1000.
+         * Page size, at most 1000.
          */
         limit?: number;
         /**
-         * How many to pass over.
+         * Number of rows to skip.
          */
         offset?: number;
     };
@@ -6631,7 +6638,7 @@ export type ListTracesData = {
     body?: never;
     path: {
         /**
-         * As delivered.
+         * The value from the popped message.
          */
         partitionId: string;
         /**
@@ -6930,6 +6937,35 @@ export type GetReadyzResponses = {
 };
 
 export type GetReadyzResponse = GetReadyzResponses[keyof GetReadyzResponses];
+
+export type GetReadyzPushData = {
+    body?: never;
+    path?: never;
+    query?: never;
+    url: '/readyz/push';
+};
+
+export type GetReadyzPushErrors = {
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Not ready.
+     */
+    503: Probe;
+};
+
+export type GetReadyzPushError = GetReadyzPushErrors[keyof GetReadyzPushErrors];
+
+export type GetReadyzPushResponses = {
+    /**
+     * Ready.
+     */
+    200: Probe;
+};
+
+export type GetReadyzPushResponse = GetReadyzPushResponses[keyof GetReadyzPushResponses];
 
 export type GetServerStatusData = {
     body?: never;

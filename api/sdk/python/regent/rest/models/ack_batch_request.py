@@ -19,8 +19,8 @@ T = TypeVar("T", bound="AckBatchRequest")
 class AckBatchRequest:
     """
     Attributes:
-        acknowledgments (list[AckItem]):
-        consumer_group (None | str | Unset): Group that took the messages.
+        acknowledgments (list[AckItem]): At most 250000 by default (REGENT_MAX_ITEMS).
+        consumer_group (None | str | Unset): Group that received the messages.
     """
 
     acknowledgments: list[AckItem]

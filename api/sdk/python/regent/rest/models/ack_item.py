@@ -19,11 +19,11 @@ class AckItem:
             gives one.
         error (None | str | Unset): Reason, kept with a dead letter.
         lease_id (None | str | Unset): As delivered. Without it the lease is not checked.
-        partition_id (str | Unset): As delivered.
+        partition_id (str | Unset): The value from the popped message.
         retry_after_ms (int | Unset): With status failed or retry: milliseconds before the partition is delivered to the
             group again. Overrides the queue's retryBackoffMs.
         status (None | str | Unset): completed (also success, acked, ok, or none), retry, dlq; anything else is failed.
-        transaction_id (str | Unset): As delivered.
+        transaction_id (str | Unset): The value from the popped message.
     """
 
     default_retry_after_ms: int | Unset = UNSET

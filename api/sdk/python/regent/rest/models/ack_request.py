@@ -15,16 +15,16 @@ T = TypeVar("T", bound="AckRequest")
 class AckRequest:
     """
     Attributes:
-        consumer_group (None | str | Unset): Group that took the message.
+        consumer_group (None | str | Unset): Group that received the message.
         default_retry_after_ms (int | Unset): The delay to use if neither retryAfterMs nor the queue's retryBackoffMs
             gives one.
         error (None | str | Unset): Reason, kept with a dead letter.
         lease_id (None | str | Unset): As delivered. Without it the lease is not checked.
-        partition_id (str | Unset): As delivered.
+        partition_id (str | Unset): The value from the popped message.
         retry_after_ms (int | Unset): With status failed or retry: milliseconds before the partition is delivered to the
             group again. Overrides the queue's retryBackoffMs.
         status (None | str | Unset): completed (also success, acked, ok, or none), retry, dlq; anything else is failed.
-        transaction_id (str | Unset): As delivered.
+        transaction_id (str | Unset): The value from the popped message.
     """
 
     consumer_group: None | str | Unset = UNSET

@@ -19,10 +19,10 @@ class AckResult:
         error (None | str): null on success.
         index (int):
         lease_released (bool):
-        noop (bool): It was completed before.
-        success (bool): The instruction was carried out; of a processed failed, too.
+        noop (bool): The message was already completed.
+        success (bool): Whether the acknowledgment was applied, whatever its status.
         transaction_id (str):
-        conflated (int | Unset): Messages before it that a group with conflation skipped, completed with it.
+        conflated (int | Unset): Number of earlier messages that conflation skipped and completed.
     """
 
     dlq: bool

@@ -37,7 +37,7 @@ class BrowsedMessage:
         producer_sub (None | str):
         queue (str):
         queue_path (str):
-        queue_status (BrowsedMessageQueueStatus): By the consumers without a group.
+        queue_status (BrowsedMessageQueueStatus): Status for consumers without a group.
         segment (SegmentPlace):
         status (BrowsedMessageStatus):
         task (str):

@@ -13,8 +13,8 @@ T = TypeVar("T", bound="Buffers")
 class Buffers:
     """
     Attributes:
-        db_healthy (bool): Whether the last call of the database went through.
-        failed (int): Messages that the database refused for good.
+        db_healthy (bool): Whether the last database call succeeded.
+        failed (int): Messages that the database rejected permanently.
         pending (int): Messages that wait in the spool.
         worker (int): Always 0.
     """

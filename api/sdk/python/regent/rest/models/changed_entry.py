@@ -21,10 +21,8 @@ class ChangedEntry:
     """
     Attributes:
         queue (str):
-        error (ChangedEntryError | Unset): No such queue, or an after of another mode or queue, or that was not given
-            out.
-        next_ (None | str | Unset): The after of the next page; null when the page is not full: that is the end. Absent
-            with an error.
+        error (ChangedEntryError | Unset): The queue does not exist, or after is not valid for this queue and mode.
+        next_ (None | str | Unset): Pass as after to get the next page; null on the last page. Absent with an error.
         partitions (list[ChangedPartition] | Unset): Absent with an error.
     """
 

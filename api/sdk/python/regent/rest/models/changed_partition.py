@@ -14,9 +14,9 @@ T = TypeVar("T", bound="ChangedPartition")
 class ChangedPartition:
     """
     Attributes:
-        last_offset (int): The last offset that was given, -1 before the first.
+        last_offset (int): The newest offset, or -1 if there is none.
         last_write_at (datetime.datetime): Up to a second before the newest message.
-        log_start (int): The oldest offset that is still there.
+        log_start (int): The oldest retained offset.
         name (str):
     """
 

@@ -17,8 +17,8 @@ class ChangedQuery:
     """
     Attributes:
         queue (str):
-        after (None | str | Unset): next of the page before. Do not look inside.
-        limit (int | None | Unset): Partitions of a page; kept within 1 and 1000. Default: 1000.
+        after (None | str | Unset): The opaque next value of the previous page.
+        limit (int | None | Unset): Partitions of a page; clamped to between 1 and 1000. Default: 1000.
         since (datetime.datetime | None | Unset): Partitions written at or after it, by time and name; no overlap is
             needed, the server adds some. Without it all partitions, by name. Finer than a microsecond is cut off.
     """

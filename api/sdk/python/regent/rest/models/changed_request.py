@@ -17,7 +17,7 @@ T = TypeVar("T", bound="ChangedRequest")
 class ChangedRequest:
     """
     Attributes:
-        entries (list[ChangedQuery]): Queues to list. Without any, the answer has the safe time only.
+        entries (list[ChangedQuery]): Queues to list. Without any, the response has the safe time only.
     """
 
     entries: list[ChangedQuery]

@@ -23,8 +23,8 @@ class ChangedResponse:
         entries (list[ChangedEntry]):
         safe_time (datetime.datetime): No message with an earlier time can become visible any more. Once next is null,
             take it as the next since.
-        safe_time_degraded (bool): Some transactions cannot be seen (masked by privileges, or prepared), so safeTime is
-            a floor that the server noted before any of them.
+        safe_time_degraded (bool): Some transactions are prepared or hidden by privileges, so safeTime is a time
+            recorded before any of them began to write.
         safe_time_held_by (str | Unset): What holds safeTime back, when it is more than five seconds old.
     """
 

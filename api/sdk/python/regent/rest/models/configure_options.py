@@ -24,22 +24,23 @@ class ConfigureOptions:
         delete_retention_seconds (int | None | Unset): Seconds; default 86400; 0: no grace.
         dlq_after_max_retries (bool | None | Unset): Default true.
         encryption_enabled (bool | None | Unset): Default false.
-        group_idle_seconds (int | None | Unset): Seconds; default 0: a group never counts as idle. 1 to 299 are refused.
+        group_idle_seconds (int | None | Unset): Seconds; default 0: a group never counts as idle. 1 to 299 are
+            rejected.
         lease_time (int | None | Unset): Seconds; default 300.
         max_deliveries (int | None | Unset): Deliveries ending in an expired lease after which a message is dead-
             lettered. Default 0, no limit.
         max_size (int | None | Unset):
         max_wait_time_seconds (int | None | Unset): Seconds; default 0.
         min_compaction_lag_seconds (int | None | Unset): Seconds; default 0.
-        min_pop_wait_time (int | None | Unset): Milliseconds; default 0; brought within 0 and 60000.
+        min_pop_wait_time (int | None | Unset): Milliseconds; default 0; clamped to between 0 and 60000.
         namespace (None | str | Unset): Label to find queues by.
         priority (int | None | Unset):
         retention_bytes (int | None | Unset): Bytes a partition may keep; default 0: no limit.
         retention_enabled (bool | None | Unset): Default false.
-        retention_messages (int | None | Unset): Messages a partition may keep; default 0: no limit.
+        retention_messages (int | None | Unset): Messages per partition may keep; default 0: no limit.
         retention_seconds (int | None | Unset): Seconds; default 0.
-        retention_sink_hold (None | str | Unset): Default empty. Anything else than the pattern is refused.
-        retention_sink_hold_max_seconds (int | None | Unset): Seconds; default 604800. Refused out of range.
+        retention_sink_hold (None | str | Unset): Default empty. Anything other than the pattern is rejected.
+        retention_sink_hold_max_seconds (int | None | Unset): Seconds; default 604800. Rejected out of range.
         retry_backoff_max_ms (int | None | Unset): Upper limit of the back-off in milliseconds; 0 means no limit.
             Default 60000.
         retry_backoff_ms (int | None | Unset): Milliseconds that a partition waits after a failed ack; doubles with each

@@ -33,6 +33,7 @@ class ConfigureResponse:
         dry_run (bool | Unset): Nothing was changed; configured is false then, and queueId all zero for a queue that
             does not exist.
         retention (RetentionPreview | Unset):
+        warnings (list[str] | Unset): Options that are unknown, not enforced, or replaced by another value.
     """
 
     configured: bool
@@ -45,6 +46,7 @@ class ConfigureResponse:
     task: str
     dry_run: bool | Unset = UNSET
     retention: RetentionPreview | Unset = UNSET
+    warnings: list[str] | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -74,6 +76,10 @@ class ConfigureResponse:
         if not isinstance(self.retention, Unset):
             retention = self.retention.to_dict()
 
+        warnings: list[str] | Unset = UNSET
+        if not isinstance(self.warnings, Unset):
+            warnings = self.warnings
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -92,6 +98,8 @@ class ConfigureResponse:
             field_dict["dryRun"] = dry_run
         if retention is not UNSET:
             field_dict["retention"] = retention
+        if warnings is not UNSET:
+            field_dict["warnings"] = warnings
 
         return field_dict
 
@@ -139,6 +147,8 @@ class ConfigureResponse:
         else:
             retention = RetentionPreview.from_dict(_retention)
 
+        warnings = cast(list[str], d.pop("warnings", UNSET))
+
         configure_response = cls(
             configured=configured,
             namespace=namespace,
@@ -150,6 +160,7 @@ class ConfigureResponse:
             task=task,
             dry_run=dry_run,
             retention=retention,
+            warnings=warnings,
         )
 
         configure_response.additional_properties = d

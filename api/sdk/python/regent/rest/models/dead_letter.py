@@ -27,7 +27,7 @@ class DeadLetter:
         partition_id (UUID):
         producer_sub (None | str): Always null here; a replay keeps it.
         queue (str):
-        retry_count (int): Failed attempts before it was given up.
+        retry_count (int): Failed attempts before the message became a dead letter.
         transaction_id (str):
         is_encrypted (bool | Unset): Whether it is stored encrypted; absent when not.
     """

@@ -29,7 +29,7 @@ class DeadLetterSignatures:
         queue (str):
         retry_counts (list[RetryCount]):
         rows_now (int):
-        sample (int): How many of the newest were looked at for signatures and avgBytes.
+        sample (int): Number of recent dead letters sampled for signatures and avgBytes.
         signatures (list[ErrorSignature]): The eight most frequent.
     """
 

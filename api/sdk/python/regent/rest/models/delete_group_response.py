@@ -17,7 +17,7 @@ class DeleteGroupResponse:
     Attributes:
         consumer_group (str):
         deleted_partitions (int): Cursors removed.
-        metadata_deleted (bool): Whether the subscription was to go, too.
+        metadata_deleted (bool): Whether deletion of the subscription was requested.
         success (bool):
         queue_name (str | Unset): Only when one queue was named.
     """

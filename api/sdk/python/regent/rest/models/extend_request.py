@@ -15,7 +15,7 @@ T = TypeVar("T", bound="ExtendRequest")
 class ExtendRequest:
     """
     Attributes:
-        seconds (int | Unset): From now. Less than 1 acts as 1; a lease is never shortened. Default: 60.
+        seconds (int | Unset): New duration from now, at least 1. A lease is never shortened. Default: 60.
     """
 
     seconds: int | Unset = 60

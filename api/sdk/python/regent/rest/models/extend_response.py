@@ -14,11 +14,11 @@ T = TypeVar("T", bound="ExtendResponse")
 class ExtendResponse:
     """
     Attributes:
-        expires_at (datetime.datetime | None): The same.
+        expires_at (datetime.datetime | None): The same expiry time.
         lease_id (str):
-        lease_expires_at (datetime.datetime | None): The same.
-        new_expires_at (datetime.datetime | None): Earliest end among them.
-        renewed (int): Leases that were extended: one a partition.
+        lease_expires_at (datetime.datetime | None): The same expiry time.
+        new_expires_at (datetime.datetime | None): Earliest expiry of the extended leases.
+        renewed (int): Leases that were extended: one per partition.
         success (bool): Whether any lease was extended. An expired one is not.
     """
 

@@ -17,9 +17,9 @@ class FetchEntry:
     Attributes:
         offset (int): First offset to read.
         queue (str):
-        max_bytes (int | Unset): Payload bytes as they are stored, compressed; kept within 1 and 8388608. Whole segments
-            of up to 1000 messages are read; only the first one of a call may be larger. Default: 1048576.
-        partition (None | str | Unset): Default without one. A number counts as its text.
+        max_bytes (int | Unset): Payload bytes as they are stored, compressed; clamped to between 1 and 8388608. Whole
+            segments of up to 1000 messages are read; only the first one of a call may be larger. Default: 1048576.
+        partition (None | str | Unset): Partition name; Default if omitted. A number is read as text.
     """
 
     offset: int

@@ -20,7 +20,7 @@ class FetchRequest:
     """
     Attributes:
         entries (list[FetchEntry]): What to read, answered in this order.
-        max_wait_ms (int | Unset): Longest wait for minBytes, in milliseconds; kept within 0 and 30000.
+        max_wait_ms (int | Unset): Longest wait for minBytes, in milliseconds; clamped to between 0 and 30000.
         min_bytes (int | Unset): Payload bytes, of all entries, that end the wait. 0: never wait. Default: 1.
     """
 

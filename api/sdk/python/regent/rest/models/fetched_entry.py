@@ -21,10 +21,10 @@ class FetchedEntry:
     """
     Attributes:
         high_watermark (int): The offset that the next message gets. To read from there is valid, and empty for now.
-        log_start_offset (int): The oldest offset that is still there.
+        log_start_offset (int): The oldest retained offset.
         partition (str):
         queue (str):
-        records (list[FetchedRecord]): In offset order, 10000 at most. Go on after the last one.
+        records (list[FetchedRecord]): At most 10000 records in offset order. Continue after the last one.
         error (FetchedEntryError | Unset): No such queue, or an offset below logStartOffset or above highWatermark. A
             partition that nobody pushed to is an empty log.
     """

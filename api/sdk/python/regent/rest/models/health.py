@@ -16,7 +16,7 @@ T = TypeVar("T", bound="Health")
 class Health:
     """
     Attributes:
-        database (HealthDatabase): connected means that it answers and takes writes.
+        database (HealthDatabase): connected means that the database responds and accepts writes.
         engine (str):
         status (HealthStatus):
         version (str):

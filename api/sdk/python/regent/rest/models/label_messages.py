@@ -13,7 +13,7 @@ T = TypeVar("T", bound="LabelMessages")
 class LabelMessages:
     """
     Attributes:
-        pending (int): Messages owed to the slowest group, those being processed included.
+        pending (int): Messages pending for the slowest group, including those being processed.
         total (int): Messages kept, consumed or not.
     """
 

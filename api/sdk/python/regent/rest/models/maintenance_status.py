@@ -20,8 +20,8 @@ class MaintenanceStatus:
         buffer_healthy (bool): Whether this server has a spool that takes messages.
         buffer_stats (BufferStats):
         buffered_messages (int): Messages in this server's spool.
-        maintenance_mode (bool): Pushes of all servers go to their spools.
-        pop_maintenance_mode (bool): Pops of all servers find nothing.
+        maintenance_mode (bool): Whether pushes are paused on all servers.
+        pop_maintenance_mode (bool): Whether pops are paused on all servers.
     """
 
     buffer_healthy: bool

@@ -24,8 +24,7 @@ class MessageDetail:
     """
     Attributes:
         consumer_groups (list[MessageConsumer]):
-        created_at (datetime.datetime): When it was stored; of a message that only its dead letter is left of, when it
-            failed.
+        created_at (datetime.datetime): When the message was stored, or when it failed if only its dead letter remains.
         data (Any):
         error_message (None | str): Why it is a dead letter.
         id (UUID):

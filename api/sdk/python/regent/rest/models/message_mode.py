@@ -16,7 +16,7 @@ class MessageMode:
     """
     Attributes:
         bus_groups_count (int): Named groups.
-        has_queue_mode (bool): Whether consumers without a group took from it.
+        has_queue_mode (bool): Whether it has consumers without a group.
         type_ (MessageModeType):
     """
 

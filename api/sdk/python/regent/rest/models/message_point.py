@@ -15,7 +15,7 @@ class MessagePoint:
     """
     Attributes:
         messages (int):
-        timestamp (datetime.datetime): Begin of the interval.
+        timestamp (datetime.datetime): Start of the interval.
     """
 
     messages: int

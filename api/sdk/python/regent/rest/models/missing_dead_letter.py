@@ -16,14 +16,14 @@ T = TypeVar("T", bound="MissingDeadLetter")
 class MissingDeadLetter:
     """
     Attributes:
-        code (str): What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
+        code (str): Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
         dlq_id (str):
-        error (str): What went wrong, for people. Never repeats what was sent.
+        error (str): Human-readable error message.
         message (str):
         result (MissingDeadLetterResult):
         retryable (bool): Whether the same call may succeed later.
         success (bool):
-        invalid (str | Unset): The option or argument at fault, where one is known.
+        invalid (str | Unset): The invalid option or argument, if known.
     """
 
     code: str

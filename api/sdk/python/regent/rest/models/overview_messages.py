@@ -13,12 +13,12 @@ T = TypeVar("T", bound="OverviewMessages")
 class OverviewMessages:
     """
     Attributes:
-        completed (int): Acknowledged since the beginning; for another tenant, total without pending and dead letters.
-        dead_letter (int): Dead-lettered since the beginning; for another tenant, dead letters now.
-        failed (int): Acks that said failed since the beginning; for another tenant 0.
-        pending (int): Owed to the slowest group of each partition, those being processed included.
+        completed (int): Acknowledged since installation; for another tenant, total without pending and dead letters.
+        dead_letter (int): Dead-lettered since installation; for another tenant, dead letters now.
+        failed (int): Acks with status failed since installation; for another tenant 0.
+        pending (int): Pending for the slowest group of each partition, including those being processed.
         processing (int): Under a live lease.
-        total (int): Pushed since the beginning; for another tenant than the default one, kept.
+        total (int): Pushed since installation; for another tenant than the default one, kept.
     """
 
     completed: int

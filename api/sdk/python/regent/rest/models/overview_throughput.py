@@ -13,8 +13,8 @@ T = TypeVar("T", bound="OverviewThroughput")
 class OverviewThroughput:
     """
     Attributes:
-        ingested_per_second (float): Messages pushed a second.
-        processed_per_second (float): Messages acknowledged a second.
+        ingested_per_second (float): Messages pushed per second.
+        processed_per_second (float): Messages acknowledged per second.
     """
 
     ingested_per_second: float

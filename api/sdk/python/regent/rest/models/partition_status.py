@@ -23,7 +23,7 @@ class PartitionStatus:
         created_at (datetime.datetime):
         cursor (ConsumedCursor):
         id (UUID):
-        last_activity (datetime.datetime | None): When anything of it was last leased.
+        last_activity (datetime.datetime | None): Time of the most recent lease.
         messages (QueueCounts):
         name (str):
         newest_message (datetime.datetime | None): Newest message kept.

@@ -20,15 +20,15 @@ class PopResponse:
     """
     Attributes:
         consumer_group (str):
-        lease_id (str): Empty with autoAck. One lease covers every partition of the answer.
+        lease_id (str): Empty with autoAck. One lease covers every partition of the response.
         messages (list[PoppedMessage]): In offset order inside each partition.
         partition (str): Of the first message.
         partition_id (str): Of the first message.
         partitions_claimed (int):
         queue (str):
         success (bool):
-        conflation (bool | Unset): The group conflates: it gets the last message of a partition only. Told even when
-            there is none.
+        conflation (bool | Unset): Whether the group receives only the newest message of each partition. Also present
+            when there are no messages.
         conflation_conflict (bool | Unset): The pop asked for another policy than the one that the group's first pop
             stored.
         skipped (int | Unset): Number of messages that retention deleted from these partitions before the group read

@@ -27,7 +27,7 @@ class PoppedMessage:
         partition_id (UUID):
         producer_sub (None | str):
         trace_id (None | str):
-        transaction_id (str): What to acknowledge by.
+        transaction_id (str): Identifies the message in an acknowledgment.
         key (str | Unset): The key that it was pushed with; absent without one.
         offset (int | Unset): Position in the partition, from 0.
     """

@@ -17,7 +17,9 @@ T = TypeVar("T", bound="PushRequest")
 class PushRequest:
     """
     Attributes:
-        items (list[PushItem]): Messages for any queues and partitions. Messages for one partition keep their order.
+        items (list[PushItem]): Messages for any queues and partitions. Messages for one partition keep their order. At
+            most 250000 by default (REGENT_MAX_ITEMS). They are stored in atomic parts of up to 10000 messages and 4 MiB for
+            one partition.
     """
 
     items: list[PushItem]

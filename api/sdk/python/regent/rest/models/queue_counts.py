@@ -16,7 +16,7 @@ class QueueCounts:
         completed (int): Total without pending and dead letters.
         dead_letter (int):
         failed (int | None): Always null: there is no such state.
-        pending (int): Messages owed to the slowest group, those being processed included.
+        pending (int): Messages pending for the slowest group, including those being processed.
         processing (int): Messages under a live lease.
         total (int): Messages kept, consumed or not.
     """

@@ -24,7 +24,7 @@ class QueueDepth:
         partitions (list[PartitionDepth]): By name.
         partitions_pending (int): Partitions with something pending.
         partitions_ready (int): Partitions with something ready.
-        pending (int): Messages owed, those being processed included.
+        pending (int): Pending messages, including those being processed.
         processing (int): Messages under a live lease.
         queue (str):
         ready (int): pending without processing.

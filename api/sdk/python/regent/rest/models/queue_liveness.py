@@ -22,7 +22,7 @@ class QueueLiveness:
         newest_write_at (datetime.datetime | None):
         oldest_write_at (datetime.datetime | None):
         partitions (int):
-        pending (int): As the reconciler counted them last.
+        pending (int): From the last refresh.
         queue (str):
         task (str):
     """

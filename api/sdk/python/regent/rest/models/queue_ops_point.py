@@ -14,7 +14,7 @@ T = TypeVar("T", bound="QueueOpsPoint")
 class QueueOpsPoint:
     """
     Attributes:
-        ack_failed (int): Refused, or anything but completed.
+        ack_failed (int): Rejected, or anything but completed.
         ack_per_second (float):
         ack_requests (int):
         ack_success (int): Completed, autoAck included.
@@ -22,8 +22,8 @@ class QueueOpsPoint:
         bucket (datetime.datetime):
         empty_per_second (float):
         max_lag_ms (int | None):
-        parked_count (float): Pops parked on the average, at all servers.
-        partition_count (int): As the reconciler counted them last; 0 when it had not.
+        parked_count (float): Average number of waiting pops on all servers.
+        partition_count (int): From the last refresh; 0 before the first.
         partitions_created (int):
         partitions_deleted (int):
         pop_empty (int): Pops that found nothing.

@@ -24,19 +24,19 @@ class QueueSettings:
         encryption_enabled (bool): Payloads are stored encrypted from now on.
         lease_time (int): Seconds a consumer has for a batch before it is delivered again. 300 unless set; 60 when a
             push or pop made the queue.
-        max_size (int): Stored and shown; nothing reads it.
+        max_size (int): Stored but not enforced.
         max_wait_time_seconds (int): Age in seconds at which messages are deleted whatever else is set. This loses data
             by design.
-        min_pop_wait_time (int): Milliseconds a pop waits for a fuller batch; kept within 0 and 60000.
-        priority (int): Stored and shown; nothing reads it.
-        retention_enabled (bool): Switch of the two retention rules.
+        min_pop_wait_time (int): Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
+        priority (int): Stored but not enforced.
+        retention_enabled (bool): Enables the age and size limits.
         retention_seconds (int): Age in seconds at which messages are deleted, consumed or not. Needs retentionEnabled.
         retention_sink_hold (str): Name of a sink that must have copied a message before retention deletes it: at most
             64 letters, digits, dots, underscores or hyphens.
         retention_sink_hold_max_seconds (int): Longest time the sink may hold retention up, 60 to 31536000 seconds.
-        retry_delay (int): Milliseconds. Stored and shown; nothing reads it.
+        retry_delay (int): Milliseconds. Stored but not enforced.
         retry_limit (int): Failed deliveries of a batch before its poison message is set aside.
-        ttl (int): Seconds. Stored and shown; nothing reads it.
+        ttl (int): Seconds. Stored but not enforced.
         window_buffer (int): Seconds a partition must be quiet before it is delivered.
         cleanup_policy (str | Unset): compact: the newest message of each key is kept, and age and size delete nothing.
             compact,delete: both. Absent: delete.
@@ -51,8 +51,8 @@ class QueueSettings:
             0.
         retention_bytes (int | Unset): Bytes a partition may keep, as sent, before its oldest segments are deleted,
             consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
-        retention_messages (int | Unset): Messages a partition may keep before its oldest segments are deleted, consumed
-            or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+        retention_messages (int | Unset): Messages per partition may keep before its oldest segments are deleted,
+            consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
         retry_backoff_max_ms (int | Unset): Upper limit of the back-off in milliseconds; 0 means no limit. Absent:
             60000.
         retry_backoff_ms (int | Unset): Milliseconds that a partition waits after a failed ack; doubles with each

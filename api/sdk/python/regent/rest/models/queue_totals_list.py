@@ -13,7 +13,7 @@ T = TypeVar("T", bound="QueueTotalsList")
 class QueueTotalsList:
     """
     Attributes:
-        pending (int): Messages owed to the slowest group, those being processed included.
+        pending (int): Messages pending for the slowest group, including those being processed.
         processing (int): Messages under a live lease.
         total (int): Messages kept, consumed or not.
     """

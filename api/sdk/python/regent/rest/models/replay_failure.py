@@ -17,14 +17,13 @@ T = TypeVar("T", bound="ReplayFailure")
 class ReplayFailure:
     """
     Attributes:
-        code (str): What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
-        dlq_row_removed (bool | None): false: nothing happened. null: the answer of the database was lost, and so it is
-            not known.
-        error (str): What went wrong, for people. Never repeats what was sent.
+        code (str): Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
+        dlq_row_removed (bool | None): false if nothing changed; null if the outcome is unknown.
+        error (str): Human-readable error message.
         retryable (bool): Whether the same call may succeed later.
         success (bool):
         dlq_id (UUID | Unset):
-        invalid (str | Unset): The option or argument at fault, where one is known.
+        invalid (str | Unset): The invalid option or argument, if known.
         result (ReplayFailureResult | Unset):
     """
 

@@ -15,8 +15,8 @@ T = TypeVar("T", bound="ReplayRequest")
 class ReplayRequest:
     """
     Attributes:
-        partition (None | str | Unset): Another partition, created when it is missing. Trimmed; blank is refused.
-        queue (None | str | Unset): Another queue, created when it is missing. Trimmed; blank is refused.
+        partition (None | str | Unset): Another partition, created when it is missing. Trimmed; blank is rejected.
+        queue (None | str | Unset): Another queue, created when it is missing. Trimmed; blank is rejected.
     """
 
     partition: None | str | Unset = UNSET

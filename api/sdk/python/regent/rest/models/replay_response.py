@@ -20,15 +20,15 @@ T = TypeVar("T", bound="ReplayResponse")
 class ReplayResponse:
     """
     Attributes:
-        consumer_group (str): Group that had given up.
+        consumer_group (str): Group that the dead letter belonged to.
         dlq_id (UUID):
         dlq_row_removed (bool):
         original_transaction_id (str):
-        partition (str): Partition that it went to.
-        queue (str): Queue that it went to.
+        partition (str): Destination partition.
+        queue (str): Destination queue.
         replayed_as (ReplayedAs):
-        result (ReplayResponseResult): moved: stored anew, and no dead letter any more. duplicate: nothing was stored,
-            the dead letter is kept.
+        result (ReplayResponseResult): moved: the message was appended and the dead letter deleted. duplicate: nothing
+            was stored and the dead letter is kept.
         success (bool):
     """
 

@@ -22,14 +22,14 @@ T = TypeVar("T", bound="RetentionPreview")
 class RetentionPreview:
     """
     Attributes:
-        at (datetime.datetime): The reading of the clock that all times of rules come from.
-        complete (bool): False when there is more than the preview looked at: 10000 partitions, 100000 segments in each.
+        at (datetime.datetime): The time from which the cutoffs are computed.
+        complete (bool): False if the preview reached its limit of 10000 partitions or 100000 segments per partition.
         hashes (RetentionHashes):
-        partitions (list[RetentionCut]): At most 1000 of the runs that would go, by partition.
+        partitions (list[RetentionCut]): At most 1000 of the ranges that would be deleted, by partition.
         queue (str):
         rules (RetentionRules):
         totals (RetentionSums):
-        would_delete (list[RetentionRuleSum]): Sums by rule; none when nothing would go.
+        would_delete (list[RetentionRuleSum]): Totals by rule; empty if nothing would be deleted.
     """
 
     at: datetime.datetime

@@ -14,13 +14,14 @@ T = TypeVar("T", bound="RetentionRules")
 class RetentionRules:
     """
     Attributes:
-        age_before (datetime.datetime | None): retentionSeconds: older messages go, read or not.
-        completed_before (datetime.datetime | None): completedRetentionSeconds: older messages go that every group has
-            consumed.
-        evict_before (datetime.datetime | None): maxWaitTimeSeconds: older messages go, whatever holds them.
-        hashes_before (datetime.datetime | None): Older transaction ids are forgotten.
-        hold (None | str): What decides that: pointer or cap.
-        hold_before (datetime.datetime | None): How far a sink lets the first two rules go.
+        age_before (datetime.datetime | None): Cutoff of retentionSeconds: older messages are deleted, consumed or not.
+        completed_before (datetime.datetime | None): Cutoff of completedRetentionSeconds: older messages are deleted if
+            every group has consumed them.
+        evict_before (datetime.datetime | None): Cutoff of maxWaitTimeSeconds: older messages are deleted
+            unconditionally.
+        hashes_before (datetime.datetime | None): Cutoff for deduplication entries.
+        hold (None | str): Source of that cutoff: pointer or cap.
+        hold_before (datetime.datetime | None): The latest cutoff that the sink hold allows for the two retention ages.
         max_bytes (int | None): retentionBytes.
         max_messages (int | None): retentionMessages.
     """

@@ -17,7 +17,7 @@ class SeekRequest:
     Attributes:
         timestamp (None | str | Unset): Before the first messages stored at or after this time; without a zone it is
             UTC. Not read with toEnd.
-        to_end (bool | None | Unset): Behind the last message.
+        to_end (bool | None | Unset): Move past the last message.
     """
 
     timestamp: None | str | Unset = UNSET

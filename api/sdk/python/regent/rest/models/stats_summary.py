@@ -24,7 +24,7 @@ class StatsSummary:
     Attributes:
         engine (StatsSummaryEngine):
         namespaces (StatsSummaryNamespacesStruct):
-        queues_changed (int): Queues of which a number is another than at the last count.
+        queues_changed (int): Queues whose counts changed since the last refresh.
         queues_updated (int):
         refreshed_at (datetime.datetime):
         seg_partitions (int): Partitions of all queues.

@@ -30,7 +30,7 @@ class Status:
         leases (StatusLeases):
         messages (StatusMessages):
         point_count (int):
-        queues (list[ConsumedQueue]): Queues that keep messages, as last counted.
+        queues (list[ConsumedQueue]): Queues that keep messages, from the last refresh.
         stats_age (int): Seconds since the queues were counted; -1: never.
         throughput (list[ThroughputPoint]): Newest first; times without a flush are left out.
         time_range (TimeRange):

@@ -19,8 +19,8 @@ class StatusLetters:
     Attributes:
         affected_partitions (int):
         current_messages (int): Dead letters now.
-        top_errors (list[LetterError]): The five commonest reasons.
-        total_messages (int): Dead-lettered since the beginning.
+        top_errors (list[LetterError]): The five most common reasons.
+        total_messages (int): Dead-lettered since installation.
     """
 
     affected_partitions: int

@@ -19,13 +19,13 @@ class StatusMessages:
     """
     Attributes:
         batch_efficiency (RequestEfficiency):
-        completed (int): Acknowledged since the beginning.
-        dead_letter (int): Dead-lettered since the beginning.
-        failed (int): Acks that said failed since the beginning.
-        pending (int): Owed to the slowest group of each partition, those being processed included.
+        completed (int): Acknowledged since installation.
+        dead_letter (int): Dead-lettered since installation.
+        failed (int): Acks with status failed since installation.
+        pending (int): Pending for the slowest group of each partition, including those being processed.
         processing (int): Under a live lease.
         requests (RequestCounts):
-        total (int): Pushed since the beginning.
+        total (int): Pushed since installation.
     """
 
     batch_efficiency: RequestEfficiency

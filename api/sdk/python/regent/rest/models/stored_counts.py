@@ -15,7 +15,7 @@ class StoredCounts:
     Attributes:
         completed (int): Total without pending and dead letters.
         dead_letter (int):
-        pending (int): Messages owed to the slowest group, those being processed included.
+        pending (int): Messages pending for the slowest group, including those being processed.
         processing (int): Messages under a live lease.
         total (int): Messages kept, consumed or not.
     """

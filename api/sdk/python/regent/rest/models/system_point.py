@@ -19,7 +19,7 @@ class SystemPoint:
     """
     Attributes:
         metrics (SystemValues):
-        sample_count (int): Looks, one a second.
+        sample_count (int): Number of samples, one per second.
         timestamp (datetime.datetime):
     """
 

@@ -34,7 +34,7 @@ class ThroughputPoint:
         queen_cpu_sys_pct (float):
         queen_cpu_user_pct (float):
         queen_rss_mb (float):
-        timestamp (datetime.datetime): Begin of the bucket.
+        timestamp (datetime.datetime): Start of the bucket.
     """
 
     ack_failed: int

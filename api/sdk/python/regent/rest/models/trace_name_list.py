@@ -19,7 +19,7 @@ class TraceNameList:
     """
     Attributes:
         pagination (Pagination):
-        total (int): Names there are.
+        total (int): Total number of names.
         trace_names (list[TraceName]):
     """
 

@@ -15,11 +15,11 @@ T = TypeVar("T", bound="TraceRefusal")
 class TraceRefusal:
     """
     Attributes:
-        code (str): What went wrong, for programs: QNxxx, an SQLSTATE, or a word.
-        error (str): What went wrong, for people. Never repeats what was sent.
+        code (str): Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
+        error (str): Human-readable error message.
         retryable (bool): Whether the same call may succeed later.
         success (bool):
-        invalid (str | Unset): The option or argument at fault, where one is known.
+        invalid (str | Unset): The invalid option or argument, if known.
     """
 
     code: str

@@ -17,8 +17,8 @@ class TraceRequest:
     """
     Attributes:
         data (Any): Anything but null.
-        partition_id (UUID): Of the message.
-        transaction_id (str): Of the message. Whether there is one is not checked.
+        partition_id (UUID): Identifies the message.
+        transaction_id (str): Identifies the message, which need not exist.
         consumer_group (None | str | Unset): Default __QUEUE_MODE__.
         event_type (None | str | Unset): Default info.
         trace_names (Any | Unset): A name or several that tie traces of many messages together; anything else is

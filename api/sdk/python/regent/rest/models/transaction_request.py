@@ -19,7 +19,8 @@ T = TypeVar("T", bound="TransactionRequest")
 class TransactionRequest:
     """
     Attributes:
-        operations (list[TransactionOperation]): Pushes and acknowledgments for any queues, partitions and groups.
+        operations (list[TransactionOperation]): Pushes and acknowledgments for any queues, partitions and groups. At
+            most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS).
         required_leases (list[str] | None | Unset): Leases under which the acknowledged messages were delivered.
     """
 

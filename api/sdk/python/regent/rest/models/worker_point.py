@@ -19,7 +19,7 @@ class WorkerPoint:
         ack_per_second (float):
         ack_requests (int):
         ack_success (int):
-        avg_event_loop_lag_ms (float): How late a timer of the process came.
+        avg_event_loop_lag_ms (float): Timer delay of the process.
         avg_free_slots (float): Free connections of a pool.
         avg_job_queue_size (float | None): Always null.
         avg_lag_ms (float):
@@ -27,7 +27,7 @@ class WorkerPoint:
         db_connections (int):
         db_errors (int):
         dlq_count (int):
-        jobs_done (int): Database calls that went well.
+        jobs_done (int): Successful database calls.
         lag_count (int):
         max_event_loop_lag_ms (int):
         max_job_queue_size (int | None): Always null.

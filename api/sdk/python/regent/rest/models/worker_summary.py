@@ -13,7 +13,7 @@ T = TypeVar("T", bound="WorkerSummary")
 class WorkerSummary:
     """
     Attributes:
-        pending_messages (int): As the reconciler counted them last.
+        pending_messages (int): From the last refresh.
         total_ack_failed (int):
         total_ack_messages (int):
         total_ack_requests (int):

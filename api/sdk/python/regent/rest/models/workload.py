@@ -21,7 +21,7 @@ class Workload:
     """
     Attributes:
         bucket_minutes (int):
-        buckets (list[datetime.datetime]): Begin of each bucket in which something was counted on a queue of the tenant,
+        buckets (list[datetime.datetime]): Start of each bucket in which something was counted on a queue of the tenant,
             oldest first.
         group_by (str):
         rows (list[WorkloadRow]): Most messages pushed first, then by key.

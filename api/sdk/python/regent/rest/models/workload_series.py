@@ -16,7 +16,7 @@ class WorkloadSeries:
         ack_failed (list[int | None]):
         avg_lag_ms (list[float | None]):
         max_lag_ms (list[int | None]):
-        parked (list[float | None]): Pops parked on the average.
+        parked (list[float | None]): Average number of waiting pops.
         pop (list[int | None]): Messages delivered.
         pop_empty (list[int | None]):
         push (list[int | None]): Messages stored.

@@ -13,13 +13,13 @@ T = TypeVar("T", bound="WorkloadWindow")
 class WorkloadWindow:
     """
     Attributes:
-        ack_failed (int): Refused, or anything but completed.
+        ack_failed (int): Rejected, or anything but completed.
         ack_requests (int):
         ack_success (int): Completed, autoAck included.
         avg_lag_ms (float | None): Average age at delivery; null when nothing was delivered.
-        conflated (int): Messages passed over because a newer one of the same key stood for them.
+        conflated (int): Messages skipped by conflation.
         max_lag_ms (int | None):
-        parked_avg (float): Pops parked on the average of the range, at all servers.
+        parked_avg (float): Average number of waiting pops on all servers during the range.
         partitions_created (int):
         partitions_deleted (int):
         pop_empty (int): Pops that found nothing.

@@ -107,11 +107,10 @@ def sync_detailed(
     partition: str | Unset = "Default",
     key: str,
 ) -> Response[Error | LatestMessage]:
-    """The newest message of a key
+    """Get the newest message of a key
 
-     Of one partition of a queue whose cleanupPolicy is compact or compact,delete; of another queue it is
-    a 409. What is pushed is found at once, whether or not compaction has come by. A key that was never
-    pushed, or whose newest message is a null (which deletes it), is a 404.
+     Reads one partition of a compacted queue; other queues return 409. The result does not depend on
+    whether compaction has run. Returns 404 if the key has no message or its newest payload is null.
 
     Args:
         queue (str): Name of the queue.
@@ -146,11 +145,10 @@ def sync(
     partition: str | Unset = "Default",
     key: str,
 ) -> Error | LatestMessage | None:
-    """The newest message of a key
+    """Get the newest message of a key
 
-     Of one partition of a queue whose cleanupPolicy is compact or compact,delete; of another queue it is
-    a 409. What is pushed is found at once, whether or not compaction has come by. A key that was never
-    pushed, or whose newest message is a null (which deletes it), is a 404.
+     Reads one partition of a compacted queue; other queues return 409. The result does not depend on
+    whether compaction has run. Returns 404 if the key has no message or its newest payload is null.
 
     Args:
         queue (str): Name of the queue.
@@ -180,11 +178,10 @@ async def asyncio_detailed(
     partition: str | Unset = "Default",
     key: str,
 ) -> Response[Error | LatestMessage]:
-    """The newest message of a key
+    """Get the newest message of a key
 
-     Of one partition of a queue whose cleanupPolicy is compact or compact,delete; of another queue it is
-    a 409. What is pushed is found at once, whether or not compaction has come by. A key that was never
-    pushed, or whose newest message is a null (which deletes it), is a 404.
+     Reads one partition of a compacted queue; other queues return 409. The result does not depend on
+    whether compaction has run. Returns 404 if the key has no message or its newest payload is null.
 
     Args:
         queue (str): Name of the queue.
@@ -217,11 +214,10 @@ async def asyncio(
     partition: str | Unset = "Default",
     key: str,
 ) -> Error | LatestMessage | None:
-    """The newest message of a key
+    """Get the newest message of a key
 
-     Of one partition of a queue whose cleanupPolicy is compact or compact,delete; of another queue it is
-    a 409. What is pushed is found at once, whether or not compaction has come by. A key that was never
-    pushed, or whose newest message is a null (which deletes it), is a 404.
+     Reads one partition of a compacted queue; other queues return 409. The result does not depend on
+    whether compaction has run. Returns 404 if the key has no message or its newest payload is null.
 
     Args:
         queue (str): Name of the queue.

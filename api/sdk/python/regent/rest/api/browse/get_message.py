@@ -92,13 +92,12 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | MessageDetail]:
-    """One message in detail
+    """Get a message
 
-     The newest with the transactionId. When the log does not have it any more but it is a dead letter,
-    the dead letter answers.
+     Returns the newest message with the transactionId, or its dead letter if the message was deleted.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:
@@ -127,13 +126,12 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Error | MessageDetail | None:
-    """One message in detail
+    """Get a message
 
-     The newest with the transactionId. When the log does not have it any more but it is a dead letter,
-    the dead letter answers.
+     Returns the newest message with the transactionId, or its dead letter if the message was deleted.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:
@@ -157,13 +155,12 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | MessageDetail]:
-    """One message in detail
+    """Get a message
 
-     The newest with the transactionId. When the log does not have it any more but it is a dead letter,
-    the dead letter answers.
+     Returns the newest message with the transactionId, or its dead letter if the message was deleted.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:
@@ -190,13 +187,12 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Error | MessageDetail | None:
-    """One message in detail
+    """Get a message
 
-     The newest with the transactionId. When the log does not have it any more but it is a dead letter,
-    the dead letter answers.
+     Returns the newest message with the transactionId, or its dead letter if the message was deleted.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:

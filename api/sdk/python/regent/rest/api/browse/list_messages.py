@@ -127,9 +127,8 @@ def sync_detailed(
 ) -> Response[Error | MessageList]:
     """Browse messages, newest first
 
-     Those of the last hour, unless from says otherwise. A status is that of the consumers without a
-    group; a message that any group gave up on is dead_letter. Looks at the 10000 partitions written
-    last.
+     Lists the last hour by default. The status refers to consumers without a group, but is dead_letter
+    if any group has a dead letter for the message. Searches the 10000 most recently written partitions.
 
     Args:
         queue (str | Unset): Only of this queue.
@@ -141,8 +140,8 @@ def sync_detailed(
             dead_letter.
         from_ (str | Unset): Stored at or after this time; an hour ago by default.
         to (str | Unset): Stored before the end of the minute of this time; now by default.
-        limit (int | Unset): Length of the page, at most 1000. Default: 200.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 200.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -188,9 +187,8 @@ def sync(
 ) -> Error | MessageList | None:
     """Browse messages, newest first
 
-     Those of the last hour, unless from says otherwise. A status is that of the consumers without a
-    group; a message that any group gave up on is dead_letter. Looks at the 10000 partitions written
-    last.
+     Lists the last hour by default. The status refers to consumers without a group, but is dead_letter
+    if any group has a dead letter for the message. Searches the 10000 most recently written partitions.
 
     Args:
         queue (str | Unset): Only of this queue.
@@ -202,8 +200,8 @@ def sync(
             dead_letter.
         from_ (str | Unset): Stored at or after this time; an hour ago by default.
         to (str | Unset): Stored before the end of the minute of this time; now by default.
-        limit (int | Unset): Length of the page, at most 1000. Default: 200.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 200.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -244,9 +242,8 @@ async def asyncio_detailed(
 ) -> Response[Error | MessageList]:
     """Browse messages, newest first
 
-     Those of the last hour, unless from says otherwise. A status is that of the consumers without a
-    group; a message that any group gave up on is dead_letter. Looks at the 10000 partitions written
-    last.
+     Lists the last hour by default. The status refers to consumers without a group, but is dead_letter
+    if any group has a dead letter for the message. Searches the 10000 most recently written partitions.
 
     Args:
         queue (str | Unset): Only of this queue.
@@ -258,8 +255,8 @@ async def asyncio_detailed(
             dead_letter.
         from_ (str | Unset): Stored at or after this time; an hour ago by default.
         to (str | Unset): Stored before the end of the minute of this time; now by default.
-        limit (int | Unset): Length of the page, at most 1000. Default: 200.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 200.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -303,9 +300,8 @@ async def asyncio(
 ) -> Error | MessageList | None:
     """Browse messages, newest first
 
-     Those of the last hour, unless from says otherwise. A status is that of the consumers without a
-    group; a message that any group gave up on is dead_letter. Looks at the 10000 partitions written
-    last.
+     Lists the last hour by default. The status refers to consumers without a group, but is dead_letter
+    if any group has a dead letter for the message. Searches the 10000 most recently written partitions.
 
     Args:
         queue (str | Unset): Only of this queue.
@@ -317,8 +313,8 @@ async def asyncio(
             dead_letter.
         from_ (str | Unset): Stored at or after this time; an hour ago by default.
         to (str | Unset): Stored before the end of the minute of this time; now by default.
-        limit (int | Unset): Length of the page, at most 1000. Default: 200.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 200.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -93,14 +93,13 @@ def sync_detailed(
     limit: int | Unset = 50,
     offset: int | Unset = 0,
 ) -> Response[Error | TraceNameList]:
-    """The names that traces go by
+    """List trace names
 
-     Every name that was given in traceNames, with how many traces and messages it ties together; the one
-    used last first.
+     Returns each name with its number of traces and messages, most recently used first.
 
     Args:
-        limit (int | Unset): Length of the page, at most 1000. Default: 50.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 50.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -128,14 +127,13 @@ def sync(
     limit: int | Unset = 50,
     offset: int | Unset = 0,
 ) -> Error | TraceNameList | None:
-    """The names that traces go by
+    """List trace names
 
-     Every name that was given in traceNames, with how many traces and messages it ties together; the one
-    used last first.
+     Returns each name with its number of traces and messages, most recently used first.
 
     Args:
-        limit (int | Unset): Length of the page, at most 1000. Default: 50.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 50.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -158,14 +156,13 @@ async def asyncio_detailed(
     limit: int | Unset = 50,
     offset: int | Unset = 0,
 ) -> Response[Error | TraceNameList]:
-    """The names that traces go by
+    """List trace names
 
-     Every name that was given in traceNames, with how many traces and messages it ties together; the one
-    used last first.
+     Returns each name with its number of traces and messages, most recently used first.
 
     Args:
-        limit (int | Unset): Length of the page, at most 1000. Default: 50.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 50.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -191,14 +188,13 @@ async def asyncio(
     limit: int | Unset = 50,
     offset: int | Unset = 0,
 ) -> Error | TraceNameList | None:
-    """The names that traces go by
+    """List trace names
 
-     Every name that was given in traceNames, with how many traces and messages it ties together; the one
-    used last first.
+     Returns each name with its number of traces and messages, most recently used first.
 
     Args:
-        limit (int | Unset): Length of the page, at most 1000. Default: 50.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 50.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -87,12 +87,12 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | TraceList]:
-    """What was noted about a message, oldest first
+    """List the traces of a message, oldest first
 
-     A message without traces, or that never was, is an empty list: traces outlive their message.
+     Returns an empty list if there are no traces, whether or not the message exists.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:
@@ -121,12 +121,12 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Error | TraceList | None:
-    """What was noted about a message, oldest first
+    """List the traces of a message, oldest first
 
-     A message without traces, or that never was, is an empty list: traces outlive their message.
+     Returns an empty list if there are no traces, whether or not the message exists.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:
@@ -150,12 +150,12 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | TraceList]:
-    """What was noted about a message, oldest first
+    """List the traces of a message, oldest first
 
-     A message without traces, or that never was, is an empty list: traces outlive their message.
+     Returns an empty list if there are no traces, whether or not the message exists.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:
@@ -182,12 +182,12 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Error | TraceList | None:
-    """What was noted about a message, oldest first
+    """List the traces of a message, oldest first
 
-     A message without traces, or that never was, is an empty list: traces outlive their message.
+     Returns an empty list if there are no traces, whether or not the message exists.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:

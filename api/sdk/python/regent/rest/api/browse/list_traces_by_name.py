@@ -98,14 +98,14 @@ def sync_detailed(
     limit: int | Unset = 100,
     offset: int | Unset = 0,
 ) -> Response[Error | NamedTraceList]:
-    """Traces of any message under one name, oldest first
+    """List the traces with a given name, oldest first
 
-     Follows one piece of work over queues: every trace that was recorded with the name in traceNames.
+     Returns the traces of all queues that have the name in traceNames.
 
     Args:
         trace_name (str): Percent-encoded.
-        limit (int | Unset): Length of the page, at most 1000. Default: 100.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 100.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -135,14 +135,14 @@ def sync(
     limit: int | Unset = 100,
     offset: int | Unset = 0,
 ) -> Error | NamedTraceList | None:
-    """Traces of any message under one name, oldest first
+    """List the traces with a given name, oldest first
 
-     Follows one piece of work over queues: every trace that was recorded with the name in traceNames.
+     Returns the traces of all queues that have the name in traceNames.
 
     Args:
         trace_name (str): Percent-encoded.
-        limit (int | Unset): Length of the page, at most 1000. Default: 100.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 100.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -167,14 +167,14 @@ async def asyncio_detailed(
     limit: int | Unset = 100,
     offset: int | Unset = 0,
 ) -> Response[Error | NamedTraceList]:
-    """Traces of any message under one name, oldest first
+    """List the traces with a given name, oldest first
 
-     Follows one piece of work over queues: every trace that was recorded with the name in traceNames.
+     Returns the traces of all queues that have the name in traceNames.
 
     Args:
         trace_name (str): Percent-encoded.
-        limit (int | Unset): Length of the page, at most 1000. Default: 100.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 100.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -202,14 +202,14 @@ async def asyncio(
     limit: int | Unset = 100,
     offset: int | Unset = 0,
 ) -> Error | NamedTraceList | None:
-    """Traces of any message under one name, oldest first
+    """List the traces with a given name, oldest first
 
-     Follows one piece of work over queues: every trace that was recorded with the name in traceNames.
+     Returns the traces of all queues that have the name in traceNames.
 
     Args:
         trace_name (str): Percent-encoded.
-        limit (int | Unset): Length of the page, at most 1000. Default: 100.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 100.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

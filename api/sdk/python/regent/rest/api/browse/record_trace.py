@@ -106,7 +106,7 @@ def sync_detailed(
     client: AuthenticatedClient,
     body: TraceRequest,
 ) -> Response[Error | TraceRefusal | TraceResponse]:
-    """Note something about a message
+    """Record a trace for a message
 
      Traces outlive their message, its partition and its queue; nothing purges them.
 
@@ -137,7 +137,7 @@ def sync(
     client: AuthenticatedClient,
     body: TraceRequest,
 ) -> Error | TraceRefusal | TraceResponse | None:
-    """Note something about a message
+    """Record a trace for a message
 
      Traces outlive their message, its partition and its queue; nothing purges them.
 
@@ -163,7 +163,7 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     body: TraceRequest,
 ) -> Response[Error | TraceRefusal | TraceResponse]:
-    """Note something about a message
+    """Record a trace for a message
 
      Traces outlive their message, its partition and its queue; nothing purges them.
 
@@ -192,7 +192,7 @@ async def asyncio(
     client: AuthenticatedClient,
     body: TraceRequest,
 ) -> Error | TraceRefusal | TraceResponse | None:
-    """Note something about a message
+    """Record a trace for a message
 
      Traces outlive their message, its partition and its queue; nothing purges them.
 

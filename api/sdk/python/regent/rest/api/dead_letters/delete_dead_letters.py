@@ -95,10 +95,10 @@ def sync_detailed(
 ) -> Response[DeleteDeadLettersResponse | Error]:
     """Delete the dead letters of a queue
 
-     Also 200 when there are none. In steps: when the call fails half way, call it again.
+     Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.
 
     Args:
-        queue (str | Unset): Queue whose dead letters go. Required.
+        queue (str | Unset): Queue whose dead letters are deleted. Required.
         consumer_group (str | Unset): Only those of this group.
 
     Raises:
@@ -129,10 +129,10 @@ def sync(
 ) -> DeleteDeadLettersResponse | Error | None:
     """Delete the dead letters of a queue
 
-     Also 200 when there are none. In steps: when the call fails half way, call it again.
+     Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.
 
     Args:
-        queue (str | Unset): Queue whose dead letters go. Required.
+        queue (str | Unset): Queue whose dead letters are deleted. Required.
         consumer_group (str | Unset): Only those of this group.
 
     Raises:
@@ -158,10 +158,10 @@ async def asyncio_detailed(
 ) -> Response[DeleteDeadLettersResponse | Error]:
     """Delete the dead letters of a queue
 
-     Also 200 when there are none. In steps: when the call fails half way, call it again.
+     Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.
 
     Args:
-        queue (str | Unset): Queue whose dead letters go. Required.
+        queue (str | Unset): Queue whose dead letters are deleted. Required.
         consumer_group (str | Unset): Only those of this group.
 
     Raises:
@@ -190,10 +190,10 @@ async def asyncio(
 ) -> DeleteDeadLettersResponse | Error | None:
     """Delete the dead letters of a queue
 
-     Also 200 when there are none. In steps: when the call fails half way, call it again.
+     Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.
 
     Args:
-        queue (str | Unset): Queue whose dead letters go. Required.
+        queue (str | Unset): Queue whose dead letters are deleted. Required.
         consumer_group (str | Unset): Only those of this group.
 
     Raises:

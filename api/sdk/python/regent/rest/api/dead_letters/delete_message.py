@@ -95,10 +95,10 @@ def sync_detailed(
 ) -> Response[DeleteMessageResponse | Error | MissingMessage]:
     """Delete the dead letters of a message
 
-     Of every group. The log itself is never changed: a message that is no dead letter is a 404.
+     Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:
@@ -129,10 +129,10 @@ def sync(
 ) -> DeleteMessageResponse | Error | MissingMessage | None:
     """Delete the dead letters of a message
 
-     Of every group. The log itself is never changed: a message that is no dead letter is a 404.
+     Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:
@@ -158,10 +158,10 @@ async def asyncio_detailed(
 ) -> Response[DeleteMessageResponse | Error | MissingMessage]:
     """Delete the dead letters of a message
 
-     Of every group. The log itself is never changed: a message that is no dead letter is a 404.
+     Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:
@@ -190,10 +190,10 @@ async def asyncio(
 ) -> DeleteMessageResponse | Error | MissingMessage | None:
     """Delete the dead letters of a message
 
-     Of every group. The log itself is never changed: a message that is no dead letter is a 404.
+     Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:

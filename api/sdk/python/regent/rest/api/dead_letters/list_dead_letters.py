@@ -103,14 +103,14 @@ def sync_detailed(
 ) -> Response[DeadLetterList | Error]:
     """List dead letters, newest first
 
-     Messages that a group gave up, with the reason and the payload as it was pushed. They stay until
-    they are replayed or deleted, or deadLetterRetentionSeconds of the queue ends.
+     Returns messages that a group could not process, with the error and the original payload. They are
+    kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
 
     Args:
         queue (str | Unset): Only those of this queue.
         consumer_group (str | Unset): Only those of this group.
-        limit (int | Unset): Length of the page, at most 1000. Default: 100.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 100.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -144,14 +144,14 @@ def sync(
 ) -> DeadLetterList | Error | None:
     """List dead letters, newest first
 
-     Messages that a group gave up, with the reason and the payload as it was pushed. They stay until
-    they are replayed or deleted, or deadLetterRetentionSeconds of the queue ends.
+     Returns messages that a group could not process, with the error and the original payload. They are
+    kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
 
     Args:
         queue (str | Unset): Only those of this queue.
         consumer_group (str | Unset): Only those of this group.
-        limit (int | Unset): Length of the page, at most 1000. Default: 100.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 100.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -180,14 +180,14 @@ async def asyncio_detailed(
 ) -> Response[DeadLetterList | Error]:
     """List dead letters, newest first
 
-     Messages that a group gave up, with the reason and the payload as it was pushed. They stay until
-    they are replayed or deleted, or deadLetterRetentionSeconds of the queue ends.
+     Returns messages that a group could not process, with the error and the original payload. They are
+    kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
 
     Args:
         queue (str | Unset): Only those of this queue.
         consumer_group (str | Unset): Only those of this group.
-        limit (int | Unset): Length of the page, at most 1000. Default: 100.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 100.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -219,14 +219,14 @@ async def asyncio(
 ) -> DeadLetterList | Error | None:
     """List dead letters, newest first
 
-     Messages that a group gave up, with the reason and the payload as it was pushed. They stay until
-    they are replayed or deleted, or deadLetterRetentionSeconds of the queue ends.
+     Returns messages that a group could not process, with the error and the original payload. They are
+    kept until they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.
 
     Args:
         queue (str | Unset): Only those of this queue.
         consumer_group (str | Unset): Only those of this group.
-        limit (int | Unset): Length of the page, at most 1000. Default: 100.
-        offset (int | Unset): How many to pass over. Default: 0.
+        limit (int | Unset): Page size, at most 1000. Default: 100.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -147,10 +147,10 @@ def sync_detailed(
 ) -> Response[Error | Error | ReplayFailure | MissingDeadLetter | ReplayResponse]:
     """Move a dead letter back to its queue
 
-     Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another
-    one, and deletes the dead letter; both or neither. Every group sees the new message. When the
-    partition has that transactionId already, nothing is stored and the dead letter stays. A plain
-    payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+     In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes
+    the dead letter. Every group receives the new message. If the partition already has that
+    transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires
+    it; an encrypted one stays encrypted.
 
     Args:
         id (str): Id of the dead letter.
@@ -184,10 +184,10 @@ def sync(
 ) -> Error | Error | ReplayFailure | MissingDeadLetter | ReplayResponse | None:
     """Move a dead letter back to its queue
 
-     Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another
-    one, and deletes the dead letter; both or neither. Every group sees the new message. When the
-    partition has that transactionId already, nothing is stored and the dead letter stays. A plain
-    payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+     In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes
+    the dead letter. Every group receives the new message. If the partition already has that
+    transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires
+    it; an encrypted one stays encrypted.
 
     Args:
         id (str): Id of the dead letter.
@@ -216,10 +216,10 @@ async def asyncio_detailed(
 ) -> Response[Error | Error | ReplayFailure | MissingDeadLetter | ReplayResponse]:
     """Move a dead letter back to its queue
 
-     Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another
-    one, and deletes the dead letter; both or neither. Every group sees the new message. When the
-    partition has that transactionId already, nothing is stored and the dead letter stays. A plain
-    payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+     In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes
+    the dead letter. Every group receives the new message. If the partition already has that
+    transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires
+    it; an encrypted one stays encrypted.
 
     Args:
         id (str): Id of the dead letter.
@@ -251,10 +251,10 @@ async def asyncio(
 ) -> Error | Error | ReplayFailure | MissingDeadLetter | ReplayResponse | None:
     """Move a dead letter back to its queue
 
-     Stores the message anew, with the transactionId dlq:<id>, at the end of its partition or of another
-    one, and deletes the dead letter; both or neither. Every group sees the new message. When the
-    partition has that transactionId already, nothing is stored and the dead letter stays. A plain
-    payload is sealed on its way to an encrypted queue; a sealed one stays sealed wherever it goes.
+     In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes
+    the dead letter. Every group receives the new message. If the partition already has that
+    transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires
+    it; an encrypted one stays encrypted.
 
     Args:
         id (str): Id of the dead letter.

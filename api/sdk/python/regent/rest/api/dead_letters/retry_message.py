@@ -138,10 +138,10 @@ def sync_detailed(
 ) -> Response[Error | Error | ReplayFailure | MissingMessage | ReplayResponse]:
     """Move the newest dead letter of a message back to its queue
 
-     As a replay of that dead letter.
+     Equivalent to replaying that dead letter.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:
@@ -172,10 +172,10 @@ def sync(
 ) -> Error | Error | ReplayFailure | MissingMessage | ReplayResponse | None:
     """Move the newest dead letter of a message back to its queue
 
-     As a replay of that dead letter.
+     Equivalent to replaying that dead letter.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:
@@ -201,10 +201,10 @@ async def asyncio_detailed(
 ) -> Response[Error | Error | ReplayFailure | MissingMessage | ReplayResponse]:
     """Move the newest dead letter of a message back to its queue
 
-     As a replay of that dead letter.
+     Equivalent to replaying that dead letter.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:
@@ -233,10 +233,10 @@ async def asyncio(
 ) -> Error | Error | ReplayFailure | MissingMessage | ReplayResponse | None:
     """Move the newest dead letter of a message back to its queue
 
-     As a replay of that dead letter.
+     Equivalent to replaying that dead letter.
 
     Args:
-        partition_id (str): As delivered.
+        partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
 
     Raises:

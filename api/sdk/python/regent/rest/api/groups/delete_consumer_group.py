@@ -94,14 +94,14 @@ def sync_detailed(
     client: AuthenticatedClient,
     delete_metadata: str | Unset = UNSET,
 ) -> Response[DeleteGroupResponse | Error]:
-    """Forget a consumer group on every queue
+    """Delete a consumer group from every queue
 
-     Also 200 when there is no such group. If it pops again it begins as a new one.
+     Returns 200 even if the group does not exist. Its next pop starts a new group.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
-        delete_metadata (str | Unset): Whether the subscription goes, too: true, false, 1, 0, yes
-            or no. True when absent.
+        delete_metadata (str | Unset): Whether to delete the subscription too: true (the default),
+            false, 1, 0, yes or no.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -129,14 +129,14 @@ def sync(
     client: AuthenticatedClient,
     delete_metadata: str | Unset = UNSET,
 ) -> DeleteGroupResponse | Error | None:
-    """Forget a consumer group on every queue
+    """Delete a consumer group from every queue
 
-     Also 200 when there is no such group. If it pops again it begins as a new one.
+     Returns 200 even if the group does not exist. Its next pop starts a new group.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
-        delete_metadata (str | Unset): Whether the subscription goes, too: true, false, 1, 0, yes
-            or no. True when absent.
+        delete_metadata (str | Unset): Whether to delete the subscription too: true (the default),
+            false, 1, 0, yes or no.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -159,14 +159,14 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     delete_metadata: str | Unset = UNSET,
 ) -> Response[DeleteGroupResponse | Error]:
-    """Forget a consumer group on every queue
+    """Delete a consumer group from every queue
 
-     Also 200 when there is no such group. If it pops again it begins as a new one.
+     Returns 200 even if the group does not exist. Its next pop starts a new group.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
-        delete_metadata (str | Unset): Whether the subscription goes, too: true, false, 1, 0, yes
-            or no. True when absent.
+        delete_metadata (str | Unset): Whether to delete the subscription too: true (the default),
+            false, 1, 0, yes or no.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -192,14 +192,14 @@ async def asyncio(
     client: AuthenticatedClient,
     delete_metadata: str | Unset = UNSET,
 ) -> DeleteGroupResponse | Error | None:
-    """Forget a consumer group on every queue
+    """Delete a consumer group from every queue
 
-     Also 200 when there is no such group. If it pops again it begins as a new one.
+     Returns 200 even if the group does not exist. Its next pop starts a new group.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
-        delete_metadata (str | Unset): Whether the subscription goes, too: true, false, 1, 0, yes
-            or no. True when absent.
+        delete_metadata (str | Unset): Whether to delete the subscription too: true (the default),
+            false, 1, 0, yes or no.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -97,15 +97,15 @@ def sync_detailed(
     client: AuthenticatedClient,
     delete_metadata: str | Unset = UNSET,
 ) -> Response[DeleteGroupResponse | Error]:
-    """Forget a consumer group on one queue
+    """Delete a consumer group from one queue
 
-     Also 200 when there is no such group or queue.
+     Returns 200 even if the group or queue does not exist.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
         queue (str): Name of the queue, percent-encoded.
-        delete_metadata (str | Unset): Whether the subscription goes, too: true, false, 1, 0, yes
-            or no. True when absent.
+        delete_metadata (str | Unset): Whether to delete the subscription too: true (the default),
+            false, 1, 0, yes or no.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -135,15 +135,15 @@ def sync(
     client: AuthenticatedClient,
     delete_metadata: str | Unset = UNSET,
 ) -> DeleteGroupResponse | Error | None:
-    """Forget a consumer group on one queue
+    """Delete a consumer group from one queue
 
-     Also 200 when there is no such group or queue.
+     Returns 200 even if the group or queue does not exist.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
         queue (str): Name of the queue, percent-encoded.
-        delete_metadata (str | Unset): Whether the subscription goes, too: true, false, 1, 0, yes
-            or no. True when absent.
+        delete_metadata (str | Unset): Whether to delete the subscription too: true (the default),
+            false, 1, 0, yes or no.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -168,15 +168,15 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     delete_metadata: str | Unset = UNSET,
 ) -> Response[DeleteGroupResponse | Error]:
-    """Forget a consumer group on one queue
+    """Delete a consumer group from one queue
 
-     Also 200 when there is no such group or queue.
+     Returns 200 even if the group or queue does not exist.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
         queue (str): Name of the queue, percent-encoded.
-        delete_metadata (str | Unset): Whether the subscription goes, too: true, false, 1, 0, yes
-            or no. True when absent.
+        delete_metadata (str | Unset): Whether to delete the subscription too: true (the default),
+            false, 1, 0, yes or no.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -204,15 +204,15 @@ async def asyncio(
     client: AuthenticatedClient,
     delete_metadata: str | Unset = UNSET,
 ) -> DeleteGroupResponse | Error | None:
-    """Forget a consumer group on one queue
+    """Delete a consumer group from one queue
 
-     Also 200 when there is no such group or queue.
+     Returns 200 even if the group or queue does not exist.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
         queue (str): Name of the queue, percent-encoded.
-        delete_metadata (str | Unset): Whether the subscription goes, too: true, false, 1, 0, yes
-            or no. True when absent.
+        delete_metadata (str | Unset): Whether to delete the subscription too: true (the default),
+            false, 1, 0, yes or no.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -84,10 +84,10 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | GetConsumerGroupResponse200]:
-    """One consumer group in detail, by queue and partition
+    """Get a consumer group
 
-     Where the group stands on each partition that it has a cursor on, and who holds the lease. A group
-    that nobody knows is an empty object, no 404.
+     Returns the group's position and lease for each partition in which it has a cursor. An unknown group
+    returns an empty object.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -116,10 +116,10 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Error | GetConsumerGroupResponse200 | None:
-    """One consumer group in detail, by queue and partition
+    """Get a consumer group
 
-     Where the group stands on each partition that it has a cursor on, and who holds the lease. A group
-    that nobody knows is an empty object, no 404.
+     Returns the group's position and lease for each partition in which it has a cursor. An unknown group
+    returns an empty object.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -143,10 +143,10 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | GetConsumerGroupResponse200]:
-    """One consumer group in detail, by queue and partition
+    """Get a consumer group
 
-     Where the group stands on each partition that it has a cursor on, and who holds the lease. A group
-    that nobody knows is an empty object, no 404.
+     Returns the group's position and lease for each partition in which it has a cursor. An unknown group
+    returns an empty object.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -173,10 +173,10 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Error | GetConsumerGroupResponse200 | None:
-    """One consumer group in detail, by queue and partition
+    """Get a consumer group
 
-     Where the group stands on each partition that it has a cursor on, and who holds the lease. A group
-    that nobody knows is an empty object, no 404.
+     Returns the group's position and lease for each partition in which it has a cursor. An unknown group
+    returns an empty object.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.

@@ -85,8 +85,7 @@ def sync_detailed(
 ) -> Response[Error | list[ConsumerGroup]]:
     """List all consumer groups, once for each queue
 
-     Every group that has a cursor on a partition, with how far it is behind. All numbers are of this
-    moment.
+     Returns every group that has a cursor, with its current lag.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -111,8 +110,7 @@ def sync(
 ) -> Error | list[ConsumerGroup] | None:
     """List all consumer groups, once for each queue
 
-     Every group that has a cursor on a partition, with how far it is behind. All numbers are of this
-    moment.
+     Returns every group that has a cursor, with its current lag.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -133,8 +131,7 @@ async def asyncio_detailed(
 ) -> Response[Error | list[ConsumerGroup]]:
     """List all consumer groups, once for each queue
 
-     Every group that has a cursor on a partition, with how far it is behind. All numbers are of this
-    moment.
+     Returns every group that has a cursor, with its current lag.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -157,8 +154,7 @@ async def asyncio(
 ) -> Error | list[ConsumerGroup] | None:
     """List all consumer groups, once for each queue
 
-     Every group that has a cursor on a partition, with how far it is behind. All numbers are of this
-    moment.
+     Returns every group that has a cursor, with its current lag.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -96,10 +96,10 @@ def sync_detailed(
 ) -> Response[Error | list[LaggingPartition]]:
     """List the partitions on which a group is far behind
 
-     Of all groups: partitions whose oldest unfinished message is older than minLagSeconds.
+     Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
 
     Args:
-        min_lag_seconds (str | Unset): Seconds behind at least, 0 or more; 3600 when absent.
+        min_lag_seconds (str | Unset): Minimum lag in seconds. The default is 3600.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -127,10 +127,10 @@ def sync(
 ) -> Error | list[LaggingPartition] | None:
     """List the partitions on which a group is far behind
 
-     Of all groups: partitions whose oldest unfinished message is older than minLagSeconds.
+     Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
 
     Args:
-        min_lag_seconds (str | Unset): Seconds behind at least, 0 or more; 3600 when absent.
+        min_lag_seconds (str | Unset): Minimum lag in seconds. The default is 3600.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -153,10 +153,10 @@ async def asyncio_detailed(
 ) -> Response[Error | list[LaggingPartition]]:
     """List the partitions on which a group is far behind
 
-     Of all groups: partitions whose oldest unfinished message is older than minLagSeconds.
+     Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
 
     Args:
-        min_lag_seconds (str | Unset): Seconds behind at least, 0 or more; 3600 when absent.
+        min_lag_seconds (str | Unset): Minimum lag in seconds. The default is 3600.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -182,10 +182,10 @@ async def asyncio(
 ) -> Error | list[LaggingPartition] | None:
     """List the partitions on which a group is far behind
 
-     Of all groups: partitions whose oldest unfinished message is older than minLagSeconds.
+     Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.
 
     Args:
-        min_lag_seconds (str | Unset): Seconds behind at least, 0 or more; 3600 when absent.
+        min_lag_seconds (str | Unset): Minimum lag in seconds. The default is 3600.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -119,7 +119,7 @@ def sync_detailed(
 ) -> Response[Error | SeekPartitionResponse]:
     """Move a group on one partition, to the end or to a time
 
-     Without a body: to the end.
+     Without a body, moves the group to the end.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -159,7 +159,7 @@ def sync(
 ) -> Error | SeekPartitionResponse | None:
     """Move a group on one partition, to the end or to a time
 
-     Without a body: to the end.
+     Without a body, moves the group to the end.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -194,7 +194,7 @@ async def asyncio_detailed(
 ) -> Response[Error | SeekPartitionResponse]:
     """Move a group on one partition, to the end or to a time
 
-     Without a body: to the end.
+     Without a body, moves the group to the end.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -232,7 +232,7 @@ async def asyncio(
 ) -> Error | SeekPartitionResponse | None:
     """Move a group on one partition, to the end or to a time
 
-     Without a body: to the end.
+     Without a body, moves the group to the end.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.

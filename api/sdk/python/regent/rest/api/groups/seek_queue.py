@@ -115,8 +115,8 @@ def sync_detailed(
 ) -> Response[Error | SeekResponse]:
     """Move a group on all partitions of a queue, to the end or to a time
 
-     The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and
-    its acknowledgment is refused.
+     Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are
+    rejected.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -153,8 +153,8 @@ def sync(
 ) -> Error | SeekResponse | None:
     """Move a group on all partitions of a queue, to the end or to a time
 
-     The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and
-    its acknowledgment is refused.
+     Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are
+    rejected.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -186,8 +186,8 @@ async def asyncio_detailed(
 ) -> Response[Error | SeekResponse]:
     """Move a group on all partitions of a queue, to the end or to a time
 
-     The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and
-    its acknowledgment is refused.
+     Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are
+    rejected.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -222,8 +222,8 @@ async def asyncio(
 ) -> Error | SeekResponse | None:
     """Move a group on all partitions of a queue, to the end or to a time
 
-     The one thing that moves cursors back. Leases end: what was in flight may be delivered again, and
-    its acknowledgment is refused.
+     Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are
+    rejected.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.

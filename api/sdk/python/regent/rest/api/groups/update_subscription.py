@@ -105,9 +105,9 @@ def sync_detailed(
     client: AuthenticatedClient,
     body: SubscriptionRequest,
 ) -> Response[Error | SubscriptionResponse]:
-    """Change where a group begins on partitions it has not touched yet
+    """Change where a group starts in partitions it has not read
 
-     Moves no cursor; seek does.
+     Does not move existing cursors. Use a seek for that.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -139,9 +139,9 @@ def sync(
     client: AuthenticatedClient,
     body: SubscriptionRequest,
 ) -> Error | SubscriptionResponse | None:
-    """Change where a group begins on partitions it has not touched yet
+    """Change where a group starts in partitions it has not read
 
-     Moves no cursor; seek does.
+     Does not move existing cursors. Use a seek for that.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -168,9 +168,9 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     body: SubscriptionRequest,
 ) -> Response[Error | SubscriptionResponse]:
-    """Change where a group begins on partitions it has not touched yet
+    """Change where a group starts in partitions it has not read
 
-     Moves no cursor; seek does.
+     Does not move existing cursors. Use a seek for that.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -200,9 +200,9 @@ async def asyncio(
     client: AuthenticatedClient,
     body: SubscriptionRequest,
 ) -> Error | SubscriptionResponse | None:
-    """Change where a group begins on partitions it has not touched yet
+    """Change where a group starts in partitions it has not read
 
-     Moves no cursor; seek does.
+     Does not move existing cursors. Use a seek for that.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.

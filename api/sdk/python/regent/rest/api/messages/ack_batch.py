@@ -107,8 +107,7 @@ def sync_detailed(
 ) -> Response[Error | list[AckResult]]:
     """Acknowledge messages of a group
 
-     Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error
-    status means that nothing was carried out. It may be repeated safely.
+     Returns 200 with a result for each acknowledgment. The request is safe to retry.
 
     Args:
         body (AckBatchRequest):
@@ -139,8 +138,7 @@ def sync(
 ) -> Error | list[AckResult] | None:
     """Acknowledge messages of a group
 
-     Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error
-    status means that nothing was carried out. It may be repeated safely.
+     Returns 200 with a result for each acknowledgment. The request is safe to retry.
 
     Args:
         body (AckBatchRequest):
@@ -166,8 +164,7 @@ async def asyncio_detailed(
 ) -> Response[Error | list[AckResult]]:
     """Acknowledge messages of a group
 
-     Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error
-    status means that nothing was carried out. It may be repeated safely.
+     Returns 200 with a result for each acknowledgment. The request is safe to retry.
 
     Args:
         body (AckBatchRequest):
@@ -196,8 +193,7 @@ async def asyncio(
 ) -> Error | list[AckResult] | None:
     """Acknowledge messages of a group
 
-     Each acknowledgment is judged on its own; the answer is 200 once the body is understood. An error
-    status means that nothing was carried out. It may be repeated safely.
+     Returns 200 with a result for each acknowledgment. The request is safe to retry.
 
     Args:
         body (AckBatchRequest):

@@ -106,12 +106,12 @@ def sync_detailed(
     client: AuthenticatedClient,
     body: ExtendRequest | Unset = UNSET,
 ) -> Response[Error | ExtendResponse]:
-    """Keep a lease
+    """Extend a lease
 
-     Extends every live lease under the id. It may be repeated safely.
+     Extends every live lease under the id. It is safe to retry.
 
     Args:
-        lease_id (str): As delivered.
+        lease_id (str): The value from the popped message.
         body (ExtendRequest | Unset):
 
     Raises:
@@ -140,12 +140,12 @@ def sync(
     client: AuthenticatedClient,
     body: ExtendRequest | Unset = UNSET,
 ) -> Error | ExtendResponse | None:
-    """Keep a lease
+    """Extend a lease
 
-     Extends every live lease under the id. It may be repeated safely.
+     Extends every live lease under the id. It is safe to retry.
 
     Args:
-        lease_id (str): As delivered.
+        lease_id (str): The value from the popped message.
         body (ExtendRequest | Unset):
 
     Raises:
@@ -169,12 +169,12 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     body: ExtendRequest | Unset = UNSET,
 ) -> Response[Error | ExtendResponse]:
-    """Keep a lease
+    """Extend a lease
 
-     Extends every live lease under the id. It may be repeated safely.
+     Extends every live lease under the id. It is safe to retry.
 
     Args:
-        lease_id (str): As delivered.
+        lease_id (str): The value from the popped message.
         body (ExtendRequest | Unset):
 
     Raises:
@@ -201,12 +201,12 @@ async def asyncio(
     client: AuthenticatedClient,
     body: ExtendRequest | Unset = UNSET,
 ) -> Error | ExtendResponse | None:
-    """Keep a lease
+    """Extend a lease
 
-     Extends every live lease under the id. It may be repeated safely.
+     Extends every live lease under the id. It is safe to retry.
 
     Args:
-        lease_id (str): As delivered.
+        lease_id (str): The value from the popped message.
         body (ExtendRequest | Unset):
 
     Raises:

@@ -103,7 +103,7 @@ def sync_detailed(
     """Read messages by offset
 
      Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is
-    written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most
+    written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most
     64 MiB.
 
     Args:
@@ -136,7 +136,7 @@ def sync(
     """Read messages by offset
 
      Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is
-    written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most
+    written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most
     64 MiB.
 
     Args:
@@ -164,7 +164,7 @@ async def asyncio_detailed(
     """Read messages by offset
 
      Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is
-    written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most
+    written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most
     64 MiB.
 
     Args:
@@ -195,7 +195,7 @@ async def asyncio(
     """Read messages by offset
 
      Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is
-    written. delayedProcessing and windowBuffer do not hold messages back here. An answer holds at most
+    written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most
     64 MiB.
 
     Args:

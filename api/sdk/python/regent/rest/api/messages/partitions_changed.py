@@ -102,8 +102,8 @@ def sync_detailed(
 ) -> Response[ChangedResponse | Error]:
     """List partitions, all or those written since a time
 
-     To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime
-    of this answer. A partition that is written between two pages is shown again, never missed.
+     To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new
+    safeTime. A partition that is written between two pages is listed again.
 
     Args:
         body (ChangedRequest):
@@ -134,8 +134,8 @@ def sync(
 ) -> ChangedResponse | Error | None:
     """List partitions, all or those written since a time
 
-     To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime
-    of this answer. A partition that is written between two pages is shown again, never missed.
+     To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new
+    safeTime. A partition that is written between two pages is listed again.
 
     Args:
         body (ChangedRequest):
@@ -161,8 +161,8 @@ async def asyncio_detailed(
 ) -> Response[ChangedResponse | Error]:
     """List partitions, all or those written since a time
 
-     To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime
-    of this answer. A partition that is written between two pages is shown again, never missed.
+     To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new
+    safeTime. A partition that is written between two pages is listed again.
 
     Args:
         body (ChangedRequest):
@@ -191,8 +191,8 @@ async def asyncio(
 ) -> ChangedResponse | Error | None:
     """List partitions, all or those written since a time
 
-     To mirror a queue: list what changed since the last safeTime, fetch it, and go on from the safeTime
-    of this answer. A partition that is written between two pages is shown again, never missed.
+     To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new
+    safeTime. A partition that is written between two pages is listed again.
 
     Args:
         body (ChangedRequest):

@@ -141,10 +141,10 @@ def sync_detailed(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> Response[Any | Error | PopResponse]:
-    """Take messages of every queue with a namespace, a task or both
+    """Pop messages from every queue with a namespace, a task or both
 
-     Claims messages for a consumer group under a lease: acknowledge them, or they come again when the
-    lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+     Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 
     Args:
         batch (int | Unset):  Default: 200.
@@ -209,10 +209,10 @@ def sync(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> Any | Error | PopResponse | None:
-    """Take messages of every queue with a namespace, a task or both
+    """Pop messages from every queue with a namespace, a task or both
 
-     Claims messages for a consumer group under a lease: acknowledge them, or they come again when the
-    lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+     Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 
     Args:
         batch (int | Unset):  Default: 200.
@@ -272,10 +272,10 @@ async def asyncio_detailed(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> Response[Any | Error | PopResponse]:
-    """Take messages of every queue with a namespace, a task or both
+    """Pop messages from every queue with a namespace, a task or both
 
-     Claims messages for a consumer group under a lease: acknowledge them, or they come again when the
-    lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+     Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 
     Args:
         batch (int | Unset):  Default: 200.
@@ -338,10 +338,10 @@ async def asyncio(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> Any | Error | PopResponse | None:
-    """Take messages of every queue with a namespace, a task or both
+    """Pop messages from every queue with a namespace, a task or both
 
-     Claims messages for a consumer group under a lease: acknowledge them, or they come again when the
-    lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+     Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 
     Args:
         batch (int | Unset):  Default: 200.

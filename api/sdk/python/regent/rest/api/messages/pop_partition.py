@@ -141,10 +141,10 @@ def sync_detailed(
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
 ) -> Response[Any | Error | PopResponse]:
-    """Take messages of one partition
+    """Pop messages from one partition
 
-     Claims messages for a consumer group under a lease: acknowledge them, or they come again when the
-    lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+     Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 
     Args:
         queue (str): Name of the queue.
@@ -209,10 +209,10 @@ def sync(
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
 ) -> Any | Error | PopResponse | None:
-    """Take messages of one partition
+    """Pop messages from one partition
 
-     Claims messages for a consumer group under a lease: acknowledge them, or they come again when the
-    lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+     Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 
     Args:
         queue (str): Name of the queue.
@@ -272,10 +272,10 @@ async def asyncio_detailed(
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
 ) -> Response[Any | Error | PopResponse]:
-    """Take messages of one partition
+    """Pop messages from one partition
 
-     Claims messages for a consumer group under a lease: acknowledge them, or they come again when the
-    lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+     Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 
     Args:
         queue (str): Name of the queue.
@@ -338,10 +338,10 @@ async def asyncio(
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
 ) -> Any | Error | PopResponse | None:
-    """Take messages of one partition
+    """Pop messages from one partition
 
-     Claims messages for a consumer group under a lease: acknowledge them, or they come again when the
-    lease ends. Nothing to deliver is a bare 204; with wait=true that comes after the timeout.
+     Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
 
     Args:
         queue (str): Name of the queue.

@@ -135,10 +135,10 @@ def sync_detailed(
 ) -> Response[Error | Error | list[PushResult] | list[PushResult]]:
     """Store messages
 
-     Each item is stored or refused on its own; the answer has one element an item, in request order. An
-    error status means that nothing was stored; only when the database was lost during the commit and
-    stays away is that not known. With a transactionId the call may be repeated safely. A server with a
-    spool answers buffered while the database is away or pushes are paused.
+     Returns one result per item, in request order. An error status means that nothing was stored, unless
+    the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A
+    server with a spool returns the status buffered while the database is unavailable or pushes are
+    paused.
 
     Args:
         body (PushRequest):
@@ -169,10 +169,10 @@ def sync(
 ) -> Error | Error | list[PushResult] | list[PushResult] | None:
     """Store messages
 
-     Each item is stored or refused on its own; the answer has one element an item, in request order. An
-    error status means that nothing was stored; only when the database was lost during the commit and
-    stays away is that not known. With a transactionId the call may be repeated safely. A server with a
-    spool answers buffered while the database is away or pushes are paused.
+     Returns one result per item, in request order. An error status means that nothing was stored, unless
+    the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A
+    server with a spool returns the status buffered while the database is unavailable or pushes are
+    paused.
 
     Args:
         body (PushRequest):
@@ -198,10 +198,10 @@ async def asyncio_detailed(
 ) -> Response[Error | Error | list[PushResult] | list[PushResult]]:
     """Store messages
 
-     Each item is stored or refused on its own; the answer has one element an item, in request order. An
-    error status means that nothing was stored; only when the database was lost during the commit and
-    stays away is that not known. With a transactionId the call may be repeated safely. A server with a
-    spool answers buffered while the database is away or pushes are paused.
+     Returns one result per item, in request order. An error status means that nothing was stored, unless
+    the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A
+    server with a spool returns the status buffered while the database is unavailable or pushes are
+    paused.
 
     Args:
         body (PushRequest):
@@ -230,10 +230,10 @@ async def asyncio(
 ) -> Error | Error | list[PushResult] | list[PushResult] | None:
     """Store messages
 
-     Each item is stored or refused on its own; the answer has one element an item, in request order. An
-    error status means that nothing was stored; only when the database was lost during the commit and
-    stays away is that not known. With a transactionId the call may be repeated safely. A server with a
-    spool answers buffered while the database is away or pushes are paused.
+     Returns one result per item, in request order. An error status means that nothing was stored, unless
+    the outcome of the commit could not be confirmed. A retry is safe for items with a transactionId. A
+    server with a spool returns the status buffered while the database is unavailable or pushes are
+    paused.
 
     Args:
         body (PushRequest):

@@ -102,10 +102,10 @@ def sync_detailed(
 ) -> Response[Error | TransactionResponse]:
     """Store and acknowledge messages, all or nothing
 
-     One database transaction over any queues, partitions and groups. A call that was rolled back is a
-    200 with success false. An error status means that nothing happened; only when the database was lost
-    during the commit is that not known. With a transactionId on every message the call may be repeated
-    safely: if it had happened, the answer is duplicate.
+     Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with
+    success false. An error status means that nothing changed, unless the outcome of the commit could
+    not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the
+    first attempt committed.
 
     Args:
         body (TransactionRequest):
@@ -136,10 +136,10 @@ def sync(
 ) -> Error | TransactionResponse | None:
     """Store and acknowledge messages, all or nothing
 
-     One database transaction over any queues, partitions and groups. A call that was rolled back is a
-    200 with success false. An error status means that nothing happened; only when the database was lost
-    during the commit is that not known. With a transactionId on every message the call may be repeated
-    safely: if it had happened, the answer is duplicate.
+     Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with
+    success false. An error status means that nothing changed, unless the outcome of the commit could
+    not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the
+    first attempt committed.
 
     Args:
         body (TransactionRequest):
@@ -165,10 +165,10 @@ async def asyncio_detailed(
 ) -> Response[Error | TransactionResponse]:
     """Store and acknowledge messages, all or nothing
 
-     One database transaction over any queues, partitions and groups. A call that was rolled back is a
-    200 with success false. An error status means that nothing happened; only when the database was lost
-    during the commit is that not known. With a transactionId on every message the call may be repeated
-    safely: if it had happened, the answer is duplicate.
+     Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with
+    success false. An error status means that nothing changed, unless the outcome of the commit could
+    not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the
+    first attempt committed.
 
     Args:
         body (TransactionRequest):
@@ -197,10 +197,10 @@ async def asyncio(
 ) -> Error | TransactionResponse | None:
     """Store and acknowledge messages, all or nothing
 
-     One database transaction over any queues, partitions and groups. A call that was rolled back is a
-    200 with success false. An error status means that nothing happened; only when the database was lost
-    during the commit is that not known. With a transactionId on every message the call may be repeated
-    safely: if it had happened, the answer is duplicate.
+     Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with
+    success false. An error status means that nothing changed, unless the outcome of the commit could
+    not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the
+    first attempt committed.
 
     Args:
         body (TransactionRequest):

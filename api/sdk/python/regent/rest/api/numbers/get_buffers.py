@@ -73,10 +73,10 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Buffers | Error]:
-    """This server's spool
+    """Get the status of this server's spool
 
-     What pushes wait in the files of this server for the database, and what could not be stored. All
-    zero without a spool (FILE_BUFFER_DIR).
+     Counts spooled messages and those that could not be stored. All counts are 0 without
+    FILE_BUFFER_DIR.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -99,10 +99,10 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Buffers | Error | None:
-    """This server's spool
+    """Get the status of this server's spool
 
-     What pushes wait in the files of this server for the database, and what could not be stored. All
-    zero without a spool (FILE_BUFFER_DIR).
+     Counts spooled messages and those that could not be stored. All counts are 0 without
+    FILE_BUFFER_DIR.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -121,10 +121,10 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Buffers | Error]:
-    """This server's spool
+    """Get the status of this server's spool
 
-     What pushes wait in the files of this server for the database, and what could not be stored. All
-    zero without a spool (FILE_BUFFER_DIR).
+     Counts spooled messages and those that could not be stored. All counts are 0 without
+    FILE_BUFFER_DIR.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -145,10 +145,10 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Buffers | Error | None:
-    """This server's spool
+    """Get the status of this server's spool
 
-     What pushes wait in the files of this server for the database, and what could not be stored. All
-    zero without a spool (FILE_BUFFER_DIR).
+     Counts spooled messages and those that could not be stored. All counts are 0 without
+    FILE_BUFFER_DIR.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

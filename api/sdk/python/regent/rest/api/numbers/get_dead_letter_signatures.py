@@ -104,8 +104,7 @@ def sync_detailed(
 
     Args:
         queue (str | Unset): The queue; required.
-        limit (int | Unset): How many of the newest dead letters to look at, at most 1000.
-            Default: 200.
+        limit (int | Unset): Number of recent dead letters to sample, at most 1000. Default: 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -139,8 +138,7 @@ def sync(
 
     Args:
         queue (str | Unset): The queue; required.
-        limit (int | Unset): How many of the newest dead letters to look at, at most 1000.
-            Default: 200.
+        limit (int | Unset): Number of recent dead letters to sample, at most 1000. Default: 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -169,8 +167,7 @@ async def asyncio_detailed(
 
     Args:
         queue (str | Unset): The queue; required.
-        limit (int | Unset): How many of the newest dead letters to look at, at most 1000.
-            Default: 200.
+        limit (int | Unset): Number of recent dead letters to sample, at most 1000. Default: 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -202,8 +199,7 @@ async def asyncio(
 
     Args:
         queue (str | Unset): The queue; required.
-        limit (int | Unset): How many of the newest dead letters to look at, at most 1000.
-            Default: 200.
+        limit (int | Unset): Number of recent dead letters to sample, at most 1000. Default: 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -109,12 +109,12 @@ def sync_detailed(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> Response[Error | MessageSeries]:
-    """How many of the messages kept were stored when
+    """Count retained messages by time
 
-     Counts what is still there: retention and compaction lower it.
+     Messages removed by retention or compaction are not counted.
 
     Args:
-        from_ (str | Unset): Begin of the range; 24 hours ago by default.
+        from_ (str | Unset): Start of the range; 24 hours ago by default.
         to (str | Unset): End of the range; now by default.
         interval (str | Unset): minute, hour or day; anything else is hour. At most 100000 points.
         queue (str | Unset): Only of this queue.
@@ -155,12 +155,12 @@ def sync(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> Error | MessageSeries | None:
-    """How many of the messages kept were stored when
+    """Count retained messages by time
 
-     Counts what is still there: retention and compaction lower it.
+     Messages removed by retention or compaction are not counted.
 
     Args:
-        from_ (str | Unset): Begin of the range; 24 hours ago by default.
+        from_ (str | Unset): Start of the range; 24 hours ago by default.
         to (str | Unset): End of the range; now by default.
         interval (str | Unset): minute, hour or day; anything else is hour. At most 100000 points.
         queue (str | Unset): Only of this queue.
@@ -196,12 +196,12 @@ async def asyncio_detailed(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> Response[Error | MessageSeries]:
-    """How many of the messages kept were stored when
+    """Count retained messages by time
 
-     Counts what is still there: retention and compaction lower it.
+     Messages removed by retention or compaction are not counted.
 
     Args:
-        from_ (str | Unset): Begin of the range; 24 hours ago by default.
+        from_ (str | Unset): Start of the range; 24 hours ago by default.
         to (str | Unset): End of the range; now by default.
         interval (str | Unset): minute, hour or day; anything else is hour. At most 100000 points.
         queue (str | Unset): Only of this queue.
@@ -240,12 +240,12 @@ async def asyncio(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> Error | MessageSeries | None:
-    """How many of the messages kept were stored when
+    """Count retained messages by time
 
-     Counts what is still there: retention and compaction lower it.
+     Messages removed by retention or compaction are not counted.
 
     Args:
-        from_ (str | Unset): Begin of the range; 24 hours ago by default.
+        from_ (str | Unset): Start of the range; 24 hours ago by default.
         to (str | Unset): End of the range; now by default.
         interval (str | Unset): minute, hour or day; anything else is hour. At most 100000 points.
         queue (str | Unset): Only of this queue.

@@ -78,12 +78,12 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | Overview]:
-    """Queues, messages, lag and throughput in one document
+    """Get an overview of queues, messages, lag and throughput
 
-     Counted every STATS_INTERVAL_MS; statsAge tells how old the numbers are. The default tenant sees all
-    tenants, and for total, completed, failed and deadLetter what the servers counted since the
-    beginning; another tenant sees what it keeps. lag.time is the age of messages when they were
-    delivered in the last five minutes, or without deliveries the age of what waits.
+     Refreshed every STATS_INTERVAL_MS; statsAge is the age. For the default tenant it covers all
+    tenants, and total, completed, failed and deadLetter are lifetime counts. Other tenants get counts
+    of their retained messages. lag.time is the age of messages at delivery in the last five minutes, or
+    the age of the backlog if none were delivered.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -106,12 +106,12 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Error | Overview | None:
-    """Queues, messages, lag and throughput in one document
+    """Get an overview of queues, messages, lag and throughput
 
-     Counted every STATS_INTERVAL_MS; statsAge tells how old the numbers are. The default tenant sees all
-    tenants, and for total, completed, failed and deadLetter what the servers counted since the
-    beginning; another tenant sees what it keeps. lag.time is the age of messages when they were
-    delivered in the last five minutes, or without deliveries the age of what waits.
+     Refreshed every STATS_INTERVAL_MS; statsAge is the age. For the default tenant it covers all
+    tenants, and total, completed, failed and deadLetter are lifetime counts. Other tenants get counts
+    of their retained messages. lag.time is the age of messages at delivery in the last five minutes, or
+    the age of the backlog if none were delivered.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -130,12 +130,12 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | Overview]:
-    """Queues, messages, lag and throughput in one document
+    """Get an overview of queues, messages, lag and throughput
 
-     Counted every STATS_INTERVAL_MS; statsAge tells how old the numbers are. The default tenant sees all
-    tenants, and for total, completed, failed and deadLetter what the servers counted since the
-    beginning; another tenant sees what it keeps. lag.time is the age of messages when they were
-    delivered in the last five minutes, or without deliveries the age of what waits.
+     Refreshed every STATS_INTERVAL_MS; statsAge is the age. For the default tenant it covers all
+    tenants, and total, completed, failed and deadLetter are lifetime counts. Other tenants get counts
+    of their retained messages. lag.time is the age of messages at delivery in the last five minutes, or
+    the age of the backlog if none were delivered.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -156,12 +156,12 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Error | Overview | None:
-    """Queues, messages, lag and throughput in one document
+    """Get an overview of queues, messages, lag and throughput
 
-     Counted every STATS_INTERVAL_MS; statsAge tells how old the numbers are. The default tenant sees all
-    tenants, and for total, completed, failed and deadLetter what the servers counted since the
-    beginning; another tenant sees what it keeps. lag.time is the age of messages when they were
-    delivered in the last five minutes, or without deliveries the age of what waits.
+     Refreshed every STATS_INTERVAL_MS; statsAge is the age. For the default tenant it covers all
+    tenants, and total, completed, failed and deadLetter are lifetime counts. Other tenants get counts
+    of their retained messages. lag.time is the age of messages at delivery in the last five minutes, or
+    the age of the backlog if none were delivered.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -108,8 +108,9 @@ def sync_detailed(
     Args:
         queue (str | Unset): Only this queue.
         task (str | Unset): Only queues with this label.
-        limit (int | Unset): How many queues, at most 200. Default: 20.
-        namespace (str | Unset): Only queues with this label; given and empty: queues without one.
+        limit (int | Unset): Number of queues, at most 200. Default: 20.
+        namespace (str | Unset): Only queues with this label. An empty value selects queues
+            without a label.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -148,8 +149,9 @@ def sync(
     Args:
         queue (str | Unset): Only this queue.
         task (str | Unset): Only queues with this label.
-        limit (int | Unset): How many queues, at most 200. Default: 20.
-        namespace (str | Unset): Only queues with this label; given and empty: queues without one.
+        limit (int | Unset): Number of queues, at most 200. Default: 20.
+        namespace (str | Unset): Only queues with this label. An empty value selects queues
+            without a label.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -183,8 +185,9 @@ async def asyncio_detailed(
     Args:
         queue (str | Unset): Only this queue.
         task (str | Unset): Only queues with this label.
-        limit (int | Unset): How many queues, at most 200. Default: 20.
-        namespace (str | Unset): Only queues with this label; given and empty: queues without one.
+        limit (int | Unset): Number of queues, at most 200. Default: 20.
+        namespace (str | Unset): Only queues with this label. An empty value selects queues
+            without a label.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -221,8 +224,9 @@ async def asyncio(
     Args:
         queue (str | Unset): Only this queue.
         task (str | Unset): Only queues with this label.
-        limit (int | Unset): How many queues, at most 200. Default: 20.
-        namespace (str | Unset): Only queues with this label; given and empty: queues without one.
+        limit (int | Unset): Number of queues, at most 200. Default: 20.
+        namespace (str | Unset): Only queues with this label. An empty value selects queues
+            without a label.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -108,7 +108,7 @@ def sync_detailed(
     What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue.
 
@@ -146,7 +146,7 @@ def sync(
     What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue.
 
@@ -179,7 +179,7 @@ async def asyncio_detailed(
     What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue.
 
@@ -215,7 +215,7 @@ async def asyncio(
     What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue.
 

@@ -103,7 +103,7 @@ def sync_detailed(
     What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue.
 
@@ -141,7 +141,7 @@ def sync(
     What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue.
 
@@ -174,7 +174,7 @@ async def asyncio_detailed(
     What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue.
 
@@ -210,7 +210,7 @@ async def asyncio(
     What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue.
 

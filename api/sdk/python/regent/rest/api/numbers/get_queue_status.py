@@ -89,9 +89,9 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | QueueStatus]:
-    """One queue and how far it was consumed
+    """Get the consumption progress of a queue
 
-     Counted now.
+     Returns current counts.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -120,9 +120,9 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Error | QueueStatus | None:
-    """One queue and how far it was consumed
+    """Get the consumption progress of a queue
 
-     Counted now.
+     Returns current counts.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -146,9 +146,9 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | QueueStatus]:
-    """One queue and how far it was consumed
+    """Get the consumption progress of a queue
 
-     Counted now.
+     Returns current counts.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -175,9 +175,9 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Error | QueueStatus | None:
-    """One queue and how far it was consumed
+    """Get the consumption progress of a queue
 
-     Counted now.
+     Returns current counts.
 
     Args:
         queue (str): Name of the queue, percent-encoded.

@@ -101,15 +101,15 @@ def sync_detailed(
     queue: str | Unset = UNSET,
     group_by: str | Unset = UNSET,
 ) -> Response[Error | RetentionSeries]:
-    """Messages that retention deleted, by rule, over time
+    """Get retention history by rule
 
      Counts are messages, not segments. Goes back METRICS_RETENTION_DAYS.
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue.
-        group_by (str | Unset): namespace, task or queue: adds rows. Anything else is refused.
+        group_by (str | Unset): namespace, task or queue: adds rows. Anything else is rejected.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -141,15 +141,15 @@ def sync(
     queue: str | Unset = UNSET,
     group_by: str | Unset = UNSET,
 ) -> Error | RetentionSeries | None:
-    """Messages that retention deleted, by rule, over time
+    """Get retention history by rule
 
      Counts are messages, not segments. Goes back METRICS_RETENTION_DAYS.
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue.
-        group_by (str | Unset): namespace, task or queue: adds rows. Anything else is refused.
+        group_by (str | Unset): namespace, task or queue: adds rows. Anything else is rejected.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -176,15 +176,15 @@ async def asyncio_detailed(
     queue: str | Unset = UNSET,
     group_by: str | Unset = UNSET,
 ) -> Response[Error | RetentionSeries]:
-    """Messages that retention deleted, by rule, over time
+    """Get retention history by rule
 
      Counts are messages, not segments. Goes back METRICS_RETENTION_DAYS.
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue.
-        group_by (str | Unset): namespace, task or queue: adds rows. Anything else is refused.
+        group_by (str | Unset): namespace, task or queue: adds rows. Anything else is rejected.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -214,15 +214,15 @@ async def asyncio(
     queue: str | Unset = UNSET,
     group_by: str | Unset = UNSET,
 ) -> Error | RetentionSeries | None:
-    """Messages that retention deleted, by rule, over time
+    """Get retention history by rule
 
      Counts are messages, not segments. Goes back METRICS_RETENTION_DAYS.
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue.
-        group_by (str | Unset): namespace, task or queue: adds rows. Anything else is refused.
+        group_by (str | Unset): namespace, task or queue: adds rows. Anything else is rejected.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -73,9 +73,9 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | ServerStatus]:
-    """Is the server up
+    """Get the server status
 
-     Never touches the database.
+     Does not query the database.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -98,9 +98,9 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Error | ServerStatus | None:
-    """Is the server up
+    """Get the server status
 
-     Never touches the database.
+     Does not query the database.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -119,9 +119,9 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | ServerStatus]:
-    """Is the server up
+    """Get the server status
 
-     Never touches the database.
+     Does not query the database.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -142,9 +142,9 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Error | ServerStatus | None:
-    """Is the server up
+    """Get the server status
 
-     Never touches the database.
+     Does not query the database.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

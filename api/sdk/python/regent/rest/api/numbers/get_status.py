@@ -105,14 +105,14 @@ def sync_detailed(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> Response[Error | Status]:
-    """What all servers did, and how queues, leases and dead letters stand
+    """Get the status of all servers, queues, leases and dead letters
 
-     Over all tenants. A point a minute up to an hour, then 5 (6 hours), 15 (a day), 60 (a week) and 360
-    minutes. What servers did is known up to their last flush (METRICS_FLUSH_MS); with a filter,
-    throughput is that of the queues that match.
+     Covers all tenants. Points are 1 minute apart for a range of up to an hour, 5 up to 6 hours, 15 up
+    to a day, 60 up to a week, and otherwise 360. Server counters are written every METRICS_FLUSH_MS.
+    With a filter, throughput covers the matching queues.
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue, in throughput and queues.
         namespace (str | Unset): Only queues with this label, in throughput and queues.
@@ -150,14 +150,14 @@ def sync(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> Error | Status | None:
-    """What all servers did, and how queues, leases and dead letters stand
+    """Get the status of all servers, queues, leases and dead letters
 
-     Over all tenants. A point a minute up to an hour, then 5 (6 hours), 15 (a day), 60 (a week) and 360
-    minutes. What servers did is known up to their last flush (METRICS_FLUSH_MS); with a filter,
-    throughput is that of the queues that match.
+     Covers all tenants. Points are 1 minute apart for a range of up to an hour, 5 up to 6 hours, 15 up
+    to a day, 60 up to a week, and otherwise 360. Server counters are written every METRICS_FLUSH_MS.
+    With a filter, throughput covers the matching queues.
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue, in throughput and queues.
         namespace (str | Unset): Only queues with this label, in throughput and queues.
@@ -190,14 +190,14 @@ async def asyncio_detailed(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> Response[Error | Status]:
-    """What all servers did, and how queues, leases and dead letters stand
+    """Get the status of all servers, queues, leases and dead letters
 
-     Over all tenants. A point a minute up to an hour, then 5 (6 hours), 15 (a day), 60 (a week) and 360
-    minutes. What servers did is known up to their last flush (METRICS_FLUSH_MS); with a filter,
-    throughput is that of the queues that match.
+     Covers all tenants. Points are 1 minute apart for a range of up to an hour, 5 up to 6 hours, 15 up
+    to a day, 60 up to a week, and otherwise 360. Server counters are written every METRICS_FLUSH_MS.
+    With a filter, throughput covers the matching queues.
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue, in throughput and queues.
         namespace (str | Unset): Only queues with this label, in throughput and queues.
@@ -233,14 +233,14 @@ async def asyncio(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> Error | Status | None:
-    """What all servers did, and how queues, leases and dead letters stand
+    """Get the status of all servers, queues, leases and dead letters
 
-     Over all tenants. A point a minute up to an hour, then 5 (6 hours), 15 (a day), 60 (a week) and 360
-    minutes. What servers did is known up to their last flush (METRICS_FLUSH_MS); with a filter,
-    throughput is that of the queues that match.
+     Covers all tenants. Points are 1 minute apart for a range of up to an hour, 5 up to 6 hours, 15 up
+    to a day, 60 up to a week, and otherwise 360. Server counters are written every METRICS_FLUSH_MS.
+    With a filter, throughput covers the matching queues.
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue, in throughput and queues.
         namespace (str | Unset): Only queues with this label, in throughput and queues.

@@ -107,7 +107,7 @@ def sync_detailed(
     (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         hostname (str | Unset): Only servers on this host.
         worker_id (str | Unset): Only this worker; a server is worker 0 of its host.
@@ -148,7 +148,7 @@ def sync(
     (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         hostname (str | Unset): Only servers on this host.
         worker_id (str | Unset): Only this worker; a server is worker 0 of its host.
@@ -184,7 +184,7 @@ async def asyncio_detailed(
     (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         hostname (str | Unset): Only servers on this host.
         worker_id (str | Unset): Only this worker; a server is worker 0 of its host.
@@ -223,7 +223,7 @@ async def asyncio(
     (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         hostname (str | Unset): Only servers on this host.
         worker_id (str | Unset): Only this worker; a server is worker 0 of its host.

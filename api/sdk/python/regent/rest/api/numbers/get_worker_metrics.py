@@ -111,7 +111,7 @@ def sync_detailed(
     (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue, in queues.
         hostname (str | Unset): Only servers on this host.
@@ -155,7 +155,7 @@ def sync(
     (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue, in queues.
         hostname (str | Unset): Only servers on this host.
@@ -194,7 +194,7 @@ async def asyncio_detailed(
     (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue, in queues.
         hostname (str | Unset): Only servers on this host.
@@ -236,7 +236,7 @@ async def asyncio(
     (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS).
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
         queue (str | Unset): Only this queue, in queues.
         hostname (str | Unset): Only servers on this host.

@@ -116,9 +116,9 @@ def sync_detailed(
     most messages pushed are shown; tenant covers all queues.
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
-        group_by (str | Unset): namespace, task or queue. Anything else is refused. Default:
+        group_by (str | Unset): namespace, task or queue. Anything else is rejected. Default:
             'namespace'.
         namespace (str | Unset): Only queues with this label, in rows.
         task (str | Unset): Only queues with this label, in rows.
@@ -165,9 +165,9 @@ def sync(
     most messages pushed are shown; tenant covers all queues.
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
-        group_by (str | Unset): namespace, task or queue. Anything else is refused. Default:
+        group_by (str | Unset): namespace, task or queue. Anything else is rejected. Default:
             'namespace'.
         namespace (str | Unset): Only queues with this label, in rows.
         task (str | Unset): Only queues with this label, in rows.
@@ -209,9 +209,9 @@ async def asyncio_detailed(
     most messages pushed are shown; tenant covers all queues.
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
-        group_by (str | Unset): namespace, task or queue. Anything else is refused. Default:
+        group_by (str | Unset): namespace, task or queue. Anything else is rejected. Default:
             'namespace'.
         namespace (str | Unset): Only queues with this label, in rows.
         task (str | Unset): Only queues with this label, in rows.
@@ -256,9 +256,9 @@ async def asyncio(
     most messages pushed are shown; tenant covers all queues.
 
     Args:
-        from_ (str | Unset): Begin of the range; an hour ago by default.
+        from_ (str | Unset): Start of the range; an hour ago by default.
         to (str | Unset): End of the range; now by default.
-        group_by (str | Unset): namespace, task or queue. Anything else is refused. Default:
+        group_by (str | Unset): namespace, task or queue. Anything else is rejected. Default:
             'namespace'.
         namespace (str | Unset): Only queues with this label, in rows.
         task (str | Unset): Only queues with this label, in rows.

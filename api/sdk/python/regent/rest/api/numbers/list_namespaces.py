@@ -78,9 +78,9 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | NamespaceList]:
-    """Every namespace with its queues and messages
+    """List namespaces
 
-     Partitions are of this moment, messages as last counted.
+     Partition counts are current. Message counts come from the last refresh.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -103,9 +103,9 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Error | NamespaceList | None:
-    """Every namespace with its queues and messages
+    """List namespaces
 
-     Partitions are of this moment, messages as last counted.
+     Partition counts are current. Message counts come from the last refresh.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -124,9 +124,9 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | NamespaceList]:
-    """Every namespace with its queues and messages
+    """List namespaces
 
-     Partitions are of this moment, messages as last counted.
+     Partition counts are current. Message counts come from the last refresh.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -147,9 +147,9 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Error | NamespaceList | None:
-    """Every namespace with its queues and messages
+    """List namespaces
 
-     Partitions are of this moment, messages as last counted.
+     Partition counts are current. Message counts come from the last refresh.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -113,18 +113,18 @@ def sync_detailed(
     limit: int | Unset = 100,
     offset: int | Unset = 0,
 ) -> Response[Error | QueueStatusList]:
-    """Queues with their stored counts, newest first
+    """List queues with their cached counts, newest first
 
-     All numbers as last counted (STATS_INTERVAL_MS).
+     All numbers from the last refresh (STATS_INTERVAL_MS).
 
     Args:
         queue (str | Unset): Only this queue.
         namespace (str | Unset): Only queues with this label.
         task (str | Unset): Only queues with this label.
-        from_ (str | Unset): Without effect: the numbers are those of the last count.
-        to (str | Unset): Without effect.
-        limit (int | Unset): Length of the page, at most 1000. Default: 100.
-        offset (int | Unset): How many to pass over. Default: 0.
+        from_ (str | Unset): Ignored: counts come from the last refresh.
+        to (str | Unset): Ignored.
+        limit (int | Unset): Page size, at most 1000. Default: 100.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -162,18 +162,18 @@ def sync(
     limit: int | Unset = 100,
     offset: int | Unset = 0,
 ) -> Error | QueueStatusList | None:
-    """Queues with their stored counts, newest first
+    """List queues with their cached counts, newest first
 
-     All numbers as last counted (STATS_INTERVAL_MS).
+     All numbers from the last refresh (STATS_INTERVAL_MS).
 
     Args:
         queue (str | Unset): Only this queue.
         namespace (str | Unset): Only queues with this label.
         task (str | Unset): Only queues with this label.
-        from_ (str | Unset): Without effect: the numbers are those of the last count.
-        to (str | Unset): Without effect.
-        limit (int | Unset): Length of the page, at most 1000. Default: 100.
-        offset (int | Unset): How many to pass over. Default: 0.
+        from_ (str | Unset): Ignored: counts come from the last refresh.
+        to (str | Unset): Ignored.
+        limit (int | Unset): Page size, at most 1000. Default: 100.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -206,18 +206,18 @@ async def asyncio_detailed(
     limit: int | Unset = 100,
     offset: int | Unset = 0,
 ) -> Response[Error | QueueStatusList]:
-    """Queues with their stored counts, newest first
+    """List queues with their cached counts, newest first
 
-     All numbers as last counted (STATS_INTERVAL_MS).
+     All numbers from the last refresh (STATS_INTERVAL_MS).
 
     Args:
         queue (str | Unset): Only this queue.
         namespace (str | Unset): Only queues with this label.
         task (str | Unset): Only queues with this label.
-        from_ (str | Unset): Without effect: the numbers are those of the last count.
-        to (str | Unset): Without effect.
-        limit (int | Unset): Length of the page, at most 1000. Default: 100.
-        offset (int | Unset): How many to pass over. Default: 0.
+        from_ (str | Unset): Ignored: counts come from the last refresh.
+        to (str | Unset): Ignored.
+        limit (int | Unset): Page size, at most 1000. Default: 100.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -253,18 +253,18 @@ async def asyncio(
     limit: int | Unset = 100,
     offset: int | Unset = 0,
 ) -> Error | QueueStatusList | None:
-    """Queues with their stored counts, newest first
+    """List queues with their cached counts, newest first
 
-     All numbers as last counted (STATS_INTERVAL_MS).
+     All numbers from the last refresh (STATS_INTERVAL_MS).
 
     Args:
         queue (str | Unset): Only this queue.
         namespace (str | Unset): Only queues with this label.
         task (str | Unset): Only queues with this label.
-        from_ (str | Unset): Without effect: the numbers are those of the last count.
-        to (str | Unset): Without effect.
-        limit (int | Unset): Length of the page, at most 1000. Default: 100.
-        offset (int | Unset): How many to pass over. Default: 0.
+        from_ (str | Unset): Ignored: counts come from the last refresh.
+        to (str | Unset): Ignored.
+        limit (int | Unset): Page size, at most 1000. Default: 100.
+        offset (int | Unset): Number of rows to skip. Default: 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -73,10 +73,10 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | StatsSummary]:
-    """Count all queues now
+    """Refresh queue statistics
 
-     Runs the cycle that runs every STATS_INTERVAL_MS anyway and does not move its schedule. Bytes and
-    segments are not measured by it. A rate over less than three seconds is 0.
+     Runs the periodic refresh now, without changing its schedule. Does not measure bytes or segments. A
+    rate over less than three seconds is 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -99,10 +99,10 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Error | StatsSummary | None:
-    """Count all queues now
+    """Refresh queue statistics
 
-     Runs the cycle that runs every STATS_INTERVAL_MS anyway and does not move its schedule. Bytes and
-    segments are not measured by it. A rate over less than three seconds is 0.
+     Runs the periodic refresh now, without changing its schedule. Does not measure bytes or segments. A
+    rate over less than three seconds is 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -121,10 +121,10 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | StatsSummary]:
-    """Count all queues now
+    """Refresh queue statistics
 
-     Runs the cycle that runs every STATS_INTERVAL_MS anyway and does not move its schedule. Bytes and
-    segments are not measured by it. A rate over less than three seconds is 0.
+     Runs the periodic refresh now, without changing its schedule. Does not measure bytes or segments. A
+    rate over less than three seconds is 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -145,10 +145,10 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Error | StatsSummary | None:
-    """Count all queues now
+    """Refresh queue statistics
 
-     Runs the cycle that runs every STATS_INTERVAL_MS anyway and does not move its schedule. Bytes and
-    segments are not measured by it. A rate over less than three seconds is 0.
+     Runs the periodic refresh now, without changing its schedule. Does not measure bytes or segments. A
+    rate over less than three seconds is 0.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

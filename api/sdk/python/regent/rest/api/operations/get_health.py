@@ -58,9 +58,9 @@ def sync_detailed(
     *,
     client: AuthenticatedClient | Client,
 ) -> Response[Error | Health]:
-    """Health of the process and of its database
+    """Check the server and its database
 
-     Makes a round trip to the database. 503 when it is away or takes no writes.
+     Queries the database. Returns 503 if it is unavailable or read-only.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -83,9 +83,9 @@ def sync(
     *,
     client: AuthenticatedClient | Client,
 ) -> Error | Health | None:
-    """Health of the process and of its database
+    """Check the server and its database
 
-     Makes a round trip to the database. 503 when it is away or takes no writes.
+     Queries the database. Returns 503 if it is unavailable or read-only.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -104,9 +104,9 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient | Client,
 ) -> Response[Error | Health]:
-    """Health of the process and of its database
+    """Check the server and its database
 
-     Makes a round trip to the database. 503 when it is away or takes no writes.
+     Queries the database. Returns 503 if it is unavailable or read-only.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -127,9 +127,9 @@ async def asyncio(
     *,
     client: AuthenticatedClient | Client,
 ) -> Error | Health | None:
-    """Health of the process and of its database
+    """Check the server and its database
 
-     Makes a round trip to the database. 503 when it is away or takes no writes.
+     Queries the database. Returns 503 if it is unavailable or read-only.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

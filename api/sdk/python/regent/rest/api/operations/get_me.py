@@ -58,9 +58,9 @@ def sync_detailed(
     *,
     client: AuthenticatedClient | Client,
 ) -> Response[Error | Me]:
-    """Who am I
+    """Get the current user
 
-     A server that asks for no token answers with its one user. One that does answers 401: it keeps no
+     Returns a fixed user if authentication is disabled. Otherwise returns 401, because the server has no
     sessions.
 
     Raises:
@@ -84,9 +84,9 @@ def sync(
     *,
     client: AuthenticatedClient | Client,
 ) -> Error | Me | None:
-    """Who am I
+    """Get the current user
 
-     A server that asks for no token answers with its one user. One that does answers 401: it keeps no
+     Returns a fixed user if authentication is disabled. Otherwise returns 401, because the server has no
     sessions.
 
     Raises:
@@ -106,9 +106,9 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient | Client,
 ) -> Response[Error | Me]:
-    """Who am I
+    """Get the current user
 
-     A server that asks for no token answers with its one user. One that does answers 401: it keeps no
+     Returns a fixed user if authentication is disabled. Otherwise returns 401, because the server has no
     sessions.
 
     Raises:
@@ -130,9 +130,9 @@ async def asyncio(
     *,
     client: AuthenticatedClient | Client,
 ) -> Error | Me | None:
-    """Who am I
+    """Get the current user
 
-     A server that asks for no token answers with its one user. One that does answers 401: it keeps no
+     Returns a fixed user if authentication is disabled. Otherwise returns 401, because the server has no
     sessions.
 
     Raises:

@@ -53,10 +53,9 @@ def sync_detailed(
     *,
     client: AuthenticatedClient | Client,
 ) -> Response[Error | ProcessMetrics]:
-    """What this process did since it started
+    """Get the counters of this server
 
-     Counters of this process alone, without a look at the database; get-worker-metrics shows all
-    servers.
+     Does not query the database. get-worker-metrics covers all servers.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -79,10 +78,9 @@ def sync(
     *,
     client: AuthenticatedClient | Client,
 ) -> Error | ProcessMetrics | None:
-    """What this process did since it started
+    """Get the counters of this server
 
-     Counters of this process alone, without a look at the database; get-worker-metrics shows all
-    servers.
+     Does not query the database. get-worker-metrics covers all servers.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -101,10 +99,9 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient | Client,
 ) -> Response[Error | ProcessMetrics]:
-    """What this process did since it started
+    """Get the counters of this server
 
-     Counters of this process alone, without a look at the database; get-worker-metrics shows all
-    servers.
+     Does not query the database. get-worker-metrics covers all servers.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -125,10 +122,9 @@ async def asyncio(
     *,
     client: AuthenticatedClient | Client,
 ) -> Error | ProcessMetrics | None:
-    """What this process did since it started
+    """Get the counters of this server
 
-     Counters of this process alone, without a look at the database; get-worker-metrics shows all
-    servers.
+     Does not query the database. get-worker-metrics covers all servers.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -51,11 +51,11 @@ def sync_detailed(
     *,
     client: AuthenticatedClient | Client,
 ) -> Response[Error | str]:
-    """All series for Prometheus
+    """Get Prometheus metrics
 
-     queen_process_ series are of this process, queen_cluster_ series lifetime totals of all servers,
-    which every server shows alike; the rest are gauges. While the database is away its part is missing
-    and the answer is still 200.
+     queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all
+    servers. The others are gauges. While the database is unavailable, its series are omitted and the
+    status is still 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -78,11 +78,11 @@ def sync(
     *,
     client: AuthenticatedClient | Client,
 ) -> Error | str | None:
-    """All series for Prometheus
+    """Get Prometheus metrics
 
-     queen_process_ series are of this process, queen_cluster_ series lifetime totals of all servers,
-    which every server shows alike; the rest are gauges. While the database is away its part is missing
-    and the answer is still 200.
+     queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all
+    servers. The others are gauges. While the database is unavailable, its series are omitted and the
+    status is still 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -101,11 +101,11 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient | Client,
 ) -> Response[Error | str]:
-    """All series for Prometheus
+    """Get Prometheus metrics
 
-     queen_process_ series are of this process, queen_cluster_ series lifetime totals of all servers,
-    which every server shows alike; the rest are gauges. While the database is away its part is missing
-    and the answer is still 200.
+     queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all
+    servers. The others are gauges. While the database is unavailable, its series are omitted and the
+    status is still 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -126,11 +126,11 @@ async def asyncio(
     *,
     client: AuthenticatedClient | Client,
 ) -> Error | str | None:
-    """All series for Prometheus
+    """Get Prometheus metrics
 
-     queen_process_ series are of this process, queen_cluster_ series lifetime totals of all servers,
-    which every server shows alike; the rest are gauges. While the database is away its part is missing
-    and the answer is still 200.
+     queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all
+    servers. The others are gauges. While the database is unavailable, its series are omitted and the
+    status is still 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -58,9 +58,9 @@ def sync_detailed(
     *,
     client: AuthenticatedClient | Client,
 ) -> Response[Error | Probe]:
-    """Should this process get traffic
+    """Check readiness
 
-     503 while the database is away or takes no writes, and while the process stops.
+     Returns 503 while the database is unavailable or read-only, and during shutdown.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -83,9 +83,9 @@ def sync(
     *,
     client: AuthenticatedClient | Client,
 ) -> Error | Probe | None:
-    """Should this process get traffic
+    """Check readiness
 
-     503 while the database is away or takes no writes, and while the process stops.
+     Returns 503 while the database is unavailable or read-only, and during shutdown.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -104,9 +104,9 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient | Client,
 ) -> Response[Error | Probe]:
-    """Should this process get traffic
+    """Check readiness
 
-     503 while the database is away or takes no writes, and while the process stops.
+     Returns 503 while the database is unavailable or read-only, and during shutdown.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -127,9 +127,9 @@ async def asyncio(
     *,
     client: AuthenticatedClient | Client,
 ) -> Error | Probe | None:
-    """Should this process get traffic
+    """Check readiness
 
-     503 while the database is away or takes no writes, and while the process stops.
+     Returns 503 while the database is unavailable or read-only, and during shutdown.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

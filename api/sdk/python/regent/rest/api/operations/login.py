@@ -51,7 +51,8 @@ def sync_detailed(
 ) -> Response[Any | str]:
     """Log in with a browser
 
-     Leads to / where no token is asked for; otherwise a page that says how to send one.
+     Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a
+    token.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -76,7 +77,8 @@ def sync(
 ) -> Any | str | None:
     """Log in with a browser
 
-     Leads to / where no token is asked for; otherwise a page that says how to send one.
+     Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a
+    token.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -97,7 +99,8 @@ async def asyncio_detailed(
 ) -> Response[Any | str]:
     """Log in with a browser
 
-     Leads to / where no token is asked for; otherwise a page that says how to send one.
+     Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a
+    token.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -120,7 +123,8 @@ async def asyncio(
 ) -> Any | str | None:
     """Log in with a browser
 
-     Leads to / where no token is asked for; otherwise a page that says how to send one.
+     Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a
+    token.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -49,7 +49,7 @@ def sync_detailed(
 ) -> Response[LoggedOut]:
     """Log out
 
-     There is no session to end: always ok.
+     Always succeeds, because the server has no sessions.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -74,7 +74,7 @@ def sync(
 ) -> LoggedOut | None:
     """Log out
 
-     There is no session to end: always ok.
+     Always succeeds, because the server has no sessions.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -95,7 +95,7 @@ async def asyncio_detailed(
 ) -> Response[LoggedOut]:
     """Log out
 
-     There is no session to end: always ok.
+     Always succeeds, because the server has no sessions.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -118,7 +118,7 @@ async def asyncio(
 ) -> LoggedOut | None:
     """Log out
 
-     There is no session to end: always ok.
+     Always succeeds, because the server has no sessions.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

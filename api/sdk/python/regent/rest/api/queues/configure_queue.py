@@ -97,10 +97,9 @@ def sync_detailed(
 ) -> Response[ConfigureResponse | Error]:
     """Create a queue or edit its options
 
-     An edit keeps what the body does not mention and sets back to its default what is null. With mode
-    replace, what is not mentioned is set back as well. Options may also stand at the top level when
-    there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds
-    is refused, with the option in invalid, and nothing is changed.
+     Omitted options keep their value, or are reset with mode replace. A null resets an option. Options
+    may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid
+    value is rejected, with its name in invalid, and nothing changes.
 
     Args:
         body (ConfigureRequest):
@@ -131,10 +130,9 @@ def sync(
 ) -> ConfigureResponse | Error | None:
     """Create a queue or edit its options
 
-     An edit keeps what the body does not mention and sets back to its default what is null. With mode
-    replace, what is not mentioned is set back as well. Options may also stand at the top level when
-    there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds
-    is refused, with the option in invalid, and nothing is changed.
+     Omitted options keep their value, or are reset with mode replace. A null resets an option. Options
+    may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid
+    value is rejected, with its name in invalid, and nothing changes.
 
     Args:
         body (ConfigureRequest):
@@ -160,10 +158,9 @@ async def asyncio_detailed(
 ) -> Response[ConfigureResponse | Error]:
     """Create a queue or edit its options
 
-     An edit keeps what the body does not mention and sets back to its default what is null. With mode
-    replace, what is not mentioned is set back as well. Options may also stand at the top level when
-    there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds
-    is refused, with the option in invalid, and nothing is changed.
+     Omitted options keep their value, or are reset with mode replace. A null resets an option. Options
+    may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid
+    value is rejected, with its name in invalid, and nothing changes.
 
     Args:
         body (ConfigureRequest):
@@ -192,10 +189,9 @@ async def asyncio(
 ) -> ConfigureResponse | Error | None:
     """Create a queue or edit its options
 
-     An edit keeps what the body does not mention and sets back to its default what is null. With mode
-    replace, what is not mentioned is set back as well. Options may also stand at the top level when
-    there is no options object. Unknown options are ignored; a value of the wrong type or out of bounds
-    is refused, with the option in invalid, and nothing is changed.
+     Omitted options keep their value, or are reset with mode replace. A null resets an option. Options
+    may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid
+    value is rejected, with its name in invalid, and nothing changes.
 
     Args:
         body (ConfigureRequest):

@@ -86,7 +86,7 @@ def sync_detailed(
 ) -> Response[DeleteQueueResponse | Error]:
     """Delete a queue with its messages, cursors and dead letters
 
-     Also 200 when there is no such queue: look at deleted.
+     Returns 200 even if the queue does not exist; check the field deleted.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -117,7 +117,7 @@ def sync(
 ) -> DeleteQueueResponse | Error | None:
     """Delete a queue with its messages, cursors and dead letters
 
-     Also 200 when there is no such queue: look at deleted.
+     Returns 200 even if the queue does not exist; check the field deleted.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -143,7 +143,7 @@ async def asyncio_detailed(
 ) -> Response[DeleteQueueResponse | Error]:
     """Delete a queue with its messages, cursors and dead letters
 
-     Also 200 when there is no such queue: look at deleted.
+     Returns 200 even if the queue does not exist; check the field deleted.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -172,7 +172,7 @@ async def asyncio(
 ) -> DeleteQueueResponse | Error | None:
     """Delete a queue with its messages, cursors and dead letters
 
-     Also 200 when there is no such queue: look at deleted.
+     Returns 200 even if the queue does not exist; check the field deleted.
 
     Args:
         queue (str): Name of the queue, percent-encoded.

@@ -89,10 +89,9 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | QueueDetail]:
-    """One queue in detail: options, partitions, totals
+    """Get a queue with its options, partitions and totals
 
-     All numbers are of this moment, counted over every partition: for a queue with many ask get-queue-
-    depth or get-queue-status.
+     Computes current counts for every partition. With many partitions, prefer get-queue-depth.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -121,10 +120,9 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Error | QueueDetail | None:
-    """One queue in detail: options, partitions, totals
+    """Get a queue with its options, partitions and totals
 
-     All numbers are of this moment, counted over every partition: for a queue with many ask get-queue-
-    depth or get-queue-status.
+     Computes current counts for every partition. With many partitions, prefer get-queue-depth.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -148,10 +146,9 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | QueueDetail]:
-    """One queue in detail: options, partitions, totals
+    """Get a queue with its options, partitions and totals
 
-     All numbers are of this moment, counted over every partition: for a queue with many ask get-queue-
-    depth or get-queue-status.
+     Computes current counts for every partition. With many partitions, prefer get-queue-depth.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -178,10 +175,9 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Error | QueueDetail | None:
-    """One queue in detail: options, partitions, totals
+    """Get a queue with its options, partitions and totals
 
-     All numbers are of this moment, counted over every partition: for a queue with many ask get-queue-
-    depth or get-queue-status.
+     Computes current counts for every partition. With many partitions, prefer get-queue-depth.
 
     Args:
         queue (str): Name of the queue, percent-encoded.

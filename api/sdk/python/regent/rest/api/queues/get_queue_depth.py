@@ -99,9 +99,9 @@ def sync_detailed(
     client: AuthenticatedClient,
     group: str | Unset = UNSET,
 ) -> Response[Error | QueueDepth]:
-    """How much work waits in a queue
+    """Get the backlog of a queue
 
-     Always live. pending is all that is owed, processing the part under a live lease, ready the rest.
+     Returns current counts. pending is the sum of processing (under a live lease) and ready.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -134,9 +134,9 @@ def sync(
     client: AuthenticatedClient,
     group: str | Unset = UNSET,
 ) -> Error | QueueDepth | None:
-    """How much work waits in a queue
+    """Get the backlog of a queue
 
-     Always live. pending is all that is owed, processing the part under a live lease, ready the rest.
+     Returns current counts. pending is the sum of processing (under a live lease) and ready.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -164,9 +164,9 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     group: str | Unset = UNSET,
 ) -> Response[Error | QueueDepth]:
-    """How much work waits in a queue
+    """Get the backlog of a queue
 
-     Always live. pending is all that is owed, processing the part under a live lease, ready the rest.
+     Returns current counts. pending is the sum of processing (under a live lease) and ready.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -197,9 +197,9 @@ async def asyncio(
     client: AuthenticatedClient,
     group: str | Unset = UNSET,
 ) -> Error | QueueDepth | None:
-    """How much work waits in a queue
+    """Get the backlog of a queue
 
-     Always live. pending is all that is owed, processing the part under a live lease, ready the rest.
+     Returns current counts. pending is the sum of processing (under a live lease) and ready.
 
     Args:
         queue (str): Name of the queue, percent-encoded.

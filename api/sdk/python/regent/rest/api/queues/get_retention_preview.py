@@ -89,9 +89,9 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | RetentionPreview]:
-    """What the next sweep would delete from a queue, and by which rule
+    """Preview what retention would delete
 
-     Deletes nothing. What an edit would bring: configure with dryRun.
+     Deletes nothing. To preview a change of options, configure the queue with dryRun.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -120,9 +120,9 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Error | RetentionPreview | None:
-    """What the next sweep would delete from a queue, and by which rule
+    """Preview what retention would delete
 
-     Deletes nothing. What an edit would bring: configure with dryRun.
+     Deletes nothing. To preview a change of options, configure the queue with dryRun.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -146,9 +146,9 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | RetentionPreview]:
-    """What the next sweep would delete from a queue, and by which rule
+    """Preview what retention would delete
 
-     Deletes nothing. What an edit would bring: configure with dryRun.
+     Deletes nothing. To preview a change of options, configure the queue with dryRun.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -175,9 +175,9 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Error | RetentionPreview | None:
-    """What the next sweep would delete from a queue, and by which rule
+    """Preview what retention would delete
 
-     Deletes nothing. What an edit would bring: configure with dryRun.
+     Deletes nothing. To preview a change of options, configure the queue with dryRun.
 
     Args:
         queue (str): Name of the queue, percent-encoded.

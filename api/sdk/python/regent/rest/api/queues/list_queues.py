@@ -91,13 +91,13 @@ def sync_detailed(
 ) -> Response[Error | QueueList]:
     """List all queues with their counts, newest first
 
-     Three clocks: partitions and messages.total are of this moment; pending and processing as last
-    counted (STATS_INTERVAL_MS); retainedBytes and segments as last measured
-    (RETAINED_BYTES_INTERVAL_MS), 0 for a queue that is newer.
+     partitions and messages.total are current. pending and processing are refreshed every
+    STATS_INTERVAL_MS. retainedBytes and segments are refreshed every RETAINED_BYTES_INTERVAL_MS, and
+    are 0 until then.
 
     Args:
-        stats (str | Unset): cached: all numbers as they were last stored. Otherwise partitions
-            and messages.total are of this moment.
+        stats (str | Unset): With cached, all counts come from the last refresh. Otherwise
+            partitions and messages.total are current.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -125,13 +125,13 @@ def sync(
 ) -> Error | QueueList | None:
     """List all queues with their counts, newest first
 
-     Three clocks: partitions and messages.total are of this moment; pending and processing as last
-    counted (STATS_INTERVAL_MS); retainedBytes and segments as last measured
-    (RETAINED_BYTES_INTERVAL_MS), 0 for a queue that is newer.
+     partitions and messages.total are current. pending and processing are refreshed every
+    STATS_INTERVAL_MS. retainedBytes and segments are refreshed every RETAINED_BYTES_INTERVAL_MS, and
+    are 0 until then.
 
     Args:
-        stats (str | Unset): cached: all numbers as they were last stored. Otherwise partitions
-            and messages.total are of this moment.
+        stats (str | Unset): With cached, all counts come from the last refresh. Otherwise
+            partitions and messages.total are current.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -154,13 +154,13 @@ async def asyncio_detailed(
 ) -> Response[Error | QueueList]:
     """List all queues with their counts, newest first
 
-     Three clocks: partitions and messages.total are of this moment; pending and processing as last
-    counted (STATS_INTERVAL_MS); retainedBytes and segments as last measured
-    (RETAINED_BYTES_INTERVAL_MS), 0 for a queue that is newer.
+     partitions and messages.total are current. pending and processing are refreshed every
+    STATS_INTERVAL_MS. retainedBytes and segments are refreshed every RETAINED_BYTES_INTERVAL_MS, and
+    are 0 until then.
 
     Args:
-        stats (str | Unset): cached: all numbers as they were last stored. Otherwise partitions
-            and messages.total are of this moment.
+        stats (str | Unset): With cached, all counts come from the last refresh. Otherwise
+            partitions and messages.total are current.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -186,13 +186,13 @@ async def asyncio(
 ) -> Error | QueueList | None:
     """List all queues with their counts, newest first
 
-     Three clocks: partitions and messages.total are of this moment; pending and processing as last
-    counted (STATS_INTERVAL_MS); retainedBytes and segments as last measured
-    (RETAINED_BYTES_INTERVAL_MS), 0 for a queue that is newer.
+     partitions and messages.total are current. pending and processing are refreshed every
+    STATS_INTERVAL_MS. retainedBytes and segments are refreshed every RETAINED_BYTES_INTERVAL_MS, and
+    are 0 until then.
 
     Args:
-        stats (str | Unset): cached: all numbers as they were last stored. Otherwise partitions
-            and messages.total are of this moment.
+        stats (str | Unset): With cached, all counts come from the last refresh. Otherwise
+            partitions and messages.total are current.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
