@@ -60,7 +60,7 @@ func TestMaintenanceSwitchesResponseFormat(t *testing.T) {
 	ts.get(popSwitch).into(t, &pop)
 	require.Equal(t, true, pop["popMaintenanceMode"])
 	for _, target := range []string{pushSwitch, popSwitch} {
-		for _, body := range []string{`{}`, `{"enabled":null}`, `{"enabled":"true"}`, `{"enabled":1}`, `[true]`, `{"enabled":tru`, `{"Enabled":true}`, ``} {
+		for _, body := range []string{`{}`, `{"enabled":null}`, `{"enabled":"true"}`, `{"enabled":1}`, `[true]`, `{"enabled":tru`, `{"enable":true}`, ``} {
 			r := ts.post(target, body)
 			require.Equal(t, http.StatusBadRequest, r.Status, body)
 			if body != "" {

@@ -45,6 +45,6 @@ func TestUnreplicatedSQLWriteFails(t *testing.T) {
 	for _, args := range [][]string{{"queue", "configure", "q"}, {"push", "q", "-"}} {
 		got := clitest.Call(t, "1\n", append(args, "--dsn", server.DSN(), "--retry-for", "0s")...)
 		require.Equal(t, term.ExitServer, got.Code, got.Err)
-		require.Contains(t, got.Err, "standby")
+		require.Contains(t, got.Err, "replicated")
 	}
 }

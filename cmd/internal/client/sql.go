@@ -95,6 +95,8 @@ func (e *SQLError) Error() string {
 		return NotInstalledMessage
 	case known.Code == "42501":
 		return fmt.Sprintf("permission denied: grant the role queen_reader, queen_writer or queen_admin (%s)", e.Err)
+	case known.Code == "" && strings.HasPrefix(e.Err.Error(), known.Message):
+		return e.Err.Error()
 	case known.Code == "":
 		return known.Message + ": " + e.Err.Error()
 	case !strings.HasPrefix(known.Code, "QN"):
