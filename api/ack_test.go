@@ -61,8 +61,8 @@ func TestAckStatusWords(t *testing.T) {
 		queue := fmt.Sprint("q", i)
 		got := ts.take(queue, 1)
 		m := got.Messages[0]
-		verdict := ts.ackBody(fmt.Sprintf(`{%s"transactionId":%q,"partitionId":%q,"leaseId":%q,"consumerGroup":null,"error":null}`, c.status, m.TransactionID, m.PartitionID, m.LeaseID))
-		require.Equal(t, AckResult{TransactionID: "m0", Success: true, LeaseReleased: c.release, DLQ: c.dlq}, verdict, c.status)
+		outcome := ts.ackBody(fmt.Sprintf(`{%s"transactionId":%q,"partitionId":%q,"leaseId":%q,"consumerGroup":null,"error":null}`, c.status, m.TransactionID, m.PartitionID, m.LeaseID))
+		require.Equal(t, AckResult{TransactionID: "m0", Success: true, LeaseReleased: c.release, DLQ: c.dlq}, outcome, c.status)
 		again := ts.pop(queue, "")
 		if c.attempt == 0 {
 			require.Empty(t, again.Messages, c.status)
@@ -191,8 +191,8 @@ func TestReasonWithANulNeverBlocksADeadLetter(t *testing.T) {
 	ts := newTestServer(t)
 	got := ts.take("q", 1)
 	m := got.Messages[0]
-	verdict := ts.ackBody(fmt.Sprintf(`{"transactionId":"m0","partitionId":%q,"leaseId":%q,"status":"dlq","error":"x\u0000y\ud83d\ude00"}`, m.PartitionID, m.LeaseID))
-	require.True(t, verdict.DLQ)
+	outcome := ts.ackBody(fmt.Sprintf(`{"transactionId":"m0","partitionId":%q,"leaseId":%q,"status":"dlq","error":"x\u0000y\ud83d\ude00"}`, m.PartitionID, m.LeaseID))
+	require.True(t, outcome.DLQ)
 	require.Equal(t, 1, ts.count(`SELECT count(*) FROM queen.log_dlq WHERE error = $1`, `x\u0000y`+"😀"))
 }
 
@@ -223,15 +223,15 @@ func TestConcurrentAcksOfManyPartitions(t *testing.T) {
 	for _, got := range taken {
 		calls.Go(func() {
 			for _, m := range got.Messages {
-				verdict := ts.ackBody(fmt.Sprintf(`{"transactionId":%q,"partitionId":%q,"leaseId":%q}`, m.TransactionID, m.PartitionID, m.LeaseID))
-				if !verdict.Success {
-					t.Error(*verdict.Error)
+				outcome := ts.ackBody(fmt.Sprintf(`{"transactionId":%q,"partitionId":%q,"leaseId":%q}`, m.TransactionID, m.PartitionID, m.LeaseID))
+				if !outcome.Success {
+					t.Error(*outcome.Error)
 				}
 			}
 		})
 		calls.Go(func() {
-			verdict := ts.ackBody(fmt.Sprintf(`{"transactionId":"nowhere","partitionId":%q,"leaseId":"wrong"}`, got.PartitionID))
-			if verdict.Success {
+			outcome := ts.ackBody(fmt.Sprintf(`{"transactionId":"nowhere","partitionId":%q,"leaseId":"wrong"}`, got.PartitionID))
+			if outcome.Success {
 				t.Error("a wrong lease was accepted")
 			}
 		})

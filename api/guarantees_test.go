@@ -111,12 +111,12 @@ func TestNamesThatJoinAlikeStayApart(t *testing.T) {
 	for _, sep := range []string{"|", ":", "/", ",", "#", "_", "."} {
 		one, other := [2]string{"a" + sep + "b", "c"}, [2]string{"a", "b" + sep + "c"}
 		leases := map[string]bool{}
-		for _, lane := range [][2]string{one, other} {
-			r := ts.push(fmt.Sprintf(`{"items":[{"queue":%q,"partition":%q,"payload":1,"transactionId":"X"}]}`, lane[0], lane[1]))
+		for _, part := range [][2]string{one, other} {
+			r := ts.push(fmt.Sprintf(`{"items":[{"queue":%q,"partition":%q,"payload":1,"transactionId":"X"}]}`, part[0], part[1]))
 			require.Equal(t, "queued", r[0].Status, sep)
 		}
-		for _, lane := range [][2]string{one, other} {
-			r := ts.get("/api/v1/pop/queue/" + url.PathEscape(lane[0]) + "/partition/" + url.PathEscape(lane[1]))
+		for _, part := range [][2]string{one, other} {
+			r := ts.get("/api/v1/pop/queue/" + url.PathEscape(part[0]) + "/partition/" + url.PathEscape(part[1]))
 			require.Equal(t, http.StatusOK, r.Status, sep)
 			var got PopResponse
 			r.into(t, &got)
@@ -314,9 +314,9 @@ func TestAckPastTheBatchIsRejected(t *testing.T) {
 	ts.push(items(all...))
 	got := ts.pop("q", "batch=3")
 	for _, id := range []string{"m7", "m99", "m3", "-1"} {
-		verdict := ts.ackBody(fmt.Sprintf(`{"transactionId":%q,"partitionId":%q,"leaseId":%q}`, id, got.PartitionID, got.LeaseID))
-		require.False(t, verdict.Success, id)
-		require.Contains(t, *verdict.Error, "unresolvable:", id)
+		outcome := ts.ackBody(fmt.Sprintf(`{"transactionId":%q,"partitionId":%q,"leaseId":%q}`, id, got.PartitionID, got.LeaseID))
+		require.False(t, outcome.Success, id)
+		require.Contains(t, *outcome.Error, "unresolvable:", id)
 	}
 	ts.ackAll(got, "completed")
 	require.Equal(t, []string{"3", "4", "5", "6", "7", "8", "9"}, payloads(ts.pop("q", "")))
@@ -379,8 +379,8 @@ func TestForgedAckStoresNothingOfItsOwn(t *testing.T) {
 	require.Equal(t, "consumer not found", *stranger.Error)
 	require.Zero(t, ts.count(`SELECT count(*) FROM queen.log_consumers WHERE committed >= 0`))
 
-	verdict := ts.ackBody(fmt.Sprintf(`{"transactionId":"m0","partitionId":%q,"leaseId":%q,"status":"dlq","payload":"forged","data":"forged","retryCount":99,"queue":"q2"}`, one.PartitionID, one.LeaseID))
-	require.True(t, verdict.DLQ)
+	outcome := ts.ackBody(fmt.Sprintf(`{"transactionId":"m0","partitionId":%q,"leaseId":%q,"status":"dlq","payload":"forged","data":"forged","retryCount":99,"queue":"q2"}`, one.PartitionID, one.LeaseID))
+	require.True(t, outcome.DLQ)
 	require.Equal(t, 1, ts.count(`SELECT count(*) FROM queen.log_dlq WHERE payload = '0' AND retry_count = 0 AND partition_id = $1`, one.PartitionID))
 }
 
@@ -434,8 +434,8 @@ func TestDamagedRowsAreReportedAndPassedOver(t *testing.T) {
 
 			got := ts.pop("q", "partitions=0")
 			require.ElementsMatch(t, append([]string{"fine"}, c.want...), payloads(got), "over HTTP")
-			for _, verdict := range ts.ackAll(got, "completed") {
-				require.True(t, verdict.Success || name == "too few ids", "an id that is lost cannot be acked by itself")
+			for _, outcome := range ts.ackAll(got, "completed") {
+				require.True(t, outcome.Success || name == "too few ids", "an id that is lost cannot be acked by itself")
 			}
 			require.Empty(t, ts.pop("q", "partitions=0").Messages)
 			require.Equal(t, 2, ts.count(`SELECT count(*) FROM queen.log_consumers WHERE worker_id IS NULL AND batch_end IS NULL`), "the whole batch is done")

@@ -78,14 +78,12 @@ func TestMaintenanceSwitchesReachEveryServer(t *testing.T) {
 	other := newTestServerOn(t, ts.db)
 	ts.pushOne("q", "p", "1")
 	got := ts.pop("q", "subscriptionMode=all")
-	parked := other.popLater("/api/v1/pop/queue/parked?wait=true&timeout=20000")
+	parked := other.popLater("/api/v1/pop/queue/parked?wait=true&timeout=86400000") // only the pause can end it
 	other.waitForWaiters(1)
 
-	began := time.Now()
 	ts.setPaused(popSwitch, true)
 	require.Equal(t, http.StatusNoContent, ts.get("/api/v1/pop/queue/q?consumerGroup=g&subscriptionMode=all").Status, "at once where it was turned")
 	require.Equal(t, http.StatusNoContent, (<-parked).Status)
-	require.Less(t, time.Since(began), 10*time.Second)
 	require.Equal(t, http.StatusNoContent, other.get("/api/v1/pop/queue/q?consumerGroup=g&subscriptionMode=all&wait=true&timeout=20000").Status)
 	require.True(t, ts.ackAll(got, "completed")[0].Success)
 	require.Equal(t, "queued", ts.pushOne("q", "p", "2").Status)

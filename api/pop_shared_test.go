@@ -22,8 +22,8 @@ import (
 func TestPopsShareACall(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
-	const lanes, pops = 12, 20
-	for i := range lanes {
+	const partitions, pops = 12, 20
+	for i := range partitions {
 		ts.pushOne("q", fmt.Sprint("p", i), `1`)
 	}
 	release := ts.consumer.SuspendPops()
@@ -48,13 +48,13 @@ func TestPopsShareACall(t *testing.T) {
 	require.Eventually(t, func() bool { return ts.queuedPops() == pops }, 20*time.Second, time.Millisecond)
 	release()
 	all.Wait()
-	require.Len(t, taken, lanes, "every partition went to one pop")
-	require.Equal(t, pops-lanes, empty, "the others got nothing")
+	require.Len(t, taken, partitions, "every partition went to one pop")
+	require.Equal(t, pops-partitions, empty, "the others got nothing")
 	leases := map[string]bool{}
 	for _, lease := range taken {
 		leases[lease] = true
 	}
-	require.Len(t, leases, lanes, "a lease for each")
+	require.Len(t, leases, partitions, "a lease for each")
 }
 
 // Identical multi-partition pops run in turn, and an empty result applies to those queued behind it. A cancelled
@@ -62,8 +62,8 @@ func TestPopsShareACall(t *testing.T) {
 func TestPopsOfSeveralPartitionsTakeTurns(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t)
-	const lanes, pops = 12, 30
-	for i := range lanes {
+	const partitions, pops = 12, 30
+	for i := range partitions {
 		ts.pushOne("q", fmt.Sprint("p", i), `1`)
 	}
 	release := ts.consumer.SuspendPops()
@@ -100,7 +100,7 @@ func TestPopsOfSeveralPartitionsTakeTurns(t *testing.T) {
 	require.Eventually(t, func() bool { return ts.queuedPops() == pops }, 20*time.Second, time.Millisecond)
 	release()
 	all.Wait()
-	require.Len(t, taken, lanes)
+	require.Len(t, taken, partitions)
 	require.Len(t, leases, 3, "5, 5 and 2")
 	require.EqualValues(t, 4, ts.popCalls()-calls, "the fourth found nothing, for all")
 	require.Equal(t, 0, ts.count(`SELECT sum(batch_retry_count)::int FROM queen.log_consumers`), "nothing was given back")

@@ -224,9 +224,9 @@ func TestDedupScopeIsThePartition(t *testing.T) {
 	for _, result := range ts.push(`{"items":[` + one("q", "A") + `,` + one("q", "B") + `,` + one("r", "A") + `]}`) {
 		require.Equal(t, "queued", result.Status)
 	}
-	for _, lane := range [][2]string{{"q", "A"}, {"q", "B"}, {"r", "A"}} {
-		require.Equal(t, "duplicate", ts.push(`{"items":[` + one(lane[0], lane[1]) + `]}`)[0].Status, "single pushes, too")
-		r := ts.post("/api/v1/transaction", `{"operations":[{"type":"push","items":[`+one(lane[0], lane[1])+`]}]}`)
+	for _, part := range [][2]string{{"q", "A"}, {"q", "B"}, {"r", "A"}} {
+		require.Equal(t, "duplicate", ts.push(`{"items":[` + one(part[0], part[1]) + `]}`)[0].Status, "single pushes, too")
+		r := ts.post("/api/v1/transaction", `{"operations":[{"type":"push","items":[`+one(part[0], part[1])+`]}]}`)
 		require.Contains(t, string(r.Body), `"success":false`, "in a transaction, too")
 		require.Contains(t, string(r.Body), "QDUP", "in a transaction, too")
 	}

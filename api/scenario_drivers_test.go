@@ -213,11 +213,11 @@ func ackOutcome(success bool, text *string, released, dlq, noop bool) map[string
 }
 
 // retiring adds what an ack of a conflating group retired, where it says so.
-func retiring(verdict map[string]any, conflated *int64) map[string]any {
+func retiring(outcome map[string]any, conflated *int64) map[string]any {
 	if conflated != nil {
-		verdict["conflated"] = *conflated
+		outcome["conflated"] = *conflated
 	}
-	return verdict
+	return outcome
 }
 
 func (f httpDriver) extend(a scenarioArgs) any {

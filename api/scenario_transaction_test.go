@@ -54,17 +54,17 @@ func (f httpDriver) transact(a scenarioArgs) any {
 
 func (f sqlDriver) transact(a scenarioArgs) any {
 	arg := db.TransactionParams{TenantID: scenarioTenant}
-	lanes := map[string]int{}
+	partitions := map[string]int{}
 	for _, item := range a.Items {
 		partition := "Default"
 		if item.Partition != nil {
 			partition = *item.Partition
 		}
-		if _, known := lanes[partition]; !known {
-			lanes[partition] = len(lanes)
+		if _, known := partitions[partition]; !known {
+			partitions[partition] = len(partitions)
 			arg.Queues, arg.Partitions, arg.Counts = append(arg.Queues, a.Queue), append(arg.Partitions, partition), append(arg.Counts, 0)
 		}
-		require.Equal(f.t, len(lanes)-1, lanes[partition], "items of a partition stand together")
+		require.Equal(f.t, len(partitions)-1, partitions[partition], "items of a partition stand together")
 		arg.Counts[len(arg.Counts)-1]++
 		arg.Payloads, arg.TransactionIds = append(arg.Payloads, item.Payload), append(arg.TransactionIds, item.ID)
 	}

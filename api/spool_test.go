@@ -546,16 +546,16 @@ func TestFlappingDatabaseKeepsOrderAndCount(t *testing.T) {
 			wire.set(false)
 		}
 	})
-	const each, lanes = 150, 6
+	const each, partitions = 150, 6
 	var counts sync.Map
-	for lane := range lanes {
+	for part := range partitions {
 		pushers.Go(func() {
 			for n := 0; n < each; n++ {
 				id := ""
-				if lane%2 == 0 {
-					id = fmt.Sprintf(`,"transactionId":"%d-%d"`, lane, n)
+				if part%2 == 0 {
+					id = fmt.Sprintf(`,"transactionId":"%d-%d"`, part, n)
 				}
-				r, err := ts.try(context.Background(), "POST", "/api/v1/push", fmt.Sprintf(`{"items":[{"queue":"q","partition":"%d","payload":%d%s}]}`, lane, n, id))
+				r, err := ts.try(context.Background(), "POST", "/api/v1/push", fmt.Sprintf(`{"items":[{"queue":"q","partition":"%d","payload":%d%s}]}`, part, n, id))
 				if err != nil {
 					t.Errorf("push: %v", err)
 					return
@@ -575,7 +575,7 @@ func TestFlappingDatabaseKeepsOrderAndCount(t *testing.T) {
 	wire.set(false)
 	ts.emptySpool()
 	var want []string
-	for range lanes {
+	for range partitions {
 		for n := range each {
 			want = append(want, fmt.Sprint(n))
 		}

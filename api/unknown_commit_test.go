@@ -141,8 +141,8 @@ func TestPushWithLostResponseIsStoredOnce(t *testing.T) {
 		th.arm("answer", func() {
 			committed = ts.count(`SELECT count(*) FROM queen.log_segments s JOIN queen.log_partitions l ON l.id = s.partition_id WHERE l.name = 'q-` + queue + `'`)
 		})
-		lane := `"queue":"` + queue + `","partition":"q-` + queue + `"`
-		results := ts.push(`{"items":[{` + lane + `,"payload":1},{` + lane + `,"payload":2,"transactionId":"a"},{` + lane + `,"payload":3}]}`)
+		part := `"queue":"` + queue + `","partition":"q-` + queue + `"`
+		results := ts.push(`{"items":[{` + part + `,"payload":1},{` + part + `,"payload":2,"transactionId":"a"},{` + part + `,"payload":3}]}`)
 		require.Equal(t, 1, committed, "the answer was stolen after the commit")
 		require.Equal(t, []string{"1", "2", "3"}, ts.storedIn(queue)[len(ts.storedIn(queue))-3:])
 		for i, m := range ts.popMessages(queue, "q-"+queue) {

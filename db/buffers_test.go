@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 
@@ -33,12 +34,13 @@ WITH q AS (
 )
 INSERT INTO queen.log_consumers (partition_id, consumer_group, committed) SELECT id, 'g', $2 - 11 FROM part`
 
-// buffers returns the shared buffers that a statement touches on its second run. Both runs are rolled back.
+// buffers returns the fewest shared buffers that a statement touches in three runs, which are rolled back.
+// A single run can include planning, because autovacuum invalidates cached plans at any time.
 func buffers(t *testing.T, conn *pgx.Conn, sql string) int {
 	t.Helper()
 	ctx := context.Background()
-	touched := 0
-	for range 2 {
+	touched := math.MaxInt
+	for range 3 {
 		tx, err := conn.Begin(ctx)
 		require.NoError(t, err)
 		var raw string
@@ -51,7 +53,7 @@ func buffers(t *testing.T, conn *pgx.Conn, sql string) int {
 			}
 		}
 		require.NoError(t, json.Unmarshal([]byte(raw), &plans))
-		touched = plans[0].Plan.Hit + plans[0].Plan.Read
+		touched = min(touched, plans[0].Plan.Hit+plans[0].Plan.Read)
 	}
 	return touched
 }

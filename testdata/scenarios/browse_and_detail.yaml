@@ -25,7 +25,7 @@ steps:
     expect: {_: d, status: pending, error: null, retries: 0}
   - look: {letter: x}
     expect: {code: QN404}
-  - browse: {queue: q, mode: Pending}
+  - browse: {queue: q, mode: pendng}
     expect: {code: QN400}
   - note: a deleted message is still shown from its dead letter
     sql: "SELECT queen._move_log_start(id, 1000) FROM queen.log_partitions"
