@@ -169,10 +169,10 @@ func TestTraces(t *testing.T) {
 	require.Equal(t, http.StatusOK, ts.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 	var named NamedTraceList
 	ts.get("/api/v1/traces/by-name/one?limit=1&offset=1").into(t, &named)
-	require.Equal(t, []any{int64(2), Pagination{1, 1}, "t/1", "q", "p"}, []any{named.Total, named.Pagination, named.Traces[0].TransactionID, *named.Traces[0].QueueName, *named.Traces[0].PartitionName}, "traces outlive the queue")
+	require.Equal(t, []any{int64(2), Pagination{Limit: 1, Offset: 1}, "t/1", "q", "p"}, []any{named.Total, named.Pagination, named.Traces[0].TransactionID, *named.Traces[0].QueueName, *named.Traces[0].PartitionName}, "traces outlive the queue")
 	var names TraceNameList
 	ts.get("/api/v1/traces/names").into(t, &names)
-	require.Equal(t, []any{int64(2), Pagination{50, 0}, "one", int64(2), int64(1)}, []any{names.Total, names.Pagination, names.TraceNames[0].TraceName, names.TraceNames[0].TraceCount, names.TraceNames[0].MessageCount})
+	require.Equal(t, []any{int64(2), Pagination{Limit: 50, Offset: 0}, "one", int64(2), int64(1)}, []any{names.Total, names.Pagination, names.TraceNames[0].TraceName, names.TraceNames[0].TraceCount, names.TraceNames[0].MessageCount})
 	for _, target := range []string{partition + "/none", "x/y", partition + "/%00"} {
 		require.JSONEq(t, `{"traces":[]}`, string(ts.get("/api/v1/traces/"+target).Body), target)
 	}

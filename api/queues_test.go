@@ -339,7 +339,7 @@ func TestEveryRouteTellsTheSameCounts(t *testing.T) {
 	var depth QueueDepth
 	ts.get("/api/v1/resources/queues/q/depth").into(t, &depth)
 	require.Nil(t, depth.Group)
-	require.Equal(t, []PartitionDepth{{"a", 4, 2, 2}, {"b", 0, 0, 0}}, depth.Partitions)
+	require.Equal(t, []PartitionDepth{{Partition: "a", Pending: 4, Processing: 2, Ready: 2}, {Partition: "b"}}, depth.Partitions)
 	require.EqualValues(t, []int64{4, 2, 2, 1, 1, 4, 2}, []int64{depth.Pending, depth.Processing, depth.Ready,
 		depth.PartitionsPending, depth.PartitionsReady, depth.EffectivePending, depth.EffectiveReady})
 	ts.get("/api/v1/resources/queues/q/depth?group=fast").into(t, &depth)

@@ -156,7 +156,8 @@ func startLossyProxy(t *testing.T, target *pgx.ConnConfig, drop *atomic.Bool) *p
 	t.Cleanup(func() { listener.Close() })
 	forward := func(client net.Conn) {
 		defer client.Close()
-		server, err := net.Dial(pgconn.NetworkAddress(target.Host, target.Port))
+		network, address := pgconn.NetworkAddress(target.Host, target.Port)
+		server, err := net.Dial(network, address)
 		if err != nil {
 			return
 		}
