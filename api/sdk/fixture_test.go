@@ -48,14 +48,26 @@ type fixture struct {
 }
 
 type transcript struct {
-	mu   sync.Mutex
-	text strings.Builder
+	mu      sync.Mutex
+	text    strings.Builder
+	partial []byte // the line that a worker is still writing
 }
 
 func (t *transcript) Write(p []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.text.Write(p)
+	t.partial = append(t.partial, p...)
+	end := bytes.LastIndexByte(t.partial, '\n') + 1
+	t.text.Write(t.partial[:end])
+	t.partial = t.partial[end:]
+	return len(p), nil
+}
+
+// addLine adds a line without splitting one that a worker is writing.
+func (t *transcript) addLine(values ...any) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	fmt.Fprintln(&t.text, values...)
 }
 
 func (t *transcript) String() string {
@@ -79,12 +91,12 @@ func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Requ
 	status := int(f.outage.Load())
 	body, _ := io.ReadAll(r.Body)
 	r.Body = io.NopCloser(bytes.NewReader(body))
-	fmt.Fprintln(&f.output, "request", r.URL.Path)
+	f.output.addLine("request", r.URL.Path)
 	var request rest.AckBatchRequest
 	_ = json.Unmarshal(body, &request) // other requests have no acks
 	for _, ack := range request.Acknowledgments {
 		if ack.DefaultRetryAfterMs != nil {
-			fmt.Fprintln(&f.output, "delay", *ack.DefaultRetryAfterMs)
+			f.output.addLine("delay", *ack.DefaultRetryAfterMs)
 		}
 	}
 	switch status {
