@@ -10,6 +10,14 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._frame_id(uuid, bigint) FROM PUBLIC;
 
+-- Returns the id of the message p_k offsets into a segment. Segments written by timers store their ids. They also have
+-- a transaction id for every message, so _frame_id alone gives the default transaction id.
+CREATE OR REPLACE FUNCTION queen._message_id(p_id_base uuid, p_message_ids uuid[], p_k bigint) RETURNS uuid
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT coalesce(p_message_ids[p_k + 1], queen._frame_id(p_id_base, p_k))
+$$;
+REVOKE ALL ON FUNCTION queen._message_id(uuid, uuid[], bigint) FROM PUBLIC;
+
 -- Returns the first 64 bits of a UUIDv7 in hex: milliseconds, version, microseconds. A float represents whole
 -- microseconds until the year 2255 and costs half as much as numeric.
 CREATE OR REPLACE FUNCTION queen._uuid_head(p_stamp timestamptz) RETURNS text

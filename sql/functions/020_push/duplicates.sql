@@ -126,9 +126,9 @@ CREATE OR REPLACE FUNCTION queen._message_id_at(
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN coalesce((
-        SELECT queen._frame_id(s.id_base, p_offset - s.base_offset)
+        SELECT queen._message_id(s.id_base, s.message_ids, p_offset - s.base_offset)
         FROM (
-            SELECT l.id_base, l.base_offset, l.end_offset FROM queen.log_segments l
+            SELECT l.id_base, l.message_ids, l.base_offset, l.end_offset FROM queen.log_segments l
             WHERE l.partition_id = p_partition_id AND l.base_offset <= p_offset
             ORDER BY l.base_offset DESC LIMIT 1
         ) s

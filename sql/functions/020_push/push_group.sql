@@ -1,6 +1,6 @@
 /*
  * Stores one group of messages in one partition, without its duplicates. Returns one row per segment and one for the
- * duplicates.
+ * duplicates. For p_message_ids, see _push_groups.
  *
  * A timestamp is never below the transaction's start, the previous segment or the newest clock mark, so a clock that
  * steps back cannot undercut a safe time or a scan watermark.
@@ -18,7 +18,8 @@ CREATE OR REPLACE FUNCTION queen._push_group(
     p_keys text[],
     p_trace_ids text[],
     p_producer_subs text[],
-    p_nonce bigint
+    p_nonce bigint,
+    p_message_ids uuid[] DEFAULT NULL
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -49,7 +50,7 @@ BEGIN
     FROM queen._tail(r_part.id, r_part.log_start, r_part.txns_start, r_part.last_offset, r_part.last_stamp,
         r_part.last_cum) t;
     v_stamp := greatest(v_stamp, clock_timestamp());
-    IF p_ids IS NOT NULL THEN
+    IF p_ids IS NOT NULL AND p_message_ids IS NULL THEN
         IF p_window > 0 AND (v_count > 1 OR left(p_ids[1], 64) <= v_high) THEN
             v_stored := queen._stored_offsets(r_part.id, r_part.txns_start, v_stamp - make_interval(secs => p_window),
                 v_high, p_ids, v_seed);
@@ -95,9 +96,9 @@ BEGIN
         v_cum := v_cum + v_bytes;
         INSERT INTO queen.log_segments (
             partition_id, base_offset, end_offset, created_at, id_base, frames, bytes, orig_bytes, cum_bytes,
-            payloads, transaction_ids, keys, trace_ids, producer_subs)
+            payloads, transaction_ids, keys, trace_ids, producer_subs, message_ids)
         VALUES (r_part.id, v_next, v_next + v_frames - 1, v_stamp, v_id_base::uuid, v_frames, v_bytes, v_bytes, v_cum,
-                v_payloads, v_ids, v_keys, v_traces, v_subs);
+                v_payloads, v_ids, v_keys, v_traces, v_subs, p_message_ids[v_done + 1 : v_done + v_frames]);
         INSERT INTO queen.log_txns (
             partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high, out_of_order)
         VALUES (r_part.id, v_next, v_next + v_frames - 1, v_stamp, v_hashes, v_lo, v_hi, greatest(v_high, v_hi),
@@ -128,4 +129,4 @@ BEGIN
     RETURN v_rows;
 END $$;
 REVOKE ALL ON FUNCTION queen._push_group(integer, queen.log_partitions, integer, text[], text[], text[], text[], text[],
-    bigint) FROM PUBLIC;
+    bigint, uuid[]) FROM PUBLIC;

@@ -1,5 +1,6 @@
 -- Stores any number of groups: creates missing partitions, checks encryption, locks the partitions and writes. Locks
--- and errors are those of log_push_v1.
+-- and errors are those of log_push_v1. Timers pass p_message_ids and a transaction id for every message: the messages
+-- are then stored under those ids, which must end in 20 zero bits, and are not deduplicated.
 CREATE OR REPLACE FUNCTION queen._push_groups(
     p_queues text[],
     p_partitions text[],
@@ -12,7 +13,8 @@ CREATE OR REPLACE FUNCTION queen._push_groups(
     p_tenant_id uuid,
     p_trace_ids text[],
     p_producer_subs text[],
-    p_sealed boolean[]
+    p_sealed boolean[],
+    p_message_ids uuid[] DEFAULT NULL
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -56,7 +58,7 @@ BEGIN
     v_held := queen._lock_partitions(r_parts.ids, v_groups, p_skip_locked);
     IF cardinality(v_held) > 1 THEN
         v_wide := queen._push_wide(v_held, r_parts.ids, r_parts.windows, p_counts, v_ends, p_payloads,
-            queen._unless_all_null(p_ids), p_keys, p_trace_ids, p_producer_subs, p_nonces);
+            queen._unless_all_null(p_ids), p_keys, p_trace_ids, p_producer_subs, p_nonces, p_message_ids);
     END IF;
     IF cardinality(v_wide) = cardinality(v_groups) THEN
         RETURN v_wide || v_rows;
@@ -75,9 +77,9 @@ BEGIN
         SELECT * INTO r_part FROM queen.log_partitions WHERE id = r_parts.ids[v_i];
         v_rows := v_rows || queen._push_group(v_i - 1, r_part, r_parts.windows[v_i], p_payloads[v_from : v_to],
             queen._unless_all_null(p_ids[v_from : v_to]), p_keys[v_from : v_to], p_trace_ids[v_from : v_to],
-            p_producer_subs[v_from : v_to], p_nonces[v_i]);
+            p_producer_subs[v_from : v_to], p_nonces[v_i], p_message_ids[v_from : v_to]);
     END LOOP;
     RETURN v_wide || v_rows;
 END $$;
 REVOKE ALL ON FUNCTION queen._push_groups(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,
-    text[], text[], boolean[]) FROM PUBLIC;
+    text[], text[], boolean[], uuid[]) FROM PUBLIC;

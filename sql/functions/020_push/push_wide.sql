@@ -17,7 +17,8 @@ CREATE OR REPLACE FUNCTION queen._push_wide(
     p_keys text[],
     p_trace_ids text[],
     p_producer_subs text[],
-    p_nonces bigint[]
+    p_nonces bigint[],
+    p_message_ids uuid[]
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE
 SET enable_bitmapscan = on
@@ -48,7 +49,7 @@ BEGIN
         CROSS JOIN LATERAL queen._summarize(g.payloads, g.ids, g.keys, b.id_base::text, g.seed) s
         WHERE CASE
             WHEN g.frames > 1 AND (s.bytes > 1048576 OR queen._has_repeats(g.ids)) THEN false
-            WHEN g.ids IS NULL OR s.lo > g.high OR p_windows[g.grp] <= 0 THEN true
+            WHEN g.ids IS NULL OR s.lo > g.high OR p_windows[g.grp] <= 0 OR p_message_ids IS NOT NULL THEN true
             ELSE NOT EXISTS (
                 SELECT FROM (SELECT unnest(g.ids) AS id, unnest(s.hashes) AS hash) u
                 CROSS JOIN LATERAL queen._stored_offset(g.id, (g.part).txns_start,
@@ -57,10 +58,10 @@ BEGIN
     ), segments AS (
         INSERT INTO queen.log_segments (
             partition_id, base_offset, end_offset, created_at, id_base, frames, bytes, orig_bytes, cum_bytes,
-            payloads, transaction_ids, keys, trace_ids, producer_subs)
+            payloads, transaction_ids, keys, trace_ids, producer_subs, message_ids)
         SELECT g.id, g.next, g.next + g.frames - 1, g.stamp, g.id_base, g.frames, g.bytes, g.bytes, g.cum + g.bytes,
                g.payloads, g.ids, g.keys, queen._elements(p_trace_ids, g.item, g.upto)::uuid[],
-               queen._elements(p_producer_subs, g.item, g.upto)
+               queen._elements(p_producer_subs, g.item, g.upto), p_message_ids[g.item : g.upto]
         FROM accepted g
     ), sidecar AS (
         INSERT INTO queen.log_txns (
@@ -89,4 +90,4 @@ BEGIN
     RETURN v_rows;
 END $$;
 REVOKE ALL ON FUNCTION queen._push_wide(integer[], uuid[], integer[], integer[], integer[], text[], text[], text[],
-    text[], text[], bigint[]) FROM PUBLIC;
+    text[], text[], bigint[], uuid[]) FROM PUBLIC;

@@ -31,7 +31,7 @@ BEGIN
     VALUES (
         p_partition_id, p_group, p_offset,
         CASE WHEN v_payload IS NULL THEN '00000000-0000-0000-0000-000000000000'
-             ELSE queen._frame_id(r_seg.id_base, p_offset - r_seg.base_offset) END,
+             ELSE queen._message_id(r_seg.id_base, r_seg.message_ids, p_offset - r_seg.base_offset) END,
         coalesce(r_seg.transaction_ids[v_pos],
                  CASE WHEN v_payload IS NOT NULL THEN queen._frame_id(r_seg.id_base,
                      p_offset - r_seg.base_offset)::text END,

@@ -100,7 +100,11 @@ BEGIN
                 r_out.delivery_attempt := 2; -- delivered before, behind other messages
             END IF;
         END IF;
-        slices := slices || r_out;
+        IF r_seg.message_ids IS NULL THEN
+            slices := slices || r_out;
+        ELSE
+            slices := slices || queen._split_slice(r_out, r_seg.message_ids);
+        END IF;
         v_last := r_out.last_offset;
         frames := frames + cardinality(r_out.payloads);
         EXIT WHEN frames = p_budget;

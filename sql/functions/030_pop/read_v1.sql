@@ -35,7 +35,8 @@ BEGIN
              ELSE r_head.head_offset - v_max + 1 END);
     v_from := greatest(v_from, r_head.log_start);
     RETURN QUERY
-    SELECT m.*
+    SELECT coalesce(s.message_ids[m."offset" - s.base_offset + 1], m.id), m.transaction_id, m.partition, m.partition_id,
+           m."offset", m.payload, m.key, m.created_at, m.lease_id, m.lease_expires_at, m.delivery_attempt
     FROM queen.log_segments s
     CROSS JOIN LATERAL queen._messages(r_head.id, r_head.name, '', NULL, 0, s.created_at, s.id_base, s.base_offset,
         s.base_offset, s.payloads, s.transaction_ids, s.keys, s.offsets) m

@@ -20,7 +20,7 @@ LANGUAGE sql STABLE AS $$
         f.trace_id, f.producer_sub, f.base_offset, p_offset, f.created_at, c.lease_expires_at,
         f.payload, d.error, coalesce(d.retry_count, 0), c.has_queue_mode, 'null'::json, 'null'::json
     FROM (
-        SELECT s.base_offset, s.created_at, queen._frame_id(s.id_base, p_offset - s.base_offset) AS id,
+        SELECT s.base_offset, s.created_at, queen._message_id(s.id_base, s.message_ids, p_offset - s.base_offset) AS id,
                s.payloads[p.pos] AS payload, s.transaction_ids[p.pos] AS txn, s.trace_ids[p.pos]::text AS trace_id,
                s.producer_subs[p.pos] AS producer_sub
         FROM (

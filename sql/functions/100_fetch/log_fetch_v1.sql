@@ -78,7 +78,14 @@ BEGIN
             v_entry := v_entry + v_stored;
             v_call := v_call + v_stored;
             v_response_bytes := v_response_bytes + r_seg.bytes + 150 * r_seg.frames;
-            RETURN NEXT r_out;
+            IF r_seg.message_ids IS NULL THEN
+                RETURN NEXT r_out;
+            ELSE
+                RETURN QUERY
+                SELECT r_out.entry, r_out.high_watermark, r_out.log_start, r_out.error, s.created_at, s.id_base,
+                       s.segment_base, s.first_offset, s.payloads, s.transaction_ids, s.offsets, s.keys
+                FROM unnest(queen._split_slice(r_slice, r_seg.message_ids)) s;
+            END IF;
         END LOOP;
     END LOOP;
 END $$;
