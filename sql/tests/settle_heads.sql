@@ -48,7 +48,7 @@ BEGIN
     ASSERT (v_again.head_offset, v_again.head_stamp, v_again.head_cum, v_again.settled) = (v_head.head_offset, v_head.head_stamp, v_head.head_cum, true), 'idempotent';
 
     -- Push in the same second after a settle: the row must become unsettled at once.
-    UPDATE queen.log_partitions SET last_write_at = clock_timestamp() WHERE id = v_id;
+    UPDATE queen.log_partitions SET last_write_at = clock_timestamp(), last_stamp = clock_timestamp() WHERE id = v_id;
     ASSERT pg_temp.push('s', 2) = 2530, 'goes on at the head';
     ASSERT (SELECT NOT p.settled FROM queen.log_partitions p WHERE p.id = v_id), 'a push after a settle unsettles, in the same second too';
     ASSERT pg_temp.push('s') = 2532, 'and the next one sees it';
@@ -129,4 +129,18 @@ EXCEPTION WHEN SQLSTATE 'QN400' THEN
     GET STACKED DIAGNOSTICS v_text = MESSAGE_TEXT;
     ASSERT v_text LIKE '%REPEATABLE READ%', 'naming the level';
 END $$;
+-- An occasional push leaves the row settled, through both push cores.
+DO $$
+BEGIN
+    PERFORM queen.push_many_v1('rare', '{1,1,1}', '{a,b,c}');
+    PERFORM pg_temp.settle();
+    UPDATE queen.log_partitions SET last_stamp = last_stamp - interval '2 s'
+    WHERE queue_id = (SELECT id FROM queen.queues WHERE name = 'rare');
+    PERFORM queen.push_v1('rare', '2', 'a'), queen.push_many_v1('rare', '{2,2}', '{b,c}');
+    ASSERT (SELECT count(*) FROM queen.partition_head h JOIN queen.queues q ON q.id = h.queue_id
+            WHERE q.name = 'rare' AND h.settled AND h.head_offset = 1 AND h.head_cum = 2) = 3, 'settled at the new head';
+    PERFORM queen.push_many_v1('rare', '{3,3,3}', '{a,b,c}');
+    ASSERT (SELECT count(*) FROM queen.pop_v1('rare', 20, p_max_partitions => 3)) = 9, 'the next push is visible too';
+END $$;
+
 ROLLBACK;

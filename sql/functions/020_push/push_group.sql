@@ -6,7 +6,7 @@
  * steps back cannot undercut a safe time or a scan watermark.
  *
  * Locks:     the caller must have locked the partition row in an earlier statement.
- * Bounds:    the group; updates the partition row at most once a second.
+ * Bounds:    the group; updates the row of a busy partition once a second.
  * Raises:    23505 above READ COMMITTED if another transaction took the offsets.
  */
 CREATE OR REPLACE FUNCTION queen._push_group(
@@ -116,7 +116,8 @@ BEGIN
     IF v_count > 0 AND queen._writes_head(r_part, v_stamp) THEN
         UPDATE queen.log_partitions p
         SET last_write_at = greatest(p.last_write_at, date_trunc('second', v_stamp)),
-            last_offset = v_next + v_frames - 1, last_stamp = v_stamp, last_cum = v_cum, settled = false,
+            last_offset = v_next + v_frames - 1, last_stamp = v_stamp, last_cum = v_cum,
+            settled = queen._stays_settled(p.settled, p.last_stamp, v_stamp),
             oldest_live_at = coalesce(p.oldest_live_at, (v_rows[1]).created_at),
             oldest_txn_at = coalesce(p.oldest_txn_at, (v_rows[1]).created_at)
         WHERE p.id = r_part.id;
