@@ -199,7 +199,7 @@ END $$;
 DO $$
 BEGIN
     ASSERT queen._watermark_is_due(clock_timestamp() + interval '1 hour') AND queen._watermark_is_due(NULL) AND queen._watermark_is_due(clock_timestamp() - interval '2 s'), 'due';
-    ASSERT NOT queen._watermark_is_due(clock_timestamp() - interval '0.1 s'), 'once a second';
+    ASSERT NOT queen._watermark_is_due(clock_timestamp() - interval '1 ms'), 'not twice in a row';
 END $$;
 
 -- A pop of listed partitions creates no cursors for a deleted group.

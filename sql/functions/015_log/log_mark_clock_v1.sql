@@ -41,6 +41,7 @@ REVOKE ALL ON FUNCTION queen.log_mark_clock_v1() FROM PUBLIC;
  *
  * The guarantee does not cover a push above READ COMMITTED that is open while the clock steps back: its snapshot may
  * be older than the mark and its id later. A mark with by_search set does not indicate that the settler is running.
+ * A search needs only one mark in each second of the clock, because last_write_at has no finer resolution.
  *
  * Locks:     the newest marks without an id, FOR UPDATE SKIP LOCKED.
  * Isolation: READ COMMITTED.
@@ -61,7 +62,10 @@ BEGIN
                   FROM (SELECT t.marked_at FROM queen.clock_marks t ORDER BY t.marked_at DESC LIMIT 10) n)
             FOR UPDATE SKIP LOCKED));
     END IF;
-    INSERT INTO queen.clock_marks (marked_at, xid, by_search) VALUES (v_at, v_none, p_by_search) ON CONFLICT DO NOTHING;
+    INSERT INTO queen.clock_marks (marked_at, xid, by_search)
+    SELECT v_at, v_none, p_by_search
+    WHERE NOT (p_by_search AND EXISTS (SELECT FROM queen.clock_marks m WHERE m.marked_at > date_trunc('second', v_at)))
+    ON CONFLICT DO NOTHING;
     RETURN v_at;
 END $$;
 REVOKE ALL ON FUNCTION queen._mark_clock(boolean) FROM PUBLIC;

@@ -6,7 +6,7 @@
  * Locks:     as _mark_clock; the group's watermark lock, which a seek also takes; then the watermark row, or the queue
  *            row if there is none. Never waits.
  * Isolation: READ COMMITTED: the mark is chosen first, and everything else is read after the lock.
- * Bounds:    runs at most once a second per group, unless it stopped after p_rows.
+ * Bounds:    runs at most five times a second per group, unless it stopped after p_rows.
  */
 CREATE OR REPLACE FUNCTION queen._advance_watermark(
     p_queue_id uuid,
@@ -81,13 +81,13 @@ BEGIN
         v_low := r.last_write_at;
         v_low_id := r.id;
     END LOOP;
-    INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, last_empty_scan_at, last_empty_scan_id, held,
+    INSERT INTO queen.consumer_watermarks AS w (queue_id, consumer_group, last_empty_scan_at, last_empty_scan_id, held,
         updated_at)
     VALUES (p_queue_id, p_group, v_high + interval '1 second', v_high_id, v_held,
         clock_timestamp() - make_interval(secs => v_stopped::integer))
     ON CONFLICT (queue_id, consumer_group) DO UPDATE
     SET last_empty_scan_at = excluded.last_empty_scan_at, last_empty_scan_id = excluded.last_empty_scan_id,
-        held = excluded.held,
+        held = CASE WHEN w.held = excluded.held THEN w.held ELSE excluded.held END, -- avoids a TOAST rewrite
         updated_at = excluded.updated_at;
 END $$;
 REVOKE ALL ON FUNCTION queen._advance_watermark(uuid, text, integer) FROM PUBLIC;
@@ -108,8 +108,8 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._start_watermark(uuid, text, timestamptz) FROM PUBLIC;
 
--- Returns the newest clock mark that precedes every running transaction, or NULL. Also records a mark if there has been
--- none for a second and this transaction has no id yet.
+-- Returns the newest clock mark that precedes every running transaction, or NULL. Also calls _mark_clock, unless this
+-- transaction already has an id.
 CREATE OR REPLACE FUNCTION queen._quiet_mark() RETURNS timestamptz
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -119,8 +119,7 @@ BEGIN
     WHERE m.xid < pg_snapshot_xmin(pg_current_snapshot())
     ORDER BY m.marked_at DESC
     LIMIT 1;
-    IF pg_current_xact_id_if_assigned() IS NULL
-       AND NOT EXISTS (SELECT FROM queen.clock_marks m WHERE m.marked_at > clock_timestamp() - interval '1 second') THEN
+    IF pg_current_xact_id_if_assigned() IS NULL THEN
         PERFORM queen._mark_clock(true);
     END IF;
     RETURN v_mark;
@@ -135,9 +134,9 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._watermark_bound(timestamptz) FROM PUBLIC;
 
--- Reports whether a watermark may advance again: after a second, or if the clock has stepped back.
+-- Reports whether a watermark may advance again: after 200 ms, or if the clock has stepped back.
 CREATE OR REPLACE FUNCTION queen._watermark_is_due(p_updated_at timestamptz) RETURNS boolean
 LANGUAGE sql VOLATILE AS $$
-    SELECT coalesce(p_updated_at NOT BETWEEN clock_timestamp() - interval '1 second' AND clock_timestamp(), true)
+    SELECT coalesce(p_updated_at NOT BETWEEN clock_timestamp() - interval '200 ms' AND clock_timestamp(), true)
 $$;
 REVOKE ALL ON FUNCTION queen._watermark_is_due(timestamptz) FROM PUBLIC;
