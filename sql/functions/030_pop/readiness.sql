@@ -13,7 +13,7 @@ REVOKE ALL ON FUNCTION queen._is_free(text, timestamptz, timestamptz, timestampt
 /*
  * Returns every partition with a group's state in it, for the caller to filter; the function is inlined. committed is
  * NULL without a cursor. blocked_until is the end of the lease or retry back-off. locker is the last transaction that
- * locked the cursor, or else the partition.
+ * locked the cursor without updating it, or without a cursor, the partition.
  *
  * Bounds:    one index lookup per row, and a second if the partition row does not tell whether messages are pending.
  */
@@ -30,10 +30,10 @@ LANGUAGE sql STABLE AS $$
                     SELECT s.end_offset FROM queen.log_segments s
                     WHERE s.partition_id = p.id AND s.base_offset >= greatest(p.last_offset + 1, p.log_start)
                     ORDER BY s.base_offset DESC LIMIT 1) > coalesce(c.committed, -1), false) END,
-           coalesce(c.locker, p.xmax)
+           nullif(CASE WHEN c.committed IS NULL THEN p.xmax ELSE c.locker END, '0')
     FROM queen.log_partitions p
     LEFT JOIN LATERAL (
-        SELECT x.committed, x.claimed_at, x.xmax AS locker,
+        SELECT x.committed, x.claimed_at, nullif(x.xmax, x.xmin) AS locker,
                CASE WHEN x.worker_id IS NULL THEN x.retry_at ELSE x.lease_expires_at END AS blocked_until
         FROM queen.log_consumers x
         WHERE x.partition_id = p.id AND x.consumer_group = p_group

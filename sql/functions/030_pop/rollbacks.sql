@@ -14,7 +14,7 @@ REVOKE ALL ON FUNCTION queen._aborted(xid) FROM PUBLIC;
 -- leaves. SQL cannot tell a transaction id from a multixact id, so both are tried. A wrong result affects only the
 -- order among partitions.
 CREATE OR REPLACE FUNCTION queen._rolled_back(p_xmax xid) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
     IF mxid_age(p_xmax) BETWEEN 1 AND 1000 THEN
         BEGIN

@@ -103,7 +103,6 @@ CREATE OR REPLACE FUNCTION queen._open_scan(
     p_stamp timestamptz
 ) RETURNS refcursor
 LANGUAGE plpgsql VOLATILE
-SET enable_sort = off
 SET enable_incremental_sort = off
 AS $$
 DECLARE

@@ -8,35 +8,37 @@ CREATE OR REPLACE FUNCTION queen._slice(
 ) RETURNS queen.pop_row
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_frames text[] := r_seg.payloads;
     v_lo integer := greatest(p_wanted - r_seg.base_offset, 0) + 1;
     v_hi integer;
-    v_damaged boolean := array_position(v_frames, NULL) IS NOT NULL;
+    v_damaged boolean;
 BEGIN
     IF r_seg.offsets IS NOT NULL THEN
         v_lo := (SELECT min(u.ord) FROM unnest(r_seg.offsets) WITH ORDINALITY u (off, ord) WHERE u.off >= p_wanted);
-        IF cardinality(r_seg.offsets) <> cardinality(v_frames) THEN
+        IF cardinality(r_seg.offsets) <> cardinality(r_seg.payloads) THEN
             RAISE WARNING 'offsets % to % of partition % cannot be read and are passed over',
                 r_seg.base_offset, r_seg.end_offset, r_seg.partition_id;
             v_lo := NULL;
         END IF;
     END IF;
-    v_hi := least(cardinality(v_frames), v_lo + least(p_left, 1000000) - 1);
-    IF v_lo IS NULL OR v_hi < v_lo THEN
+    r_out.payloads := r_seg.payloads[v_lo : v_lo + least(p_left, 1000000) - 1];
+    IF array_position(r_out.payloads, NULL) IS NOT NULL THEN
+        -- A slice that is not full must reach the end of its segment, because the caller continues with the next one.
+        r_out.payloads := r_seg.payloads[v_lo : coalesce((
+            SELECT u.ord FROM unnest(r_seg.payloads) WITH ORDINALITY u (frame, ord)
+            WHERE u.ord >= v_lo AND u.frame IS NOT NULL
+            ORDER BY u.ord OFFSET p_left - 1 LIMIT 1), cardinality(r_seg.payloads))];
+        v_damaged := true;
+    END IF;
+    v_hi := v_lo + array_length(r_out.payloads, 1) - 1;
+    IF v_hi IS NULL THEN
         r_out.payloads := NULL;
         RETURN r_out;
-    ELSIF v_damaged THEN
-        -- A slice that is not full must reach the end of its segment, because the caller continues with the next one.
-        v_hi := coalesce((
-            SELECT u.ord FROM unnest(v_frames) WITH ORDINALITY u (frame, ord)
-            WHERE u.ord >= v_lo AND u.frame IS NOT NULL
-            ORDER BY u.ord OFFSET p_left - 1 LIMIT 1), cardinality(v_frames));
     END IF;
     r_out := ROW(r_out.partition_id, r_out.partition, r_out.lease_id, r_out.lease_expires_at, r_out.delivery_attempt,
         r_seg.created_at, r_seg.id_base, r_seg.base_offset,
         coalesce(r_seg.offsets[v_lo], r_seg.base_offset + v_lo - 1),
         coalesce(r_seg.offsets[v_hi], r_seg.base_offset + v_hi - 1),
-        v_frames[v_lo : v_hi], r_seg.transaction_ids[v_lo : v_hi], r_seg.keys[v_lo : v_hi],
+        r_out.payloads, r_seg.transaction_ids[v_lo : v_hi], r_seg.keys[v_lo : v_hi],
         r_seg.trace_ids[v_lo : v_hi]::text[], r_seg.producer_subs[v_lo : v_hi], r_seg.offsets[v_lo : v_hi],
         NULL, NULL, r_out.skipped)::queen.pop_row;
     IF v_damaged THEN

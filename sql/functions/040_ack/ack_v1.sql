@@ -28,7 +28,8 @@ DECLARE
 BEGIN
     IF (p_status = 'completed') IS TRUE AND v_count > 0 AND queen._is_list(p_transaction_ids)
        AND current_setting('transaction_isolation') = 'read committed'
-       AND queen._complete_batch(queen._current_tenant(), p_partition_id, v_group, p_lease_id, p_transaction_ids) THEN
+       AND queen._complete_batch(queen._current_tenant(), p_partition_id, v_group, p_lease_id, p_transaction_ids,
+           false) THEN
         FOR i IN 0..v_count - 1 LOOP
             RETURN NEXT ROW(i, true, NULL, true, false, false, NULL)::queen.ack_row;
         END LOOP;

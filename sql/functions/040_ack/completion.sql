@@ -3,14 +3,15 @@
  * changes nothing and returns false, and _ack_group applies. The hashes can be read in the locking statement, because
  * they were written before the lease and never change.
  *
- * Locks:     the cursor, FOR UPDATE SKIP LOCKED; see also _touch_group.
+ * Locks:     the cursor; with p_skip_locked, returns false instead of waiting; see also _touch_group.
  */
 CREATE OR REPLACE FUNCTION queen._complete_batch(
     p_tenant_id uuid,
     p_partition_id uuid,
     p_group text,
     p_lease_id text,
-    p_ids text[]
+    p_ids text[],
+    p_skip_locked boolean
 ) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -26,6 +27,10 @@ BEGIN
                OFFSET 0)
     INTO v_queue_id, v_active
     FROM queen._owner(p_partition_id) o WHERE o.tenant_id = p_tenant_id;
+    IF FOUND AND p_skip_locked THEN
+        PERFORM FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group
+        FOR UPDATE SKIP LOCKED;
+    END IF;
     IF NOT FOUND THEN
         RETURN false;
     END IF;
@@ -33,11 +38,8 @@ BEGIN
     SET committed = c.batch_end, total_consumed = c.total_consumed + c.batch_end - c.committed,
         completed_lease_id = c.worker_id, batch_end = NULL, worker_id = NULL, lease_expires_at = NULL,
         batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0
-    WHERE c.ctid = (
-        SELECT k.ctid FROM queen.log_consumers k
-        WHERE k.partition_id = p_partition_id AND k.consumer_group = p_group AND k.worker_id = p_lease_id COLLATE "C"
-          AND k.lease_expires_at > v_now AND NOT k.lease_conflated AND k.batch_end - k.committed = cardinality(p_ids)
-        FOR UPDATE SKIP LOCKED)
+    WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.worker_id = p_lease_id COLLATE "C"
+      AND c.lease_expires_at > v_now AND NOT c.lease_conflated AND c.batch_end - c.committed = cardinality(p_ids)
       AND v_hashes = ARRAY(SELECT s.hash FROM queen._span_hashes(p_partition_id, c.committed + 1, c.batch_end) s);
     IF NOT FOUND THEN
         RETURN false;
@@ -46,7 +48,7 @@ BEGIN
     END IF;
     RETURN true;
 END $$;
-REVOKE ALL ON FUNCTION queen._complete_batch(uuid, uuid, text, text, text[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._complete_batch(uuid, uuid, text, text, text[], boolean) FROM PUBLIC;
 
 /*
  * The set-based form of _complete_batch, for cursors with exactly one group in the call. Returns the groups that it
@@ -109,7 +111,7 @@ BEGIN
     UPDATE queen.log_consumers c
     SET committed = greatest(c.committed, c.batch_end), total_consumed = c.total_consumed + c.batch_end - c.committed,
         completed_lease_id = c.worker_id, batch_end = NULL, worker_id = NULL, lease_expires_at = NULL,
- batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0
+        batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0
     WHERE c.ctid = ANY (r_done.places);
     PERFORM queen._touch_group(u.queue_id, p_consumer_groups[u.ord])
     FROM unnest(r_done.queues, r_done.ords) u (queue_id, ord)

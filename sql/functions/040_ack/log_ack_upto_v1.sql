@@ -26,6 +26,7 @@ DECLARE
     r_cur queen.log_consumers;
     r_out queen.ack_row;
     v_done boolean;
+    v_queue_id uuid;
 BEGIN
     PERFORM queen._require_read_committed();
     IF NOT (queen._is_list(p_partition_ids) AND queen._is_list(p_consumer_groups) AND queen._is_list(p_lease_ids)
@@ -46,8 +47,11 @@ BEGIN
         SELECT * INTO r_cur FROM queen.log_consumers c
         WHERE c.partition_id = p_partition_ids[v_i] AND c.consumer_group = p_consumer_groups[v_i]
         FOR UPDATE;
-        IF EXISTS (SELECT FROM queen._owner(r_cur.partition_id) o WHERE o.tenant_id IS NULL) THEN
+        SELECT o.queue_id INTO v_queue_id FROM queen._owner(p_partition_ids[v_i]) o WHERE o.tenant_id IS NOT NULL;
+        IF NOT FOUND THEN
             r_cur := NULL;
+        ELSIF p_consumer_groups[v_i] IS NOT NULL THEN
+            PERFORM queen._touch_group(v_queue_id, p_consumer_groups[v_i]);
         END IF;
         v_upto := p_offsets[v_i];
         r_out.item := v_i - 1;
@@ -76,7 +80,6 @@ BEGIN
         END IF;
         RETURN NEXT r_out;
     END LOOP;
-    PERFORM queen._touch_lanes(p_partition_ids, p_consumer_groups);
 END $$;
 COMMENT ON FUNCTION queen.log_ack_upto_v1(uuid[], text[], text[], bigint[], boolean) IS
 'Completes all leased messages up to the given offsets, for consumers that track offsets instead of transaction ids.';

@@ -48,7 +48,7 @@ BEGIN
     v_ends := queen._running_sums(p_counts);
     IF cardinality(p_partition_ids) = 1 AND v_items > 0 AND 'completed' = ALL (p_statuses) THEN
         IF queen._complete_batch(v_tenant, p_partition_ids[1], p_consumer_groups[1], p_lease_ids[1],
-            p_transaction_ids) THEN
+            p_transaction_ids, p_skip_locked) THEN
             RETURN QUERY SELECT g, true, NULL::text, true, false, false, NULL::bigint
                 FROM generate_series(0, v_items - 1) g;
             RETURN;
