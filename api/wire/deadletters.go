@@ -33,6 +33,7 @@ type DeadLetter struct {
 	CreatedAt     time.Time       `json:"createdAt" doc:"The same as failedAt." example:"2026-07-30T09:12:44.011Z"`
 	FailedAt      time.Time       `json:"failedAt" example:"2026-07-30T09:12:44.011Z"`
 	IsEncrypted   bool            `json:"isEncrypted,omitempty" doc:"Whether it is stored encrypted; absent when not."`
+	Offset        *int64          `json:"offset,omitempty" doc:"Offset of the original message. Absent from GET /api/v1/dlq." example:"1090"`
 }
 
 // DeleteDeadLettersResponse reports how many dead letters were deleted.

@@ -71,29 +71,42 @@ type SubscriptionResponse struct {
 
 // SeekRequest is the target of a seek.
 type SeekRequest struct {
-	ToEnd     *bool   `json:"toEnd,omitempty" nullable:"true" doc:"Move past the last message." example:"true"`
-	Timestamp *string `json:"timestamp,omitempty" nullable:"true" doc:"Before the first messages stored at or after this time; without a zone it is UTC. Not read with toEnd." example:"2026-07-30T09:00:00Z"`
+	ToEnd          *bool   `json:"toEnd,omitempty" nullable:"true" doc:"Move past the last message." example:"true"`
+	Timestamp      *string `json:"timestamp,omitempty" nullable:"true" doc:"Before the first messages stored at or after this time; without a zone it is UTC. Not read with toEnd." example:"2026-07-30T09:00:00Z"`
+	Offset         *int64  `json:"offset,omitempty" nullable:"true" minimum:"0" doc:"For one partition, instead of toEnd or timestamp: the offset to deliver next, from logStart to headOffset + 1."`
+	ExpectedOffset *int64  `json:"expectedOffset,omitempty" nullable:"true" minimum:"0" doc:"For one partition: returns 409 unless this is still the group's nextOffset."`
+	DryRun         *bool   `json:"dryRun,omitempty" nullable:"true" doc:"Changes nothing and returns a preview."`
+}
+
+// SeekPreview is what a seek would do.
+type SeekPreview struct {
+	Partitions  int64 `json:"partitions" doc:"Partitions in which the group's position would change." example:"2"`
+	Skipped     int64 `json:"skipped" doc:"Pending messages that would not be delivered." example:"310"`
+	Repeated    int64 `json:"repeated" doc:"Messages behind the group's position that would become pending." example:"0"`
+	LeasesEnded int64 `json:"leasesEnded" example:"1"`
 }
 
 // SeekResponse reports what was moved on a queue.
 type SeekResponse struct {
-	Success           bool       `json:"success"`
-	ConsumerGroup     string     `json:"consumerGroup" example:"billing"`
-	QueueName         string     `json:"queueName" example:"orders"`
-	SeekToEnd         bool       `json:"seekToEnd"`
-	TargetTimestamp   *time.Time `json:"targetTimestamp" nullable:"true" example:"2026-07-30T09:00:00.000Z"`
-	PartitionsUpdated int64      `json:"partitionsUpdated" example:"8"`
+	Success           bool         `json:"success"`
+	ConsumerGroup     string       `json:"consumerGroup" example:"billing"`
+	QueueName         string       `json:"queueName" example:"orders"`
+	SeekToEnd         bool         `json:"seekToEnd"`
+	TargetTimestamp   *time.Time   `json:"targetTimestamp" nullable:"true" example:"2026-07-30T09:00:00.000Z"`
+	PartitionsUpdated int64        `json:"partitionsUpdated" example:"8"`
+	Preview           *SeekPreview `json:"preview,omitempty" doc:"With dryRun: what the seek would do."`
 }
 
 // SeekPartitionResponse reports what was moved on a partition.
 type SeekPartitionResponse struct {
-	Success         bool       `json:"success"`
-	ConsumerGroup   string     `json:"consumerGroup" example:"billing"`
-	QueueName       string     `json:"queueName" example:"orders"`
-	PartitionName   string     `json:"partitionName" example:"customer-17"`
-	SeekToEnd       bool       `json:"seekToEnd"`
-	TargetTimestamp *time.Time `json:"targetTimestamp" nullable:"true" example:"2026-07-30T09:00:00.000Z"`
-	Updated         bool       `json:"updated"`
+	Success         bool         `json:"success"`
+	ConsumerGroup   string       `json:"consumerGroup" example:"billing"`
+	QueueName       string       `json:"queueName" example:"orders"`
+	PartitionName   string       `json:"partitionName" example:"customer-17"`
+	SeekToEnd       bool         `json:"seekToEnd"`
+	TargetTimestamp *time.Time   `json:"targetTimestamp" nullable:"true" example:"2026-07-30T09:00:00.000Z"`
+	Updated         bool         `json:"updated"`
+	Preview         *SeekPreview `json:"preview,omitempty" doc:"With dryRun: what the seek would do."`
 }
 
 // DeleteGroupResponse reports what was deleted.

@@ -31,3 +31,13 @@ type MyCluster struct {
 type LoggedOut struct {
 	OK bool `json:"ok"`
 }
+
+// Identity describes the caller of a request.
+type Identity struct {
+	AuthRequired bool     `json:"authRequired" doc:"Whether the server requires a token."`
+	Subject      *string  `json:"subject" nullable:"true" doc:"The token's subject or the API key's name."`
+	Roles        []string `json:"roles" doc:"admin, read-write, read-only or write-only. Without authentication, admin."`
+	AccessLevels []string `json:"accessLevels" doc:"The access levels of the routes that these roles may call."`
+	Tenant       string   `json:"tenant" format:"uuid"`
+	ServerWide   bool     `json:"serverWide" doc:"Whether the caller may use routes that cover all tenants."`
+}

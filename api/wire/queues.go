@@ -121,6 +121,7 @@ type QueueSummary struct {
 	RetainedBytes int64           `json:"retainedBytes" doc:"Compressed bytes of the payloads kept, as last measured." example:"194883"`
 	Segments      QueueSegments   `json:"segments"`
 	Messages      QueueTotalsList `json:"messages"`
+	StatsAge      int64           `json:"statsAge" required:"false" doc:"Seconds since pending and processing were counted; -1 if they have not been." example:"4"`
 }
 
 // QueueSegments counts what is stored.

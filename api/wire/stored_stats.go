@@ -1,0 +1,70 @@
+package wire
+
+import "time"
+
+// QueueStatsPage is a page of queues with their stored counts.
+type QueueStatsPage struct {
+	Queues []QueueStats `json:"queues"`
+	Total  int64        `json:"total" doc:"Matching queues on all pages." example:"1"`
+	Next   string       `json:"next,omitempty" doc:"Pass as after to get the next page. Absent on the last page."`
+}
+
+// QueueStats is a queue with the counts of the last statistics refresh.
+type QueueStats struct {
+	Name              string     `json:"name" example:"orders"`
+	Namespace         string     `json:"namespace" example:"billing"`
+	Task              string     `json:"task" example:"invoice"`
+	CleanupPolicy     string     `json:"cleanupPolicy" example:"delete"`
+	CreatedAt         time.Time  `json:"createdAt"`
+	CountedAt         *time.Time `json:"countedAt" nullable:"true" doc:"Time of the counts. If null, the queue has not been counted yet and they are 0."`
+	Partitions        int64      `json:"partitions" example:"8"`
+	Messages          int64      `json:"messages" doc:"Retained messages, consumed or not." example:"12904"`
+	Pending           int64      `json:"pending" doc:"Messages pending for the slowest group, including those being processed." example:"310"`
+	Processing        int64      `json:"processing" doc:"Messages under an active lease." example:"24"`
+	DeadLetters       int64      `json:"deadLetters" example:"0"`
+	OldestPendingAt   *time.Time `json:"oldestPendingAt" nullable:"true" doc:"When the oldest pending message was stored."`
+	RetainedBytes     *int64     `json:"retainedBytes" nullable:"true" doc:"Compressed size of the payloads; null until it is measured." example:"194883"`
+	PushedPerSecond   float64    `json:"pushedPerSecond" doc:"Between the last two refreshes, over HTTP and SQL." example:"41.5"`
+	ConsumedPerSecond float64    `json:"consumedPerSecond" doc:"Summed over all groups." example:"40"`
+	Groups            int64      `json:"groups" example:"2"`
+	SlowestGroup      *string    `json:"slowestGroup" nullable:"true" doc:"The group with the largest lag; null if none lags." example:"billing"`
+}
+
+// GroupStatsPage is a page of consumer groups with their stored counts.
+type GroupStatsPage struct {
+	Groups []GroupStats `json:"groups"`
+	Total  int64        `json:"total" doc:"Matching groups on all pages." example:"1"`
+	Next   string       `json:"next,omitempty" doc:"Pass as after to get the next page. Absent on the last page."`
+}
+
+// GroupStats is a consumer group on one queue with the counts of the last statistics refresh.
+type GroupStats struct {
+	Queue             string     `json:"queue" example:"orders"`
+	ConsumerGroup     string     `json:"consumerGroup" doc:"__QUEUE_MODE__ for consumers without a group." example:"billing"`
+	CountedAt         *time.Time `json:"countedAt" nullable:"true" doc:"Time of the counts. If null, the group has not been counted yet and they are 0."`
+	Lag               int64      `json:"lag" doc:"Messages that the group has not consumed." example:"310"`
+	OldestPendingAt   *time.Time `json:"oldestPendingAt" nullable:"true" doc:"When the oldest of them was stored."`
+	Partitions        int64      `json:"partitions" doc:"Partitions in which the group has a cursor." example:"8"`
+	LaggingPartitions int64      `json:"laggingPartitions" example:"2"`
+	StuckPartitions   int64      `json:"stuckPartitions" doc:"Partitions whose next message has been delivered five times or more." example:"0"`
+	Leases            int64      `json:"leases" doc:"Partitions under an active lease." example:"1"`
+	ConsumedPerSecond float64    `json:"consumedPerSecond" doc:"Between the last two refreshes, over HTTP and SQL." example:"40"`
+	LastActiveAt      *time.Time `json:"lastActiveAt" nullable:"true"`
+	SubscriptionMode  *string    `json:"subscriptionMode" nullable:"true" doc:"all, new or timestamp; null for a group that never popped from the whole queue." example:"all"`
+}
+
+// StatsHistory is the recent traffic and backlog of a queue or tenant.
+type StatsHistory struct {
+	StepSeconds int32        `json:"stepSeconds" doc:"Resolution of the points." example:"10"`
+	Points      []StatsPoint `json:"points" doc:"Oldest first. A step without a statistics refresh has no point."`
+}
+
+// StatsPoint is one step of a StatsHistory.
+type StatsPoint struct {
+	At                time.Time `json:"at" doc:"Time of the last refresh in the step."`
+	PushedPerSecond   float64   `json:"pushedPerSecond" example:"41.5"`
+	ConsumedPerSecond float64   `json:"consumedPerSecond" doc:"Summed over all groups." example:"40"`
+	Pending           int64     `json:"pending" example:"310"`
+	DeadLetters       int64     `json:"deadLetters" example:"0"`
+	LagSeconds        int64     `json:"lagSeconds" doc:"Age of the oldest pending message." example:"12"`
+}
