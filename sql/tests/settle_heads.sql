@@ -117,18 +117,6 @@ BEGIN
 END $$;
 
 -- Another isolation level is rejected by name.
-ROLLBACK;
-BEGIN ISOLATION LEVEL REPEATABLE READ;
-DO $$
-DECLARE
-    v_text text;
-BEGIN
-    PERFORM queen.log_settle_heads_step_v1();
-    ASSERT false, 'rejected above READ COMMITTED';
-EXCEPTION WHEN SQLSTATE 'QN400' THEN
-    GET STACKED DIAGNOSTICS v_text = MESSAGE_TEXT;
-    ASSERT v_text LIKE '%REPEATABLE READ%', 'naming the level';
-END $$;
 -- An occasional push leaves the row settled, through both push cores.
 DO $$
 BEGIN
@@ -143,4 +131,16 @@ BEGIN
     ASSERT (SELECT count(*) FROM queen.pop_v1('rare', 20, p_max_partitions => 3)) = 9, 'the next push is visible too';
 END $$;
 
+ROLLBACK;
+BEGIN ISOLATION LEVEL REPEATABLE READ;
+DO $$
+DECLARE
+    v_text text;
+BEGIN
+    PERFORM queen.log_settle_heads_step_v1();
+    ASSERT false, 'rejected above READ COMMITTED';
+EXCEPTION WHEN SQLSTATE 'QN400' THEN
+    GET STACKED DIAGNOSTICS v_text = MESSAGE_TEXT;
+    ASSERT v_text LIKE '%REPEATABLE READ%', 'naming the level';
+END $$;
 ROLLBACK;
