@@ -49,7 +49,7 @@ func (a *application) start(ctx context.Context, dsn string, o benchkit.Options)
 	return a, nil
 }
 
-// createPartitions pushes one message to each partition and consumes it, so that the workload runs on a queue in use.
+// createPartitions pushes one message to each partition and subscribes the group after it, as on a queue in use.
 func (a *application) createPartitions(ctx context.Context) error {
 	w, err := a.connect(ctx)
 	if err != nil {
@@ -64,10 +64,7 @@ func (a *application) createPartitions(ctx context.Context) error {
 			return err
 		}
 	}
-	_, err = w.conn.Exec(ctx, `SELECT queen.pop_v1($1, 1, $2, p_auto_ack => true)`, queue, consumerGroup)
-	if err == nil {
-		_, err = w.conn.Exec(ctx, `SELECT queen.seek_consumer_group_v1($1, $2, p_to_end => true)`, queue, consumerGroup)
-	}
+	_, err = w.conn.Exec(ctx, `SELECT queen.pop_v1($1, 1, $2, p_subscription_mode => 'new')`, queue, consumerGroup)
 	return err
 }
 
