@@ -31,7 +31,7 @@ type application struct {
 func (a *application) start(ctx context.Context, dsn string, o benchkit.Options) (benchkit.Target, error) {
 	a.op, a.dsn = o.Op, dsn
 	a.server = exec.Command(a.binary, "serve", "--dsn", dsn, "--migrate", "--port", "0")
-	a.server.Stderr, a.server.Env = os.Stderr, append(os.Environ(), "LOG_LEVEL=error")
+	a.server.Stderr, a.server.Env = os.Stderr, append(os.Environ(), "LOG_LEVEL=error", "QUEEN_STMT_TIMEOUT_MS=300000")
 	out, err := a.server.StdoutPipe()
 	if err != nil {
 		return nil, err

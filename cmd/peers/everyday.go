@@ -11,15 +11,29 @@ var everydayGroups = []group{
 	everyday("push 1, 10,000 partitions", 3, "push", 8, 1, 10_000),
 	everyday("push 100", 1.5, "push", 8, 100, 16, riverCell, plainCell),
 	everyday("push 100, 10,000 partitions", 1.5, "push", 8, 100, 10_000),
-	everyday("pop + ack 1", 2, "take", 8, 1, 16, plainCell),
-	everyday("pop + ack 1, 10,000 partitions", 2, "take", 8, 1, 10_000).with("--preload", "30000"),
+	everyday("pop + ack 1", 2, "take", 8, 1, 16, plainCell).with("--preload", "15000"),
+	everyday("pop + ack 1, 10,000 partitions", 2, "take", 8, 1, 10_000).with("--preload", "10000"),
 	everyday("pop + ack 100", 1.5, "take", 8, 100, 16, plainCell).with("--preload", "200000"),
 	everyday("pop + ack 100, 10,000 partitions", 3, "take", 8, 100, 10_000).with("--preload", "30000"),
 	everyday("4 producers and 4 consumers, 10,000 partitions", 3, "e2e", 4, 1, 10_000),
 	everyday("Go client, 32 producers and 8 consumers, 1,000 partitions", 1.5, "sdk", 32, 1, 1000).with("--consumers", "8"),
-	adminRead("queue detail", "/api/v1/resources/queues/"),
-	adminRead("queue status", "/api/v1/status/queues/"),
+	adminRead(everydayTopic, "queue detail, 10,000 partitions", queueDetail, 10_000),
+	adminRead(everydayTopic, "queue status, 10,000 partitions", queueStatus, 10_000),
+	adminRead(scaleTopic, "queue detail, 100,000 partitions", queueDetail, 100_000),
+	adminRead(scaleTopic, "queue status, 100,000 partitions", queueStatus, 100_000),
+	{
+		topic: scaleTopic, once: true,
+		cells: []cell{sparsePop, {name: earlierCell, args: sparsePop.args}},
+		rows: []row{
+			{name: "pop, 2 of 100,000 partitions pending, p50", cell: regentCell, peer: earlierCell, figure: p50, unit: "ms", target: 1, atMost: true},
+			{name: "pop, 2 of 100,000 partitions pending, p99", cell: regentCell, peer: earlierCell, figure: p99, unit: "ms"},
+		},
+	},
 }
+
+const queueDetail, queueStatus = "/api/v1/resources/queues/", "/api/v1/status/queues/"
+
+var sparsePop = cell{name: regentCell, args: []string{"--op", "pop-sparse", "--seconds", "5"}}
 
 // everyday returns one workload. The target is the ratio to the released version; other peers have none.
 func everyday(name string, target float64, op string, workers, batch, partitions int, peers ...string) group {
@@ -34,11 +48,28 @@ func everyday(name string, target float64, op string, workers, batch, partitions
 	return g
 }
 
-func adminRead(name, route string) group {
-	g := everyday(name, 0, "read", 1, 1, 10_000).with("--path", route+queue)
-	g.once = true
-	g.rows = []row{{name: name + ", 10,000 partitions", cell: currentCell, peer: releasedCell, figure: p50, unit: "ms", target: 0.1, atMost: true}}
+func adminRead(topic, name, route string, partitions int) group {
+	g := everyday(name, 0, "read", 1, 1, partitions).with("--path", route+queue)
+	g.topic, g.once = topic, true
+	g.rows = []row{{name: name, cell: currentCell, peer: releasedCell, figure: p50, unit: "ms", target: 0.1, atMost: true}}
 	return g
+}
+
+// besideRelease adds the released version to a group whose first row is a rate of regent bench.
+func (g group) besideRelease() group {
+	first := g.rows[0]
+	if g.topic != "" || first.cell != regentCell || first.unit != "messages/s" {
+		return g
+	}
+	first.peer, first.target = earlierCell, 0.85
+	g.cells = slices.Concat(g.cells, []cell{{name: earlierCell, args: g.cells[0].args}})
+	g.rows = slices.Concat([]row{first}, g.rows)
+	return g
+}
+
+// needsRelease reports whether a cell runs the released version.
+func (g group) needsRelease() bool {
+	return slices.ContainsFunc(g.cells, func(c cell) bool { return c.name == releasedCell || c.name == earlierCell })
 }
 
 // with adds arguments to every cell.

@@ -15,6 +15,7 @@ const (
 	currentCell  = "current"
 	releasedCell = "released"
 	regentCell   = "regent"
+	earlierCell  = "regent, released"
 	groupedCell  = "regent grouped"
 	riverCell    = "river"
 	plainCell    = "plain"
@@ -32,12 +33,16 @@ const (
 // Topics of the groups.
 const (
 	everydayTopic = "everyday"
+	scaleTopic    = "scale"
 	messagesTopic = "messages"
 	upkeepTopic   = "upkeep"
 	countersTopic = "counters"
 )
 
-var allTopics = []string{everydayTopic, messagesTopic, upkeepTopic, countersTopic}
+// defaultTopics run unless others are selected.
+var defaultTopics = []string{everydayTopic}
+
+var allTopics = slices.Concat(defaultTopics, []string{scaleTopic, messagesTopic, upkeepTopic, countersTopic})
 
 // oldSnapshot is how old a snapshot is at the end of a cell that runs under one.
 const oldSnapshot = 20
@@ -174,10 +179,6 @@ var groups = []group{
 	}, {
 		cells: []cell{push(regentCell, "e2e", 8, 1000), push(threeCell, "e2e", 8, 1000, "--groups", "3")},
 		rows:  []row{throughput("SQL push, take, ack 8 x 1000, 3 groups", threeCell, regentCell)},
-	}, {
-		once:  true,
-		cells: []cell{{name: regentCell, args: []string{"--op", "pop-sparse"}}},
-		rows:  []row{{name: "pop, 2 of 100,000 partitions pending, p99", cell: regentCell, figure: p99, unit: "ms"}},
 	}, {
 		once:  true,
 		cells: []cell{{name: regentCell, args: []string{"--op", "rest-rss"}}},

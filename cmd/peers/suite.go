@@ -49,10 +49,10 @@ It writes nothing but its output.`,
 		},
 	}
 	cmd.Flags().StringVar(&s.regent, "regent", "bin/regent", "binary to measure")
-	cmd.Flags().StringVar(&s.released, "released", "", "binary of the released version, for the topic everyday")
+	cmd.Flags().StringVar(&s.released, "released", "", "binary of the released version, to compare with")
 	cmd.Flags().IntVar(&s.rounds, "rounds", envNumber("BENCH_ROUNDS", 3), "turns of each row (default: BENCH_ROUNDS, else 3)")
-	cmd.Flags().StringSliceVar(&s.topics, "topics", strings.FieldsFunc(envOr("BENCH_TOPICS", everydayTopic), func(r rune) bool { return r == ',' }),
-		"rows of these topics only: "+strings.Join(allTopics, ", ")+" (default: BENCH_TOPICS, else everyday)")
+	cmd.Flags().StringSliceVar(&s.topics, "topics", strings.FieldsFunc(envOr("BENCH_TOPICS", strings.Join(defaultTopics, ",")), func(r rune) bool { return r == ',' }),
+		"rows of these topics only: "+strings.Join(allTopics, ", ")+" (or set BENCH_TOPICS)")
 	cmd.Flags().StringVar(&s.seconds, "seconds", envOr("BENCH_SECONDS", "1.5"), "length of a cell (default: BENCH_SECONDS, else 1.5)")
 	return cmd
 }
@@ -91,11 +91,14 @@ func (s *suite) run(ctx context.Context) (err error) {
 	s.dsn = dsn
 	begin := time.Now()
 	var lines []line
+	defer func() { s.report(lines, time.Since(begin)) }() // an interrupted run keeps its finished rows
 	for _, g := range slices.Concat(everydayGroups, groups) {
 		if len(s.topics) > 0 && !slices.Contains(s.topics, cmp.Or(g.topic, messagesTopic)) {
 			continue
 		}
-		if g.topic == everydayTopic && s.released == "" {
+		if s.released != "" {
+			g = g.besideRelease()
+		} else if g.needsRelease() {
 			fmt.Fprintf(s.errOut, "skipped without --released: %s\n", g.rows[0].name)
 			continue
 		}
@@ -107,10 +110,13 @@ func (s *suite) run(ctx context.Context) (err error) {
 			lines = append(lines, r.judge(turns))
 		}
 	}
+	return nil
+}
+
+func (s *suite) report(lines []line, took time.Duration) {
 	printLines(s.out, lines)
 	fmt.Fprintf(s.out, "\n%d turns of %s s a cell, %s in all. Ratios are medians of the ratios of each turn.\n",
-		s.rounds, s.seconds, time.Since(begin).Round(time.Second))
-	return nil
+		s.rounds, s.seconds, took.Round(time.Second))
 }
 
 // turns runs the cells of a group one after the other, again and again.
@@ -143,6 +149,8 @@ func (s *suite) cell(ctx context.Context, c cell) (*benchkit.Result, error) {
 		program, args = s.self, []string{"application", "--regent", s.regent}
 	case releasedCell:
 		program, args = s.self, []string{"application", "--regent", s.released}
+	case earlierCell:
+		program = s.released
 	case riverCell:
 		program, args = s.self, []string{"river"}
 	}
