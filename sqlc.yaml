@@ -55,6 +55,10 @@ sql:
           queen_ack_row: AckRow
           queen_transaction_row: TransactionRow
           queen_lease_row: LeaseRow
+          queen_timer_row: TimerRow
+          queen_timer_result_row: TimerResultRow
+          queen_timer_fire_row: TimerFireRow
+          queen_timer_backlog_row: TimerBacklogRow
           queen_step_row: StepRow
           queen_compact_row: CompactRow
           queen_latest_row: LatestRow

@@ -101,6 +101,10 @@ func TestApplicationRoles(t *testing.T) {
 	for _, c := range []struct{ role, call, code string }{
 		{"queen_writer", "SELECT queen.push_v1('q', '1')", ""},
 		{"queen_writer", "SELECT queen.pop_v1('q')", ""},
+		{"queen_writer", "SELECT queen.schedule_v1('q', '1', now(), 'k'), queen.cancel_timer_v1('q', 'k')", ""},
+		{"queen_writer", "SELECT queen.log_fire_timers_step_v1()", "42501"},
+		{"queen_reader", "SELECT queen.list_timers_v1('q')", ""},
+		{"queen_reader", "SELECT queen.cancel_timer_v1('q', 'k')", "42501"},
 		{"queen_writer", "SELECT queen.delete_queue_v1('q')", "42501"},
 		{"queen_writer", "SELECT queen.configure_queue_v1('q', '{}')", "42501"},
 		{"queen_writer", "SELECT queen.log_push_v1('{q}', '{p}', '{1}', '{1}')", "42501"},

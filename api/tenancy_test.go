@@ -77,9 +77,10 @@ func populate(ts *testServer, tenant string) things {
 	letter := ts.deadLetters("?queue=kka1.nn").Messages[0]
 	require.Equal(ts.t, 201, ts.post("/api/v1/traces", `{"partitionId":"`+dead.PartitionID+`","transactionId":"kka4","data":{"a":1},"traceNames":["kka5"]}`).Status)
 	leased := ts.pop("kka1.nn", "consumerGroup=kka2&batch=1")
+	ts.sql(`SELECT queen.log_apply_timers_v1('[{"queue":"kka1.nn","timer_key":"kka8","partition":"p","payload":"1","delay_ms":1e9}]', p_tenant_id => $1)`, tenant)
 	ts.sql("SELECT queen.create_api_key_v1('kka6', 'admin', sha256('a'), $1)", tenant)
 	return things{"queue": "kka1.nn", "namespace": "kka1", "partition": "kka3", "group": "kka2", "partitionId": dead.PartitionID, "transactionId": "kka4",
-		"leaseId": leased.LeaseID, "id": letter.ID, "traceName": "kka5", "name": "kka6"}
+		"leaseId": leased.LeaseID, "id": letter.ID, "traceName": "kka5", "timerKey": "kka8", "name": "kka6"}
 }
 
 // state is everything that a tenant has, as one text.
@@ -92,6 +93,7 @@ func state(t *testing.T, on *dbtest.Database, tenant string) string {
 		`SELECT to_jsonb(s)::text FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(c)::text FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(d)::text FROM queen.log_dlq d JOIN queen.log_partitions p ON p.id = d.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
+		`SELECT to_jsonb(t)::text FROM queen.log_timers t WHERE tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(m)::text FROM queen.message_traces m WHERE tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(k)::text FROM queen.api_keys k WHERE tenant_id = $1 ORDER BY 1`,
 	} {
@@ -244,6 +246,7 @@ func (ts *testServer) ackStatus(got PopResponse) string {
 var walkArguments = map[string]string{
 	"p_queue": `'{queue}'`, "p_partition": `'{partition}'`, "p_group": `'{group}'`, "p_consumer_group": `'{group}'`, "p_partition_id": `'{partitionId}'`,
 	"p_transaction_id": `'{transactionId}'`, "p_transaction_ids": `ARRAY['{transactionId}']`, "p_lease_id": `'{leaseId}'`, "p_id": `'{id}'`,
+	"p_timer_key": `'{timerKey}'`, "p_deliver_at": `'2100-01-01'`,
 	"p_trace_name": `'{traceName}'`, "p_trace_names": `ARRAY['{traceName}']`, "p_namespace": `'{namespace}'`, "p_name": `'{name}'`,
 	"p_payload": `'1'`, "p_payloads": `'{1}'`, "p_data": `'{"b":1}'`, "p_timestamp": `'2030-01-01T00:00:00Z'`, "p_role": `'admin'`,
 	"p_sha256": `sha256('{name}')`, "p_mode": `'merge'`, "p_key": `'kk7'`, "p_value": `'1'`, "p_partition_ids": `ARRAY['{partitionId}']::uuid[]`,
@@ -253,6 +256,7 @@ var walkArguments = map[string]string{
 // wholeServer are functions that no session of a tenant may call: they work for
 // all at once, with clocks and cut-offs as arguments.
 var wholeServer = []string{"log_retention_step_v1", "log_evict_max_wait_step_v1", "log_purge_hashes_step_v1",
+	"log_fire_timers_step_v1", "get_timer_backlog_v1",
 	"log_compact_step_v1", "log_purge_dead_letters_step_v1", "get_maintenance_v1", "set_maintenance_v1",
 	"log_refresh_all_stats_v1", "log_refresh_retained_bytes_v1", "log_register_task_v1", "log_claim_task_v1", "log_renew_task_v1", "log_release_task_v1",
 	"log_reclaim_step_v1", "log_forget_groups_step_v1", "log_retention_due_v1", "log_cleanup_partitions_step_v1", "log_purge_metrics_step_v1",

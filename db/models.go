@@ -427,6 +427,53 @@ type TaskClaimRow struct {
 	LeaseMs int64
 }
 
+// The number of due timers, whether counting stopped at its limit, and the longest delay among those counted.
+type TimerBacklogRow struct {
+	Due         int32
+	Capped      bool
+	LateSeconds float64
+}
+
+// The result for due timers of one partition: fired, busy (the partition is locked) or failed. late_seconds is the delay of the oldest. If more is true in any row, the step reached a limit and should run again.
+type TimerFireRow struct {
+	TenantID    uuid.UUID
+	Queue       string
+	Partition   string
+	Result      string
+	Timers      int32
+	DeadLetters int32
+	LateSeconds float64
+	Error       *string
+	More        bool
+}
+
+// The result of a timer operation: scheduled, rescheduled, cancelled or absent. A timer that has fired is absent.
+type TimerResultRow struct {
+	Status        string
+	Queue         string
+	TimerKey      string
+	TransactionID *string
+	MessageID     *uuid.UUID
+	DeliverAt     *time.Time
+}
+
+// A pending timer. attempts counts the failures to fire it. Lists omit the payload.
+type TimerRow struct {
+	Queue         string
+	TimerKey      string
+	Partition     string
+	DeliverAt     time.Time
+	TransactionID string
+	MessageID     uuid.UUID
+	Payload       []byte
+	Encrypted     bool
+	ProducerSub   *string
+	Attempts      int32
+	LastError     *string
+	CreatedAt     time.Time
+	UpdatedAt     time.Time
+}
+
 // The result of one transaction item; item is its position among the pushes or the acks, from 0. A duplicate repeats an earlier item of the call and has its id and offset. An ack is unsuccessful if the cursor had already passed it.
 type TransactionRow struct {
 	Kind          string

@@ -20,6 +20,10 @@ type Querier interface {
 	AckMessages(ctx context.Context, arg AckMessagesParams) ([]AckRow, error)
 	// AckUpto completes all leased messages up to the given offsets.
 	AckUpto(ctx context.Context, arg AckUptoParams) ([]AckRow, error)
+	// ApplyTimers schedules and cancels timers for a server. LockTimeoutMs 0 keeps the session's timeout.
+	ApplyTimers(ctx context.Context, arg ApplyTimersParams) ([]TimerResultRow, error)
+	// CancelTimer deletes a timer of the session's tenant.
+	CancelTimer(ctx context.Context, queue string, timerKey string) (TimerResultRow, error)
 	// ClaimTask tries to claim a task and returns no row if it is unavailable. The caller must renew the claim.
 	ClaimTask(ctx context.Context, task string, holder string) ([]TaskClaimRow, error)
 	// CleanupPartitionsStep deletes empty partitions that have been unused for the given number of days.
@@ -35,6 +39,8 @@ type Querier interface {
 	ConfigureQueue(ctx context.Context, arg ConfigureQueueParams) (json.RawMessage, error)
 	// CountPushed pushes messages like PushMany and returns only the number stored.
 	CountPushed(ctx context.Context, arg CountPushedParams) (int64, error)
+	// CountTimers counts the timers of a queue whose key has a prefix.
+	CountTimers(ctx context.Context, arg CountTimersParams) (int64, error)
 	// CreateAPIKey creates an API key from the SHA-256 hash of the key as clients send it.
 	CreateAPIKey(ctx context.Context, arg CreateAPIKeyParams) (APIKeyRow, error)
 	// DatabaseClock returns the current time on the database server.
@@ -62,6 +68,8 @@ type Querier interface {
 	// FindPushes returns the segments stored by a push with an unknown commit outcome. A group without a row did
 	// not commit.
 	FindPushes(ctx context.Context, arg FindPushesParams) ([]FoundPushRow, error)
+	// FireTimersStep fires due timers and returns one row per partition.
+	FireTimersStep(ctx context.Context, maxRows int32) ([]TimerFireRow, error)
 	// FlushMetrics stores the metrics that a server has collected since its last flush, once per flush id.
 	FlushMetrics(ctx context.Context, arg FlushMetricsParams) (StepRow, error)
 	// FoldPartitionEventsStep adds a batch of partition creations and deletions to the per-minute queue metrics.
@@ -118,6 +126,8 @@ type Querier interface {
 	GetStatus(ctx context.Context, arg GetStatusParams) ([]byte, error)
 	// GetSystemMetrics returns the CPU, memory and connection pool usage of each server process by time bucket.
 	GetSystemMetrics(ctx context.Context, arg GetSystemMetricsParams) ([]byte, error)
+	// GetTimer returns a pending timer, or no row.
+	GetTimer(ctx context.Context, arg GetTimerParams) ([]TimerRow, error)
 	// GetWorkerMetrics returns server activity by time bucket, the servers seen in the last five minutes, delivery
 	// lag by queue and lifetime totals.
 	GetWorkerMetrics(ctx context.Context, arg GetWorkerMetricsParams) ([]byte, error)
@@ -158,6 +168,8 @@ type Querier interface {
 	ListStoredQueues(ctx context.Context, arg ListStoredQueuesParams) ([]byte, error)
 	// ListTasks returns each task label with its queue, partition and message counts.
 	ListTasks(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
+	// ListTimers returns a page of a queue's timers in key order, without payloads.
+	ListTimers(ctx context.Context, arg ListTimersParams) ([]TimerRow, error)
 	// ListTraceNames returns trace names with their trace and message counts, most recently used first.
 	ListTraceNames(ctx context.Context, arg ListTraceNamesParams) ([]byte, error)
 	// ListTraces returns the first 1000 traces of a message, oldest first.
@@ -247,6 +259,9 @@ type Querier interface {
 	RetryMessage(ctx context.Context, arg RetryMessageParams) ([]ReplayRow, error)
 	// RevokeAPIKey revokes an API key by name or id.
 	RevokeAPIKey(ctx context.Context, name string, tenantID *uuid.UUID) (APIKeyRow, error)
+	// Schedule creates or replaces a timer of the session's tenant. It is due DelayMs after DeliverAt, which defaults to
+	// the database's time.
+	Schedule(ctx context.Context, arg ScheduleParams) (TimerResultRow, error)
 	// SeekConsumerGroup moves a consumer group to the end of a queue or partition, or to the first message stored
 	// at or after a timestamp.
 	SeekConsumerGroup(ctx context.Context, arg SeekConsumerGroupParams) ([]byte, error)
@@ -255,6 +270,8 @@ type Querier interface {
 	// SettleHeadsStep copies the head of idle partitions to their partition rows, which saves readers a segment
 	// lookup.
 	SettleHeadsStep(ctx context.Context, maxRows int32, quietSeconds int32) (StepRow, error)
+	// TimerBacklog measures the due timers of all tenants.
+	TimerBacklog(ctx context.Context) (TimerBacklogRow, error)
 	// TouchGroups marks consumer groups as active on queues, selected by name, or by namespace and task if the name
 	// is null.
 	TouchGroups(ctx context.Context, arg TouchGroupsParams) error

@@ -20,7 +20,9 @@ CREATE TABLE queen.log_timers (
     CONSTRAINT log_timers_pkey PRIMARY KEY (tenant_id, queue, timer_key)
 ) WITH (autovacuum_vacuum_scale_factor = 0.02, autovacuum_vacuum_threshold = 1000, autovacuum_vacuum_cost_delay = 0,
         vacuum_truncate = off);
-CREATE INDEX log_timers_due_idx ON queen.log_timers (tenant_id, fire_at, message_id);
+-- Finds the oldest timers of one tenant. The predicate keeps lookups by key off this index, whatever the statistics.
+CREATE INDEX log_timers_due_idx ON queen.log_timers (tenant_id, fire_at, message_id) WHERE fire_at IS NOT NULL;
+CREATE INDEX log_timers_fire_at_idx ON queen.log_timers (fire_at);
 COMMENT ON TABLE queen.log_timers IS 'Scheduled messages. A row is deleted in the transaction that pushes its message.';
 
 -- Fills 42 bits of a timer's message id, so that timers with the same time fire in the order they were scheduled. The

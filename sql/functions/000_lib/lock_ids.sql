@@ -48,3 +48,10 @@ BEGIN
     RETURN (SELECT queen._tenant_group_lock(q.tenant_id, p_group) FROM queen.queues q WHERE q.id = p_queue_id);
 END $$;
 REVOKE ALL ON FUNCTION queen._group_lock(uuid, text) FROM PUBLIC;
+
+-- Lets one session at a time fire the timers of a tenant. It is only tried.
+CREATE OR REPLACE FUNCTION queen._timers_lock(p_tenant_id uuid) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT hashtextextended(p_tenant_id::text COLLATE "C", 67)
+$$;
+REVOKE ALL ON FUNCTION queen._timers_lock(uuid) FROM PUBLIC;

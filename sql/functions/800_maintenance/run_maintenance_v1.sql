@@ -22,6 +22,12 @@ BEGIN
     COMMIT;
     FOR v_step IN 1 .. p_max_steps
     LOOP
+        SELECT pg_catalog.bool_or(s.more) IS NOT TRUE INTO v_done FROM queen.log_fire_timers_step_v1() s;
+        COMMIT;
+        EXIT WHEN v_done;
+    END LOOP;
+    FOR v_step IN 1 .. p_max_steps
+    LOOP
         SELECT s.done INTO v_done FROM queen.log_settle_heads_step_v1() s;
         COMMIT;
         EXIT WHEN v_done;

@@ -1,0 +1,45 @@
+/*
+ * Records a failed attempt for timers of one partition. They are retried after 1, 2, 4 and 8 seconds, and the fifth
+ * failure moves them to the dead letters. If that fails too, they stay and are retried at least once a minute. Returns
+ * the number of dead letters.
+ *
+ * Locks:     the caller holds the timer rows. Then as _provision, and the partition FOR KEY SHARE.
+ */
+CREATE OR REPLACE FUNCTION queen._fail_timers(r queen.timer_fire_row, p_timers tid[], p_now timestamptz)
+RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_exhausted tid[];
+    v_partition uuid;
+BEGIN
+    WITH failed AS (
+        UPDATE queen.log_timers t
+        SET attempts = t.attempts + 1, last_error = r.error,
+            fire_at = p_now + make_interval(secs => least(2 ^ least(t.attempts, 6), 60))
+        WHERE t.ctid = ANY (p_timers)
+        RETURNING t.ctid AS id, t.attempts
+    )
+    SELECT array_agg(f.id) INTO v_exhausted FROM failed f WHERE f.attempts >= 5;
+    IF v_exhausted IS NULL THEN
+        RETURN 0;
+    END IF;
+    BEGIN
+        PERFORM queen._provision(ARRAY[r.queue], ARRAY[r.partition], r.tenant_id);
+        v_partition := (queen._resolve_partitions(ARRAY[r.queue], ARRAY[r.partition], r.tenant_id)).ids[1];
+        SELECT p.id INTO STRICT v_partition FROM queen.log_partitions p WHERE p.id = v_partition FOR KEY SHARE;
+        WITH dead AS (
+            DELETE FROM queen.log_timers t WHERE t.ctid = ANY (v_exhausted) RETURNING t.*
+        )
+        INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload, error,
+            retry_count, producer_sub)
+        SELECT v_partition, '__timer__', -1, d.message_id, d.transaction_id, d.payload, d.last_error, d.attempts,
+               d.producer_sub
+        FROM dead d
+        ORDER BY d.message_id;
+    EXCEPTION WHEN OTHERS THEN
+        RAISE WARNING 'timers of queue % could not be moved to the dead letters: %', to_json(r.queue), sqlerrm;
+        RETURN 0;
+    END;
+    RETURN cardinality(v_exhausted);
+END $$;
+REVOKE ALL ON FUNCTION queen._fail_timers(queen.timer_fire_row, tid[], timestamptz) FROM PUBLIC;

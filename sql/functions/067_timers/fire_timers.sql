@@ -1,0 +1,52 @@
+/*
+ * Fires the oldest due timers of a tenant. Timers of a locked partition stay due, which keeps their order. If they are
+ * part of a full batch, they could keep all others waiting, and are postponed by a second.
+ *
+ * Locks:     timer rows FOR UPDATE SKIP LOCKED, then as _push_timers.
+ * Bounds:    p_limit timers and 8 MiB of payloads, or one larger payload.
+ */
+CREATE OR REPLACE FUNCTION queen._fire_timers(p_tenant_id uuid, p_limit integer, p_now timestamptz)
+RETURNS SETOF queen.timer_fire_row
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_timers tid[];
+    v_fired tid[];
+    r_group record;
+    r_out queen.timer_fire_row;
+BEGIN
+    SELECT array_agg(s.id) FILTER (WHERE s.fits), count(*) = p_limit OR NOT bool_and(s.fits) INTO v_timers, r_out.more
+    FROM (
+        SELECT d.id, sum(d.bytes) OVER (ROWS UNBOUNDED PRECEDING) <= greatest(d.bytes, 8388608) AS fits
+        FROM (
+            SELECT t.ctid AS id, octet_length(t.payload) AS bytes FROM queen.log_timers t
+            WHERE t.tenant_id = p_tenant_id AND t.fire_at <= p_now
+            ORDER BY t.fire_at, t.message_id
+            LIMIT p_limit
+            FOR UPDATE SKIP LOCKED
+        ) d
+    ) s;
+    IF v_timers IS NULL THEN
+        RETURN;
+    END IF;
+    -- A loop over partitions, because each outcome is handled differently.
+    FOR r_group IN
+        SELECT g.*, t.queue, t.partition, greatest(t.deliver_at, t.updated_at) AS due_since
+        FROM queen._try_push_timers(p_tenant_id, v_timers) g
+        CROSS JOIN LATERAL (SELECT * FROM queen.log_timers x WHERE x.ctid = g.timers[1] OFFSET 0) t
+    LOOP
+        r_out := ROW(p_tenant_id, r_group.queue, r_group.partition, r_group.status, cardinality(r_group.timers), 0,
+            greatest(date_part('epoch', clock_timestamp() - r_group.due_since), 0), r_group.error,
+            r_out.more)::queen.timer_fire_row;
+        IF r_group.status = 'queued' THEN
+            r_out.result := 'fired';
+            v_fired := v_fired || r_group.timers;
+        ELSIF r_group.status = 'failed' THEN
+            r_out.dead_letters := queen._fail_timers(r_out, r_group.timers, p_now);
+        ELSIF r_out.more THEN
+            UPDATE queen.log_timers t SET fire_at = p_now + interval '1 second' WHERE t.ctid = ANY (r_group.timers);
+        END IF;
+        RETURN NEXT r_out;
+    END LOOP;
+    DELETE FROM queen.log_timers t WHERE t.ctid = ANY (v_fired);
+END $$;
+REVOKE ALL ON FUNCTION queen._fire_timers(uuid, integer, timestamptz) FROM PUBLIC;

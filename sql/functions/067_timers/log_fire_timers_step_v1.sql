@@ -1,0 +1,49 @@
+/*
+ * Pushes the messages of due timers and deletes the timers in the same transaction, unless firing is switched off.
+ * Tenants get equal shares. One session at a time fires for a tenant, which keeps its timers in order.
+ *
+ * Locks:     tries an advisory lock per tenant, then as _fire_timers. Each wait is limited to 50 ms, less than
+ *            deadlock_timeout, so a transaction that pushes and then changes a timer is not aborted as a deadlock.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    about p_max_rows timers of 20 tenants.
+ * Raises:    QN400 for an invalid limit; QN403 unless the session may act for the default tenant; as _try_push_timers.
+ */
+CREATE OR REPLACE FUNCTION queen.log_fire_timers_step_v1(p_max_rows integer DEFAULT 1000)
+RETURNS SETOF queen.timer_fire_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET jit = off
+SET enable_sort = off
+SET enable_incremental_sort = off
+SET lock_timeout = '50ms'
+AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+    v_tenants uuid[] := queen._due_tenants(v_now);
+    v_tenant uuid;
+    v_shares integer;
+BEGIN
+    PERFORM queen._require_whole_server(), queen._require_read_committed();
+    IF (p_max_rows > 0) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'p_max_rows must be positive', 'p_max_rows');
+    ELSIF v_tenants IS NULL THEN
+        RETURN;
+    ELSIF NOT queen._timers_fire() THEN
+        RETURN;
+    END IF;
+    v_shares := least(cardinality(v_tenants), 20);
+    FOR v_tenant IN SELECT u FROM unnest(v_tenants) u ORDER BY random() LIMIT v_shares
+    LOOP
+        CONTINUE WHEN NOT pg_try_advisory_xact_lock(queen._timers_lock(v_tenant));
+        RETURN QUERY
+        SELECT f.tenant_id, f.queue, f.partition, f.result, f.timers, f.dead_letters, f.late_seconds, f.error,
+               f.more OR v_shares < cardinality(v_tenants)
+        FROM queen._fire_timers(v_tenant, greatest(p_max_rows / v_shares, 1), v_now) f;
+    END LOOP;
+END $$;
+COMMENT ON FUNCTION queen.log_fire_timers_step_v1(integer) IS
+'Pushes the messages of due timers and deletes the timers. Returns one row per partition.';
+REVOKE ALL ON FUNCTION queen.log_fire_timers_step_v1(integer) FROM PUBLIC;

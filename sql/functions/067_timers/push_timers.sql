@@ -1,0 +1,90 @@
+/*
+ * Pushes the messages of timers in due order. Returns the timers of each partition with the status of their push.
+ * Envelopes and plaintext form separate groups, so that an encrypted queue rejects only the plaintext.
+ *
+ * Locks:     the caller holds the timer rows, which keeps their tuple ids valid. Then as log_push_v1.
+ * Raises:    as log_push_v1.
+ */
+CREATE OR REPLACE FUNCTION queen._push_timers(p_tenant_id uuid, p_timers tid[], p_skip_locked boolean)
+RETURNS TABLE (timers tid[], status text, error text)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r record;
+    v_ends integer[];
+    v_rows queen.push_row[];
+BEGIN
+    WITH due AS (
+        SELECT t.ctid AS id, t.queue, t.partition, t.message_id, t.transaction_id, t.payload, t.producer_sub,
+               CASE WHEN t.encrypted THEN queen._are_envelopes(ARRAY[t.payload]) ELSE false END AS sealed
+        FROM queen.log_timers t
+        WHERE t.ctid = ANY (p_timers)
+        ORDER BY t.queue, t.partition, sealed, t.message_id
+    )
+    SELECT * INTO r
+    FROM (
+        SELECT array_agg(d.id) AS timers, array_agg(d.payload) AS payloads, array_agg(d.transaction_id) AS ids,
+               array_agg(d.message_id) AS message_ids, array_agg(d.producer_sub) AS subs
+        FROM due d
+    ) items, (
+        -- A NULL in sealed lets envelopes into a queue that is no longer encrypted. Servers still decrypt them.
+        SELECT array_agg(g.queue) AS queues, array_agg(g.partition) AS partitions, array_agg(g.size) AS counts,
+               array_agg(nullif(g.sealed, true)) AS sealed
+        FROM (
+            SELECT d.queue, d.partition, d.sealed, count(*)::integer AS size FROM due d
+            GROUP BY 1, 2, 3 ORDER BY 1, 2, 3
+        ) g
+    ) groups;
+    v_rows := queen._push_groups(r.queues, r.partitions, r.counts, r.payloads, r.ids, NULL, NULL, p_skip_locked,
+        p_tenant_id, NULL, queen._unless_all_null(r.subs), r.sealed, r.message_ids);
+    v_ends := queen._running_sums(r.counts);
+    RETURN QUERY
+    SELECT r.timers[coalesce(v_ends[u.grp], 0) + 1 : v_ends[u.grp + 1]], u.status,
+           CASE WHEN u.status = 'failed' THEN 'the queue became encrypted after the timer was scheduled' END
+    FROM unnest(v_rows) u
+    WHERE u.first_item = 0;
+END $$;
+REVOKE ALL ON FUNCTION queen._push_timers(uuid, tid[], boolean) FROM PUBLIC;
+
+/*
+ * Calls _push_timers for all timers together. If that fails, it pushes to each partition separately, so that a locked
+ * or damaged partition delays only its own timers. The first attempt waits for locks, because a partition with steady
+ * pushes is rarely unlocked.
+ *
+ * Bounds:    partitions not reached within a second are reported as busy; the order is random, so each gets its turn.
+ * Raises:    errors of the database server, such as a full disk, which must not count against a timer.
+ */
+CREATE OR REPLACE FUNCTION queen._try_push_timers(p_tenant_id uuid, p_timers tid[])
+RETURNS TABLE (timers tid[], status text, error text)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_deadline timestamptz;
+    v_timers tid[];
+BEGIN
+    BEGIN
+        RETURN QUERY SELECT * FROM queen._push_timers(p_tenant_id, p_timers, false);
+        RETURN;
+    EXCEPTION WHEN OTHERS THEN
+        v_deadline := clock_timestamp() + interval '1 second';
+    END;
+    FOR v_timers IN
+        SELECT array_agg(t.ctid) FROM queen.log_timers t
+        WHERE t.ctid = ANY (p_timers)
+        GROUP BY t.queue, t.partition
+        ORDER BY random()
+    LOOP
+        BEGIN
+            IF clock_timestamp() < v_deadline THEN
+                RETURN QUERY SELECT * FROM queen._push_timers(p_tenant_id, v_timers, true);
+            ELSE
+                RETURN QUERY SELECT v_timers, 'busy', NULL;
+            END IF;
+        EXCEPTION WHEN lock_not_available OR transaction_rollback THEN
+            RETURN QUERY SELECT v_timers, 'busy', NULL;
+        WHEN connection_exception OR insufficient_resources OR operator_intervention OR system_error THEN
+            RAISE;
+        WHEN OTHERS THEN
+            RETURN QUERY SELECT v_timers, 'failed', sqlerrm;
+        END;
+    END LOOP;
+END $$;
+REVOKE ALL ON FUNCTION queen._try_push_timers(uuid, tid[]) FROM PUBLIC;

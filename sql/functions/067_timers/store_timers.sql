@@ -1,0 +1,89 @@
+-- Raises QN400 for a queue name or timer key that is empty, too long or contains a control character.
+CREATE OR REPLACE FUNCTION queen._check_timer_key(p_queue text, p_timer_key text) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF queen._is_bad_name(p_queue) THEN
+        PERFORM queen._check_name(p_queue, 'queue');
+    ELSIF p_queue = '' THEN
+        PERFORM queen._raise('QN400', 'queue must not be empty', 'queue');
+    ELSIF coalesce(octet_length(p_timer_key), 0) NOT BETWEEN 1 AND 1024 THEN
+        PERFORM queen._raise('QN400', 'timer_key must have 1 to 1024 bytes', 'timer_key');
+    ELSIF p_timer_key COLLATE "C" ~ '[\x01-\x1f\x7f]' THEN
+        PERFORM queen._raise('QN400', 'timer_key holds a control character', 'timer_key');
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_timer_key(text, text) FROM PUBLIC;
+
+-- Raises QN400 for a timer whose message a push would reject, or whose time is out of range.
+CREATE OR REPLACE FUNCTION queen._check_timer(r queen.log_timers) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    PERFORM queen._check_timer_key(r.queue, r.timer_key), queen._check_name(r.partition, 'partition');
+    IF r.partition = '' THEN
+        PERFORM queen._raise('QN400', 'partition must not be empty', 'partition');
+    ELSIF r.transaction_id = '' THEN
+        PERFORM queen._raise('QN400', 'transaction_id must not be empty', 'transaction_id');
+    ELSIF r.payload IS NULL THEN
+        PERFORM queen._raise('QN400', 'payload must not be null; write the JSON null', 'payload');
+    ELSIF (r.deliver_at >= 'epoch' AND r.deliver_at < '2200-01-01Z') IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'deliver_at must be a time in the years 1970 to 2199', 'deliver_at');
+    ELSIF r.transaction_id IS NOT NULL THEN
+        PERFORM queen._check_items(ARRAY[r.transaction_id], NULL);
+    END IF;
+    IF strpos(r.payload, '\u') > 0 THEN
+        PERFORM queen._check_surrogates(ARRAY[r.payload::json]);
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_timer(queen.log_timers) FROM PUBLIC;
+
+/*
+ * Creates or replaces a timer. Its message id is a UUIDv7 of deliver_at and p_sequence, so ids sort in firing order.
+ *
+ * Locks:     the timer row. If it is being fired, the call waits and then creates a new timer.
+ * Raises:    as _check_timer.
+ */
+CREATE OR REPLACE FUNCTION queen._store_timer(r queen.log_timers, p_sequence bigint) RETURNS queen.timer_result_row
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+    r_out queen.timer_result_row;
+BEGIN
+    PERFORM queen._check_timer(r);
+    r.message_id := queen._id_base(r.deliver_at, p_sequence);
+    INSERT INTO queen.log_timers AS t (tenant_id, queue, timer_key, partition, message_id, transaction_id, payload,
+        encrypted, producer_sub, deliver_at, fire_at, created_at, updated_at)
+    VALUES (r.tenant_id, r.queue, r.timer_key, r.partition, r.message_id,
+        coalesce(r.transaction_id, r.message_id::text), r.payload, r.encrypted IS TRUE, r.producer_sub, r.deliver_at,
+        r.deliver_at, v_now, v_now)
+    ON CONFLICT (tenant_id, queue, timer_key) DO UPDATE
+    SET partition = excluded.partition, message_id = excluded.message_id, transaction_id = excluded.transaction_id,
+        payload = excluded.payload, encrypted = excluded.encrypted, producer_sub = excluded.producer_sub,
+        deliver_at = excluded.deliver_at, fire_at = excluded.fire_at, attempts = 0, last_error = NULL,
+        updated_at = greatest(v_now, t.created_at + interval '1 microsecond')
+    RETURNING CASE WHEN t.updated_at = t.created_at THEN 'scheduled' ELSE 'rescheduled' END, t.queue, t.timer_key,
+        t.transaction_id, t.message_id, t.deliver_at
+    INTO r_out;
+    RETURN r_out;
+END $$;
+REVOKE ALL ON FUNCTION queen._store_timer(queen.log_timers, bigint) FROM PUBLIC;
+
+/*
+ * Deletes a timer.
+ *
+ * Locks:     the timer row. If it is being fired, the call waits and then returns absent.
+ * Raises:    as _check_timer_key.
+ */
+CREATE OR REPLACE FUNCTION queen._delete_timer(p_tenant_id uuid, p_queue text, p_timer_key text)
+RETURNS queen.timer_result_row
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_id text;
+BEGIN
+    PERFORM queen._check_timer_key(p_queue, p_timer_key);
+    DELETE FROM queen.log_timers t
+    WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = p_timer_key
+    RETURNING t.transaction_id INTO v_id;
+    RETURN ROW(CASE WHEN FOUND THEN 'cancelled' ELSE 'absent' END, p_queue, p_timer_key, v_id, NULL,
+        NULL)::queen.timer_result_row;
+END $$;
+REVOKE ALL ON FUNCTION queen._delete_timer(uuid, text, text) FROM PUBLIC;

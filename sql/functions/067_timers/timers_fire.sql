@@ -1,0 +1,7 @@
+-- Reports whether the switch for firing timers is on. A missing or malformed row counts as on.
+CREATE OR REPLACE FUNCTION queen._timers_fire() RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT NOT EXISTS (
+        SELECT FROM queen.system_state s WHERE s.key = 'timers_fire_enabled' AND s.value -> 'enabled' = 'false')
+$$;
+REVOKE ALL ON FUNCTION queen._timers_fire() FROM PUBLIC;
