@@ -41,6 +41,10 @@ sql:
           queen_encrypted_queue_row: EncryptedQueueRow
           queen_spool_step_row: SpoolStepRow
           queen_cluster_metrics_row: ClusterMetricsRow
+          queen_kv_namespace_row: KVNamespaceRow
+          queen_kv_backlog_row: KVBacklogRow
+          queen_kv_switches_row: KVSwitchesRow
+          queen_kv_quota_row: KVQuotaRow
           queen_queue_metrics_row: QueueMetricsRow
           queen_lag_row: LagRow
           queen_retained_bytes_row: RetainedBytesRow

@@ -127,6 +127,45 @@ type FoundPushRow struct {
 	TransactionIds []*string
 }
 
+// The expired keys that have not been deleted yet, and the time since the oldest expired.
+type KVBacklogRow struct {
+	Expired    int64
+	Capped     bool
+	LagSeconds float64
+}
+
+// A namespace and its number of keys, including expired keys that have not been deleted yet.
+type KVNamespaceRow struct {
+	Namespace string
+	Keys      int64
+}
+
+// A tenant's limits and measured usage. enabled is NULL without a quota, and computed_at before the first measurement.
+type KVQuotaRow struct {
+	TenantID         uuid.UUID
+	Enabled          *bool
+	MaxRows          *int64
+	MaxBytes         *int64
+	MaxTimers        *int64
+	MaxTimerHorizonS *int32
+	MaxReadsPerSec   *int32
+	MaxWritesPerSec  *int32
+	ComputedAt       *time.Time
+	KvRows           int64
+	KvBytes          int64
+	TimerRows        int64
+	TimerBytes       int64
+	TimerOldest      *time.Time
+}
+
+// Whether the key-value routes, timer scheduling and timer firing are enabled.
+type KVSwitchesRow struct {
+	Kv              bool
+	TimersSchedule  bool
+	TimersFire      bool
+	QuotasChangedAt time.Time
+}
+
 // The lag of a queue as of the last statistics refresh (consumer_group is null), or the current lag of a group (lag_seconds and dead_letters are 0). series is the number of rows of that kind before the limit is applied.
 type LagRow struct {
 	Queue         string

@@ -20,6 +20,10 @@ type Querier interface {
 	AckMessages(ctx context.Context, arg AckMessagesParams) ([]AckRow, error)
 	// AckUpto completes all leased messages up to the given offsets.
 	AckUpto(ctx context.Context, arg AckUptoParams) ([]AckRow, error)
+	// ApplyKV executes an array of key-value operations and returns the array of their results.
+	ApplyKV(ctx context.Context, operations json.RawMessage, tenantID *uuid.UUID) (json.RawMessage, error)
+	// ApplyKVWithLimits is ApplyKV under a server's limits.
+	ApplyKVWithLimits(ctx context.Context, arg ApplyKVWithLimitsParams) (json.RawMessage, error)
 	// ApplyTimers schedules and cancels timers for a server. LockTimeoutMs 0 keeps the session's timeout.
 	ApplyTimers(ctx context.Context, arg ApplyTimersParams) ([]TimerResultRow, error)
 	// CancelTimer deletes a timer of the session's tenant.
@@ -59,6 +63,8 @@ type Querier interface {
 	// EvictMaxWaitStep enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the
 	// cutoff.
 	EvictMaxWaitStep(ctx context.Context, arg EvictMaxWaitStepParams) (RetentionStepRow, error)
+	// ExpireKVStep deletes one batch of expired keys.
+	ExpireKVStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// ExtendLease extends all active leases with the given lease id.
 	ExtendLease(ctx context.Context, arg ExtendLeaseParams) (LeaseRow, error)
 	// Fetch reads messages by offset. The first row of each entry has the bounds of its log.
@@ -87,6 +93,12 @@ type Querier interface {
 	// GetDeadLetterSignatures summarizes a queue's dead letters by error pattern, day, consumer group and retry
 	// count.
 	GetDeadLetterSignatures(ctx context.Context, arg GetDeadLetterSignaturesParams) ([]byte, error)
+	// GetKVBacklog counts the expired keys that have not been deleted yet.
+	GetKVBacklog(ctx context.Context) (KVBacklogRow, error)
+	// GetKVPage returns a page of the keys of a namespace.
+	GetKVPage(ctx context.Context, arg GetKVPageParams) (json.RawMessage, error)
+	// GetKVSwitches reports whether the key-value routes, timer scheduling and timer firing are enabled.
+	GetKVSwitches(ctx context.Context) (KVSwitchesRow, error)
 	// GetLatest returns the newest message of a key in a compacted queue, or no row if the key is missing or
 	// deleted.
 	GetLatest(ctx context.Context, arg GetLatestParams) ([]LatestRow, error)
@@ -144,6 +156,10 @@ type Querier interface {
 	ListDeadLetters(ctx context.Context, arg ListDeadLettersParams) ([]DeadLetterRow, error)
 	// ListEncryptedQueues returns the encrypted queues of all tenants.
 	ListEncryptedQueues(ctx context.Context) ([]EncryptedQueueRow, error)
+	// ListKVNamespaces returns the key-value namespaces with their number of keys.
+	ListKVNamespaces(ctx context.Context, tenantID *uuid.UUID) ([]KVNamespaceRow, error)
+	// ListKVQuotas returns the limits and the measured usage of the tenants that the session may see.
+	ListKVQuotas(ctx context.Context) ([]KVQuotaRow, error)
 	// ListLag returns the queues and consumer groups with the most lag, up to the given number of each.
 	ListLag(ctx context.Context, maxRows int32) ([]LagRow, error)
 	// ListLaggingPartitions returns the partitions where a group lags by at least the given time, longest lag
@@ -182,6 +198,8 @@ type Querier interface {
 	// MarkClock records the current time, so that message timestamps and the safe time remain correct if the clock
 	// steps back.
 	MarkClock(ctx context.Context) (StepRow, error)
+	// MeasureKVUsage measures a tenant's keys and timers now.
+	MeasureKVUsage(ctx context.Context, tenantID uuid.UUID) (KVQuotaRow, error)
 	// MessageMode reports whether the matching partitions have consumers without a group, and how many named groups
 	// consume them.
 	MessageMode(ctx context.Context, arg MessageModeParams) (MessageModeRow, error)
@@ -231,6 +249,8 @@ type Querier interface {
 	// RedriveDeadLettersStep moves a batch of matching dead letters back to their partitions, oldest first, and
 	// returns one result for each.
 	RedriveDeadLettersStep(ctx context.Context, arg RedriveDeadLettersStepParams) ([]ReplayRow, error)
+	// RefreshKVUsageStep measures the tenants whose usage is out of date.
+	RefreshKVUsageStep(ctx context.Context, arg RefreshKVUsageStepParams) (StepRow, error)
 	// RefreshRetainedBytes measures and stores the compressed payload size and segment count of every queue.
 	RefreshRetainedBytes(ctx context.Context) ([]byte, error)
 	// RefreshStats recounts all queues. If another refresh is running, it reports busy unless wait is true.
@@ -265,6 +285,8 @@ type Querier interface {
 	// SeekConsumerGroup moves a consumer group to the end of a queue or partition, or to the first message stored
 	// at or after a timestamp.
 	SeekConsumerGroup(ctx context.Context, arg SeekConsumerGroupParams) ([]byte, error)
+	// SetKVSwitches changes the switches for all servers; a null argument leaves its switch unchanged.
+	SetKVSwitches(ctx context.Context, arg SetKVSwitchesParams) (KVSwitchesRow, error)
 	// SetMaintenance pauses or resumes pushes and pops on all servers; a null argument leaves its flag unchanged.
 	SetMaintenance(ctx context.Context, pushPaused *bool, popPaused *bool) (MaintenanceRow, error)
 	// SettleHeadsStep copies the head of idle partitions to their partition rows, which saves readers a segment

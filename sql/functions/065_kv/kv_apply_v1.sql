@@ -1,0 +1,16 @@
+-- Executes the operations of POST /api/v1/kv. See _kv_apply for locks and errors.
+CREATE OR REPLACE FUNCTION queen.kv_apply_v1(
+    p_operations jsonb,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS jsonb
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET lock_timeout = '5s'
+AS $$
+BEGIN
+    RETURN queen._kv_apply(queen._tenant(p_tenant_id), p_operations, NULL);
+END $$;
+COMMENT ON FUNCTION queen.kv_apply_v1(jsonb, uuid) IS
+'Executes a JSON array of get, getMany, getPrefix, put, putIfAbsent, delete and incr operations and returns the array '
+'of their results. Raises QN409 if an operation with "required": true is not applied.';
+REVOKE ALL ON FUNCTION queen.kv_apply_v1(jsonb, uuid) FROM PUBLIC;

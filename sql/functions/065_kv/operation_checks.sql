@@ -1,0 +1,142 @@
+-- Rejects a field of an operation. The hint is the reason that the HTTP API reports.
+CREATE OR REPLACE FUNCTION queen._kv_reject(
+    p_field text,
+    p_problem text,
+    p_reason text DEFAULT 'kv_bad_request'
+) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._raise(CASE WHEN p_reason LIKE '%too_large' THEN 'QN413' ELSE 'QN400' END,
+        p_field || ' ' || p_problem, p_field, p_reason);
+END $$;
+REVOKE ALL ON FUNCTION queen._kv_reject(text, text, text) FROM PUBLIC;
+
+-- Reports whether a JSON value is a whole number within bounds.
+CREATE OR REPLACE FUNCTION queen._kv_is_integer(
+    p_value jsonb,
+    p_min numeric,
+    p_max numeric
+) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN jsonb_typeof(p_value) = 'number'
+        THEN p_value::numeric BETWEEN p_min AND p_max AND p_value::numeric % 1 = 0 ELSE false END
+$$;
+REVOKE ALL ON FUNCTION queen._kv_is_integer(jsonb, numeric, numeric) FROM PUBLIC;
+
+-- Validates the key of an operation, and returns 1, its cost against the limit of keys per call.
+CREATE OR REPLACE FUNCTION queen._check_kv_key(
+    p_key jsonb,
+    p_field text,
+    p_max_bytes integer
+) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_key text := p_key #>> '{}';
+BEGIN
+    IF jsonb_typeof(p_key) IS DISTINCT FROM 'string' OR v_key = '' THEN
+        PERFORM queen._kv_reject(p_field, 'must be a non-empty string', 'kv_bad_key');
+    ELSIF octet_length(v_key) > p_max_bytes THEN
+        PERFORM queen._kv_reject(p_field, format('is longer than %s bytes', p_max_bytes), 'kv_key_too_large');
+    ELSIF queen._kv_key_error(v_key) IS NOT NULL THEN
+        PERFORM queen._kv_reject(p_field, queen._kv_key_error(v_key), 'kv_bad_key');
+    END IF;
+    RETURN 1;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_kv_key(jsonb, text, integer) FROM PUBLIC;
+
+-- Validates a put, putIfAbsent, incr or delete. p_path is the name of the operation in errors.
+CREATE OR REPLACE FUNCTION queen._check_kv_write(
+    p_op jsonb,
+    p_path text,
+    p_limits jsonb
+) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_kind text := p_op ->> 'op';
+    v_bytes integer := octet_length((p_op -> 'value')::text);
+BEGIN
+    IF p_op ? 'expect' THEN
+        IF v_kind = 'incr' THEN
+            PERFORM queen._kv_reject(p_path || '.expect', 'is not allowed with incr');
+        ELSIF NOT queen._kv_is_integer(p_op -> 'expect', 0, 9223372036854775807) THEN
+            PERFORM queen._kv_reject(p_path || '.expect', 'must be a version, or 0 for absent', 'kv_bad_expect');
+        ELSIF v_kind = 'putIfAbsent' AND p_op -> 'expect' <> '0' THEN
+            PERFORM queen._kv_reject(p_path || '.expect', 'must be 0 with putIfAbsent', 'kv_bad_expect');
+        END IF;
+    END IF;
+    IF v_kind = 'delete' THEN
+        RETURN queen._check_kv_key(p_op -> 'key', p_path || '.key', 2048);
+    ELSIF p_op ? 'ttlSeconds' AND NOT queen._kv_is_integer(p_op -> 'ttlSeconds', 1, 2147483647) THEN
+        PERFORM queen._kv_reject(p_path || '.ttlSeconds', 'must be a whole number from 1 to 2147483647', 'kv_bad_ttl');
+    ELSIF (p_op ? 'ttlSeconds') = (p_op @> '{"forever": true}') THEN
+        PERFORM queen._kv_reject(p_path || '.ttlSeconds', 'or "forever": true is required, but not both',
+            'kv_expiry_not_specified');
+    ELSIF v_kind = 'incr' THEN
+        IF jsonb_typeof(p_op -> 'delta') IS DISTINCT FROM 'number' OR length(p_op ->> 'delta') > 1000 THEN
+            PERFORM queen._kv_reject(p_path || '.delta', 'must be a number of at most 1000 digits');
+        ELSIF (p_op ->> 'min')::numeric > (p_op ->> 'max')::numeric THEN
+            PERFORM queen._kv_reject(p_path || '.min', 'must not be greater than max');
+        END IF;
+    ELSIF v_bytes IS NULL THEN
+        PERFORM queen._kv_reject(p_path || '.value', 'is required');
+    ELSIF v_bytes > (p_limits -> 'valueBytes')::integer THEN
+        PERFORM queen._kv_reject(p_path || '.value', format('is larger than %s bytes', p_limits -> 'valueBytes'),
+            'kv_value_too_large');
+    ELSIF p_op @? 'strict $.value.**{501}' THEN
+        PERFORM queen._kv_reject(p_path || '.value', 'is nested more than 500 levels deep');
+    END IF;
+    -- Only new values are subject to keyBytes, so that any stored key can be read and deleted.
+    RETURN queen._check_kv_key(p_op -> 'key', p_path || '.key', (p_limits -> 'keyBytes')::integer);
+END $$;
+REVOKE ALL ON FUNCTION queen._check_kv_write(jsonb, text, jsonb) FROM PUBLIC;
+
+-- Validates an operation, and returns the number of keys it may touch. Unknown members are ignored.
+CREATE OR REPLACE FUNCTION queen._check_kv_operation(
+    p_op jsonb,
+    p_path text,
+    p_limits jsonb
+) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_kind text := p_op ->> 'op';
+    v_namespace jsonb := coalesce(p_op -> 'ns', p_op -> 'namespace');
+    v_name text := CASE WHEN jsonb_typeof(v_namespace) = 'string' THEN v_namespace #>> '{}' END;
+    v_member text[];
+BEGIN
+    IF (v_kind = ANY ('{get,getMany,getPrefix,put,putIfAbsent,delete,incr}')) IS NOT TRUE THEN
+        PERFORM queen._kv_reject(p_path || '.op', 'must be get, getMany, getPrefix, put, putIfAbsent, delete or incr',
+            'kv_unknown_op');
+    ELSIF p_op ?| '{tenant,tenantId,_tenant}' THEN
+        PERFORM queen._kv_reject(p_path, 'must not name a tenant', 'kv_tenant_not_an_input');
+    ELSIF queen._kv_namespace_error(v_name) IS NOT NULL THEN
+        PERFORM queen._kv_reject(p_path || '.ns', queen._kv_namespace_error(v_name), 'kv_bad_namespace');
+    ELSIF v_kind = 'get' THEN
+        RETURN queen._check_kv_key(p_op -> 'key', p_path || '.key', 2048);
+    END IF;
+    FOREACH v_member SLICE 1 IN ARRAY '{{required,boolean}, {forever,boolean}, {keysOnly,boolean}, {min,number},
+        {max,number}, {limit,number}, {prefix,string}, {after,string}}'::text[]
+    LOOP
+        IF jsonb_typeof(p_op -> v_member[1]) NOT IN (v_member[2], 'null') THEN
+            PERFORM queen._kv_reject(p_path || '.' || v_member[1], 'must be a ' || v_member[2]);
+        END IF;
+    END LOOP;
+    IF v_kind = 'getMany' THEN
+        IF jsonb_typeof(p_op -> 'keys') IS DISTINCT FROM 'array' THEN
+            PERFORM queen._kv_reject(p_path || '.keys', 'must be an array of strings');
+        END IF;
+        PERFORM queen._check_kv_key(k.key, format('%s.keys[%s]', p_path, k.n - 1), 2048)
+        FROM jsonb_array_elements(p_op -> 'keys') WITH ORDINALITY k (key, n)
+        LIMIT (p_limits -> 'keys')::integer;
+        RETURN greatest(jsonb_array_length(p_op -> 'keys'), 1);
+    ELSIF v_kind = 'getPrefix' THEN
+        IF p_limits @> '{"transaction": true}' THEN
+            PERFORM queen._kv_reject(p_path || '.op', 'must not be getPrefix in a transaction',
+                'kv_get_prefix_not_allowed_in_transaction');
+        ELSIF coalesce(p_op ->> 'prefix', '') = '' THEN
+            PERFORM queen._kv_reject(p_path || '.prefix', 'is required', 'kv_prefix_required');
+        END IF;
+        RETURN queen._kv_page_size((p_op ->> 'limit')::numeric, p_limits);
+    END IF;
+    RETURN queen._check_kv_write(p_op, p_path, p_limits);
+END $$;
+REVOKE ALL ON FUNCTION queen._check_kv_operation(jsonb, text, jsonb) FROM PUBLIC;
