@@ -327,6 +327,9 @@ func (c *contract) template(target string) string {
 }
 
 func fits(template, parts []string) bool {
+	if last := len(template) - 1; len(parts) > last && (template[last] == "{key}" || template[last] == "{timerKey}") {
+		return strings.Join(parts[last:], "/") != "" && fits(template[:last], parts[:last])
+	}
 	if len(template) != len(parts) {
 		return false
 	}

@@ -13,9 +13,10 @@ import (
 // wire and the components listed for it.
 func TestImportRules(t *testing.T) {
 	t.Parallel()
-	const services = "codec pool batch encryption longpoll notify pause metrics"
+	const services = "codec pool batch encryption longpoll notify pause metrics quota kv"
 	layers := map[string]string{"cmd": "cmd api workers db sql", "api": "api db", "workers": "workers db", "db": "db sql", "sql": "sql"}
 	components := map[string]string{
+		"quota": "pool", "kv": "pool quota",
 		"longpoll": "pool", "notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
 		"consume": services, "produce": services + " spool", "httpapi": services + " spool auth admission produce consume",
 	}

@@ -13,6 +13,8 @@ type Error struct {
 	Code      string `json:"code" doc:"Machine-readable code: QNxxx, an SQLSTATE, or a keyword." example:"QN400"`
 	Retryable bool   `json:"retryable" doc:"Whether the same call may succeed later."`
 	Invalid   string `json:"invalid,omitempty" doc:"The invalid option or argument, if known."`
+	Reason    string `json:"reason,omitempty" doc:"Key-value, timer and transaction routes: a more specific code."`
+	Detail    string `json:"detail,omitempty" doc:"Key-value and timer routes: the message, because error repeats the code."`
 
 	status     int
 	retryAfter int // seconds; 0 means 1
@@ -48,6 +50,13 @@ func NewError(status int, code, text string) *Error {
 		code = CodeOf(status)
 	}
 	return &Error{Text: text, Code: code, Retryable: status == http.StatusServiceUnavailable || status == http.StatusTooManyRequests, status: status}
+}
+
+// CodedError returns an error of the key-value and timer routes, whose clients expect the code in the member error.
+func CodedError(status int, code, reason, detail string) *Error {
+	e := NewError(status, code, code)
+	e.Reason, e.Detail = reason, detail
+	return e
 }
 
 // BadRequest returns a 400 error. The text must not quote the request.

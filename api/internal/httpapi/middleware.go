@@ -66,6 +66,7 @@ func (h *base) checkRequest(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		defer h.recoverPanic(w, r)
 		r.Header.Del("Content-Type") // bodies are JSON, whatever the client calls them
+		foldKey(r.URL)
 		insertPlaceholders(w, r.URL)
 		switch {
 		case !isCleanPath(r.URL.EscapedPath()):

@@ -16,6 +16,29 @@ var emptyPlaceholder, slashPlaceholder = rand.Text(), rand.Text()
 // beforeName lists the path segments that a name follows.
 var beforeName = []string{"queue", "queues", "partition", "partitions", "consumer-groups"}
 
+// keyedPrefixes lists the paths that continue with one name and then a key, which may contain unescaped slashes.
+var keyedPrefixes = []string{"/api/v1/kv/", "/api/v1/timers/"}
+
+var escapeKey = strings.NewReplacer("/", "%2F", ".", "%2E")
+
+// foldKey turns the key at the end of a path into a single segment, so that it is neither split nor normalized.
+func foldKey(u *url.URL) {
+	for _, prefix := range keyedPrefixes {
+		if !strings.HasPrefix(u.Path, prefix) {
+			continue
+		}
+		name, key, _ := strings.Cut(strings.TrimPrefix(u.EscapedPath(), prefix), "/")
+		if name == "" || key == "" {
+			return
+		}
+		if key = escapeKey.Replace(key); strings.EqualFold(key, "%2F") {
+			key = slashPlaceholder
+		}
+		u.RawPath = prefix + name + "/" + key
+		u.Path, _ = url.PathUnescape(u.RawPath) // EscapedPath returned a valid encoding.
+	}
+}
+
 // insertPlaceholders replaces the names "" and "/" in a request's path.
 func insertPlaceholders(w http.ResponseWriter, u *url.URL) {
 	if isCleanPath(u.EscapedPath()) {

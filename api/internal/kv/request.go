@@ -1,0 +1,125 @@
+package kv
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"unicode/utf8"
+
+	jsonv2 "github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+
+	"regent.local/regent/api/internal/quota"
+)
+
+// The limits of the operations in a transaction, which hold their locks while it pushes and acks.
+const (
+	transactionOps  = 64
+	transactionKeys = 256
+)
+
+// Batch is the operations of one request. The stored functions validate them.
+type Batch struct {
+	Operations json.RawMessage // a JSON array
+	Limits     json.RawMessage // the p_limits argument of the stored functions
+	Cost       quota.Call
+
+	kinds        []string // the op member of each operation
+	alwaysWrites bool     // it has an unconditional put
+}
+
+// Len returns the number of operations. A nil Batch has none.
+func (b *Batch) Len() int {
+	if b == nil {
+		return 0
+	}
+	return len(b.kinds)
+}
+
+func (c Config) limits(keys int, transaction bool) json.RawMessage {
+	return fmt.Appendf(nil, `{"valueBytes":%d,"keyBytes":%d,"keys":%d,"readBytes":%d,"page":%d,"transaction":%t}`,
+		c.MaxValueBytes, c.MaxKeyBytes, keys, c.MaxReadBytes, c.PrefixLimit, transaction)
+}
+
+// Decode reads an array of operations, or an object whose member operations is one.
+func (s *Store) Decode(body []byte) (*Batch, error) {
+	var request struct {
+		Operations jsontext.Value `json:"operations"`
+	}
+	var into any = &request
+	if jsontext.Value(body).Kind() != '{' {
+		into = &request.Operations
+	}
+	if err := jsonv2.Unmarshal(body, into); err != nil {
+		return nil, BadBody(err)
+	}
+	b := &Batch{Operations: json.RawMessage(request.Operations), Limits: s.limits}
+	return b, b.count("operations", s.cfg.MaxOps)
+}
+
+// DecodeRider reads the kv member of a transaction.
+func (s *Store) DecodeRider(operations []byte) (*Batch, error) {
+	b := &Batch{Operations: operations, Limits: s.transactionLimits, Cost: quota.Call{InTransaction: true}}
+	return b, b.count("kv", min(s.cfg.MaxOps, transactionOps))
+}
+
+// DecodeOne builds an operation from a path and an optional body that has its other members.
+func (s *Store) DecodeOne(op, namespace, key string, body []byte) (*Batch, error) {
+	var members map[string]jsontext.Value
+	if len(bytes.TrimSpace(body)) > 0 {
+		if err := jsonv2.Unmarshal(body, &members); err != nil {
+			return nil, BadBody(err)
+		}
+	}
+	operation := map[string]any{"op": op, "ns": namespace, "key": key}
+	for name, value := range members {
+		if operation[name] != nil || name == "namespace" {
+			return nil, BadRequest("kv_field_in_path", name+" is taken from the method and path and must not be in the body")
+		}
+		operation[name] = value
+	}
+	if !utf8.ValidString(key) {
+		return nil, BadRequest("kv_bad_key", "key is not valid UTF-8")
+	}
+	operations, err := jsonv2.Marshal([]any{operation}, jsontext.AllowInvalidUTF8(true))
+	if err != nil {
+		return nil, BadBody(err)
+	}
+	return s.Decode(operations)
+}
+
+// count checks the number of operations and computes their cost. field names the array in errors.
+func (b *Batch) count(field string, maxOps int) error {
+	decoder := jsontext.NewDecoder(bytes.NewBuffer(b.Operations))
+	if start, err := decoder.ReadToken(); err != nil || start.Kind() != '[' {
+		return BadRequest("kv_bad_body", field+" must be an array")
+	}
+	for decoder.PeekKind() != ']' {
+		if b.Len() == maxOps {
+			return BadRequest("kv_too_many_ops", fmt.Sprintf("%s may have at most %d elements", field, maxOps))
+		}
+		var op struct {
+			Op     any            `json:"op"`
+			Value  jsontext.Value `json:"value"`
+			Delta  jsontext.Value `json:"delta"`
+			Expect jsontext.Value `json:"expect"`
+		}
+		if err := jsonv2.UnmarshalDecode(decoder, &op); err != nil {
+			return BadBody(err)
+		}
+		kind, _ := op.Op.(string)
+		b.kinds = append(b.kinds, kind)
+		b.alwaysWrites = b.alwaysWrites || kind == "put" && op.Expect == nil
+		switch kind {
+		case "put", "putIfAbsent", "incr":
+			b.Cost.KVWrite = true
+			b.Cost.Rows++
+			b.Cost.Bytes += int64(len(op.Value) + len(op.Delta))
+		case "delete":
+			b.Cost.KVWrite = true
+		default:
+			b.Cost.KVRead = true
+		}
+	}
+	return nil
+}
