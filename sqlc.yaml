@@ -63,6 +63,9 @@ sql:
           queen_timer_result_row: TimerResultRow
           queen_timer_fire_row: TimerFireRow
           queen_timer_backlog_row: TimerBacklogRow
+          queen_stream_query_row: StreamQueryRow
+          queen_stream_registration_row: StreamRegistrationRow
+          queen_stream_state_row: StreamStateRow
           queen_step_row: StepRow
           queen_compact_row: CompactRow
           queen_latest_row: LatestRow

@@ -85,9 +85,9 @@ func TestQueenServerIsEnoughForAServer(t *testing.T) {
 
 	require.Zero(t, ts.count(`SELECT count(*) FROM pg_proc p WHERE p.pronamespace = 'queen'::regnamespace
 		AND has_function_privilege($1, p.oid, 'EXECUTE') <> (p.proname NOT LIKE '\_%')`, name), "every public function, and no other")
-	require.Equal(t, 2, ts.count(`SELECT count(*) FROM pg_class c WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind IN ('r', 'p')
+	require.Equal(t, 2, ts.count(`SELECT count(*) FROM pg_class c WHERE c.relnamespace::regnamespace::text IN ('queen', 'queen_streams') AND c.relkind IN ('r', 'p')
 		AND has_table_privilege($1, c.oid, 'SELECT')`, name), "schema_functions and schema_migrations")
-	require.Zero(t, ts.count(`SELECT count(*) FROM pg_class c WHERE c.relnamespace = 'queen'::regnamespace AND (c.relowner = $1::regrole
+	require.Zero(t, ts.count(`SELECT count(*) FROM pg_class c WHERE c.relnamespace::regnamespace::text IN ('queen', 'queen_streams') AND (c.relowner = $1::regrole
 		OR c.relkind <> 'S' AND has_table_privilege($1, c.oid, 'INSERT, UPDATE, DELETE, TRUNCATE'))`, name), "it owns and writes nothing itself")
 	require.Zero(t, ts.count(`SELECT count(*) FROM pg_proc p WHERE p.pronamespace = 'queen'::regnamespace AND p.proowner = $1::regrole`, name))
 	require.Zero(t, ts.count(`SELECT has_schema_privilege($1, 'queen', 'CREATE')::integer`, name))

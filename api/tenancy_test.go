@@ -73,6 +73,9 @@ func populate(ts *testServer, tenant string) things {
 	ts.configure(`{"queue":"kka1.nn","options":{"retryLimit":3}}`)
 	ts.push(`{"items":[{"queue":"kka1.nn","partition":"kka3","transactionId":"kka4","payload":1,"key":"kk7"},{"queue":"kka1.nn","partition":"kka3","payload":2},{"queue":"kka1.nn","partition":"kka3","payload":3}]}`)
 	dead := ts.pop("kka1.nn", "subscriptionMode=all&consumerGroup=kka2&batch=1")
+	ts.sql("INSERT INTO queen_streams.quota (tenant_id) VALUES ($1)", tenant)
+	stream := testStream{ts, ts.registerStream(`"name":"kka6","config_hash":"v1"`).QueryID, dead.PartitionID}
+	stream.commit(`"state_ops":[{"type":"upsert","key":"kk7"}]`)
 	ts.ackAll(dead, "dlq")
 	letter := ts.deadLetters("?queue=kka1.nn").Messages[0]
 	require.Equal(ts.t, 201, ts.post("/api/v1/traces", `{"partitionId":"`+dead.PartitionID+`","transactionId":"kka4","data":{"a":1},"traceNames":["kka5"]}`).Status)
@@ -80,7 +83,7 @@ func populate(ts *testServer, tenant string) things {
 	ts.sql(`SELECT queen.log_apply_timers_v1('[{"queue":"kka1.nn","timer_key":"kka8","partition":"p","payload":"1","delay_ms":1e9}]', p_tenant_id => $1)`, tenant)
 	ts.sql("SELECT queen.create_api_key_v1('kka6', 'admin', sha256('a'), $1)", tenant)
 	return things{"queue": "kka1.nn", "namespace": "kka1", "partition": "kka3", "group": "kka2", "partitionId": dead.PartitionID, "transactionId": "kka4",
-		"leaseId": leased.LeaseID, "id": letter.ID, "traceName": "kka5", "timerKey": "kka8", "name": "kka6"}
+		"leaseId": leased.LeaseID, "id": letter.ID, "traceName": "kka5", "timerKey": "kka8", "queryId": stream.query, "name": "kka6"}
 }
 
 // state is everything that a tenant has, as one text.
@@ -89,6 +92,7 @@ func state(t *testing.T, on *dbtest.Database, tenant string) string {
 	var all strings.Builder
 	for _, query := range []string{
 		`SELECT to_jsonb(q)::text FROM queen.queues q WHERE tenant_id = $1 ORDER BY 1`,
+		`SELECT jsonb_build_array(q, s)::text FROM queen_streams.queries q JOIN queen_streams.state s ON s.query_id = q.id WHERE q.tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(p)::text FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(s)::text FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(c)::text FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
@@ -110,6 +114,10 @@ func state(t *testing.T, on *dbtest.Database, tenant string) string {
 // bodies of the routes that take one; the others are asked with their path and
 // every query parameter that names something.
 var walkBodies = map[string]string{
+	"register-stream-query": `{"name":"{name}","source_queue":"{queue}","config_hash":"v2","reset":true}`,
+	"get-stream-state":      `{"query_id":"{queryId}","partition_id":"{partitionId}"}`,
+	"commit-stream-cycle":   `{"query_id":"{queryId}","partition_id":"{partitionId}","state_ops":[{"type":"delete","key":"kk7"}]}`,
+
 	"push":                `{"items":[{"queue":"{queue}","partition":"{partition}","transactionId":"{transactionId}","payload":1}]}`,
 	"ack":                 `{"transactionId":"{transactionId}","partitionId":"{partitionId}","consumerGroup":"{group}","leaseId":"{leaseId}"}`,
 	"ack-batch":           `{"consumerGroup":"{group}","acknowledgments":[{"transactionId":"{transactionId}","partitionId":"{partitionId}","status":"failed"},{"transactionId":"{transactionId}","partitionId":"{partitionId}","leaseId":"{leaseId}","status":"dlq"}]}`,
@@ -247,6 +255,7 @@ var walkArguments = map[string]string{
 	"p_queue": `'{queue}'`, "p_partition": `'{partition}'`, "p_group": `'{group}'`, "p_consumer_group": `'{group}'`, "p_partition_id": `'{partitionId}'`,
 	"p_transaction_id": `'{transactionId}'`, "p_transaction_ids": `ARRAY['{transactionId}']`, "p_lease_id": `'{leaseId}'`, "p_id": `'{id}'`,
 	"p_timer_key": `'{timerKey}'`, "p_deliver_at": `'2100-01-01'`,
+	"p_query_id": `'{queryId}'`, "p_source_queue": `'{queue}'`, "p_config_hash": `'v2'`, "p_reset": `true`, "p_state_idle_seconds": `1`,
 	"p_trace_name": `'{traceName}'`, "p_trace_names": `ARRAY['{traceName}']`, "p_namespace": `'{namespace}'`, "p_name": `'{name}'`,
 	"p_payload": `'1'`, "p_payloads": `'{1}'`, "p_data": `'{"b":1}'`, "p_timestamp": `'2030-01-01T00:00:00Z'`, "p_role": `'admin'`,
 	"p_sha256": `sha256('{name}')`, "p_mode": `'merge'`, "p_key": `'kk7'`, "p_value": `'1'`, "p_partition_ids": `ARRAY['{partitionId}']::uuid[]`,
@@ -257,7 +266,7 @@ var walkArguments = map[string]string{
 // all at once, with clocks and cut-offs as arguments.
 var wholeServer = []string{"log_retention_step_v1", "log_evict_max_wait_step_v1", "log_purge_hashes_step_v1",
 	"log_fire_timers_step_v1", "get_timer_backlog_v1",
-	"log_compact_step_v1", "log_purge_dead_letters_step_v1", "get_maintenance_v1", "set_maintenance_v1",
+	"log_compact_step_v1", "log_purge_dead_letters_step_v1", "get_maintenance_v1", "set_maintenance_v1", "log_expire_stream_state_step_v1",
 	"log_refresh_all_stats_v1", "log_refresh_retained_bytes_v1", "log_register_task_v1", "log_claim_task_v1", "log_renew_task_v1", "log_release_task_v1",
 	"log_reclaim_step_v1", "log_forget_groups_step_v1", "log_retention_due_v1", "log_cleanup_partitions_step_v1", "log_purge_metrics_step_v1",
 	"log_walk_watermarks_step_v1", "get_system_metrics_v1", "get_worker_metrics_v1", "get_postgres_stats_v1", "get_status_v1"}

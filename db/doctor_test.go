@@ -280,10 +280,11 @@ DECLARE
 BEGIN
 	FOR r IN
 		SELECT format('ALTER %%s %%s OWNER TO %[1]s', CASE c.relkind WHEN 'v' THEN 'VIEW' WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, c.oid::regclass) AS sql
-		FROM pg_class c WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind IN ('r', 'v', 'S')
+		FROM pg_class c WHERE c.relnamespace::regnamespace::text IN ('queen', 'queen_streams') AND c.relkind IN ('r', 'v', 'S')
 			AND NOT EXISTS (SELECT FROM pg_depend d WHERE d.objid = c.oid AND d.classid = 'pg_class'::regclass AND d.deptype IN ('a', 'i') AND c.relkind = 'S')
 		UNION ALL SELECT format('ALTER ROUTINE %%s OWNER TO %[1]s', p.oid::regprocedure) FROM pg_proc p WHERE p.pronamespace = 'queen'::regnamespace
 		UNION ALL SELECT format('ALTER DOMAIN %%s OWNER TO %[1]s', t.oid::regtype) FROM pg_type t WHERE t.typnamespace = 'queen'::regnamespace AND t.typtype = 'd'
+		UNION ALL SELECT 'ALTER SCHEMA queen_streams OWNER TO %[1]s'
 		UNION ALL SELECT 'ALTER SCHEMA queen OWNER TO %[1]s'
 	LOOP
 		EXECUTE r.sql;

@@ -460,6 +460,33 @@ type StepRow struct {
 	Done   bool
 }
 
+// A stream query, with the stored size of its keys and values.
+type StreamQueryRow struct {
+	QueryID          uuid.UUID
+	Name             string
+	SourceQueue      string
+	SinkQueue        *string
+	ConfigHash       string
+	StateIdleSeconds int32
+	StateKeys        int64
+	StateBytes       int64
+	OldestStateAt    *time.Time
+}
+
+// A registered stream query. fresh means that the name was new, and reset that the state was deleted.
+type StreamRegistrationRow struct {
+	QueryID uuid.UUID
+	Fresh   bool
+	Reset   bool
+}
+
+// One key of a stream query's state in a partition.
+type StreamStateRow struct {
+	Key       string
+	Value     []byte
+	UpdatedAt time.Time
+}
+
 // A successful task claim: the fencing token needed to renew and release it, and the lease duration in milliseconds.
 type TaskClaimRow struct {
 	Fence   int64

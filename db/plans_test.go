@@ -124,8 +124,8 @@ func TestEarlyPlansGoByKeys(t *testing.T) {
 	}
 }
 
-// rowsRead counts the rows and index entries that a statement reads in schema
-// queen. The statement must return a row, and is rolled back.
+// rowsRead counts the rows and index entries that a statement reads in Regent's
+// tables. The statement must return a row, and is rolled back.
 func rowsRead(t *testing.T, conn *pgx.Conn, sql string) int {
 	t.Helper()
 	tx, err := conn.Begin(t.Context())
@@ -133,7 +133,7 @@ func rowsRead(t *testing.T, conn *pgx.Conn, sql string) int {
 	defer tx.Rollback(t.Context())
 	read := func() (n int) {
 		require.NoError(t, tx.QueryRow(t.Context(),
-			`SELECT sum(pg_stat_get_xact_tuples_returned(oid))::integer FROM pg_class WHERE relnamespace = 'queen'::regnamespace`).Scan(&n))
+			`SELECT sum(pg_stat_get_xact_tuples_returned(oid))::integer FROM pg_class WHERE relnamespace::regnamespace::text IN ('queen', 'queen_streams')`).Scan(&n))
 		return n
 	}
 	before := read()

@@ -57,6 +57,8 @@ type Querier interface {
 	DeleteMessage(ctx context.Context, arg DeleteMessageParams) (int32, error)
 	// DeleteQueue deletes a queue with its messages, cursors and dead letters.
 	DeleteQueue(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
+	// DeleteStreamQuery deletes a stream query and its state, and reports whether it existed.
+	DeleteStreamQuery(ctx context.Context, name string, tenantID uuid.UUID) (bool, error)
 	// Doctor checks the installation and returns one row per finding, most severe first, with statements that fix
 	// it.
 	Doctor(ctx context.Context, sizeBytes int64) ([]DoctorRow, error)
@@ -65,6 +67,8 @@ type Querier interface {
 	EvictMaxWaitStep(ctx context.Context, arg EvictMaxWaitStepParams) (RetentionStepRow, error)
 	// ExpireKVStep deletes one batch of expired keys.
 	ExpireKVStep(ctx context.Context, maxRows int32) (StepRow, error)
+	// ExpireStreamStateStep deletes one batch of idle stream state.
+	ExpireStreamStateStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// ExtendLease extends all active leases with the given lease id.
 	ExtendLease(ctx context.Context, arg ExtendLeaseParams) (LeaseRow, error)
 	// Fetch reads messages by offset. The first row of each entry has the bounds of its log.
@@ -136,6 +140,8 @@ type Querier interface {
 	// GetStatus returns server throughput over a time range and the state of queues, leases and dead letters, for
 	// all tenants.
 	GetStatus(ctx context.Context, arg GetStatusParams) ([]byte, error)
+	// GetStreamState returns the state of a query in one partition, ordered by key.
+	GetStreamState(ctx context.Context, arg GetStreamStateParams) ([]StreamStateRow, error)
 	// GetSystemMetrics returns the CPU, memory and connection pool usage of each server process by time bucket.
 	GetSystemMetrics(ctx context.Context, arg GetSystemMetricsParams) ([]byte, error)
 	// GetTimer returns a pending timer, or no row.
@@ -182,6 +188,8 @@ type Querier interface {
 	ListRetainedBytes(ctx context.Context, maxRows int32) ([]RetainedBytesRow, error)
 	// ListStoredQueues returns a page of queues, newest first, with their counts from the last statistics refresh.
 	ListStoredQueues(ctx context.Context, arg ListStoredQueuesParams) ([]byte, error)
+	// ListStreamQueries returns a tenant's stream queries with the size of their state.
+	ListStreamQueries(ctx context.Context, tenantID uuid.UUID) ([]StreamQueryRow, error)
 	// ListTasks returns each task label with its queue, partition and message counts.
 	ListTasks(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
 	// ListTimers returns a page of a queue's timers in key order, without payloads.
@@ -255,6 +263,8 @@ type Querier interface {
 	RefreshRetainedBytes(ctx context.Context) ([]byte, error)
 	// RefreshStats recounts all queues. If another refresh is running, it reports busy unless wait is true.
 	RefreshStats(ctx context.Context, wait bool) ([]byte, error)
+	// RegisterStreamQuery registers a stream query, or updates the one with that name.
+	RegisterStreamQuery(ctx context.Context, arg RegisterStreamQueryParams) (StreamRegistrationRow, error)
 	// RegisterTask registers a maintenance task or changes its period, in milliseconds.
 	RegisterTask(ctx context.Context, task string, periodMs int64) error
 	// ReleaseTask releases a task claim, or returns false if the claim is no longer held.
@@ -292,6 +302,9 @@ type Querier interface {
 	// SettleHeadsStep copies the head of idle partitions to their partition rows, which saves readers a segment
 	// lookup.
 	SettleHeadsStep(ctx context.Context, maxRows int32, quietSeconds int32) (StepRow, error)
+	// StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,
+	// and a nil LeaseID means no ack.
+	StreamCycle(ctx context.Context, arg StreamCycleParams) ([]byte, error)
 	// TimerBacklog measures the due timers of all tenants.
 	TimerBacklog(ctx context.Context) (TimerBacklogRow, error)
 	// TouchGroups marks consumer groups as active on queues, selected by name, or by namespace and task if the name

@@ -8,7 +8,7 @@ import (
 	"regent.local/regent/db"
 )
 
-// Each transaction deletes at most purgeRows dead letters.
+// Each transaction deletes at most purgeRows rows.
 const (
 	purgeEvery = 10 * time.Second
 	purgeRows  = 1000

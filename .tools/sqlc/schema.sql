@@ -1,2 +1,3 @@
--- The schema itself is made by package migrate before the first migration; sqlc must be told.
+-- sqlc does not see the statements that create the schemas.
 CREATE SCHEMA queen;
+CREATE SCHEMA queen_streams;

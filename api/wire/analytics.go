@@ -340,5 +340,6 @@ type PostgresStats struct {
 	AutovacuumStatus []map[string]any  `json:"autovacuumStatus"`
 	BufferConfig     map[string]string `json:"bufferConfig"`
 	BufferUsage      map[string]any    `json:"bufferUsage"`
-	TableSizes       []map[string]any  `json:"tableSizes" doc:"The 20 largest tables of schema queen."`
+	TableSizes       []map[string]any  `json:"tableSizes" doc:"The 20 largest tables of Regent."`
+	StreamStateBytes int64             `json:"streamStateBytes" required:"false" doc:"Size of the stream state table with its indexes."`
 }

@@ -39,7 +39,7 @@ encoding = 'UTF8'
 `
 
 const (
-	extensionCreateHeader = `-- Regent %[1]s as an extension: tables and functions of schema queen.
+	extensionCreateHeader = `-- Regent %[1]s as an extension: schemas queen and queen_streams.
 \echo Use "CREATE EXTENSION regent" to load this file. \quit
 
 `

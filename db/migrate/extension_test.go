@@ -128,7 +128,7 @@ func testCurrentExtension(t *testing.T, o *extensionServer) {
 	require.Empty(t, lines(t, b.conn, `SELECT pg_describe_object(d.classid, d.objid, 0)
 		FROM (SELECT 'pg_proc'::regclass AS classid, oid AS objid FROM pg_proc WHERE pronamespace = 'queen'::regnamespace
 			UNION ALL SELECT 'pg_class'::regclass, oid FROM pg_class
-			WHERE relnamespace = 'queen'::regnamespace AND relkind NOT IN ('i', 'I')) d
+			WHERE relnamespace::regnamespace::text IN ('queen', 'queen_streams') AND relkind NOT IN ('i', 'I')) d
 		WHERE NOT EXISTS (SELECT FROM pg_depend e WHERE e.classid = d.classid AND e.objid = d.objid AND e.deptype = 'e')`))
 	require.Equal(t, []string{"schema_functions", "schema_migrations"}, unmarked(t, b))
 	require.Empty(t, strings.TrimSpace(contents(t, b)), "what a script inserts, a restore would insert twice")
@@ -145,7 +145,7 @@ func testCurrentExtension(t *testing.T, o *extensionServer) {
 func unmarked(t *testing.T, b testDB) []string {
 	t.Helper()
 	return lines(t, b.conn, `SELECT c.relname::text FROM pg_class c, pg_extension x
-		WHERE x.extname = 'regent' AND c.relnamespace = 'queen'::regnamespace AND c.relkind IN ('r', 'p', 'm')
+		WHERE x.extname = 'regent' AND c.relnamespace::regnamespace::text IN ('queen', 'queen_streams') AND c.relkind IN ('r', 'p', 'm')
 			AND NOT c.oid = ANY (coalesce(x.extconfig, '{}'))
 		ORDER BY 1`)
 }
@@ -155,7 +155,7 @@ func contents(t *testing.T, b testDB) string {
 	t.Helper()
 	var out strings.Builder
 	for _, table := range lines(t, b.conn, `SELECT oid::regclass::text FROM pg_class
-		WHERE relnamespace = 'queen'::regnamespace AND relkind = 'r' AND relname NOT LIKE 'schema\_%' ORDER BY 1`) {
+		WHERE relnamespace::regnamespace::text IN ('queen', 'queen_streams') AND relkind = 'r' AND relname NOT LIKE 'schema\_%' ORDER BY 1`) {
 		for _, row := range lines(t, b.conn, `SELECT x::text FROM `+table+` x ORDER BY 1`) {
 			fmt.Fprintf(&out, "%s %s\n", table, row)
 		}
@@ -168,8 +168,11 @@ func fill(t *testing.T, b testDB) {
 	t.Helper()
 	execSQL(t, b.conn, `
 		SELECT queen.configure_queue_v1('orders', '{"deadLetterQueue": true}');
+		INSERT INTO queen_streams.quota (tenant_id) VALUES (gen_random_uuid());
 		SELECT count(*) FROM generate_series(1, 30) i,
 			LATERAL queen.push_v1('orders', format('{"n": %s, "text": "\u0000 é"}', i)::json, 'p' || i % 3, 'id-' || i);
+		SELECT queen.put_stream_state_v1(q.query_id, p.id, 'open-window', '1')
+		FROM queen.register_stream_query_v1('revenue', 'orders', 'v1') q, queen.log_partitions p;
 		SELECT count(*) FROM (SELECT * FROM queen.pop_v1('orders', 4, 'billing', 'p1')) m,
 			LATERAL queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'billing', 'completed');
 		SELECT count(*) FROM (SELECT * FROM queen.pop_v1('orders', 1, 'billing', 'p2')) m,
@@ -209,7 +212,7 @@ func testDropExtension(t *testing.T, o *extensionServer) {
 		execSQL(t, b.conn, `CREATE EXTENSION regent`)
 		fill(t, b)
 		execSQL(t, b.conn, `DROP EXTENSION regent`)
-		require.Zero(t, scalar[int](t, b.conn, `SELECT count(*) FROM pg_class WHERE relnamespace = 'queen'::regnamespace`))
+		require.Zero(t, scalar[int](t, b.conn, `SELECT count(*) FROM pg_class WHERE relnamespace::regnamespace::text IN ('queen', 'queen_streams')`))
 		require.Zero(t, scalar[int](t, b.conn, `SELECT count(*) FROM pg_proc WHERE pronamespace = 'queen'::regnamespace`))
 		require.ErrorIs(t, Check(t.Context(), b.conn), ErrBehind)
 	}
@@ -278,6 +281,7 @@ func testDumpExtension(t *testing.T, o *extensionServer, b testDB, newer source)
 		require.NoError(t, err, "%s", out)
 	}
 	require.Contains(t, contents(t, b), "id-1")
+	require.Contains(t, contents(t, b), "open-window")
 	require.True(t, scalar[bool](t, copied.conn, `SELECT EXISTS (SELECT FROM pg_extension WHERE extname = 'regent')`))
 	for _, db := range []testDB{copied, migrated} {
 		require.Equal(t, contents(t, b), contents(t, db))

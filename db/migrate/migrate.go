@@ -1,9 +1,9 @@
-// Package migrate owns the schema "queen" of a database: it applies the tables
+// Package migrate owns the schemas queen and queen_streams: it applies the tables
 // (goose, forward only) and the stored functions, tells whether a database fits
 // this binary, and writes the same schema as one SQL file or as an extension.
 //
 // It must never apply an older release over a newer one, never drop anything
-// with CASCADE, never touch an object outside the schema, and never run without
+// with CASCADE, never touch an object outside the schemas, and never run without
 // holding the migration lock. It holds no SQL of the product itself: that lives
 // in package sql.
 package migrate
@@ -58,7 +58,7 @@ var (
 	// ErrNoHistory means that the tables exist but their version is unknown.
 	ErrNoHistory error = stateError("schema queen has tables but no migration history, as after a schema-only dump: " +
 		"copy it with pg_dump --data-only -t queen.schema_migrations -t queen.schema_functions SOURCE | psql TARGET, " +
-		"or, if the tables are empty, DROP SCHEMA queen CASCADE and migrate again")
+		"or, if the tables are empty, DROP SCHEMA IF EXISTS queen, queen_streams CASCADE and migrate again")
 	// ErrEncoding means that a new installation would store UTF-8 text as another encoding.
 	ErrEncoding error = stateError("the session's encoding is not UTF8")
 	// ErrServerVersion means that the server is older than PostgreSQL 15.
@@ -94,8 +94,8 @@ func builtin() (source, error) {
 // until ctx ends or, when ctx has no deadline, for five minutes. A database that
 // is current is left untouched. A nil log discards the progress lines.
 //
-// It returns ErrAhead, ErrEncoding, ErrExtension, ErrNoHistory, ErrPooler, ErrServerVersion or
-// ErrLockTimeout, possibly wrapped, when it refuses; nothing has changed then.
+// It returns ErrAhead, ErrEncoding, ErrExtension, ErrNoHistory, ErrPooler, ErrServerVersion,
+// ErrStreamsSchema or ErrLockTimeout, possibly wrapped, when it refuses; nothing has changed then.
 func Up(ctx context.Context, dsn string, log *slog.Logger) error {
 	src, err := builtin()
 	if err != nil {
@@ -142,6 +142,9 @@ func (s *session) apply(ctx context.Context, log *slog.Logger, src source) error
 			"every connection string that Regent uses", ErrEncoding, connect.ForeignEncoding(s.conn.PgConn()))
 	}
 	if err := s.createSchema(ctx, have); err != nil {
+		return err
+	}
+	if err := s.prepareStreams(ctx, log, have, want); err != nil {
 		return err
 	}
 	if err := s.dropInvalidIndexes(ctx, log); err != nil {

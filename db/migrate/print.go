@@ -76,7 +76,7 @@ func finishForward(text string, noTransaction bool) string {
 	return strings.TrimSpace(text) + "\n"
 }
 
-const printHeader = `-- Regent, function release %d: tables and functions of schema queen in one file.
+const printHeader = `-- Regent, function release %d: schemas queen and queen_streams in one file.
 --
 --     psql --single-transaction -v ON_ERROR_STOP=1 -f regent.sql
 --

@@ -47,19 +47,19 @@ SELECT x FROM (
 	UNION ALL
 	SELECT concat_ws('|', 'relation', c.oid::regclass, c.relkind, c.reloptions, c.relacl, obj_description(c.oid, 'pg_class'),
 		CASE c.relkind WHEN 'v' THEN pg_get_viewdef(c.oid) WHEN 'i' THEN pg_get_indexdef(c.oid) END)
-	FROM pg_class c WHERE c.relnamespace = 'queen'::regnamespace
+	FROM pg_class c WHERE c.relnamespace::regnamespace::text IN ('queen', 'queen_streams')
 	UNION ALL
 	SELECT concat_ws('|', 'column', a.attrelid::regclass, a.attnum, a.attname, format_type(a.atttypid, a.atttypmod), a.attnotnull,
 		a.attcollation, a.attcompression, a.attstorage, pg_get_expr(d.adbin, d.adrelid), col_description(a.attrelid, a.attnum))
 	FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid
 	LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
-	WHERE c.relnamespace = 'queen'::regnamespace AND a.attnum > 0
+	WHERE c.relnamespace::regnamespace::text IN ('queen', 'queen_streams') AND a.attnum > 0
 	UNION ALL
 	SELECT concat_ws('|', 'constraint', conname, conrelid::regclass, pg_get_constraintdef(oid))
 	FROM pg_constraint WHERE connamespace = 'queen'::regnamespace
 	UNION ALL
 	SELECT concat_ws('|', 'trigger', pg_get_triggerdef(t.oid))
-	FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid WHERE c.relnamespace = 'queen'::regnamespace AND NOT t.tgisinternal
+	FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid WHERE c.relnamespace::regnamespace::text IN ('queen', 'queen_streams') AND NOT t.tgisinternal
 	UNION ALL
 	SELECT concat_ws('|', 'type', t.typname, t.typtype, t.typbasetype::regtype, obj_description(t.oid, 'pg_type'))
 	FROM pg_type t WHERE t.typnamespace = 'queen'::regnamespace

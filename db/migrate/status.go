@@ -44,6 +44,7 @@ type Status struct {
 // state is the schema state recorded in a database.
 type state struct {
 	schema    bool
+	streams   bool // the tables of queen_streams exist
 	noHistory bool
 	extension bool
 	applied   []Migration
@@ -162,6 +163,8 @@ func (have state) compare(want target) error {
 		return fmt.Errorf("%w: pending migrations: %v", behind, have.pending(want))
 	case have.release != want.release || have.hash != want.hash:
 		return fmt.Errorf("%w: functions are those of another build", behind)
+	case have.lostStreams(want):
+		return fmt.Errorf("%w: schema queen_streams is missing; restore it first if it held state", behind)
 	case have.edited:
 		return fmt.Errorf("%w: functions were edited in the database", behind)
 	}
@@ -177,8 +180,9 @@ func readState(ctx context.Context, q Querier) (state, error) {
 			EXISTS (SELECT FROM pg_catalog.pg_extension WHERE extname = 'regent'),
 			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen' AND tablename = 'schema_migrations'),
 			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen' AND tablename = 'schema_functions'),
-			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen' AND tablename = 'queues')`).
-		Scan(&st.schema, &st.extension, &migrations, &functions, &queues)
+			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen' AND tablename = 'queues'),
+			EXISTS (SELECT FROM pg_catalog.pg_tables WHERE schemaname = 'queen_streams' AND tablename = 'state')`).
+		Scan(&st.schema, &st.extension, &migrations, &functions, &queues, &st.streams)
 	if err != nil {
 		return state{}, fmt.Errorf("look for schema queen: %w", err)
 	}

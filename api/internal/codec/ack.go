@@ -30,7 +30,12 @@ func (f *AckFields) Status() string {
 	if !f.status.Present {
 		return "completed"
 	}
-	switch status := strings.ToLower(strings.TrimSpace(f.status.Text)); status {
+	return AckStatus(f.status.Text)
+}
+
+// AckStatus normalizes a status that a client sent.
+func AckStatus(sent string) string {
+	switch status := strings.ToLower(strings.TrimSpace(sent)); status {
 	case "completed", "success", "acked", "ok":
 		return "completed"
 	case "retry", "dlq":

@@ -3,6 +3,7 @@ package codec
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"unicode/utf8"
 
 	"regent.local/regent/api/internal/ident"
@@ -41,6 +42,18 @@ func CheckKey(key string) string {
 		return "is longer than 1024 bytes"
 	}
 	return CheckText(key)
+}
+
+// CheckStateKey returns the reason why a key of stream state is invalid, or "". Control characters are allowed,
+// because stream clients use them as separators.
+func CheckStateKey(key string) string {
+	switch {
+	case len(key) > 2048:
+		return "is longer than 2048 bytes"
+	case strings.Contains(key, "\x00"):
+		return "contains a NUL character"
+	}
+	return ""
 }
 
 // CheckText returns a reason if text contains a control character or invalid UTF-8, or "".

@@ -64,10 +64,15 @@ func speculativePop(r *http.Request) bool {
 		})
 }
 
+// isDataPath reports whether a path belongs to the routes that read or change users' data.
+func isDataPath(path string) bool {
+	return strings.HasPrefix(path, "/api/") || strings.HasPrefix(path, "/streams/")
+}
+
 // crossOrigin reports whether a browser sent the request for a page of an origin that is not
 // allowed. CORS alone is not enough: a pop consumes messages even if the page cannot read them.
 func (h *base) crossOrigin(r *http.Request) bool {
-	if !strings.HasPrefix(r.URL.Path, "/api/") || r.Method == http.MethodOptions {
+	if !isDataPath(r.URL.Path) || r.Method == http.MethodOptions {
 		return false
 	}
 	origin := r.Header.Get("Origin")
@@ -95,7 +100,7 @@ var privateNames = []string{".localhost", ".local", ".internal", ".test", ".home
 // authentication. The name's owner can point it at this machine, which makes their page and the
 // server one origin.
 func (h *base) dnsRebinding(r *http.Request) bool {
-	if h.cfg.AuthRequired || !h.cfg.Loopback || !strings.HasPrefix(r.URL.Path, "/api/") {
+	if h.cfg.AuthRequired || !h.cfg.Loopback || !isDataPath(r.URL.Path) {
 		return false
 	}
 	host := r.Host

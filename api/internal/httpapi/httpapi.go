@@ -104,6 +104,8 @@ func resources(b *base, d Deps) []resource {
 		&latestHandler{b, d.Keyring},
 		&fetchHandler{b, d.Keyring, d.Stopping},
 		&changedHandler{b},
+		&streamQueryHandler{b},
+		&streamHandler{b, d.Producer},
 		&groupHandler{b, d.Waiters, d.Notifier},
 		&traceHandler{b},
 		&maintenanceHandler{b, d.Pause, d.Spool, d.Producer},
@@ -122,6 +124,7 @@ func newAPI(cfg Config, mux *http.ServeMux) huma.API {
 	config.Tags = []*huma.Tag{
 		{Name: "messages", Description: "Push, pop, acknowledge."},
 		{Name: "queues", Description: "Configure, list and delete queues."},
+		{Name: "streams", Description: "Keep state that commits together with acks and pushes."},
 		{Name: "browse", Description: "Read messages and their traces without consuming them."},
 		{Name: "dead letters", Description: "List, replay and delete dead letters."},
 		{Name: "groups", Description: "Inspect, move and delete consumer groups."},

@@ -30,6 +30,7 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg
 			},
 		})
 	}
+	loops = append(loops, workers.StreamExpiry(q, log))
 	if cfg.Uncounted {
 		return workers.Start(ctx, loops...)
 	}

@@ -55,3 +55,10 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_tenant_id::text COLLATE "C", 67)
 $$;
 REVOKE ALL ON FUNCTION queen._timers_lock(uuid) FROM PUBLIC;
+
+-- Serializes the writers of a stream query's state in one partition.
+CREATE OR REPLACE FUNCTION queen._stream_state_lock(p_query_id uuid, p_partition_id uuid) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT hashtextextended(p_query_id::text || ':' || p_partition_id::text COLLATE "C", 0)
+$$;
+REVOKE ALL ON FUNCTION queen._stream_state_lock(uuid, uuid) FROM PUBLIC;

@@ -1,6 +1,6 @@
 /*
- * Deletes partitions that have no segments or dead letters, and no write, new cursor or lease in the last p_days days
- * (at least 1). Records each in retention_history. A later push to the name creates a new partition.
+ * Deletes partitions that have no segments, dead letters or stream state, and no write, new cursor or lease in the last
+ * p_days days (at least 1). Records each in retention_history. A later push to the name creates a new partition.
  *
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the partitions FOR
  *            UPDATE SKIP LOCKED; then their cursors SKIP LOCKED. Never waits.
@@ -85,6 +85,7 @@ BEGIN
             WHERE p.id = p_partition_id AND p.created_at < p_before AND p.last_write_at < p_before)
         AND NOT EXISTS (SELECT FROM queen.log_segments s WHERE s.partition_id = p_partition_id)
         AND NOT EXISTS (SELECT FROM queen.log_dlq d WHERE d.partition_id = p_partition_id)
+        AND NOT EXISTS (SELECT FROM queen_streams.state s WHERE s.partition_id = p_partition_id)
         AND NOT EXISTS (
             SELECT FROM queen.log_consumers c
             WHERE c.partition_id = p_partition_id

@@ -3,7 +3,7 @@
  * cursor, that cursor and the partition are left for a later step.
  *
  * Locks:     the caller must have locked the partition row FOR UPDATE in an earlier statement, which excludes pushes,
- *            cursor creation and seeks. Then cursors and dead letters, SKIP LOCKED.
+ *            cursor creation and seeks. Then cursors, dead letters and stream state, SKIP LOCKED.
  * Isolation: READ COMMITTED.
  * Bounds:    p_max rows.
  */
@@ -46,7 +46,13 @@ BEGIN
         SELECT x.ctid FROM queen.log_dlq x WHERE x.partition_id = p_partition_id LIMIT v_left FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     v_left := v_left - v_rows;
+    DELETE FROM queen_streams.state s WHERE s.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen_streams.state x WHERE x.partition_id = p_partition_id LIMIT v_left
+        FOR UPDATE SKIP LOCKED));
+    GET DIAGNOSTICS v_rows = ROW_COUNT;
+    v_left := v_left - v_rows;
     IF v_left <= 0
+       OR EXISTS (SELECT FROM queen_streams.state s WHERE s.partition_id = p_partition_id)
        OR EXISTS (SELECT FROM queen.log_dlq d WHERE d.partition_id = p_partition_id)
        OR EXISTS (SELECT FROM queen.log_segments s WHERE s.partition_id = p_partition_id)
        OR EXISTS (SELECT FROM queen.log_txns x WHERE x.partition_id = p_partition_id)

@@ -2,7 +2,7 @@
  * Builds the response of GET /api/v1/analytics/postgres-stats.
  *
  * Isolation: any; one statement.
- * Bounds:    the statistics rows of schema queen and one row per session.
+ * Bounds:    the statistics rows of Regent's tables and one row per session.
  * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_postgres_stats_v1() RETURNS json
@@ -29,15 +29,15 @@ BEGIN
             SELECT json_build_object('heapHits', coalesce(sum(t.heap_blks_hit), 0),
                 'heapReads', coalesce(sum(t.heap_blks_read), 0), 'indexHits', coalesce(sum(t.idx_blks_hit), 0),
                 'indexReads', coalesce(sum(t.idx_blks_read), 0))
-            FROM pg_statio_user_tables t WHERE t.schemaname = 'queen'),
+            FROM pg_statio_user_tables t WHERE t.schemaname IN ('queen', 'queen_streams')),
         'deadTuples', (
-            SELECT coalesce(json_agg(json_build_object('table', t.relname, 'live', t.n_live_tup, 'dead', t.n_dead_tup)
-                ORDER BY t.n_dead_tup DESC, t.relname), '[]')
-            FROM pg_stat_user_tables t WHERE t.schemaname = 'queen' AND t.n_dead_tup > 0),
+            SELECT coalesce(json_agg(json_build_object('table', t.relid::regclass, 'live', t.n_live_tup,
+                'dead', t.n_dead_tup) ORDER BY t.n_dead_tup DESC, t.relname), '[]')
+            FROM pg_stat_user_tables t WHERE t.schemaname IN ('queen', 'queen_streams') AND t.n_dead_tup > 0),
         'hotUpdates', (
-            SELECT coalesce(json_agg(json_build_object('table', t.relname, 'updates', t.n_tup_upd,
+            SELECT coalesce(json_agg(json_build_object('table', t.relid::regclass, 'updates', t.n_tup_upd,
                 'hot', t.n_tup_hot_upd) ORDER BY t.n_tup_upd DESC, t.relname), '[]')
-            FROM pg_stat_user_tables t WHERE t.schemaname = 'queen' AND t.n_tup_upd > 0),
+            FROM pg_stat_user_tables t WHERE t.schemaname IN ('queen', 'queen_streams') AND t.n_tup_upd > 0),
         'activeQueries', (
             SELECT coalesce(json_agg(json_build_object('state', a.state, 'waitEventType', a.kind, 'sessions', a.n,
                 'oldestSeconds', a.oldest)
@@ -50,11 +50,11 @@ BEGIN
                 GROUP BY 1, 2
             ) a),
         'autovacuumStatus', (
-            SELECT coalesce(json_agg(json_build_object('table', t.relname,
+            SELECT coalesce(json_agg(json_build_object('table', t.relid::regclass,
                 'lastAutovacuum', queen._utc_ms(t.last_autovacuum),
                 'lastAutoanalyze', queen._utc_ms(t.last_autoanalyze), 'autovacuums', t.autovacuum_count,
                 'autoanalyzes', t.autoanalyze_count) ORDER BY t.relname), '[]')
-            FROM pg_stat_user_tables t WHERE t.schemaname = 'queen'),
+            FROM pg_stat_user_tables t WHERE t.schemaname IN ('queen', 'queen_streams')),
         'bufferConfig', (
             SELECT json_object_agg(s.name, current_setting(s.name))
             FROM unnest(ARRAY['shared_buffers', 'effective_cache_size', 'work_mem', 'maintenance_work_mem',
@@ -62,13 +62,15 @@ BEGIN
         'bufferUsage', (
             SELECT json_build_object('cleanerWrites', b.buffers_clean, 'allocated', b.buffers_alloc)
             FROM pg_stat_bgwriter b),
+        'streamStateBytes', coalesce(pg_total_relation_size(to_regclass('queen_streams.state')), 0),
         'tableSizes', (
             SELECT coalesce(json_agg(json_build_object('table', t.relname, 'totalBytes', t.total, 'tableBytes', t.heap,
                 'indexBytes', t.indexes) ORDER BY t.total DESC, t.relname), '[]')
             FROM (
-                SELECT c.relname, pg_total_relation_size(c.oid) AS total, pg_table_size(c.oid) AS heap,
-                    pg_indexes_size(c.oid) AS indexes
-                FROM pg_class c WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind = 'r'
+                SELECT c.oid::regclass::text AS relname, pg_total_relation_size(c.oid) AS total,
+                    pg_table_size(c.oid) AS heap, pg_indexes_size(c.oid) AS indexes
+                FROM pg_class c
+                WHERE c.relnamespace IN ('queen'::regnamespace, to_regnamespace('queen_streams')) AND c.relkind = 'r'
                 ORDER BY 2 DESC LIMIT 20
             ) t));
 END $$;

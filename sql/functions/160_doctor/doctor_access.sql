@@ -81,7 +81,8 @@ LANGUAGE sql STABLE AS $$
     FROM pg_catalog.pg_class c
     CROSS JOIN LATERAL pg_catalog.aclexplode(c.relacl) a
     CROSS JOIN LATERAL (SELECT CASE WHEN a.grantee = 0 THEN 'PUBLIC' ELSE a.grantee::regrole::text END AS grantee) w
-    WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind IN ('r', 'p') AND a.grantee <> c.relowner
+    WHERE c.relnamespace IN ('queen'::regnamespace, to_regnamespace('queen_streams'))
+      AND c.relkind IN ('r', 'p') AND a.grantee <> c.relowner
       AND a.privilege_type IN ('INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'TRIGGER')
     GROUP BY c.oid, w.grantee
     UNION ALL
@@ -116,7 +117,8 @@ LANGUAGE sql STABLE AS $$
         END
     FROM pg_catalog.pg_index i
     JOIN pg_catalog.pg_class c ON c.oid = i.indexrelid
-    WHERE c.relnamespace = 'queen'::regnamespace AND NOT (i.indisvalid AND i.indisready)
+    WHERE c.relnamespace IN ('queen'::regnamespace, to_regnamespace('queen_streams'))
+      AND NOT (i.indisvalid AND i.indisready)
       AND NOT EXISTS (SELECT FROM pg_catalog.pg_stat_progress_create_index x WHERE x.index_relid = i.indexrelid)
 $$;
 REVOKE ALL ON FUNCTION queen._doctor_schema() FROM PUBLIC;

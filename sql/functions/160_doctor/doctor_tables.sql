@@ -21,7 +21,7 @@ LANGUAGE sql STABLE AS $$
             CASE WHEN c.reltoastrelid <> 0 THEN ', toast.autovacuum_enabled' END)
     FROM pg_catalog.pg_class c
     LEFT JOIN pg_catalog.pg_class t ON t.oid = c.reltoastrelid
-    WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind = 'r'
+    WHERE c.relnamespace IN ('queen'::regnamespace, to_regnamespace('queen_streams')) AND c.relkind = 'r'
       AND (c.reloptions && '{autovacuum_enabled=false,autovacuum_enabled=off}'
           OR t.reloptions && '{autovacuum_enabled=false,autovacuum_enabled=off}')
     UNION ALL
@@ -51,12 +51,12 @@ LANGUAGE sql STABLE AS $$
             s.last_autovacuum, pg_catalog.pg_table_size(c.oid) AS bytes,
             s.n_live_tup * (40 + coalesce((
                 SELECT sum(w.avg_width) FROM pg_catalog.pg_stats w
-                WHERE w.schemaname = 'queen' AND w.tablename = c.relname), 200))
+                WHERE w.schemaname = s.schemaname AND w.tablename = c.relname), 200))
                 + coalesce(t.n_live_tup, 0) * 2048 AS needed
         FROM pg_catalog.pg_class c
         JOIN pg_catalog.pg_stat_all_tables s ON s.relid = c.oid
         LEFT JOIN pg_catalog.pg_stat_all_tables t ON t.relid = c.reltoastrelid
-        WHERE c.relnamespace = 'queen'::regnamespace AND c.relkind = 'r'
+        WHERE c.relnamespace IN ('queen'::regnamespace, to_regnamespace('queen_streams')) AND c.relkind = 'r'
     )
     SELECT
         'bloat', 'warning', h.oid::regclass::text,

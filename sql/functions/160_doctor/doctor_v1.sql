@@ -34,6 +34,7 @@ BEGIN
         SELECT * FROM queen._doctor_grants()
         UNION ALL SELECT * FROM queen._doctor_schema()
         UNION ALL SELECT * FROM queen._doctor_tenants() WHERE v_tenant IS NULL
+        UNION ALL SELECT * FROM queen._doctor_streams(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_autovacuum()
         UNION ALL SELECT * FROM queen._doctor_bloat(p_dead_rows, p_bloat_bytes)
         UNION ALL SELECT * FROM queen._doctor_sessions(p_old_seconds * interval '1 s')

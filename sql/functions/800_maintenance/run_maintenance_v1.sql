@@ -92,6 +92,12 @@ BEGIN
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;
+    FOR v_step IN 1 .. p_max_steps
+    LOOP
+        SELECT s.done INTO v_done FROM queen.log_expire_stream_state_step_v1() s;
+        COMMIT;
+        EXIT WHEN v_done;
+    END LOOP;
 
     -- The claim allows one retention run at a time across servers and sessions. It expires if this session dies.
     PERFORM queen.log_register_task_v1('retention', 5000, true);

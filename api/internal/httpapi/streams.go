@@ -1,0 +1,166 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+	jsonv2 "github.com/go-json-experiment/json"
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/produce"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+	"regent.local/regent/db/dberr"
+)
+
+var errNoStreamPartition = wire.NewError(http.StatusNotFound, "", "not found")
+
+type streamHandler struct {
+	*base
+	producer *produce.Producer
+}
+
+type (
+	streamStateInput  struct{ Body wire.StreamStateRequest }
+	streamStateOutput struct{ Body wire.StreamState }
+	streamCycleInput  struct{ RawBody []byte }
+	streamCycleOutput struct{ Body wire.StreamCycleResult }
+)
+
+func (h *streamHandler) register(api huma.API) {
+	total := json.RawMessage(`{"sum":42}`)
+	route(api, auth.ReadOnly, h.op(huma.Operation{
+		OperationID: "get-stream-state", Method: http.MethodPost, Path: "/streams/v1/state/get", Tags: []string{"streams"},
+		Summary:     "Read the state of a stream query in one partition",
+		Description: "Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.",
+		Errors:      []int{http.StatusNotFound},
+		RequestBody: jsonBody[wire.StreamStateRequest](api, "The keys to read.", wire.StreamStateRequest{QueryID: exampleQueryID, PartitionID: examplePartitionID}),
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.StreamState](api, "The keys in byte order.",
+			wire.StreamState{Success: true, Rows: []wire.StreamStateRow{{Key: "total", Value: total, UpdatedAt: *exampleTime()}}})},
+	}), h.getState)
+	route(api, auth.ReadWrite, h.op(huma.Operation{
+		OperationID: "commit-stream-cycle", Method: http.MethodPost, Path: "/streams/v1/cycle", Tags: []string{"streams"},
+		Summary: "Change state, push and acknowledge, all or nothing",
+		Description: "A lost lease or an unknown query returns 200 with success false, and nothing changes. " +
+			"The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.",
+		Errors:           []int{http.StatusNotFound},
+		SkipValidateBody: true,
+		RequestBody: jsonBody[wire.StreamCycleRequest](api, "The changes.", wire.StreamCycleRequest{
+			QueryID: exampleQueryID, PartitionID: examplePartitionID, ConsumerGroup: "streams.revenue",
+			StateOps:  []wire.StreamStateOp{{Type: "upsert", Key: new("total"), Value: total}},
+			PushItems: []wire.StreamPushItem{{Queue: "totals", Payload: total}},
+			Ack:       &wire.StreamAck{LeaseID: "01890a5d-ac96-7000-8000-7d9f3b1e4a52"},
+		}),
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.StreamCycleResult](api, "What was committed, or why nothing was.", wire.StreamCycleResult{
+			Success: true, QueryID: exampleQueryID, PartitionID: examplePartitionID, QueueName: "orders", StateOpsApplied: 1,
+			PushResults: []wire.StreamPushResult{{Queue: "totals", Partition: "Default", Status: "queued", BaseOffset: new(int64(17)), Count: 1}},
+			AckResult:   &wire.StreamAckResult{Success: true, Count: 2, LeaseReleased: true},
+		})},
+	}), h.commitCycle)
+}
+
+func parseStreamIDs(queryID, partitionID string) (query, partition uuid.UUID, err error) {
+	if query, err = uuid.Parse(queryID); err != nil {
+		return query, partition, wire.BadField("query_id", "must be a UUID")
+	}
+	if partition, err = uuid.Parse(partitionID); err != nil {
+		return query, partition, wire.BadField("partition_id", "must be a UUID")
+	}
+	return query, partition, nil
+}
+
+func (h *streamHandler) checkStateFilters(r wire.StreamStateRequest) error {
+	if reason := codec.CheckStateKey(r.KeyPrefix); reason != "" {
+		return wire.BadField("key_prefix", reason)
+	}
+	for i, key := range r.Keys {
+		if reason := codec.CheckStateKey(key); reason != "" {
+			return wire.BadField(fmt.Sprintf("keys[%d]", i), reason)
+		}
+	}
+	return codec.CheckCount("keys", len(r.Keys), h.cfg.MaxItems)
+}
+
+func (h *streamHandler) getState(ctx context.Context, in *streamStateInput) (*streamStateOutput, error) {
+	r := in.Body
+	query, partition, err := parseStreamIDs(r.QueryID, r.PartitionID)
+	if err != nil {
+		return nil, err
+	}
+	if err := h.checkStateFilters(r); err != nil {
+		return nil, err
+	}
+	var rows []db.StreamStateRow
+	err = h.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.GetStreamState(ctx, db.GetStreamStateParams{
+			QueryID: query, PartitionID: partition, Keys: r.Keys, KeyPrefix: r.KeyPrefix, RipeAtOrBefore: r.RipeAtOrBefore,
+			TenantID: auth.Tenant(ctx),
+		})
+		return err
+	})
+	switch {
+	case err != nil && errors.Is(dberr.From(err), dberr.ErrNotFound):
+		return nil, errNoStreamPartition
+	case err != nil:
+		return nil, h.fail(ctx, "stream state", err)
+	}
+	state := wire.StreamState{Success: true, Rows: make([]wire.StreamStateRow, len(rows))}
+	for i, row := range rows {
+		state.Rows[i] = wire.StreamStateRow{Key: row.Key, Value: row.Value, UpdatedAt: row.UpdatedAt.UTC()}
+	}
+	return &streamStateOutput{state}, nil
+}
+
+func (h *streamHandler) commitCycle(ctx context.Context, in *streamCycleInput) (*streamCycleOutput, error) {
+	var r wire.StreamCycleRequest
+	if err := readJSON(in.RawBody, &r); err != nil {
+		return nil, bodyError(err)
+	}
+	query, partition, err := parseStreamIDs(r.QueryID, r.PartitionID)
+	if err != nil {
+		return nil, err
+	}
+	cycle, err := produce.NewCycle(query, partition, &r, h.cfg.MaxItems)
+	if err != nil {
+		return nil, err
+	}
+	result, err := h.producer.CommitCycle(ctx, cycle, auth.Tenant(ctx), auth.Subject(ctx))
+	if err == nil {
+		return &streamCycleOutput{*result}, nil
+	}
+	switch e := h.fail(ctx, "stream cycle", err); {
+	case e.GetStatus() == http.StatusNotFound && e.Invalid == "partition_id":
+		return nil, errNoStreamPartition
+	case e.GetStatus() == http.StatusNotFound, e.GetStatus() == http.StatusConflict:
+		return &streamCycleOutput{wire.StreamCycleResult{
+			Error: e.Text, Code: e.Code, QueryID: r.QueryID, PartitionID: r.PartitionID, PushResults: []wire.StreamPushResult{},
+		}}, nil
+	default:
+		return nil, e
+	}
+}
+
+// bodyError converts an error of readJSON. For a value of the wrong type it names the field, such as state_ops[2].key.
+func bodyError(err error) *wire.Error {
+	var mismatch *jsonv2.SemanticError
+	if !errors.As(err, &mismatch) {
+		return wire.BadRequest("bad body: " + reasonOf(err))
+	}
+	field := "body"
+	for token := range mismatch.JSONPointer.Tokens() {
+		if _, err := strconv.Atoi(token); err == nil {
+			field += "[" + token + "]"
+		} else {
+			field += "." + token
+		}
+	}
+	return wire.BadField(wire.Clip(strings.TrimPrefix(field, "body."), 100), "has the wrong type or is out of range")
+}

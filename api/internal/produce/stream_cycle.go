@@ -1,0 +1,91 @@
+package produce
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+	"regent.local/regent/db/connect"
+	"regent.local/regent/db/dberr"
+)
+
+// CommitCycle commits a stream cycle. subject is stored as the producer of each message.
+func (p *Producer) CommitCycle(ctx context.Context, c *Cycle, tenant uuid.UUID, subject *string) (*wire.StreamCycleResult, error) {
+	c.args.TenantID, c.args.ProducerSub = tenant, subject
+	var document []byte
+	err := p.withEncryptionRetries(tenant, c.args.Queues, func() ([]bool, error) {
+		args := c.arguments(p.keyring)
+		return args.Sealed, p.withLockWait(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
+			args.LockTimeoutMs = lockTimeoutMs
+			document, err = db.New(connect.UTF8(conn)).StreamCycle(ctx, args)
+			// A conflict may result from an earlier attempt that committed.
+			if err != nil && errors.Is(dberr.From(err), dberr.ErrConflict) {
+				return cmp.Or(p.pool.AwaitReplication(ctx, conn), err)
+			}
+			return err
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	var result wire.StreamCycleResult
+	if err := json.Unmarshal(document, &result); err != nil {
+		return nil, fmt.Errorf("decode cycle result: %w", err)
+	}
+	p.finishCycle(&c.args, &result)
+	return &result, nil
+}
+
+// arguments adds the messages to the arguments, encrypted where their queue requires it.
+func (c *Cycle) arguments(keyring *encryption.Keyring) db.StreamCycleParams {
+	args := c.args
+	for i, items := range c.groups {
+		encrypted := keyring.ShouldEncrypt(ident.QueueKey{Tenant: args.TenantID, Queue: args.Queues[i]})
+		args.Sealed, args.Counts = append(args.Sealed, encrypted), append(args.Counts, int32(len(items)))
+		for _, item := range items {
+			payload := cmp.Or(string(item.Payload), string(item.Data), "{}")
+			args.Payloads = append(args.Payloads, keyring.For(args.TenantID).Prepare(payload, encrypted))
+			args.TransactionIds = append(args.TransactionIds, codec.NilIfEmpty(cmp.Or(item.TransactionID, item.MessageID)))
+			args.Keys = append(args.Keys, item.Key)
+		}
+	}
+	args.TransactionIds, args.Keys = nilIfAllNil(args.TransactionIds), nilIfAllNil(args.Keys)
+	return args
+}
+
+// finishCycle counts a committed cycle and wakes the pops that wait for its messages or its lease.
+func (p *Producer) finishCycle(args *db.StreamCycleParams, result *wire.StreamCycleResult) {
+	for _, pushed := range result.PushResults {
+		if pushed.Count > 0 {
+			sink := ident.QueueKey{Tenant: args.TenantID, Queue: pushed.Queue}
+			p.wake(sink, pushed.Partition)
+			p.counters.AddPushed(metrics.ByName(sink), pushed.Count)
+		}
+	}
+	if result.AckResult == nil {
+		return
+	}
+	source := ident.QueueKey{Tenant: args.TenantID, Queue: result.QueueName}
+	var acks metrics.AckTotals
+	for range result.AckResult.Count {
+		acks.Add(true, false)
+	}
+	if !args.AckOk {
+		acks.Add(false, false)
+	}
+	p.counters.AddAcks(metrics.ByName(source), acks)
+	if result.AckResult.LeaseReleased {
+		p.waiters.Released(source, args.ConsumerGroup)
+	}
+}

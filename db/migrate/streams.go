@@ -1,0 +1,55 @@
+package migrate
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+)
+
+// ErrStreamsSchema means that schema queen_streams does not exist and the role may not create it.
+var ErrStreamsSchema error = stateError("this role may not create schema queen_streams")
+
+// streamsMigration returns the migration that creates schema queen_streams, if t has it.
+func (t target) streamsMigration() (m migration, found bool) {
+	i := slices.IndexFunc(t.migrations, func(m migration) bool { return strings.HasSuffix(m.file.path, "_streams.sql") })
+	if i < 0 {
+		return migration{}, false
+	}
+	return t.migrations[i], true
+}
+
+// lostStreams reports whether the stream tables were created once but are missing now, as after restoring a dump
+// of schema queen alone.
+func (have state) lostStreams(want target) bool {
+	m, found := want.streamsMigration()
+	return found && have.version >= m.version && !have.streams
+}
+
+// prepareStreams runs before the migrations. It fails if schema queen_streams cannot be created, and creates lost
+// stream tables again.
+func (s *session) prepareStreams(ctx context.Context, log *slog.Logger, have state, want target) error {
+	m, found := want.streamsMigration()
+	if !found || have.streams {
+		return nil
+	}
+	var allowed bool
+	var role string
+	err := s.conn.QueryRow(ctx, `
+		SELECT to_regnamespace('queen_streams') IS NOT NULL OR has_database_privilege(current_database(), 'CREATE'),
+			quote_ident(current_user)`).Scan(&allowed, &role)
+	switch {
+	case err != nil:
+		return fmt.Errorf("look for schema queen_streams: %w", err)
+	case !allowed:
+		return fmt.Errorf("%w: have an administrator run CREATE SCHEMA queen_streams AUTHORIZATION %s", ErrStreamsSchema, role)
+	case !have.lostStreams(want):
+		return nil
+	}
+	log.WarnContext(ctx, "the tables of schema queen_streams are missing; creating them without any stream state")
+	if _, err := s.conn.Exec(ctx, m.script()); err != nil {
+		return fmt.Errorf("create schema queen_streams: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,49 @@
+/*
+ * Reads the state of a query in one partition. An unknown query has no state.
+ *
+ * Bounds:    one lookup per key if p_keys is given; otherwise the query's keys in the partition from the prefix on.
+ * Raises:    QN400 if p_keys is not a list; QN404 unless the partition belongs to the tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.get_stream_state_v1(
+    p_query_id uuid,
+    p_partition_id uuid,
+    p_keys text[] DEFAULT NULL,
+    p_key_prefix text DEFAULT NULL,
+    p_ripe_at_or_before bigint DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.stream_state_row
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET jit = off AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    v_prefix text := coalesce(p_key_prefix, '');
+BEGIN
+    IF NOT queen._is_list(p_keys) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_keys');
+    END IF;
+    PERFORM queen._stream_source(v_tenant, p_partition_id);
+    RETURN QUERY
+    SELECT r.key, r.value, r.updated_at
+    FROM (
+        -- key = ANY (...) may be planned as a filter on all keys of the partition.
+        SELECT f.* FROM (SELECT DISTINCT unnest(p_keys) COLLATE "C" AS key) k
+        CROSS JOIN LATERAL (
+            SELECT s.* FROM queen_streams.state s
+            WHERE s.partition_id = p_partition_id AND s.query_id = p_query_id AND s.key = k.key
+            OFFSET 0
+        ) f
+        UNION ALL
+        SELECT s.* FROM queen_streams.state s
+        WHERE s.partition_id = p_partition_id AND s.query_id = p_query_id AND s.key >= v_prefix
+          AND coalesce(cardinality(p_keys), 0) = 0
+    ) r
+    WHERE starts_with(r.key, v_prefix) AND (p_ripe_at_or_before IS NULL OR r.window_end <= p_ripe_at_or_before)
+    ORDER BY r.key;
+END $$;
+COMMENT ON FUNCTION queen.get_stream_state_v1(uuid, uuid, text[], text, bigint, uuid) IS
+'Returns the state of a stream query in one partition, in byte order of the keys. All given filters apply. '
+'p_ripe_at_or_before selects values whose member windowEnd is a number no greater than it.';
+REVOKE ALL ON FUNCTION queen.get_stream_state_v1(uuid, uuid, text[], text, bigint, uuid) FROM PUBLIC;

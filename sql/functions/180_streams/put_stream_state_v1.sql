@@ -1,0 +1,24 @@
+-- Writes one key in the caller's transaction. Locks, isolation and errors are those of _lock_stream_state and
+-- _write_stream_state.
+CREATE OR REPLACE FUNCTION queen.put_stream_state_v1(
+    p_query_id uuid,
+    p_partition_id uuid,
+    p_key text,
+    p_value json
+) RETURNS void
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET jit = off AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+BEGIN
+    PERFORM queen._lock_stream_state(queen._current_tenant(), p_query_id, p_partition_id, NULL, NULL);
+    PERFORM queen._write_stream_state(p_query_id, p_partition_id, ARRAY[p_key], ARRAY[p_value]);
+    PERFORM set_config('lock_timeout', v_timeout, true);
+END $$;
+COMMENT ON FUNCTION queen.put_stream_state_v1(uuid, uuid, text, json) IS
+'Stores one key of a stream query''s state, or deletes it if p_value is NULL. The change commits with the pops, pushes '
+'and acks of your transaction.';
+REVOKE ALL ON FUNCTION queen.put_stream_state_v1(uuid, uuid, text, json) FROM PUBLIC;
