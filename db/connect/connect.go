@@ -1,5 +1,6 @@
 // Package connect turns a connection string into a driver configuration for the server,
-// the CLI and the migrator, and checks the database settings that Regent depends on.
+// the CLI and the migrator, follows a failover, and checks the database settings that Regent
+// depends on.
 package connect
 
 import (
@@ -9,7 +10,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -31,10 +31,13 @@ type Options struct {
 	// Dedicated declares that each connection has its own session, even through a proxy.
 	// Settings are then sent as startup parameters, which transaction poolers reject.
 	Dedicated bool
+	// PreferStandby selects a standby among several hosts, and the primary only if there is none.
+	PreferStandby bool
 }
 
 // Parse parses a libpq connection string. With several hosts it selects the writable one,
-// unless target_session_attrs is set.
+// unless target_session_attrs is set. Once any connection of the configuration has seen a newer
+// timeline, those to a primary on an older one are closed, and new ones are rejected.
 //
 // Each session gets the settings that the stored functions require. synchronous_commit
 // is raised from off to on unless the connection string or PGOPTIONS sets it. Sessions
@@ -51,6 +54,9 @@ func Parse(dsn string, o Options) (*pgxpool.Config, error) {
 	chosen := config.ValidateConnect != nil || strings.Contains(dsn, "target_session_attrs") || os.Getenv("PGTARGETSESSIONATTRS") != ""
 	if !chosen && severalHosts(config) {
 		config.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
+		if o.PreferStandby {
+			config.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsPreferStandby
+		}
 	}
 	s := setup{settings: maps.Clone(required), dedicated: o.Dedicated, timeout: cmp.Or(config.ConnectTimeout, setupTimeout)}
 	if o.Dedicated {
@@ -63,14 +69,8 @@ func Parse(dsn string, o Options) (*pgxpool.Config, error) {
 		s.settings["synchronous_commit"], s.explicitCommit = level, true
 	}
 	config.AfterConnect = s.run
+	follow(config)
 	return pool, nil
-}
-
-// severalHosts ignores the fallbacks that differ only in their use of TLS.
-func severalHosts(config *pgconn.Config) bool {
-	return slices.ContainsFunc(config.Fallbacks, func(f *pgconn.FallbackConfig) bool {
-		return f.Host != config.Host || f.Port != config.Port
-	})
 }
 
 const (
