@@ -3,10 +3,14 @@ package workers_test
 import (
 	"context"
 	"errors"
+	"io"
+	"log/slog"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/workers"
@@ -32,5 +36,24 @@ func TestLoopBackoff(t *testing.T) {
 		}}
 		loop.Run(ctx)
 		require.Equal(t, []float64{0, 10, 20, 30, 30, 5, 10}, pauses)
+	})
+}
+
+// However long a failover takes, the next attempt comes within a second. The clock is simulated.
+func TestLoopDoesNotBackOffWhileDisconnected(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), 59500*time.Millisecond)
+		defer cancel()
+		var log strings.Builder
+		causes, attempts := []error{io.ErrUnexpectedEOF, &pgconn.PgError{Code: "25006"}, &pgconn.PgError{Code: "57P01"}}, 0
+		loop := workers.Loop{Every: time.Minute, Log: slog.New(slog.NewTextHandler(&log, nil))}
+		loop.Step = func(context.Context) (workers.Result, error) {
+			attempts++
+			return workers.Result{}, causes[attempts%len(causes)]
+		}
+		loop.Run(ctx)
+		require.Equal(t, 60, attempts)
+		require.Equal(t, 2, strings.Count(log.String(), "step failed"))
 	})
 }

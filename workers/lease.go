@@ -26,6 +26,7 @@ type Lease struct {
 	Renew time.Duration
 
 	registered bool
+	unreleased *claim // a claim whose release failed
 	subtask    *Lease // a task that this task's step claims, registered together with it
 }
 
@@ -75,6 +76,11 @@ func (l *Lease) claim(ctx context.Context) (*claim, error) {
 	if err := l.register(ctx); err != nil {
 		return nil, err
 	}
+	if l.unreleased != nil {
+		if _, err := l.unreleased.release(ctx, false); err != nil {
+			return nil, err
+		}
+	}
 	rows, err := l.Queries.ClaimTask(ctx, l.Task, l.holder())
 	if err != nil {
 		return nil, fmt.Errorf("claim task %s: %w", l.Task, err)
@@ -113,13 +119,15 @@ func (c *claim) keepAlive(ctx context.Context) (claimCtx context.Context, done f
 	return claimCtx, func() { cancel(); <-stopped }
 }
 
-// release ends the claim. If it fails, the claim expires by itself.
+// release ends the claim. If it fails, the next attempt to claim the task repeats it, or the claim expires.
 func (c *claim) release(ctx context.Context, succeeded bool) (held bool, err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTimeout)
 	defer cancel()
 	held, err = c.lease.Queries.ReleaseTask(ctx, db.ReleaseTaskParams{Task: c.lease.Task, Fence: c.fence, Succeeded: succeeded})
 	if err != nil {
+		c.lease.unreleased = c
 		return false, fmt.Errorf("release task %s: %w", c.lease.Task, err)
 	}
+	c.lease.unreleased = nil
 	return held, nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/sethvargo/go-retry"
 
 	"regent.local/regent/db"
+	"regent.local/regent/db/dberr"
 )
 
 // Result is what one step did.
@@ -64,24 +65,40 @@ func newLoop(name string, every time.Duration, log *slog.Logger, step func(conte
 	}
 }
 
-// maxBackoff bounds the pause after repeated failures.
-const maxBackoff = 30 * time.Second
+const (
+	// maxBackoff bounds the pause after repeated failures.
+	maxBackoff = 30 * time.Second
+	// reconnectPause replaces the back-off while the database is unreachable, so that work resumes soon after a failover.
+	reconnectPause = time.Second
+)
 
 // Run runs the loop until ctx ends. It returns when the running step has
 // returned; it never returns an error, since a failed step is retried later.
 func (l *Loop) Run(ctx context.Context) {
 	_ = l.Lease.register(ctx) // on failure, the first claim retries and reports the error
 	for pause := l.jitter(); wait(ctx, pause); pause = l.Every + l.jitter() {
-		failures := 0
-		// Retries are unlimited, so Do fails only when ctx ends.
-		_ = retry.Do(ctx, l.backoff(), func(ctx context.Context) error {
-			err := l.runIfDue(ctx)
-			if err != nil && ctx.Err() == nil {
-				failures++
-				l.Log.Warn("maintenance step failed", "loop", l.Name, "failures", failures, "error", err)
-			}
-			return retry.RetryableError(err)
-		})
+		l.runUntilSuccess(ctx)
+	}
+}
+
+// runUntilSuccess repeats a failed run until ctx ends. It logs an unreachable database once per maxBackoff.
+func (l *Loop) runUntilSuccess(ctx context.Context) {
+	var logged time.Time
+	backoff := l.backoff()
+	for failures := 1; ctx.Err() == nil; failures++ {
+		err := l.runIfDue(ctx)
+		if err == nil || ctx.Err() != nil {
+			return
+		}
+		pause, disconnected := reconnectPause, dberr.Disconnected(err)
+		if !disconnected {
+			pause, _ = backoff.Next()
+		}
+		if !disconnected || time.Since(logged) >= maxBackoff {
+			logged = time.Now()
+			l.Log.Warn("maintenance step failed", "loop", l.Name, "failures", failures, "error", err)
+		}
+		wait(ctx, pause)
 	}
 }
 

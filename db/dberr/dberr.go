@@ -228,6 +228,15 @@ func CutOff(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)
 }
 
+// Disconnected reports whether a call failed because it did not reach a primary or lost its connection, as during a
+// failover. Retrying soon then adds no load to the database.
+func Disconnected(err error) bool {
+	return CutOff(err) || pgconn.SafeToRetry(err) || errors.As(err, new(*pgconn.ConnectError)) || ReadOnly(err)
+}
+
+// ReadOnly reports whether a write was sent to a standby or a read-only session.
+func ReadOnly(err error) bool { return err != nil && From(err).Code == "25006" }
+
 // StalePlan reports whether a prepared statement failed because a function or table changed. Nothing ran, so the caller
 // can retry once immediately; the driver prepares the statement again.
 func StalePlan(err error) bool {
