@@ -34,7 +34,7 @@ func (f *keyFlags) addFlags(cmd *cobra.Command) {
 }
 
 // with calls do with the database and the tenant.
-func (f *keyFlags) with(cmd *cobra.Command, do func(ctx context.Context, q *db.Queries, tenant *uuid.UUID) error) error {
+func (f *keyFlags) with(cmd *cobra.Command, do func(ctx context.Context, c *client.SQL, tenant *uuid.UUID) error) error {
 	var tenant *uuid.UUID
 	if f.tenant != "" {
 		id, err := uuid.Parse(f.tenant)
@@ -52,7 +52,7 @@ func (f *keyFlags) with(cmd *cobra.Command, do func(ctx context.Context, q *db.Q
 		return err
 	}
 	defer c.Close()
-	err = do(cmd.Context(), c.Queries, tenant)
+	err = do(cmd.Context(), c, tenant)
 	var own *term.CodedError
 	if err == nil || errors.As(err, &own) {
 		return err
@@ -104,10 +104,13 @@ consume and configure; admin can also delete and pause.`,
 				return err
 			}
 			var made apiKey
-			err = flags.with(cmd, func(ctx context.Context, q *db.Queries, tenant *uuid.UUID) error {
-				row, err := q.CreateAPIKey(ctx, db.CreateAPIKeyParams{Name: args[0], Role: role, Sha256: hash, TenantID: tenant})
+			err = flags.with(cmd, func(ctx context.Context, c *client.SQL, tenant *uuid.UUID) error {
+				row, err := c.Queries.CreateAPIKey(ctx, db.CreateAPIKeyParams{Name: args[0], Role: role, Sha256: hash, TenantID: tenant})
+				if err != nil {
+					return err
+				}
 				made = keyOf(row)
-				return err
+				return c.AwaitReplication(ctx)
 			})
 			if err != nil {
 				return err
@@ -134,8 +137,8 @@ func newKeyListCmd() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			keys := []apiKey{}
-			err := flags.with(cmd, func(ctx context.Context, q *db.Queries, tenant *uuid.UUID) error {
-				rows, err := q.ListAPIKeys(ctx, tenant)
+			err := flags.with(cmd, func(ctx context.Context, c *client.SQL, tenant *uuid.UUID) error {
+				rows, err := c.Queries.ListAPIKeys(ctx, tenant)
 				for _, r := range rows {
 					keys = append(keys, keyOf(r))
 				}
@@ -181,13 +184,16 @@ seconds. Requires --yes; --dry-run shows the key.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var gone apiKey
-			err := flags.with(cmd, func(ctx context.Context, q *db.Queries, tenant *uuid.UUID) (err error) {
+			err := flags.with(cmd, func(ctx context.Context, c *client.SQL, tenant *uuid.UUID) (err error) {
 				if yes && !dryRun {
-					row, err := q.RevokeAPIKey(ctx, args[0], tenant)
+					row, err := c.Queries.RevokeAPIKey(ctx, args[0], tenant)
+					if err != nil {
+						return err
+					}
 					gone = keyOf(row)
-					return err
+					return c.AwaitReplication(ctx)
 				}
-				gone, err = liveKey(ctx, q, args[0], tenant)
+				gone, err = liveKey(ctx, c.Queries, args[0], tenant)
 				return err
 			})
 			switch {

@@ -42,8 +42,11 @@ func TestUnreplicatedSQLWriteFails(t *testing.T) {
 			_, _ = admin.Exec(t.Context(), `SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'; SELECT pg_sleep(0.05)`)
 		}
 	})
-	for _, args := range [][]string{{"queue", "configure", "q"}, {"push", "q", "-"}} {
-		got := clitest.Call(t, "1\n", append(args, "--dsn", server.DSN(), "--retry-for", "0s")...)
+	for _, args := range [][]string{
+		{"queue", "configure", "q", "--retry-for", "0s"}, {"push", "q", "-", "--retry-for", "0s"},
+		{"key", "create", "k", "--role", "admin"}, {"key", "revoke", "k", "--yes"},
+	} {
+		got := clitest.Call(t, "1\n", append(args, "--dsn", server.DSN())...)
 		require.Equal(t, term.ExitServer, got.Code, got.Err)
 		require.Contains(t, got.Err, "replicated")
 	}

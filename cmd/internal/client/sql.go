@@ -126,13 +126,25 @@ func (c *SQL) Run(ctx context.Context, policy RetryPolicy, call func() error) er
 type runFunc func(ctx context.Context, policy RetryPolicy, call func() error) error
 
 // write is Run for a call that changes data. It succeeds only once the synchronous standbys, if any, have the change.
+// A failed wait is not retried alone, because the next one might reach a new primary that lacks the change.
 func (c *SQL) write(ctx context.Context, policy RetryPolicy, call func() error) error {
-	if err := c.Run(ctx, policy, call); err != nil {
-		return err
-	}
-	return c.Run(ctx, RetryIdempotent, func() error {
-		return c.pool.AcquireFunc(ctx, func(conn *pgxpool.Conn) error { return session.AwaitReplication(ctx, conn.Conn()) })
+	return c.Run(ctx, policy, func() error {
+		if err := call(); err != nil {
+			return err
+		}
+		return c.AwaitReplication(ctx)
 	})
+}
+
+// AwaitReplication waits until the synchronous standbys, if any, have all earlier commits.
+func (c *SQL) AwaitReplication(ctx context.Context) error {
+	conn, err := c.pool.Acquire(ctx)
+	if err != nil {
+		// The cause is not wrapped: it must not make the preceding call look safe to retry.
+		return fmt.Errorf("%w: %v", dberr.ErrNotReplicated, err)
+	}
+	defer conn.Release()
+	return session.AwaitReplication(ctx, conn.Conn())
 }
 
 // Push implements Client.
