@@ -46,6 +46,7 @@ sql:
           queen_kv_switches_row: KVSwitchesRow
           queen_kv_quota_row: KVQuotaRow
           queen_queue_metrics_row: QueueMetricsRow
+          queen_replication_row: ReplicationRow
           queen_lag_row: LagRow
           queen_retained_bytes_row: RetainedBytesRow
           queen_doctor_row: DoctorRow

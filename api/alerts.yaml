@@ -80,6 +80,20 @@ groups:
         annotations:
           summary: A server gets too little CPU time.
           action: Give it more, or add a server.
+      - alert: RegentCommitsBlocked
+        expr: max(queen_replication_commits_blocked) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A synchronous standby is missing, so writes cannot be confirmed.
+          action: Start or repair a standby that synchronous_standby_names lists.
+      - alert: RegentReplicationLag
+        expr: max(queen_replication_lag_seconds) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A standby is more than a minute behind the primary.
+          action: Check its connection, its disk and long queries that delay its replay.
       - alert: RegentLagHidden
         expr: max(queen_lag_series_hidden) > 0
         for: 30m

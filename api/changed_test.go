@@ -76,7 +76,7 @@ func TestChangedResponseFormat(t *testing.T) {
 	r.into(t, &got)
 	a := `{"name":"a","lastOffset":1,"logStart":0,"lastWriteAt":"2026-09-04T10:04:12.000000Z"}`
 	b := `{"name":"b","lastOffset":0,"logStart":0,"lastWriteAt":"2026-09-04T10:04:12.000000Z"}`
-	require.Equal(t, `{"safeTime":"`+got.SafeTime+`","safeTimeDegraded":false,"entries":[{"queue":"q","partitions":[`+a+`,`+b+`],"next":null},`+
+	require.Equal(t, `{"safeTime":"`+got.SafeTime+`","safeTimeDegraded":false,"timeline":1,"entries":[{"queue":"q","partitions":[`+a+`,`+b+`],"next":null},`+
 		`{"queue":"nope","error":"UNKNOWN_TOPIC_OR_PARTITION"},{"queue":"q","partitions":[`+a+`],"next":`+quoted(*got.Entries[2].Next)+`},`+
 		`{"queue":"q","partitions":[],"next":null}]}`, string(r.Body))
 	at, err := time.Parse("2006-01-02T15:04:05.000000Z", got.SafeTime)
@@ -84,7 +84,7 @@ func TestChangedResponseFormat(t *testing.T) {
 	require.False(t, at.After(time.Now().Add(-5*time.Second)), "five seconds of guard")
 	require.False(t, at.Before(began.Add(-6*time.Second)), "and no more")
 	r = ts.post("/api/v1/partitions/changed", `{"entries":[]}`)
-	require.Regexp(t, `^\{"safeTime":"[0-9T:.-]{26}Z","safeTimeDegraded":false,"entries":\[\]\}$`, strings.TrimSpace(string(r.Body)), "an empty call has the safe time")
+	require.Regexp(t, `^\{"safeTime":"[0-9T:.-]{26}Z","safeTimeDegraded":false,"timeline":1,"entries":\[\]\}$`, strings.TrimSpace(string(r.Body)), "an empty call has the safe time")
 }
 
 func TestChangedErrors(t *testing.T) {

@@ -103,7 +103,7 @@ func (s *Server) buildHandler() (err error) {
 	s.handler, s.openAPI, err = httpapi.New(httpapi.Config{
 		Version: c.Version, MaxBodyBytes: c.MaxBodyBytes, BodyTimeout: c.BodyTimeout, AcquireTimeout: c.AcquireTimeout,
 		PopTimeout: c.PopTimeout, SubscriptionMode: c.SubscriptionMode, MaxItems: c.MaxItems,
-		CORSOrigins: c.CORSOrigins, AuthRequired: c.Guarded(), Loopback: c.local(),
+		CORSOrigins: c.CORSOrigins, AuthRequired: c.Guarded(), Loopback: c.local(), ReadOnly: c.ReadOnly, MaxReplicaLag: c.MaxReplicaLag,
 	}, httpapi.Deps{
 		Pool: s.pool, Auth: s.auth, Producer: s.producer, Consumer: s.consumer, Keyring: s.keyring, Spool: s.spool,
 		Pause: s.pause, Waiters: s.waiters, Notifier: s.notifier, Collector: s.collector, Exporter: s.exporter,

@@ -66,6 +66,9 @@ type Config struct {
 	AcquireTimeout   time.Duration // REGENT_ACQUIRE_TIMEOUT_MS: wait for a free connection
 	StopTimeout      time.Duration // REGENT_STOP_TIMEOUT_MS: grace for running requests
 
+	ReadOnly      bool          // REGENT_READ_ONLY: prefer a standby and reject writes
+	MaxReplicaLag time.Duration // REGENT_MAX_REPLICA_LAG_MS: a read-only server is not ready above it; 0 is no limit
+
 	BufferDir      string        // FILE_BUFFER_DIR: folder of the spool; empty is none
 	BufferMaxBytes int64         // REGENT_FILE_BUFFER_MAX_BYTES: size of the spool; 0 is no limit
 	BufferFlush    time.Duration // FILE_BUFFER_FLUSH_MS: polling interval of the replay
@@ -110,7 +113,7 @@ func DefaultConfig() Config {
 		DatabaseURL: "postgres://postgres:postgres@localhost:5432/postgres?sslmode=disable",
 		ExecMode:    "cache_statement", StatementTimeout: 30 * time.Second, LockTimeout: 5 * time.Second,
 		IdleTxTimeout: time.Minute, AcquireTimeout: 5 * time.Second, StopTimeout: 20 * time.Second,
-		HeaderTimeout: 10 * time.Second, BodyTimeout: 2 * time.Minute,
+		HeaderTimeout: 10 * time.Second, BodyTimeout: 2 * time.Minute, MaxReplicaLag: time.Minute,
 		JWT: auth.DefaultJWT(), SkipPaths: []string{"/health", "/metrics/prometheus", "/metrics", "/"},
 		BufferMaxBytes: 1 << 30, BufferFlush: 100 * time.Millisecond, BufferBatch: 100, BufferEvents: 10_000,
 		RetentionEvery: 5 * time.Second, RetentionBatch: 1000, RetentionParallelism: 1, RetentionWalk: 24 * time.Hour,
@@ -167,6 +170,9 @@ func (c Config) check() error {
 	}
 	if c.BufferDir != "" && (c.BufferFlush <= 0 || c.BufferBatch < 1 || c.BufferEvents < 1 || c.BufferMaxBytes < 0) {
 		return errors.New("FILE_BUFFER_FLUSH_MS, FILE_BUFFER_MAX_BATCH and FILE_BUFFER_EVENTS_PER_FILE must be positive")
+	}
+	if c.ReadOnly && c.BufferDir != "" {
+		return errors.New("a read-only server cannot replay a spool: unset FILE_BUFFER_DIR")
 	}
 	if c.TenancyHeader && !c.TrustedProxy {
 		return errors.New("QUEEN_TENANCY_HEADER=true lets every client choose its tenant: only a proxy that sets x-queen-tenant itself may reach the server, confirm that with QUEEN_KV_TRUSTED_PROXY=true")

@@ -41,6 +41,8 @@ func ConfigFromEnv(lookup func(string) (string, bool)) (Config, error) {
 	env.millis("REGENT_IDLE_TX_TIMEOUT_MS", &cfg.IdleTxTimeout, 0)
 	env.millis("REGENT_ACQUIRE_TIMEOUT_MS", &cfg.AcquireTimeout, 1)
 	env.millis("REGENT_STOP_TIMEOUT_MS", &cfg.StopTimeout, 0)
+	env.boolean("REGENT_READ_ONLY", &cfg.ReadOnly)
+	env.millis("REGENT_MAX_REPLICA_LAG_MS", &cfg.MaxReplicaLag, 0)
 	env.text("FILE_BUFFER_DIR", &cfg.BufferDir)
 	env.long("REGENT_FILE_BUFFER_MAX_BYTES", &cfg.BufferMaxBytes, 0)
 	env.millis("FILE_BUFFER_FLUSH_MS", &cfg.BufferFlush, 1)

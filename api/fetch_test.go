@@ -56,7 +56,7 @@ func TestFetchResponseFormat(t *testing.T) {
 	require.Equal(t, http.StatusOK, r.Status)
 	var at, id string
 	require.NoError(t, ts.db.Pool.QueryRow(context.Background(), `SELECT queen._utc(created_at), queen._frame_id(id_base, 1)::text FROM queen.log_segments`).Scan(&at, &id))
-	require.Equal(t, `{"entries":[{"queue":"q","partition":"7","records":[{"offset":0,"transactionId":"t/1","payload":{"z":1, "a":1.50},"ts":"`+at+
+	require.Equal(t, `{"timeline":1,"entries":[{"queue":"q","partition":"7","records":[{"offset":0,"transactionId":"t/1","payload":{"z":1, "a":1.50},"ts":"`+at+
 		`"},{"offset":1,"transactionId":"`+id+`","payload":null,"ts":"`+at+`"}],"highWatermark":2,"logStartOffset":0},`+
 		`{"queue":"q","partition":"Default","records":[],"highWatermark":0,"logStartOffset":0},`+
 		`{"queue":"nope","partition":"x","records":[],"highWatermark":0,"logStartOffset":0,"error":"UNKNOWN_TOPIC_OR_PARTITION"}]}`, string(r.Body))

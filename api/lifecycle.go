@@ -16,7 +16,7 @@ func (s *Server) Start(ctx context.Context) {
 	ctx, s.cancel = context.WithCancel(ctx)
 	s.tasks.Go(func() { s.collector.Run(ctx) })
 	s.tasks.Go(func() { s.watcher.Run(ctx) })
-	if s.cfg.Listen {
+	if s.cfg.Listen && !s.cfg.ReadOnly { // a standby does not support LISTEN
 		s.tasks.Go(func() { s.listen(ctx) })
 		s.tasks.Go(func() { s.notifier.Send(ctx) })
 	}

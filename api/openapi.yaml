@@ -355,10 +355,11 @@ components:
     ChangedEntry:
       properties:
         error:
-          description: The queue does not exist, or after is not valid for this queue and mode.
+          description: The queue does not exist, or after is not valid for this queue and mode. A standby reports a queue that it has not received as REPLICA_LAG.
           enum:
             - UNKNOWN_TOPIC_OR_PARTITION
             - BAD_CURSOR
+            - REPLICA_LAG
           type: string
         next:
           description: Pass as after to get the next page; null on the last page. Absent with an error.
@@ -457,6 +458,12 @@ components:
         safeTimeHeldBy:
           description: What holds safeTime back, when it is more than five seconds old.
           type: string
+        timeline:
+          description: The PostgreSQL timeline. If it changes, a failover may have reused offsets. Absent if unknown.
+          examples:
+            - 1
+          format: int64
+          type: integer
       required:
         - safeTime
         - safeTimeDegraded
@@ -1040,6 +1047,12 @@ components:
         isEncrypted:
           description: Whether it is stored encrypted; absent when not.
           type: boolean
+        offset:
+          description: Offset of the original message. Absent from GET /api/v1/dlq.
+          examples:
+            - 1090
+          format: int64
+          type: integer
         partition:
           examples:
             - customer-17
@@ -1445,16 +1458,23 @@ components:
           items:
             $ref: "#/components/schemas/FetchedEntry"
           type: array
+        timeline:
+          description: The PostgreSQL timeline. If it changes, a failover may have reused offsets. Absent if unknown.
+          examples:
+            - 1
+          format: int64
+          type: integer
       required:
         - entries
       type: object
     FetchedEntry:
       properties:
         error:
-          description: No such queue, or an offset below logStartOffset or above highWatermark. A partition that nobody pushed to is an empty log.
+          description: No such queue, or an offset below logStartOffset or above highWatermark. A partition that nobody pushed to is an empty log. A standby reports a queue or offset that it has not received as REPLICA_LAG.
           enum:
             - UNKNOWN_TOPIC_OR_PARTITION
             - OFFSET_OUT_OF_RANGE
+            - REPLICA_LAG
           type: string
         highWatermark:
           description: The offset that the next message gets. To read from there is valid, and empty for now.
@@ -1517,7 +1537,7 @@ components:
     Health:
       properties:
         database:
-          description: connected means that the database responds and accepts writes.
+          description: connected means that the database responds and, unless readOnly is set, accepts writes.
           enum:
             - connected
             - disconnected
@@ -1528,6 +1548,9 @@ components:
           examples:
             - segments-rust
           type: string
+        readOnly:
+          description: The server was started with --read-only and rejects writes.
+          type: boolean
         status:
           enum:
             - healthy
@@ -2771,6 +2794,9 @@ components:
       type: object
     Probe:
       properties:
+        reason:
+          description: Why the status is unavailable.
+          type: string
         status:
           enum:
             - ok
@@ -3937,6 +3963,12 @@ components:
           type: integer
         segments:
           $ref: "#/components/schemas/QueueSegments"
+        statsAge:
+          description: Seconds since pending and processing were counted; -1 if they have not been.
+          examples:
+            - 4
+          format: int64
+          type: integer
         task:
           examples:
             - invoice
@@ -4673,6 +4705,9 @@ components:
           examples:
             - customer-17
           type: string
+        preview:
+          $ref: "#/components/schemas/SeekPreview"
+          description: "With dryRun: what the seek would do."
         queueName:
           examples:
             - orders
@@ -4699,8 +4734,58 @@ components:
         - targetTimestamp
         - updated
       type: object
+    SeekPreview:
+      properties:
+        leasesEnded:
+          examples:
+            - 1
+          format: int64
+          type: integer
+        partitions:
+          description: Partitions in which the group's position would change.
+          examples:
+            - 2
+          format: int64
+          type: integer
+        repeated:
+          description: Messages behind the group's position that would become pending.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        skipped:
+          description: Pending messages that would not be delivered.
+          examples:
+            - 310
+          format: int64
+          type: integer
+      required:
+        - partitions
+        - skipped
+        - repeated
+        - leasesEnded
+      type: object
     SeekRequest:
       properties:
+        dryRun:
+          description: Changes nothing and returns a preview.
+          type:
+            - boolean
+            - "null"
+        expectedOffset:
+          description: "For one partition: returns 409 unless this is still the group's nextOffset."
+          format: int64
+          minimum: 0
+          type:
+            - integer
+            - "null"
+        offset:
+          description: "For one partition, instead of toEnd or timestamp: the offset to deliver next, from logStart to headOffset + 1."
+          format: int64
+          minimum: 0
+          type:
+            - integer
+            - "null"
         timestamp:
           description: Before the first messages stored at or after this time; without a zone it is UTC. Not read with toEnd.
           examples:
@@ -4727,6 +4812,9 @@ components:
             - 8
           format: int64
           type: integer
+        preview:
+          $ref: "#/components/schemas/SeekPreview"
+          description: "With dryRun: what the seek would do."
         queueName:
           examples:
             - orders
@@ -11729,6 +11817,7 @@ paths:
                       total: 12904
                       pending: 310
                       processing: 24
+                    statsAge: 0
               schema:
                 $ref: "#/components/schemas/QueueList"
           description: All queues.
@@ -14386,7 +14475,7 @@ paths:
       x-access-level: public
   /health:
     get:
-      description: Queries the database. Returns 503 if it is unavailable or read-only.
+      description: Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
       operationId: get-health
       responses:
         "200":
@@ -14529,7 +14618,7 @@ paths:
       x-access-level: public
   /readyz:
     get:
-      description: Returns 503 while the database is unavailable or read-only, and during shutdown.
+      description: Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. A read-only server needs no synchronous standby, and returns 503 while its own lags too far.
       operationId: get-readyz
       responses:
         "200":

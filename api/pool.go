@@ -22,6 +22,6 @@ func PoolConfig(cfg Config) (*pgxpool.Config, error) { return pool.PgxConfig(cfg
 func (c Config) pool() pool.Config {
 	return pool.Config{
 		URL: c.DatabaseURL, Size: c.PoolSize, ExecMode: c.ExecMode, AcquireTimeout: c.AcquireTimeout,
-		StatementTimeout: c.StatementTimeout, LockTimeout: c.LockTimeout, IdleTxTimeout: c.IdleTxTimeout,
+		StatementTimeout: c.StatementTimeout, LockTimeout: c.LockTimeout, IdleTxTimeout: c.IdleTxTimeout, ReadOnly: c.ReadOnly,
 	}
 }

@@ -411,6 +411,19 @@ type ReplayRow struct {
 	Error         *string
 }
 
+// The replication status of one PostgreSQL server. mode is none, asynchronous or synchronous on a primary, and standby otherwise. The lag is that of this standby, or of a primary's slowest one, and null if unknown. commits_blocked means that a required standby is missing or has not responded for ten seconds.
+type ReplicationRow struct {
+	Mode                string
+	Timeline            int64
+	Standbys            int32
+	SynchronousStandbys int32
+	RequiredStandbys    int32
+	LagSeconds          *float64
+	LagBytes            *int64
+	WaitingCommits      int32
+	CommitsBlocked      bool
+}
+
 // The stored size of a queue as last measured. series is the number of non-empty queues before the limit is applied.
 type RetainedBytesRow struct {
 	Queue         string

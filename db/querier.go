@@ -132,6 +132,8 @@ type Querier interface {
 	// GetQueueStatus returns a queue's current counts, with the consumed total and last lease time of each
 	// partition.
 	GetQueueStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
+	// GetReplication returns the replication status of the connected server.
+	GetReplication(ctx context.Context) (ReplicationRow, error)
 	// GetRetentionPreview reports what the next retention run would delete from a queue, by rule, without deleting
 	// anything.
 	GetRetentionPreview(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
@@ -144,6 +146,8 @@ type Querier interface {
 	GetStreamState(ctx context.Context, arg GetStreamStateParams) ([]StreamStateRow, error)
 	// GetSystemMetrics returns the CPU, memory and connection pool usage of each server process by time bucket.
 	GetSystemMetrics(ctx context.Context, arg GetSystemMetricsParams) ([]byte, error)
+	// GetTimeline returns the PostgreSQL timeline, or 0 if it is unknown.
+	GetTimeline(ctx context.Context) (int64, error)
 	// GetTimer returns a pending timer, or no row.
 	GetTimer(ctx context.Context, arg GetTimerParams) ([]TimerRow, error)
 	// GetWorkerMetrics returns server activity by time bucket, the servers seen in the last five minutes, delivery

@@ -21,6 +21,7 @@ type ChangedResponse struct {
 	SafeTimeDegraded bool           `json:"safeTimeDegraded" doc:"Some transactions are prepared or hidden by privileges, so safeTime is a time recorded before any of them began to write."`
 	SafeTimeHeldBy   string         `json:"safeTimeHeldBy,omitempty" doc:"What holds safeTime back, when it is more than five seconds old."`
 	Entries          []ChangedEntry `json:"entries"`
+	Timeline         int64          `json:"timeline,omitempty" doc:"The PostgreSQL timeline. If it changes, a failover may have reused offsets. Absent if unknown." example:"1"`
 }
 
 // ChangedEntry is a page, or why there is none.
@@ -28,7 +29,7 @@ type ChangedEntry struct {
 	Queue      string             `json:"queue"`
 	Partitions []ChangedPartition `json:"partitions,omitempty" doc:"Absent with an error."`
 	Next       *string            `json:"next,omitempty" nullable:"true" doc:"Pass as after to get the next page; null on the last page. Absent with an error."`
-	Error      string             `json:"error,omitempty" enum:"UNKNOWN_TOPIC_OR_PARTITION,BAD_CURSOR" doc:"The queue does not exist, or after is not valid for this queue and mode."`
+	Error      string             `json:"error,omitempty" enum:"UNKNOWN_TOPIC_OR_PARTITION,BAD_CURSOR,REPLICA_LAG" doc:"The queue does not exist, or after is not valid for this queue and mode. A standby reports a queue that it has not received as REPLICA_LAG."`
 }
 
 // ChangedPartition holds the offset range of a partition.

@@ -19,7 +19,8 @@ type FetchEntry struct {
 
 // FetchResponse has one element per entry, in request order.
 type FetchResponse struct {
-	Entries []FetchedEntry `json:"entries"`
+	Entries  []FetchedEntry `json:"entries"`
+	Timeline int64          `json:"timeline,omitempty" doc:"The PostgreSQL timeline. If it changes, a failover may have reused offsets. Absent if unknown." example:"1"`
 }
 
 // FetchedEntry is what one partition had.
@@ -29,7 +30,7 @@ type FetchedEntry struct {
 	Records        []FetchedRecord `json:"records" doc:"At most 10000 records in offset order. Continue after the last one."`
 	HighWatermark  int64           `json:"highWatermark" doc:"The offset that the next message gets. To read from there is valid, and empty for now."`
 	LogStartOffset int64           `json:"logStartOffset" doc:"The oldest retained offset."`
-	Error          string          `json:"error,omitempty" enum:"UNKNOWN_TOPIC_OR_PARTITION,OFFSET_OUT_OF_RANGE" doc:"No such queue, or an offset below logStartOffset or above highWatermark. A partition that nobody pushed to is an empty log."`
+	Error          string          `json:"error,omitempty" enum:"UNKNOWN_TOPIC_OR_PARTITION,OFFSET_OUT_OF_RANGE,REPLICA_LAG" doc:"No such queue, or an offset below logStartOffset or above highWatermark. A partition that nobody pushed to is an empty log. A standby reports a queue or offset that it has not received as REPLICA_LAG."`
 }
 
 // FetchedRecord is one message.

@@ -3,12 +3,14 @@ package wire
 // Health is the response of /health.
 type Health struct {
 	Status   string `json:"status" enum:"healthy,unhealthy" example:"healthy"`
-	Database string `json:"database" enum:"connected,disconnected" doc:"connected means that the database responds and accepts writes." example:"connected"`
+	Database string `json:"database" enum:"connected,disconnected" doc:"connected means that the database responds and, unless readOnly is set, accepts writes." example:"connected"`
 	Engine   string `json:"engine" example:"segments-rust"`
 	Version  string `json:"version" example:"1.0.0"`
+	ReadOnly bool   `json:"readOnly,omitempty" doc:"The server was started with --read-only and rejects writes."`
 }
 
 // Probe is the response of /livez and /readyz.
 type Probe struct {
 	Status string `json:"status" enum:"ok,ready,unavailable,stopping" example:"ok"`
+	Reason string `json:"reason,omitempty" doc:"Why the status is unavailable."`
 }

@@ -50,25 +50,28 @@ func (h *changedHandler) partitionsChanged(ctx context.Context, in *changedInput
 	}
 	args.TenantID = auth.Tenant(ctx)
 	var rows []db.ChangedRow
-	err = h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.PartitionsChanged(ctx, *args)
+	var timeline int64
+	err = h.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		if rows, err = q.PartitionsChanged(ctx, *args); err == nil {
+			timeline, err = q.GetTimeline(ctx)
+		}
 		return err
 	})
 	if err != nil {
 		return nil, h.failPrefixed(ctx, "partitions changed", err)
 	}
-	return &rawReply{ContentType: "application/json", Body: renderChanged(args.Queues, rows)}, nil
+	return &rawReply{ContentType: "application/json", Body: renderChanged(args.Queues, rows, timeline)}, nil
 }
 
 // renderChanged builds the response. The first row holds the safe time.
-func renderChanged(queues []string, rows []db.ChangedRow) []byte {
+func renderChanged(queues []string, rows []db.ChangedRow, timeline int64) []byte {
 	out := append(make([]byte, 0, 256+160*len(rows)), `{"safeTime":"`...)
 	out = rows[0].SafeTime.UTC().AppendFormat(out, codec.TimeLayout)
 	out = strconv.AppendBool(append(out, `","safeTimeDegraded":`...), rows[0].SafeTimeDegraded)
 	if held := rows[0].SafeTimeHeldBy; held != nil {
 		out = codec.AppendText(append(out, `,"safeTimeHeldBy":`...), *held)
 	}
-	out = append(out, `,"entries":[`...)
+	out = append(appendTimeline(append(out, ','), timeline), `"entries":[`...)
 	rows = rows[1:]
 	for entry, queue := range queues {
 		n := 0

@@ -68,6 +68,9 @@ func (h *base) fail(ctx context.Context, what string, err error) *wire.Error {
 	if errors.As(err, &known) {
 		return known
 	}
+	if h.cfg.ReadOnly && dberr.ReadOnly(err) {
+		return readOnlyError()
+	}
 	seen := dberr.From(err)
 	status := dberr.HTTPStatus(err)
 	if status >= http.StatusInternalServerError && ctx.Err() == nil {

@@ -62,46 +62,48 @@ func (h *fetchHandler) fetch(ctx context.Context, in *fetchInput) (*rawReply, er
 		return nil, err
 	}
 	r.args.TenantID = auth.Tenant(ctx)
-	rows, err := h.fetchWaiting(ctx, r)
+	rows, timeline, err := h.fetchWaiting(ctx, r)
 	if err != nil {
 		return nil, h.failPrefixed(ctx, "fetch", err)
 	}
 	for i := range rows {
 		h.keyring.For(r.args.TenantID).DecryptAll(rows[i].Payloads)
 	}
-	return &rawReply{ContentType: "application/json", Body: r.render(rows)}, nil
+	return &rawReply{ContentType: "application/json", Body: r.render(rows, timeline)}, nil
 }
 
-// fetchWaiting reads until there are enough bytes, an entry has an error or the wait ends. It holds
-// no connection while it waits.
-func (h *fetchHandler) fetchWaiting(ctx context.Context, r *fetchRequest) (rows []db.FetchRow, err error) {
+// fetchWaiting reads until there are enough bytes, an entry has an error other than lag, or the wait
+// ends. It holds no connection while it waits. The timeline is read last, so that messages of a new
+// one are never returned with the old number.
+func (h *fetchHandler) fetchWaiting(ctx context.Context, r *fetchRequest) (rows []db.FetchRow, timeline int64, err error) {
 	end := time.Now().Add(r.wait)
 	for len(r.args.Queues) > 0 {
-		err = h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		done := false
+		err = h.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
 			rows, err = q.Fetch(ctx, r.args)
+			if done = time.Until(end) <= 0 || r.enough(rows); done && err == nil {
+				timeline, err = q.GetTimeline(ctx)
+			}
 			return err
 		})
-		left := time.Until(end)
-		if err != nil || left <= 0 || r.enough(rows) {
-			return rows, err
+		if err != nil || done {
+			return rows, timeline, err
 		}
-		timer := time.NewTimer(min(left, fetchRecheck))
 		select {
-		case <-timer.C:
+		case <-time.After(min(time.Until(end), fetchRecheck)):
 		case <-h.stopping:
-			return rows, nil
+			end = time.Now()
 		case <-ctx.Done():
-			timer.Stop()
-			return nil, ctx.Err()
+			return nil, 0, ctx.Err()
 		}
 	}
-	return nil, nil
+	return nil, 0, nil
 }
 
 func (r *fetchRequest) enough(rows []db.FetchRow) bool {
 	left := r.minBytes
 	for i := range rows {
-		if rows[i].Error != nil {
+		if rows[i].Error != nil && *rows[i].Error != replicaLag {
 			return true
 		}
 		for _, payload := range rows[i].Payloads {
@@ -111,7 +113,7 @@ func (r *fetchRequest) enough(rows []db.FetchRow) bool {
 	return left <= 0
 }
 
-func (r *fetchRequest) render(rows []db.FetchRow) []byte {
+func (r *fetchRequest) render(rows []db.FetchRow, timeline int64) []byte {
 	size := 64
 	for i := range rows {
 		size += 256
@@ -119,7 +121,8 @@ func (r *fetchRequest) render(rows []db.FetchRow) []byte {
 			size += len(payload) + 160
 		}
 	}
-	out := append(make([]byte, 0, size), `{"entries":[`...)
+	out := appendTimeline(append(make([]byte, 0, size), '{'), timeline)
+	out = append(out, `"entries":[`...)
 	for entry := range r.args.Queues {
 		n := 0
 		for n < len(rows) && rows[n].Entry == int32(entry) {
@@ -132,6 +135,14 @@ func (r *fetchRequest) render(rows []db.FetchRow) []byte {
 		rows = rows[n:]
 	}
 	return append(out, "]}"...)
+}
+
+// appendTimeline appends the timeline member and a comma, unless the timeline is unknown.
+func appendTimeline(out []byte, timeline int64) []byte {
+	if timeline == 0 {
+		return out
+	}
+	return append(strconv.AppendInt(append(out, `"timeline":`...), timeline, 10), ',')
 }
 
 // appendEntry appends one entry. Its first row holds the bounds and the others hold messages.

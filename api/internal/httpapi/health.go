@@ -2,6 +2,8 @@ package httpapi
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"net/http"
 	"time"
 
@@ -10,6 +12,8 @@ import (
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+	"regent.local/regent/db/session"
 )
 
 type healthHandler struct {
@@ -37,7 +41,7 @@ type probeReply struct {
 func (h *healthHandler) register(api huma.API) {
 	route(api, auth.Public, probeOp(huma.Operation{
 		OperationID: "get-health", Path: "/health", Summary: "Check the server and its database",
-		Description: "Queries the database. Returns 503 if it is unavailable or read-only.",
+		Description: "Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.",
 		Responses:   map[string]*huma.Response{"503": jsonReply[wire.Health](api, "The database is away or takes no writes.", nil)},
 	}), h.getHealth)
 	route(api, auth.Public, probeOp(huma.Operation{
@@ -46,8 +50,9 @@ func (h *healthHandler) register(api huma.API) {
 	}), h.getLivez)
 	route(api, auth.Public, probeOp(huma.Operation{
 		OperationID: "get-readyz", Path: "/readyz", Summary: "Check readiness",
-		Description: "Returns 503 while the database is unavailable or read-only, and during shutdown.",
-		Responses:   map[string]*huma.Response{"503": jsonReply[wire.Probe](api, "Not ready.", nil)},
+		Description: "Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. " +
+			"A read-only server needs no synchronous standby, and returns 503 while its own lags too far.",
+		Responses: map[string]*huma.Response{"503": jsonReply[wire.Probe](api, "Not ready.", nil)},
 	}), h.getReadyz)
 	route(api, auth.Public, probeOp(huma.Operation{
 		OperationID: "get-readyz-push", Path: "/readyz/push", Summary: "Check whether this server accepts pushes",
@@ -67,7 +72,10 @@ func probeOp(op huma.Operation) huma.Operation {
 
 func (h *healthHandler) getHealth(ctx context.Context, _ *struct{}) (*healthReply, error) {
 	reply := &healthReply{Status: http.StatusOK, Body: wire.Health{Status: "healthy", Database: "connected", Engine: engineName, Version: h.cfg.Version}}
-	if err := h.writable(ctx); err != nil {
+	reply.Body.ReadOnly = h.cfg.ReadOnly
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	if err := h.pool.Check(ctx); err != nil {
 		h.log.WarnContext(ctx, "database unhealthy", "error", wire.Clip(err.Error(), 300))
 		reply.Status, reply.Body.Status, reply.Body.Database = http.StatusServiceUnavailable, "unhealthy", "disconnected"
 	}
@@ -92,14 +100,32 @@ func (h *healthHandler) ready(ctx context.Context, withoutDatabase bool) (*probe
 		return &probeReply{Status: http.StatusServiceUnavailable, Body: wire.Probe{Status: "stopping"}}, nil
 	default:
 	}
-	if !withoutDatabase && h.writable(ctx) != nil {
-		return &probeReply{Status: http.StatusServiceUnavailable, Body: wire.Probe{Status: "unavailable"}}, nil
+	if !withoutDatabase {
+		if reason := h.whyNotReady(ctx); reason != "" {
+			return &probeReply{Status: http.StatusServiceUnavailable, Body: wire.Probe{Status: "unavailable", Reason: reason}}, nil
+		}
 	}
 	return &probeReply{Status: http.StatusOK, Body: wire.Probe{Status: "ready"}}, nil
 }
 
-func (h *healthHandler) writable(ctx context.Context) error {
+// whyNotReady returns an empty string if the database can serve this server's routes.
+func (h *healthHandler) whyNotReady(ctx context.Context) string {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	return h.pool.CheckWritable(ctx)
+	var status db.ReplicationRow
+	err := h.pool.Check(ctx)
+	if err == nil {
+		status, err = h.pool.Replication(ctx)
+	}
+	switch limit := h.cfg.MaxReplicaLag; {
+	case errors.Is(err, session.ErrReadOnly):
+		return "the database is read-only"
+	case err != nil:
+		return "the database is unavailable"
+	case status.CommitsBlocked && !h.cfg.ReadOnly:
+		return "a synchronous standby is missing or does not respond"
+	case status.Mode == "standby" && limit > 0 && status.LagSeconds != nil && *status.LagSeconds > limit.Seconds():
+		return fmt.Sprintf("the standby is more than %s behind the primary", limit)
+	}
+	return ""
 }

@@ -37,6 +37,8 @@ type Config struct {
 	AcquireTimeout   time.Duration
 	PopTimeout       time.Duration // for a waiting pop that sets none
 	SubscriptionMode string        // for a pop that sets none
+	MaxReplicaLag    time.Duration // readiness limit on a standby; 0 is none
+	ReadOnly         bool
 	CORSOrigins      []string
 	AuthRequired     bool
 	Loopback         bool // the server listens only on a loopback address
@@ -79,7 +81,7 @@ func New(cfg Config, deps Deps) (http.Handler, *huma.OpenAPI, error) {
 	}
 	b.serveDocuments(mux, document)
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { notFound(mux, w, r) })
-	handler := b.authorize(deps.Auth, rules, mux, b.admit(deps.Budget, compress(endWithNewline(mux))))
+	handler := b.authorize(deps.Auth, rules, mux, b.rejectWrites(rules, mux, b.admit(deps.Budget, compress(endWithNewline(mux)))))
 	return b.checkRequest(b.protectBrowsers(handler)), document, nil
 }
 

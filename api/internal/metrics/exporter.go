@@ -123,9 +123,13 @@ func (x *Exporter) gather() ([]byte, error) {
 
 // readDatabase reads and renders the series that come from the database.
 func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
+	var replication db.ReplicationRow
 	var totals db.ClusterMetricsRow
 	var tasks []db.MaintenanceStatusRow
 	err := x.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		if replication, err = q.GetReplication(ctx); err != nil {
+			return err
+		}
 		if tasks, err = q.ListMaintenanceStatus(ctx); err != nil {
 			return err
 		}
@@ -145,6 +149,7 @@ func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
 		return nil, err
 	}
 	e := &exposition{out: make([]byte, 0, 64<<10+len(recent.text)+len(recent.rows)*100)}
+	writeReplication(e, &replication)
 	writeCluster(e, &totals)
 	writeTasks(e, tasks)
 	e.out = append(e.out, recent.text...)

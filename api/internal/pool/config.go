@@ -29,6 +29,7 @@ type Config struct {
 	StatementTimeout time.Duration
 	LockTimeout      time.Duration
 	IdleTxTimeout    time.Duration
+	ReadOnly         bool // prefer a standby, and make the sessions read-only
 }
 
 // retryWindow returns how long lock conflicts are retried. A call that waited for the whole lock
@@ -78,7 +79,9 @@ func PgxConfig(cfg Config) (*pgxpool.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	pool, err := connect.Parse(cfg.URL, connect.Options{Settings: cfg.settings(), Dedicated: mode == pgx.QueryExecModeCacheStatement})
+	pool, err := connect.Parse(cfg.URL, connect.Options{
+		Settings: cfg.settings(), Dedicated: mode == pgx.QueryExecModeCacheStatement, PreferStandby: cfg.ReadOnly,
+	})
 	if err != nil {
 		return nil, fmt.Errorf("read the connection string: %w", err)
 	}
@@ -106,13 +109,17 @@ func PgxConfig(cfg Config) (*pgxpool.Config, error) {
 }
 
 func (c Config) settings() map[string]string {
-	return map[string]string{
+	settings := map[string]string{
 		"client_min_messages":                 "warning", // for session.CheckReplicated
 		"default_transaction_isolation":       "read committed",
 		"statement_timeout":                   strconv.FormatInt(c.StatementTimeout.Milliseconds(), 10),
 		"lock_timeout":                        strconv.FormatInt(c.LockTimeout.Milliseconds(), 10),
 		"idle_in_transaction_session_timeout": strconv.FormatInt(c.IdleTxTimeout.Milliseconds(), 10),
 	}
+	if c.ReadOnly {
+		settings["default_transaction_read_only"] = "on"
+	}
+	return settings
 }
 
 // keepRawJSON scans json and jsonb into a json.RawMessage without parsing them.

@@ -121,7 +121,7 @@ func (p *Pool) CallOnce(ctx context.Context, fn func(context.Context, *pgx.Conn)
 	if err = fn(running, conn.Conn()); err == nil {
 		return session.CheckReplicated(running, conn.Conn())
 	}
-	if dberr.From(err).Code == "25006" {
+	if dberr.ReadOnly(err) && !p.cfg.ReadOnly {
 		p.dropReadOnly(running, conn)
 	}
 	return err
@@ -150,19 +150,27 @@ func (p *Pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 	return conn, err
 }
 
-// CheckWritable makes one round trip. It drops a connection to a read-only server, so that the next
-// check can find the primary.
-func (p *Pool) CheckWritable(ctx context.Context) error {
+// Check makes one round trip. Unless the pool is read-only, it fails on a read-only server and drops
+// the connection, so that the next check can find the primary.
+func (p *Pool) Check(ctx context.Context) error {
 	conn, err := p.acquire(ctx)
 	if err != nil {
 		return err
 	}
 	defer conn.Release()
+	if p.cfg.ReadOnly {
+		return conn.Ping(ctx)
+	}
 	if err := session.Writable(ctx, conn.Conn()); err != nil {
 		p.dropReadOnly(context.WithoutCancel(ctx), conn)
 		return err
 	}
 	return nil
+}
+
+// Replication returns the replication status. Unlike Read, it stops when ctx ends.
+func (p *Pool) Replication(ctx context.Context) (db.ReplicationRow, error) {
+	return db.New(p.pgx).GetReplication(ctx)
 }
 
 // dropReadOnly closes a connection to a read-only server, and all others at most once a second, so

@@ -101,7 +101,7 @@ Messages that the database permanently rejects move to the subdirectory
 func newServeCmd() *cobra.Command {
 	var listen listenFlags
 	var dsn string
-	var apply bool
+	var apply, readOnly bool
 	cmd := &cobra.Command{
 		Use:   "serve",
 		Short: "Run the server on an existing PostgreSQL",
@@ -112,6 +112,10 @@ It exits if the schema is out of date, unless --migrate or
 QUEEN_APPLY_SCHEMA=true is set. It listens on 127.0.0.1 by default. On SIGINT or
 SIGTERM it stops accepting requests, ends waiting pops and finishes running
 requests.
+
+With several hosts in the connection string, it follows the primary through a
+failover. With --read-only it prefers a standby, rejects writes and pops, and
+runs no workers.
 
 ` + accessHelp + "\n\n" + spoolHelp,
 		Example: `  regent serve --dsn postgres://app@db.example/app --migrate`,
@@ -124,11 +128,15 @@ requests.
 			if cfg.DatabaseURL, err = target.DatabaseURL(cmd, dsn); err != nil {
 				return err
 			}
+			if cmd.Flags().Changed("read-only") {
+				cfg.ReadOnly = readOnly
+			}
 			return daemon.Serve(cmd, cfg, apply)
 		},
 	}
 	listen.addFlags(cmd)
 	cmd.Flags().StringVar(&dsn, "dsn", "", "PostgreSQL connection string (default: DATABASE_URL, else PG_HOST, PG_PORT, ...)")
 	cmd.Flags().BoolVar(&apply, "migrate", false, "upgrade the schema before starting (default: QUEEN_APPLY_SCHEMA)")
+	cmd.Flags().BoolVar(&readOnly, "read-only", false, "serve only reads, usually from a standby (default: REGENT_READ_ONLY)")
 	return cmd
 }

@@ -41,6 +41,9 @@ func Serve(cmd *cobra.Command, cfg api.Config, apply bool) error {
 			return err
 		}
 	}
+	if apply && cfg.ReadOnly {
+		return errors.New("a read-only server cannot migrate: remove --migrate or QUEEN_APPLY_SCHEMA")
+	}
 	ready := func(address string) error {
 		return term.WriteAll(cmd.OutOrStdout(), []byte("Regent is ready.\n  API   "+address+"\n  docs  "+address+"/docs\n"))
 	}
@@ -108,7 +111,7 @@ func warnIfPoolTooLarge(ctx context.Context, pool *pgxpool.Pool, log *slog.Logge
 }
 
 // ServeAPI listens, calls ready with the API's address, and serves until ctx
-// ends. The loops of the workers run meanwhile.
+// ends. The loops of the workers run meanwhile, unless the server is read-only.
 func ServeAPI(ctx context.Context, cfg api.Config, pool *pgxpool.Pool, log *slog.Logger, ready func(address string) error) error {
 	server, err := api.New(cfg, pool, log)
 	if err != nil {
@@ -118,8 +121,10 @@ func ServeAPI(ctx context.Context, cfg api.Config, pool *pgxpool.Pool, log *slog
 	if err != nil {
 		return err
 	}
-	stopLoops := startLoops(ctx, pool, server, cfg, log)
-	defer stopLoops()
+	if !cfg.ReadOnly {
+		stopLoops := startLoops(ctx, pool, server, cfg, log)
+		defer stopLoops()
+	}
 	address := apiAddress(listener.Addr())
 	if cfg.TLSCert != "" {
 		address = "https" + strings.TrimPrefix(address, "http")

@@ -94,7 +94,8 @@ COMMENT ON FUNCTION queen.log_fetch_v1(text[], text[], bigint[], integer[], uuid
 'for each entry has the bounds of its log. From psql, read_v1 is more convenient.';
 REVOKE ALL ON FUNCTION queen.log_fetch_v1(text[], text[], bigint[], integer[], uuid) FROM PUBLIC;
 
--- Builds the first row of an entry: the log bounds and the error, if any.
+-- Builds the first row of an entry: the log bounds and the error, if any. A standby cannot know whether a queue or
+-- a later offset exists on the primary.
 CREATE OR REPLACE FUNCTION queen._fetch_bounds(
     p_entry integer,
     p_known boolean,
@@ -102,7 +103,7 @@ CREATE OR REPLACE FUNCTION queen._fetch_bounds(
     p_head bigint,
     p_offset bigint
 ) RETURNS queen.fetch_row
-LANGUAGE plpgsql IMMUTABLE AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_out queen.fetch_row;
 BEGIN
@@ -110,6 +111,7 @@ BEGIN
     r_out.high_watermark := coalesce(p_head + 1, 0);
     r_out.log_start := coalesce(p_log_start, 0);
     r_out.error := CASE
+        WHEN (NOT p_known OR p_offset > r_out.high_watermark) AND pg_is_in_recovery() THEN 'REPLICA_LAG'
         WHEN NOT p_known THEN 'UNKNOWN_TOPIC_OR_PARTITION'
         WHEN p_offset < r_out.log_start OR p_offset > r_out.high_watermark THEN 'OFFSET_OUT_OF_RANGE'
     END;

@@ -3,7 +3,7 @@
  *
  * Isolation: READ COMMITTED only.
  * Bounds:    1000 partitions.
- * Raises:    QN404 for an unknown queue; QN400 for a cursor of another mode or queue, and as
+ * Raises:    QN404 for an unknown queue (QN503 on a standby); QN400 for a cursor of another mode or queue, and as
  *            log_partitions_changed_v1.
  */
 CREATE OR REPLACE FUNCTION queen.partitions_changed_v1(
@@ -25,6 +25,8 @@ BEGIN
     LOOP
         IF r_row.error = 'BAD_CURSOR' THEN
             PERFORM queen._raise('QN400', 'p_after is no cursor of this queue and mode', 'p_after');
+        ELSIF r_row.error = 'REPLICA_LAG' THEN
+            PERFORM queen._raise('QN503', 'the queue has not reached this standby, or does not exist');
         ELSIF r_row.error IS NOT NULL THEN
             PERFORM queen._raise('QN404', 'Queue not found');
         END IF;

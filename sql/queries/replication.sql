@@ -1,0 +1,7 @@
+-- name: GetTimeline :one
+-- GetTimeline returns the PostgreSQL timeline, or 0 if it is unknown.
+SELECT queen.get_timeline_v1()::bigint AS timeline;
+
+-- name: GetReplication :one
+-- GetReplication returns the replication status of the connected server.
+SELECT * FROM queen.get_replication_v1();
