@@ -1,0 +1,167 @@
+package cluster
+
+import (
+	"bytes"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
+)
+
+// server is a Regent server that keeps its address across restarts.
+type server struct {
+	*process
+	name, address string
+}
+
+func newServer(t *testing.T, name string) *server {
+	return &server{newProcess(t, name), name, reserveAddress(t)}
+}
+
+func (s *server) start(binary, dsn string, flags ...string) {
+	_, port, _ := net.SplitHostPort(s.address)
+	env := []string{"DATABASE_URL=" + dsn, "PORT=" + port, "DB_POOL_SIZE=16", "RETENTION_INTERVAL=1000"}
+	s.launch(env, binary, append([]string{"serve"}, flags...)...)
+	await(s.t, "server "+s.name, func() bool { return succeeds(s.address, "/readyz", "") })
+}
+
+// push makes one attempt and reports whether the server confirmed the message.
+func (s *server) push(queue, partition string, n int) bool {
+	_, body := request(s.address, "/api/v1/push", fmt.Sprintf(`{"items":[{"queue":%q,"partition":%q,"payload":%d}]}`, queue, partition, n))
+	return bytes.Contains(body, []byte(`"queued"`))
+}
+
+// deployment is a cluster with two servers, a read-only server and their clients.
+type deployment struct {
+	*cluster
+	binary  string
+	servers []*server
+	reader  *server
+	ledger  *ledger
+	timings timings
+}
+
+func TestCluster(t *testing.T) {
+	released := os.Getenv("REGENT_RELEASED_DIR")
+	if released == "" {
+		t.Skip("run make test-cluster")
+	}
+	d := deploy(t, released+"/bin/regent")
+	d.upgrade()
+	d.reader.start(d.binary, d.dsn, "--read-only")
+	d.ledger.startMirror(d.reader)
+
+	rounds := 1
+	if dbtest.IsLong() {
+		rounds = 20
+	}
+	for round := range rounds {
+		for _, fault := range []func(){d.switchOver, d.killPrimary, d.freezePrimary, d.stopStandbys} {
+			d.ledger.awaitProgress()
+			d.awaitHealthy()
+			fault()
+		}
+		t.Logf("round %d of %d done", round+1, rounds)
+	}
+	t.Logf("recovery, counted from the promotion where there is one:\n%s", &d.timings)
+
+	d.ledger.awaitProgress()
+	d.ledger.stopProducers()
+	d.ledger.producers.Wait()
+	d.awaitHealthy()
+	stored := readStored(t, d.primary)
+	d.ledger.check(stored)
+	d.run("verify")
+}
+
+// deploy starts the cluster, two servers of the released version and the clients.
+func deploy(t *testing.T, released string) *deployment {
+	binary, err := filepath.Abs(root + "/bin/regent")
+	require.NoError(t, err)
+	d := &deployment{
+		cluster: startCluster(t), binary: binary, ledger: newLedger(t), timings: timings{seconds: map[string][]float64{}},
+		servers: []*server{newServer(t, "one"), newServer(t, "two")}, reader: newServer(t, "reader"),
+	}
+	for _, s := range d.servers {
+		s.start(released, d.dsn+"&target_session_attrs=read-write", "--migrate")
+		require.True(t, succeeds(s.address, "/api/v1/configure", `{"queue":"`+queue+`","options":{"retryLimit":100}}`))
+		d.ledger.startClients(s)
+	}
+	d.ledger.awaitProgress()
+	return d
+}
+
+// run runs a command of the current version on the cluster.
+func (d *deployment) run(args ...string) []byte {
+	cmd := exec.Command(d.binary, append(args, "--dsn", d.dsn)...)
+	cmd.Env = []string{"HOME=" + d.t.TempDir()}
+	out, err := cmd.CombinedOutput()
+	require.NoError(d.t, err, "%v: %s", args, out)
+	return out
+}
+
+// upgrade migrates under the running servers and then replaces one after the other.
+func (d *deployment) upgrade() {
+	d.run("migrate", "up")
+	for _, s := range d.servers {
+		d.ledger.awaitProgress()
+		began := time.Now()
+		s.stop(syscall.SIGTERM)
+		s.start(d.binary, d.dsn)
+		d.timings.add("server upgraded", "ready", time.Since(began))
+	}
+}
+
+func (d *deployment) switchOver() {
+	old, next := d.primary, d.synchronous
+	var requesting sync.WaitGroup
+	defer requesting.Wait()
+	requesting.Go(func() { // Patroni responds only well after the promotion
+		poll(func() bool {
+			return succeeds(old.API, "/switchover", fmt.Sprintf(`{"leader":%q,"candidate":%q}`, old.Name, next.Name)) ||
+				next.holds(`NOT pg_is_in_recovery()`)
+		})
+	})
+	d.awaitFailover("switchover")
+}
+
+func (d *deployment) killPrimary() {
+	old := d.primary
+	old.kill()
+	d.awaitFailover("primary killed")
+	old.start()
+}
+
+// freezePrimary lets the old primary continue after the failover. It is writable until Patroni notices.
+func (d *deployment) freezePrimary() {
+	old := d.primary
+	old.signal(syscall.SIGSTOP)
+	d.awaitFailover("primary frozen")
+	old.signal(syscall.SIGCONT)
+}
+
+// stopStandbys stops the synchronous standby, which Patroni replaces, and then the last one.
+func (d *deployment) stopStandbys() {
+	began := time.Now()
+	d.synchronous.stop(syscall.SIGTERM)
+	d.awaitRecovery("standby stopped", began)
+
+	d.spare.stop(syscall.SIGTERM)
+	await(d.t, "readiness to fail", func() bool {
+		_, body := request(d.servers[0].address, "/readyz", "")
+		return bytes.Contains(body, []byte("synchronous standby"))
+	})
+	began = time.Now()
+	d.synchronous.start()
+	d.spare.start()
+	d.awaitRecovery("both standbys restarted", began)
+}

@@ -1,0 +1,181 @@
+package cluster
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"maps"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	regent "regent.local/regent/api/sdk/go"
+)
+
+const (
+	queue     = "ledger"
+	sendEvery = 100 * time.Millisecond
+)
+
+// sequences holds message numbers by partition.
+type sequences map[string][]int
+
+// ledger runs the clients and records what they were told. Each producer numbers the messages of
+// a partition of its own.
+type ledger struct {
+	t                  *testing.T
+	producing, reading context.Context
+	stopProducers      func()
+	producers, readers sync.WaitGroup
+	partitions         []string
+
+	mu                             sync.Mutex
+	confirmed, delivered, mirrored sequences
+}
+
+func newLedger(t *testing.T) *ledger {
+	l := &ledger{t: t, reading: t.Context(), confirmed: sequences{}, delivered: sequences{}, mirrored: sequences{}}
+	l.producing, l.stopProducers = context.WithCancel(t.Context())
+	t.Cleanup(l.producers.Wait)
+	t.Cleanup(l.readers.Wait)
+	return l
+}
+
+func (l *ledger) record(in sequences, partition string, numbers ...int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	in[partition] = append(in[partition], numbers...)
+}
+
+func (l *ledger) snapshot(of sequences) sequences {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return maps.Clone(of)
+}
+
+// produce calls send with increasing numbers. send reports whether the server confirmed the message.
+func (l *ledger) produce(partition string, send func(partition string, n int) bool) {
+	l.partitions = append(l.partitions, partition)
+	l.producers.Go(func() {
+		for n := 0; l.producing.Err() == nil; n++ {
+			if send(partition, n) {
+				l.record(l.confirmed, partition, n)
+			}
+			time.Sleep(sendEvery)
+		}
+	})
+}
+
+// startClients starts an SDK producer, an SDK consumer and a producer without transaction ids, for
+// which deduplication cannot hide a push that the server stores twice.
+func (l *ledger) startClients(s *server) {
+	client, err := regent.New("http://"+s.address, regent.WithTries(1000))
+	require.NoError(l.t, err)
+	l.produce("sdk-"+s.name, func(partition string, n int) bool {
+		_, err := regent.Push(l.producing, client, queue, regent.Item[int]{Partition: partition, Value: n})
+		assert.True(l.t, err == nil || l.producing.Err() != nil, "the SDK gave up: %v", err)
+		return err == nil
+	})
+	l.produce("plain-"+s.name, func(partition string, n int) bool { return s.push(queue, partition, n) })
+	l.readers.Go(func() {
+		options := regent.Consumer{Group: "g", Lease: 5 * time.Second, Logger: slog.New(slog.DiscardHandler)}
+		assert.NoError(l.t, regent.Consume(l.reading, client, queue, options, func(_ context.Context, m regent.Message[int]) error {
+			l.record(l.delivered, m.Partition, m.Value)
+			return nil
+		}))
+	})
+}
+
+// startMirror copies the queue by offset through a read-only server.
+func (l *ledger) startMirror(s *server) {
+	l.readers.Go(func() {
+		for ; l.reading.Err() == nil; time.Sleep(500 * time.Millisecond) {
+			for partition, numbers := range l.fetch(s, l.snapshot(l.mirrored)) {
+				l.record(l.mirrored, partition, numbers...)
+			}
+		}
+	})
+}
+
+// fetch returns messages that follow those in have, or none if the request fails.
+func (l *ledger) fetch(s *server, have sequences) sequences {
+	var entries []string
+	for _, partition := range l.partitions {
+		entries = append(entries, fmt.Sprintf(`{"queue":%q,"partition":%q,"offset":%d}`, queue, partition, len(have[partition])))
+	}
+	var response struct {
+		Entries []struct {
+			Partition, Error string
+			Records          []struct{ Payload int }
+		}
+	}
+	if status, body := request(s.address, "/api/v1/fetch", `{"entries":[`+strings.Join(entries, ",")+`]}`); status == http.StatusOK {
+		assert.NoError(l.t, json.Unmarshal(body, &response))
+	}
+	got := sequences{}
+	for _, entry := range response.Entries {
+		assert.Contains(l.t, []string{"", "REPLICA_LAG"}, entry.Error)
+		for _, record := range entry.Records {
+			got[entry.Partition] = append(got[entry.Partition], record.Payload)
+		}
+	}
+	return got
+}
+
+// awaitProgress waits for a further confirmation to every producer, so that the next fault meets all of them.
+func (l *ledger) awaitProgress() {
+	before := l.snapshot(l.confirmed)
+	for _, p := range l.partitions {
+		await(l.t, "producer "+p, func() bool { return len(l.snapshot(l.confirmed)[p]) > len(before[p]) })
+	}
+}
+
+// readStored reads the queue from the tables, without any of Regent's code.
+func readStored(t *testing.T, n *node) (stored sequences) {
+	require.True(t, n.scan(&stored, `
+		SELECT json_object_agg(p.name, ARRAY(
+			SELECT m.payload::integer FROM queen.log_segments s, unnest(s.payloads) WITH ORDINALITY m (payload, i)
+			WHERE s.partition_id = p.id ORDER BY s.base_offset, m.i))
+		FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = $1`, queue))
+	return stored
+}
+
+// filter returns, in order, the first occurrence of each number that is in wanted.
+func filter(numbers, wanted []int) (kept []int) {
+	left := map[int]bool{}
+	for _, n := range wanted {
+		left[n] = true
+	}
+	for _, n := range numbers {
+		if left[n] {
+			kept, left[n] = append(kept, n), false
+		}
+	}
+	return kept
+}
+
+func distinct(numbers []int) []int { return filter(numbers, numbers) }
+
+// check compares the records with the stored messages. A push that failed may be stored, but only once.
+func (l *ledger) check(stored sequences) {
+	var confirmed, total, deliveries int
+	for _, p := range l.partitions {
+		require.Equal(l.t, distinct(stored[p]), stored[p], "%s: stored twice", p)
+		require.Equal(l.t, l.confirmed[p], filter(stored[p], l.confirmed[p]), "%s: lost or reordered", p)
+		poll(func() bool {
+			return len(distinct(l.snapshot(l.delivered)[p])) >= len(stored[p]) && len(l.snapshot(l.mirrored)[p]) >= len(stored[p])
+		})
+		delivered := l.snapshot(l.delivered)[p]
+		require.Equal(l.t, stored[p], distinct(delivered), "%s: first deliveries", p)
+		require.Equal(l.t, stored[p], l.snapshot(l.mirrored)[p], "%s: mirror", p)
+		confirmed, total, deliveries = confirmed+len(l.confirmed[p]), total+len(stored[p]), deliveries+len(delivered)
+	}
+	l.t.Logf("%d confirmed messages, none lost, stored twice or reordered; %d stored without confirmation; %d redeliveries",
+		confirmed, total-confirmed, deliveries-total)
+}
