@@ -19,7 +19,7 @@ MATRIX  := 16.14.0-beta.17 17.10.0-beta.17 18.4.0-beta.17
 export GOFLAGS += -trimpath
 
 .DEFAULT_GOAL := help
-.PHONY: help run build install dist test test-race test-compat test-dist test-packages test-long test-model test-matrix generate sdk verify lint bench extension
+.PHONY: help run build install dist test test-race test-compat test-cluster test-dist test-packages test-long test-model test-matrix generate sdk verify lint bench extension
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -39,7 +39,7 @@ dist: build extension ## Write archives for Linux and macOS, with checksums, to 
 	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/dist $(PLATFORMS)
 
 # Test databases are kept in memory if there is enough of it and TMPDIR is not set.
-test test-race test-compat test-long test-model test-matrix: export TMPDIR := $(shell .tools/scratch)
+test test-race test-compat test-cluster test-long test-model test-matrix: export TMPDIR := $(shell .tools/scratch)
 
 test: ## Run the tests; they start their own PostgreSQL
 	$(GO) test -vet=off -timeout 20m ./...
@@ -50,6 +50,10 @@ test-race: ## Run the tests of concurrent Go code with the race detector
 test-compat: build extension ## Check that programs and data of the released version still work
 	dir=$$(GO='$(GO)' .tools/released) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -count=1 ./cmd/internal/compat
 
+test-cluster: build ## Fail over a Patroni cluster under load and account for every message (Linux)
+	.tools/install-cluster
+	dir=$$(GO='$(GO)' .tools/released) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/cluster
+
 test-dist: ## Check make install and this platform's archive outside the checkout
 	GO='$(GO)' .tools/test-dist
 
@@ -58,6 +62,7 @@ test-packages: ## Install the three clients into empty projects and run their ex
 
 test-long: ## Run all tests at full size, including soaks and latency checks
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 2h -count=1 -p 1 ./...
+	REGENT_TEST_LONG=1 $(MAKE) test-cluster
 
 test-model: ## Run only the model tests at full size
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 40m -count=1 -run TestModel ./db

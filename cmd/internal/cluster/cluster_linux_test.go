@@ -151,16 +151,17 @@ func (d *deployment) freezePrimary() {
 
 // stopStandbys stops the synchronous standby, which Patroni replaces, and then the last one.
 func (d *deployment) stopStandbys() {
-	began := time.Now()
+	require.NoError(d.t, d.synchronous.cmd.Process.Signal(syscall.SIGTERM))
+	await(d.t, "the standby to stop", func() bool { return !d.synchronous.holds("true") })
+	d.awaitRecovery("standby stopped", time.Now())
 	d.synchronous.stop(syscall.SIGTERM)
-	d.awaitRecovery("standby stopped", began)
 
 	d.spare.stop(syscall.SIGTERM)
 	await(d.t, "readiness to fail", func() bool {
 		_, body := request(d.servers[0].address, "/readyz", "")
 		return bytes.Contains(body, []byte("synchronous standby"))
 	})
-	began = time.Now()
+	began := time.Now()
 	d.synchronous.start()
 	d.spare.start()
 	d.awaitRecovery("both standbys restarted", began)
