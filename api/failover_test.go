@@ -70,7 +70,7 @@ func TestServerLeavesAReplacedPrimary(t *testing.T) {
 	require.EqualValues(t, 1, value(t, series, "queen_replication_mode", "mode=synchronous"))
 	require.EqualValues(t, 1, value(t, series, "queen_replication_commits_blocked"))
 	require.Positive(t, value(t, series, "queen_replication_waiting_commits"))
-	require.Equal(t, 1, rs.count(`SELECT count(*) FROM queen._doctor_replication('1 min') WHERE check_name = 'replication' AND severity = 'error'`))
+	require.Equal(t, 1, rs.count(`SELECT count(*) FROM queen.doctor_v1() WHERE check_name = 'replication' AND severity = 'error'`))
 
 	echoes := ts.notifier.Echoes()
 	ts.sql(`SELECT pg_promote()`)

@@ -93,7 +93,7 @@ func TestStandbyReportsLag(t *testing.T) {
 	require.Contains(t, string(reader.get("/readyz").Body), "behind the primary")
 	for _, ts := range []*testServer{reader, rs.testServer} {
 		require.Positive(t, value(t, ts.scraped(), "queen_replication_lag_bytes"))
-		require.Equal(t, 1, ts.count(`SELECT count(*) FROM queen._doctor_replication('0') WHERE object = 'lag'`))
+		require.Equal(t, 1, ts.count(`SELECT count(*) FROM queen.doctor_v1(p_late_seconds => 0) WHERE object = 'lag'`))
 	}
 
 	fetched, calls := make(chan reply, 1), reader.pool.Pgx().Stat().AcquireCount()
