@@ -77,6 +77,8 @@ sql:
           queen_message_row: MessageRow
           queen_message_mode_row: MessageModeRow
           queen_dead_letter_row: DeadLetterRow
+          queen_purge_row: PurgeRow
+          queen_retention_status_row: RetentionStatusRow
           queen_replay_row: ReplayRow
           queen_pushed_message: PushedMessage
           queen_popped_message: PoppedMessage

@@ -63,7 +63,7 @@ func signed(t testing.TB, method jwt.SigningMethod, key any, header map[string]a
 
 // filled is a request path of a documented one.
 func filled(template string) string {
-	return strings.NewReplacer("{partitionId}", "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11", "{id}", "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11", "{", "", "}", "").Replace(template)
+	return strings.NewReplacer("{partitionId}", "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11", "{id}", "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11", "{offset}", "0", "{", "", "}", "").Replace(template)
 }
 
 // Every route, with each role: the level is what the table says, and what the
@@ -77,6 +77,7 @@ func TestEveryRouteAsksForItsLevel(t *testing.T) {
 	}
 	allowed := map[string]string{
 		"public":     "nobody, a stranger, admin, read-write, read-only, write-only",
+		"any-role":   "admin, read-write, read-only, write-only",
 		"read-only":  "admin, read-write, read-only",
 		"write-only": "admin, read-write, write-only",
 		"read-write": "admin, read-write",

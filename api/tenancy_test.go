@@ -46,7 +46,7 @@ func (of things) in(text string) string {
 	for name, value := range of {
 		text = strings.ReplaceAll(text, "{"+name+"}", value)
 	}
-	return text
+	return strings.ReplaceAll(text, "{offset}", "0")
 }
 
 var anyID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
@@ -114,6 +114,8 @@ func state(t *testing.T, on *dbtest.Database, tenant string) string {
 // bodies of the routes that take one; the others are asked with their path and
 // every query parameter that names something.
 var walkBodies = map[string]string{
+	"redrive-dead-letters":  `{"all":true}`,
+	"purge-dead-letters":    `{"all":true}`,
 	"register-stream-query": `{"name":"{name}","source_queue":"{queue}","config_hash":"v2","reset":true}`,
 	"get-stream-state":      `{"query_id":"{queryId}","partition_id":"{partitionId}"}`,
 	"commit-stream-cycle":   `{"query_id":"{queryId}","partition_id":"{partitionId}","state_ops":[{"type":"delete","key":"kk7"}]}`,

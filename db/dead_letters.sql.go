@@ -12,6 +12,20 @@ import (
 	"github.com/google/uuid"
 )
 
+const deleteDeadLetter = `-- name: DeleteDeadLetter :one
+SELECT queen.delete_dead_letter_v1(
+    p_id => $1::uuid,
+    p_tenant_id => $2::uuid)::boolean AS result
+`
+
+// DeleteDeadLetter deletes one dead letter and reports whether it existed.
+func (q *Queries) DeleteDeadLetter(ctx context.Context, iD uuid.UUID, tenantID uuid.UUID) (bool, error) {
+	row := q.db.QueryRow(ctx, deleteDeadLetter, iD, tenantID)
+	var result bool
+	err := row.Scan(&result)
+	return result, err
+}
+
 const deleteDeadLetters = `-- name: DeleteDeadLetters :one
 SELECT queen.delete_dead_letters_v1(
     p_queue => $1::text,
@@ -38,6 +52,58 @@ func (q *Queries) DeleteDeadLetters(ctx context.Context, arg DeleteDeadLettersPa
 	var deleted int32
 	err := row.Scan(&deleted)
 	return deleted, err
+}
+
+const deleteDeadLettersStep = `-- name: DeleteDeadLettersStep :one
+SELECT deleted, after_failed_at, after_id FROM queen.delete_dead_letters_step_v1(
+    p_queue => $1::text,
+    p_consumer_group => $2::text,
+    p_partition => $3::text,
+    p_transaction_id => $4::text,
+    p_error => $5::text,
+    p_signature => $6::text,
+    p_from => $7::timestamptz,
+    p_to => $8::timestamptz,
+    p_max_rows => $9::integer,
+    p_after_failed_at => $10::timestamptz,
+    p_after_id => $11::uuid,
+    p_tenant_id => $12::uuid)
+`
+
+type DeleteDeadLettersStepParams struct {
+	Queue         *string
+	ConsumerGroup *string
+	Partition     *string
+	TransactionID *string
+	Error         *string
+	Signature     *string
+	Since         *time.Time
+	Until         *time.Time
+	MaxRows       int32
+	AfterFailedAt *time.Time
+	AfterID       *uuid.UUID
+	TenantID      uuid.UUID
+}
+
+// DeleteDeadLettersStep deletes a batch of matching dead letters, oldest first.
+func (q *Queries) DeleteDeadLettersStep(ctx context.Context, arg DeleteDeadLettersStepParams) (PurgeRow, error) {
+	row := q.db.QueryRow(ctx, deleteDeadLettersStep,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.Partition,
+		arg.TransactionID,
+		arg.Error,
+		arg.Signature,
+		arg.Since,
+		arg.Until,
+		arg.MaxRows,
+		arg.AfterFailedAt,
+		arg.AfterID,
+		arg.TenantID,
+	)
+	var i PurgeRow
+	err := row.Scan(&i.Deleted, &i.AfterFailedAt, &i.AfterID)
+	return i, err
 }
 
 const deleteMessage = `-- name: DeleteMessage :one
@@ -231,6 +297,86 @@ func (q *Queries) RedriveDeadLettersStep(ctx context.Context, arg RedriveDeadLet
 	return items, nil
 }
 
+const redriveMatchingStep = `-- name: RedriveMatchingStep :many
+SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_at, message_id, "offset", code, error FROM queen.redrive_dead_letters_step_v1(
+    p_queue => $1::text,
+    p_consumer_group => $2::text,
+    p_partition => $3::text,
+    p_transaction_id => $4::text,
+    p_error => $5::text,
+    p_signature => $6::text,
+    p_from => $7::timestamptz,
+    p_to => $8::timestamptz,
+    p_max_rows => $9::integer,
+    p_after_failed_at => $10::timestamptz,
+    p_after_id => $11::uuid,
+    p_dry_run => $12::boolean,
+    p_tenant_id => $13::uuid)
+`
+
+type RedriveMatchingStepParams struct {
+	Queue         *string
+	ConsumerGroup *string
+	Partition     *string
+	TransactionID *string
+	Error         *string
+	Signature     *string
+	Since         *time.Time
+	Until         *time.Time
+	MaxRows       int32
+	AfterFailedAt *time.Time
+	AfterID       *uuid.UUID
+	DryRun        bool
+	TenantID      uuid.UUID
+}
+
+// RedriveMatchingStep is RedriveDeadLettersStep with the filters of SearchDeadLetters.
+func (q *Queries) RedriveMatchingStep(ctx context.Context, arg RedriveMatchingStepParams) ([]ReplayRow, error) {
+	rows, err := q.db.Query(ctx, redriveMatchingStep,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.Partition,
+		arg.TransactionID,
+		arg.Error,
+		arg.Signature,
+		arg.Since,
+		arg.Until,
+		arg.MaxRows,
+		arg.AfterFailedAt,
+		arg.AfterID,
+		arg.DryRun,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []ReplayRow
+	for rows.Next() {
+		var i ReplayRow
+		if err := rows.Scan(
+			&i.DlqID,
+			&i.Result,
+			&i.Queue,
+			&i.Partition,
+			&i.ConsumerGroup,
+			&i.TransactionID,
+			&i.FailedAt,
+			&i.MessageID,
+			&i.Offset,
+			&i.Code,
+			&i.Error,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const replayDeadLetter = `-- name: ReplayDeadLetter :one
 SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_at, message_id, "offset", code, error FROM queen.replay_dead_letter_v1(
     p_id => $1::uuid,
@@ -320,4 +466,125 @@ func (q *Queries) RetryMessage(ctx context.Context, arg RetryMessageParams) ([]R
 		return nil, err
 	}
 	return items, nil
+}
+
+const searchDeadLetters = `-- name: SearchDeadLetters :many
+SELECT id, transaction_id, partition_id, queue, partition, consumer_group, error, retry_count, payload, failed_at, message_id, "offset" FROM queen.search_dead_letters_v1(
+    p_queue => $1::text,
+    p_consumer_group => $2::text,
+    p_partition => $3::text,
+    p_transaction_id => $4::text,
+    p_error => $5::text,
+    p_signature => $6::text,
+    p_from => $7::timestamptz,
+    p_to => $8::timestamptz,
+    p_max_rows => $9::integer,
+    p_after_failed_at => $10::timestamptz,
+    p_after_id => $11::uuid,
+    p_tenant_id => $12::uuid)
+`
+
+type SearchDeadLettersParams struct {
+	Queue         *string
+	ConsumerGroup *string
+	Partition     *string
+	TransactionID *string
+	Error         *string
+	Signature     *string
+	Since         *time.Time
+	Until         *time.Time
+	MaxRows       int32
+	AfterFailedAt *time.Time
+	AfterID       *uuid.UUID
+	TenantID      uuid.UUID
+}
+
+// SearchDeadLetters returns matching dead letters, newest first.
+func (q *Queries) SearchDeadLetters(ctx context.Context, arg SearchDeadLettersParams) ([]DeadLetterRow, error) {
+	rows, err := q.db.Query(ctx, searchDeadLetters,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.Partition,
+		arg.TransactionID,
+		arg.Error,
+		arg.Signature,
+		arg.Since,
+		arg.Until,
+		arg.MaxRows,
+		arg.AfterFailedAt,
+		arg.AfterID,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []DeadLetterRow
+	for rows.Next() {
+		var i DeadLetterRow
+		if err := rows.Scan(
+			&i.ID,
+			&i.TransactionID,
+			&i.PartitionID,
+			&i.Queue,
+			&i.Partition,
+			&i.ConsumerGroup,
+			&i.Error,
+			&i.RetryCount,
+			&i.Payload,
+			&i.FailedAt,
+			&i.MessageID,
+			&i.Offset,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const summarizeDeadLetters = `-- name: SummarizeDeadLetters :one
+SELECT queen.summarize_dead_letters_v1(
+    p_queue => $1::text,
+    p_consumer_group => $2::text,
+    p_partition => $3::text,
+    p_transaction_id => $4::text,
+    p_error => $5::text,
+    p_signature => $6::text,
+    p_from => $7::timestamptz,
+    p_to => $8::timestamptz,
+    p_tenant_id => $9::uuid)::json AS result
+`
+
+type SummarizeDeadLettersParams struct {
+	Queue         *string
+	ConsumerGroup *string
+	Partition     *string
+	TransactionID *string
+	Error         *string
+	Signature     *string
+	Since         *time.Time
+	Until         *time.Time
+	TenantID      uuid.UUID
+}
+
+// SummarizeDeadLetters counts matching dead letters and groups them by error.
+func (q *Queries) SummarizeDeadLetters(ctx context.Context, arg SummarizeDeadLettersParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, summarizeDeadLetters,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.Partition,
+		arg.TransactionID,
+		arg.Error,
+		arg.Signature,
+		arg.Since,
+		arg.Until,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
 }

@@ -245,6 +245,49 @@ func (q *Queries) SeekConsumerGroup(ctx context.Context, arg SeekConsumerGroupPa
 	return result, err
 }
 
+const seekGroup = `-- name: SeekGroup :one
+SELECT queen.seek_consumer_group_v1(
+    p_queue => $1::text,
+    p_group => $2::text,
+    p_to_end => $3::boolean,
+    p_timestamp => $4::text,
+    p_partition => $5::text,
+    p_offset => $6::bigint,
+    p_expected_offset => $7::bigint,
+    p_dry_run => $8::boolean,
+    p_tenant_id => $9::uuid)::json AS result
+`
+
+type SeekGroupParams struct {
+	Queue          string
+	ConsumerGroup  string
+	ToEnd          bool
+	Since          *string
+	Partition      *string
+	AtOffset       *int64
+	ExpectedOffset *int64
+	DryRun         bool
+	TenantID       uuid.UUID
+}
+
+// SeekGroup is SeekConsumerGroup with a target offset, an expected offset and a dry run.
+func (q *Queries) SeekGroup(ctx context.Context, arg SeekGroupParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, seekGroup,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.ToEnd,
+		arg.Since,
+		arg.Partition,
+		arg.AtOffset,
+		arg.ExpectedOffset,
+		arg.DryRun,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const updateSubscription = `-- name: UpdateSubscription :one
 SELECT queen.update_subscription_v1(
     p_group => $1::text,

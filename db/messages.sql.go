@@ -314,6 +314,27 @@ func (q *Queries) FindPushes(ctx context.Context, arg FindPushesParams) ([]Found
 	return items, nil
 }
 
+const getMessageState = `-- name: GetMessageState :one
+SELECT queen.get_message_state_v1(
+    p_partition_id => $1::uuid,
+    p_offset => $2::bigint,
+    p_tenant_id => $3::uuid)::json AS result
+`
+
+type GetMessageStateParams struct {
+	PartitionID uuid.UUID
+	AtOffset    int64
+	TenantID    uuid.UUID
+}
+
+// GetMessageState returns the message at an offset with its status in every group.
+func (q *Queries) GetMessageState(ctx context.Context, arg GetMessageStateParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, getMessageState, arg.PartitionID, arg.AtOffset, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const partitionsChanged = `-- name: PartitionsChanged :many
 SELECT entry, safe_time, safe_time_degraded, safe_time_held_by, name, last_offset, log_start, last_write_at, next, error FROM queen.log_partitions_changed_v1(
     p_queues => $1::text[],
@@ -680,6 +701,58 @@ func (q *Queries) Push(ctx context.Context, arg PushParams) ([]PushRow, error) {
 		return nil, err
 	}
 	return items, nil
+}
+
+const searchMessages = `-- name: SearchMessages :one
+SELECT queen.search_messages_v1(
+    p_queue => $1::text,
+    p_partition => $2::text,
+    p_transaction_id => $3::text,
+    p_key => $4::text,
+    p_text => $5::text,
+    p_from => $6::timestamptz,
+    p_to => $7::timestamptz,
+    p_offset => $8::bigint,
+    p_order => $9::text,
+    p_limit => $10::integer,
+    p_after => $11::text,
+    p_tenant_id => $12::uuid)::json AS result
+`
+
+type SearchMessagesParams struct {
+	Queue         *string
+	Partition     *string
+	TransactionID *string
+	Key           *string
+	Text          *string
+	Since         *time.Time
+	Until         *time.Time
+	AtOffset      *int64
+	Sort          string
+	MaxRows       int32
+	After         *string
+	TenantID      uuid.UUID
+}
+
+// SearchMessages performs one step of a search through the log.
+func (q *Queries) SearchMessages(ctx context.Context, arg SearchMessagesParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, searchMessages,
+		arg.Queue,
+		arg.Partition,
+		arg.TransactionID,
+		arg.Key,
+		arg.Text,
+		arg.Since,
+		arg.Until,
+		arg.AtOffset,
+		arg.Sort,
+		arg.MaxRows,
+		arg.After,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
 }
 
 const transaction = `-- name: Transaction :many

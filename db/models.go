@@ -293,6 +293,13 @@ type PoppedMessage struct {
 	DeliveryAttempt int32
 }
 
+// The result of one step of a purge, and the position from which to continue; null if the purge is complete.
+type PurgeRow struct {
+	Deleted       int32
+	AfterFailedAt *time.Time
+	AfterID       *uuid.UUID
+}
+
 // A stored segment (queued), or items of a group that were not stored (duplicate, busy, failed). items are positions in the group, from 0; NULL means frames items from first_item on. Item k of a queued row has the id id_base + k.
 type PushRow struct {
 	Grp         int32
@@ -446,6 +453,31 @@ type RetentionDueRow struct {
 	IdleBefore      *time.Time
 	Before          *time.Time
 	At              time.Time
+}
+
+// A row of retention_status.
+type RetentionStatusRow struct {
+	Queue                      string
+	Active                     bool
+	InactiveBecause            *string
+	CleanupPolicy              string
+	RetentionEnabled           bool
+	RetentionSeconds           int64
+	CompletedRetentionSeconds  int64
+	MaxWaitTimeSeconds         int64
+	RetentionBytes             int64
+	RetentionMessages          int64
+	DeadLetterRetentionSeconds int64
+	Messages                   int64
+	SizeBytes                  int64
+	OldestMessageAt            *time.Time
+	OldestAgeSeconds           int64
+	OverdueSeconds             int64
+	UnreclaimedPartitions      int64
+	DeletedLastDay             int64
+	DeletedBytesLastDay        int64
+	LastDeletedAt              *time.Time
+	QueueID                    uuid.UUID
 }
 
 // The result of a retention step: the segments, messages (frames), uncompressed bytes and unread messages removed from the log; the rows hidden by earlier steps and now deleted (reclaimed); the new log start, or null if the partition no longer exists; and whether no work remains.

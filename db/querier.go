@@ -51,8 +51,12 @@ type Querier interface {
 	DatabaseClock(ctx context.Context) (time.Time, error)
 	// DeleteConsumerGroup deletes a consumer group from one queue or from all queues.
 	DeleteConsumerGroup(ctx context.Context, arg DeleteConsumerGroupParams) ([]byte, error)
+	// DeleteDeadLetter deletes one dead letter and reports whether it existed.
+	DeleteDeadLetter(ctx context.Context, iD uuid.UUID, tenantID uuid.UUID) (bool, error)
 	// DeleteDeadLetters deletes up to MaxRows dead letters of a queue. Repeat until it returns fewer.
 	DeleteDeadLetters(ctx context.Context, arg DeleteDeadLettersParams) (int32, error)
+	// DeleteDeadLettersStep deletes a batch of matching dead letters, oldest first.
+	DeleteDeadLettersStep(ctx context.Context, arg DeleteDeadLettersStepParams) (PurgeRow, error)
 	// DeleteMessage deletes a message's dead letters for all groups and returns the count.
 	DeleteMessage(ctx context.Context, arg DeleteMessageParams) (int32, error)
 	// DeleteQueue deletes a queue with its messages, cursors and dead letters.
@@ -113,6 +117,8 @@ type Querier interface {
 	GetMessage(ctx context.Context, arg GetMessageParams) ([]MessageRow, error)
 	// GetMessageSeries counts retained messages by the UTC minute, hour or day in which they were stored.
 	GetMessageSeries(ctx context.Context, arg GetMessageSeriesParams) ([]byte, error)
+	// GetMessageState returns the message at an offset with its status in every group.
+	GetMessageState(ctx context.Context, arg GetMessageStateParams) ([]byte, error)
 	// GetOverview returns a JSON summary of queues, messages, lag and throughput.
 	GetOverview(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
 	// GetPartitionLiveness returns each queue's partition count and how many were written in the last hour, day and
@@ -127,6 +133,8 @@ type Querier interface {
 	GetQueueLag(ctx context.Context, arg GetQueueLagParams) ([]byte, error)
 	// GetQueueOps returns request, message, ack, partition, lag and waiting pop metrics by queue and time bucket.
 	GetQueueOps(ctx context.Context, arg GetQueueOpsParams) ([]byte, error)
+	// GetQueueOptions returns every option of a queue with its default.
+	GetQueueOptions(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
 	// GetQueueParkedReplicas returns the average number of waiting pops by queue, server and time bucket.
 	GetQueueParkedReplicas(ctx context.Context, arg GetQueueParkedReplicasParams) ([]byte, error)
 	// GetQueueStatus returns a queue's current counts, with the consumed total and last lease time of each
@@ -139,6 +147,10 @@ type Querier interface {
 	GetRetentionPreview(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
 	// GetRetentionSeries returns the number of messages deleted by each retention rule over time.
 	GetRetentionSeries(ctx context.Context, arg GetRetentionSeriesParams) ([]byte, error)
+	// GetRetentionStatus returns a queue's row of retention_status, or no row for an unknown queue.
+	GetRetentionStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]RetentionStatusRow, error)
+	// GetStatsHistory returns the recent traffic and backlog of a queue or tenant.
+	GetStatsHistory(ctx context.Context, arg GetStatsHistoryParams) ([]byte, error)
 	// GetStatus returns server throughput over a time range and the state of queues, leases and dead letters, for
 	// all tenants.
 	GetStatus(ctx context.Context, arg GetStatusParams) ([]byte, error)
@@ -166,6 +178,10 @@ type Querier interface {
 	ListDeadLetters(ctx context.Context, arg ListDeadLettersParams) ([]DeadLetterRow, error)
 	// ListEncryptedQueues returns the encrypted queues of all tenants.
 	ListEncryptedQueues(ctx context.Context) ([]EncryptedQueueRow, error)
+	// ListGroupPins returns a page of the groups that completedRetentionSeconds waits for.
+	ListGroupPins(ctx context.Context, arg ListGroupPinsParams) ([]byte, error)
+	// ListGroupStats returns a page of consumer groups with their stored lag.
+	ListGroupStats(ctx context.Context, arg ListGroupStatsParams) ([]byte, error)
 	// ListKVNamespaces returns the key-value namespaces with their number of keys.
 	ListKVNamespaces(ctx context.Context, tenantID *uuid.UUID) ([]KVNamespaceRow, error)
 	// ListKVQuotas returns the limits and the measured usage of the tenants that the session may see.
@@ -182,8 +198,12 @@ type Querier interface {
 	ListMessages(ctx context.Context, arg ListMessagesParams) ([]MessageRow, error)
 	// ListNamespaces returns each namespace with its queue, partition and message counts.
 	ListNamespaces(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
+	// ListPartitions returns a page of a queue's partitions with the position of one group.
+	ListPartitions(ctx context.Context, arg ListPartitionsParams) ([]byte, error)
 	// ListQueueMetrics returns the most recent minute of metrics for each recently active queue.
 	ListQueueMetrics(ctx context.Context) ([]QueueMetricsRow, error)
+	// ListQueueStats returns a page of queues with their stored counts.
+	ListQueueStats(ctx context.Context, arg ListQueueStatsParams) ([]byte, error)
 	// ListQueueStatus returns the current counts of each queue, as in queue_status.
 	ListQueueStatus(ctx context.Context) ([]QueueStatusRow, error)
 	// ListQueues returns all queues with their counts as JSON, newest first.
@@ -261,6 +281,8 @@ type Querier interface {
 	// RedriveDeadLettersStep moves a batch of matching dead letters back to their partitions, oldest first, and
 	// returns one result for each.
 	RedriveDeadLettersStep(ctx context.Context, arg RedriveDeadLettersStepParams) ([]ReplayRow, error)
+	// RedriveMatchingStep is RedriveDeadLettersStep with the filters of SearchDeadLetters.
+	RedriveMatchingStep(ctx context.Context, arg RedriveMatchingStepParams) ([]ReplayRow, error)
 	// RefreshKVUsageStep measures the tenants whose usage is out of date.
 	RefreshKVUsageStep(ctx context.Context, arg RefreshKVUsageStepParams) (StepRow, error)
 	// RefreshRetainedBytes measures and stores the compressed payload size and segment count of every queue.
@@ -296,9 +318,15 @@ type Querier interface {
 	// Schedule creates or replaces a timer of the session's tenant. It is due DelayMs after DeliverAt, which defaults to
 	// the database's time.
 	Schedule(ctx context.Context, arg ScheduleParams) (TimerResultRow, error)
+	// SearchDeadLetters returns matching dead letters, newest first.
+	SearchDeadLetters(ctx context.Context, arg SearchDeadLettersParams) ([]DeadLetterRow, error)
+	// SearchMessages performs one step of a search through the log.
+	SearchMessages(ctx context.Context, arg SearchMessagesParams) ([]byte, error)
 	// SeekConsumerGroup moves a consumer group to the end of a queue or partition, or to the first message stored
 	// at or after a timestamp.
 	SeekConsumerGroup(ctx context.Context, arg SeekConsumerGroupParams) ([]byte, error)
+	// SeekGroup is SeekConsumerGroup with a target offset, an expected offset and a dry run.
+	SeekGroup(ctx context.Context, arg SeekGroupParams) ([]byte, error)
 	// SetKVSwitches changes the switches for all servers; a null argument leaves its switch unchanged.
 	SetKVSwitches(ctx context.Context, arg SetKVSwitchesParams) (KVSwitchesRow, error)
 	// SetMaintenance pauses or resumes pushes and pops on all servers; a null argument leaves its flag unchanged.
@@ -309,6 +337,8 @@ type Querier interface {
 	// StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,
 	// and a nil LeaseID means no ack.
 	StreamCycle(ctx context.Context, arg StreamCycleParams) ([]byte, error)
+	// SummarizeDeadLetters counts matching dead letters and groups them by error.
+	SummarizeDeadLetters(ctx context.Context, arg SummarizeDeadLettersParams) ([]byte, error)
 	// TimerBacklog measures the due timers of all tenants.
 	TimerBacklog(ctx context.Context) (TimerBacklogRow, error)
 	// TouchGroups marks consumer groups as active on queues, selected by name, or by namespace and task if the name

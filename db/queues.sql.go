@@ -68,6 +68,109 @@ func (q *Queries) GetQueue(ctx context.Context, queue string, tenantID uuid.UUID
 	return result, err
 }
 
+const getQueueOptions = `-- name: GetQueueOptions :one
+SELECT queen.get_queue_options_v1(
+    p_queue => $1::text,
+    p_tenant_id => $2::uuid)::json AS result
+`
+
+// GetQueueOptions returns every option of a queue with its default.
+func (q *Queries) GetQueueOptions(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error) {
+	row := q.db.QueryRow(ctx, getQueueOptions, queue, tenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const getRetentionStatus = `-- name: GetRetentionStatus :many
+SELECT queue, active, inactive_because, cleanup_policy, retention_enabled, retention_seconds, completed_retention_seconds, max_wait_time_seconds, retention_bytes, retention_messages, dead_letter_retention_seconds, messages, size_bytes, oldest_message_at, oldest_age_seconds, overdue_seconds, unreclaimed_partitions, deleted_last_day, deleted_bytes_last_day, last_deleted_at, queue_id FROM queen.list_retention_status_v1(
+    p_queue => $1::text,
+    p_tenant_id => $2::uuid)
+`
+
+// GetRetentionStatus returns a queue's row of retention_status, or no row for an unknown queue.
+func (q *Queries) GetRetentionStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]RetentionStatusRow, error) {
+	rows, err := q.db.Query(ctx, getRetentionStatus, queue, tenantID)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []RetentionStatusRow
+	for rows.Next() {
+		var i RetentionStatusRow
+		if err := rows.Scan(
+			&i.Queue,
+			&i.Active,
+			&i.InactiveBecause,
+			&i.CleanupPolicy,
+			&i.RetentionEnabled,
+			&i.RetentionSeconds,
+			&i.CompletedRetentionSeconds,
+			&i.MaxWaitTimeSeconds,
+			&i.RetentionBytes,
+			&i.RetentionMessages,
+			&i.DeadLetterRetentionSeconds,
+			&i.Messages,
+			&i.SizeBytes,
+			&i.OldestMessageAt,
+			&i.OldestAgeSeconds,
+			&i.OverdueSeconds,
+			&i.UnreclaimedPartitions,
+			&i.DeletedLastDay,
+			&i.DeletedBytesLastDay,
+			&i.LastDeletedAt,
+			&i.QueueID,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const listPartitions = `-- name: ListPartitions :one
+SELECT queen.list_partitions_v1(
+    p_queue => $1::text,
+    p_consumer_group => $2::text,
+    p_partition => $3::text,
+    p_prefix => $4::text,
+    p_sort => $5::text,
+    p_limit => $6::integer,
+    p_after => $7::text,
+    p_tenant_id => $8::uuid)::json AS result
+`
+
+type ListPartitionsParams struct {
+	Queue         string
+	ConsumerGroup *string
+	Partition     *string
+	Prefix        *string
+	Sort          string
+	MaxRows       int32
+	After         *string
+	TenantID      uuid.UUID
+}
+
+// ListPartitions returns a page of a queue's partitions with the position of one group.
+func (q *Queries) ListPartitions(ctx context.Context, arg ListPartitionsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listPartitions,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.Partition,
+		arg.Prefix,
+		arg.Sort,
+		arg.MaxRows,
+		arg.After,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const listQueues = `-- name: ListQueues :one
 SELECT queen.list_queues_v1(p_tenant_id => $1::uuid, p_cached => $2::boolean)::json AS result
 `

@@ -74,6 +74,27 @@ func (q *Queries) GetQueueStatus(ctx context.Context, queue string, tenantID uui
 	return result, err
 }
 
+const getStatsHistory = `-- name: GetStatsHistory :one
+SELECT queen.get_stats_history_v1(
+    p_queue => $1::text,
+    p_seconds => $2::integer,
+    p_tenant_id => $3::uuid)::json AS result
+`
+
+type GetStatsHistoryParams struct {
+	Queue    *string
+	Seconds  int32
+	TenantID uuid.UUID
+}
+
+// GetStatsHistory returns the recent traffic and backlog of a queue or tenant.
+func (q *Queries) GetStatsHistory(ctx context.Context, arg GetStatsHistoryParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, getStatsHistory, arg.Queue, arg.Seconds, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const getStatus = `-- name: GetStatus :one
 SELECT queen.get_status_v1(
     p_from => $1::timestamptz,
@@ -117,6 +138,71 @@ func (q *Queries) LimitTransaction(ctx context.Context, milliseconds int64) erro
 	return err
 }
 
+const listGroupPins = `-- name: ListGroupPins :one
+SELECT queen.list_group_pins_v1(
+    p_queue => $1::text,
+    p_limit => $2::integer,
+    p_after => $3::text,
+    p_tenant_id => $4::uuid)::json AS result
+`
+
+type ListGroupPinsParams struct {
+	Queue    string
+	MaxRows  int32
+	After    *string
+	TenantID uuid.UUID
+}
+
+// ListGroupPins returns a page of the groups that completedRetentionSeconds waits for.
+func (q *Queries) ListGroupPins(ctx context.Context, arg ListGroupPinsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listGroupPins,
+		arg.Queue,
+		arg.MaxRows,
+		arg.After,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const listGroupStats = `-- name: ListGroupStats :one
+SELECT queen.list_group_stats_v1(
+    p_queue => $1::text,
+    p_consumer_group => $2::text,
+    p_search => $3::text,
+    p_sort => $4::text,
+    p_limit => $5::integer,
+    p_after => $6::text,
+    p_tenant_id => $7::uuid)::json AS result
+`
+
+type ListGroupStatsParams struct {
+	Queue         *string
+	ConsumerGroup *string
+	Search        *string
+	Sort          string
+	MaxRows       int32
+	After         *string
+	TenantID      uuid.UUID
+}
+
+// ListGroupStats returns a page of consumer groups with their stored lag.
+func (q *Queries) ListGroupStats(ctx context.Context, arg ListGroupStatsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listGroupStats,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.Search,
+		arg.Sort,
+		arg.MaxRows,
+		arg.After,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const listNamespaces = `-- name: ListNamespaces :one
 SELECT queen.list_namespaces_v1(p_tenant_id => $1::uuid)::json AS result
 `
@@ -124,6 +210,40 @@ SELECT queen.list_namespaces_v1(p_tenant_id => $1::uuid)::json AS result
 // ListNamespaces returns each namespace with its queue, partition and message counts.
 func (q *Queries) ListNamespaces(ctx context.Context, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listNamespaces, tenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const listQueueStats = `-- name: ListQueueStats :one
+SELECT queen.list_queue_stats_v1(
+    p_queue => $1::text,
+    p_search => $2::text,
+    p_sort => $3::text,
+    p_limit => $4::integer,
+    p_after => $5::text,
+    p_tenant_id => $6::uuid)::json AS result
+`
+
+type ListQueueStatsParams struct {
+	Queue    *string
+	Search   *string
+	Sort     string
+	MaxRows  int32
+	After    *string
+	TenantID uuid.UUID
+}
+
+// ListQueueStats returns a page of queues with their stored counts.
+func (q *Queries) ListQueueStats(ctx context.Context, arg ListQueueStatsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listQueueStats,
+		arg.Queue,
+		arg.Search,
+		arg.Sort,
+		arg.MaxRows,
+		arg.After,
+		arg.TenantID,
+	)
 	var result []byte
 	err := row.Scan(&result)
 	return result, err

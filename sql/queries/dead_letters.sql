@@ -59,3 +59,71 @@ SELECT * FROM queen.retry_message_v1(
     p_partition_id => @partition_id::uuid,
     p_transaction_id => @transaction_id::text,
     p_tenant_id => @tenant_id::uuid);
+
+-- name: SearchDeadLetters :many
+-- SearchDeadLetters returns matching dead letters, newest first.
+SELECT * FROM queen.search_dead_letters_v1(
+    p_queue => sqlc.narg('queue')::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_transaction_id => sqlc.narg('transaction_id')::text,
+    p_error => sqlc.narg('error')::text,
+    p_signature => sqlc.narg('signature')::text,
+    p_from => sqlc.narg('since')::timestamptz,
+    p_to => sqlc.narg('until')::timestamptz,
+    p_max_rows => @max_rows::integer,
+    p_after_failed_at => sqlc.narg('after_failed_at')::timestamptz,
+    p_after_id => sqlc.narg('after_id')::uuid,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: SummarizeDeadLetters :one
+-- SummarizeDeadLetters counts matching dead letters and groups them by error.
+SELECT queen.summarize_dead_letters_v1(
+    p_queue => sqlc.narg('queue')::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_transaction_id => sqlc.narg('transaction_id')::text,
+    p_error => sqlc.narg('error')::text,
+    p_signature => sqlc.narg('signature')::text,
+    p_from => sqlc.narg('since')::timestamptz,
+    p_to => sqlc.narg('until')::timestamptz,
+    p_tenant_id => @tenant_id::uuid)::json AS result;
+
+-- name: RedriveMatchingStep :many
+-- RedriveMatchingStep is RedriveDeadLettersStep with the filters of SearchDeadLetters.
+SELECT * FROM queen.redrive_dead_letters_step_v1(
+    p_queue => sqlc.narg('queue')::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_transaction_id => sqlc.narg('transaction_id')::text,
+    p_error => sqlc.narg('error')::text,
+    p_signature => sqlc.narg('signature')::text,
+    p_from => sqlc.narg('since')::timestamptz,
+    p_to => sqlc.narg('until')::timestamptz,
+    p_max_rows => @max_rows::integer,
+    p_after_failed_at => sqlc.narg('after_failed_at')::timestamptz,
+    p_after_id => sqlc.narg('after_id')::uuid,
+    p_dry_run => @dry_run::boolean,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: DeleteDeadLettersStep :one
+-- DeleteDeadLettersStep deletes a batch of matching dead letters, oldest first.
+SELECT * FROM queen.delete_dead_letters_step_v1(
+    p_queue => sqlc.narg('queue')::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_transaction_id => sqlc.narg('transaction_id')::text,
+    p_error => sqlc.narg('error')::text,
+    p_signature => sqlc.narg('signature')::text,
+    p_from => sqlc.narg('since')::timestamptz,
+    p_to => sqlc.narg('until')::timestamptz,
+    p_max_rows => @max_rows::integer,
+    p_after_failed_at => sqlc.narg('after_failed_at')::timestamptz,
+    p_after_id => sqlc.narg('after_id')::uuid,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: DeleteDeadLetter :one
+-- DeleteDeadLetter deletes one dead letter and reports whether it existed.
+SELECT queen.delete_dead_letter_v1(
+    p_id => @id::uuid,
+    p_tenant_id => @tenant_id::uuid)::boolean AS result;

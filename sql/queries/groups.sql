@@ -69,3 +69,16 @@ SELECT queen.delete_consumer_group_v1(
     p_delete_metadata => @delete_metadata::boolean,
     p_tenant_id => @tenant_id::uuid
 )::json AS result;
+
+-- name: SeekGroup :one
+-- SeekGroup is SeekConsumerGroup with a target offset, an expected offset and a dry run.
+SELECT queen.seek_consumer_group_v1(
+    p_queue => @queue::text,
+    p_group => @consumer_group::text,
+    p_to_end => @to_end::boolean,
+    p_timestamp => sqlc.narg('since')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_offset => sqlc.narg('at_offset')::bigint,
+    p_expected_offset => sqlc.narg('expected_offset')::bigint,
+    p_dry_run => @dry_run::boolean,
+    p_tenant_id => @tenant_id::uuid)::json AS result;

@@ -154,3 +154,26 @@ SELECT * FROM queen.log_partitions_changed_v1(
     p_afters => (@afters::queen.opt_text[])::text[],
     p_limits => @limits::integer[],
     p_tenant_id => @tenant_id::uuid);
+
+-- name: SearchMessages :one
+-- SearchMessages performs one step of a search through the log.
+SELECT queen.search_messages_v1(
+    p_queue => sqlc.narg('queue')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_transaction_id => sqlc.narg('transaction_id')::text,
+    p_key => sqlc.narg('key')::text,
+    p_text => sqlc.narg('text')::text,
+    p_from => sqlc.narg('since')::timestamptz,
+    p_to => sqlc.narg('until')::timestamptz,
+    p_offset => sqlc.narg('at_offset')::bigint,
+    p_order => @sort::text,
+    p_limit => @max_rows::integer,
+    p_after => sqlc.narg('after')::text,
+    p_tenant_id => @tenant_id::uuid)::json AS result;
+
+-- name: GetMessageState :one
+-- GetMessageState returns the message at an offset with its status in every group.
+SELECT queen.get_message_state_v1(
+    p_partition_id => @partition_id::uuid,
+    p_offset => @at_offset::bigint,
+    p_tenant_id => @tenant_id::uuid)::json AS result;

@@ -31,3 +31,27 @@ SELECT queen.log_queue_depth_v1(
 -- name: DeleteQueue :one
 -- DeleteQueue deletes a queue with its messages, cursors and dead letters.
 SELECT queen.delete_queue_v1(p_queue => @queue::text, p_tenant_id => @tenant_id::uuid)::json AS result;
+
+-- name: ListPartitions :one
+-- ListPartitions returns a page of a queue's partitions with the position of one group.
+SELECT queen.list_partitions_v1(
+    p_queue => @queue::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_prefix => sqlc.narg('prefix')::text,
+    p_sort => @sort::text,
+    p_limit => @max_rows::integer,
+    p_after => sqlc.narg('after')::text,
+    p_tenant_id => @tenant_id::uuid)::json AS result;
+
+-- name: GetQueueOptions :one
+-- GetQueueOptions returns every option of a queue with its default.
+SELECT queen.get_queue_options_v1(
+    p_queue => @queue::text,
+    p_tenant_id => @tenant_id::uuid)::json AS result;
+
+-- name: GetRetentionStatus :many
+-- GetRetentionStatus returns a queue's row of retention_status, or no row for an unknown queue.
+SELECT * FROM queen.list_retention_status_v1(
+    p_queue => @queue::text,
+    p_tenant_id => @tenant_id::uuid);

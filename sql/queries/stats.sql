@@ -58,3 +58,39 @@ SELECT queen.get_status_v1(
     p_queue => sqlc.narg('queue')::text,
     p_namespace => sqlc.narg('namespace')::text,
     p_task => sqlc.narg('task')::text)::json AS result;
+
+-- name: ListQueueStats :one
+-- ListQueueStats returns a page of queues with their stored counts.
+SELECT queen.list_queue_stats_v1(
+    p_queue => sqlc.narg('queue')::text,
+    p_search => sqlc.narg('search')::text,
+    p_sort => @sort::text,
+    p_limit => @max_rows::integer,
+    p_after => sqlc.narg('after')::text,
+    p_tenant_id => @tenant_id::uuid)::json AS result;
+
+-- name: ListGroupStats :one
+-- ListGroupStats returns a page of consumer groups with their stored lag.
+SELECT queen.list_group_stats_v1(
+    p_queue => sqlc.narg('queue')::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_search => sqlc.narg('search')::text,
+    p_sort => @sort::text,
+    p_limit => @max_rows::integer,
+    p_after => sqlc.narg('after')::text,
+    p_tenant_id => @tenant_id::uuid)::json AS result;
+
+-- name: ListGroupPins :one
+-- ListGroupPins returns a page of the groups that completedRetentionSeconds waits for.
+SELECT queen.list_group_pins_v1(
+    p_queue => @queue::text,
+    p_limit => @max_rows::integer,
+    p_after => sqlc.narg('after')::text,
+    p_tenant_id => @tenant_id::uuid)::json AS result;
+
+-- name: GetStatsHistory :one
+-- GetStatsHistory returns the recent traffic and backlog of a queue or tenant.
+SELECT queen.get_stats_history_v1(
+    p_queue => sqlc.narg('queue')::text,
+    p_seconds => @seconds::integer,
+    p_tenant_id => @tenant_id::uuid)::json AS result;

@@ -126,13 +126,7 @@ func (h *deadLetterHandler) replayDeadLetter(ctx context.Context, in *replayInpu
 	if args.ID, err = uuid.Parse(in.ID); err != nil || len(in.ID) != 36 {
 		return missingLetter(in.ID), nil
 	}
-	rows, failed := h.replay(ctx, func(ctx context.Context, q db.Querier) ([]db.ReplayRow, error) {
-		row, err := q.ReplayDeadLetter(ctx, args)
-		return []db.ReplayRow{row}, err
-	})
-	if failed == nil {
-		rows, failed = h.replayEncrypted(ctx, rows, args)
-	}
+	rows, failed := h.replayByID(ctx, args)
 	switch {
 	case failed != nil:
 		return failed, nil
@@ -158,14 +152,15 @@ func renderDeadLetters(s encryption.Cipher, rows []db.DeadLetterRow, args db.Lis
 		if i > 0 {
 			out = append(out, ',')
 		}
-		out = appendDeadLetter(out, s, &rows[i])
+		out = append(openDeadLetter(out, s, &rows[i]), '}')
 	}
 	out = strconv.AppendInt(append(out, `],"pagination":{"limit":`...), int64(args.MaxRows), 10)
 	out = strconv.AppendInt(append(out, `,"offset":`...), int64(args.Skip), 10)
 	return append(strconv.AppendInt(append(out, `},"total":`...), int64(len(rows)), 10), '}')
 }
 
-func appendDeadLetter(out []byte, s encryption.Cipher, row *db.DeadLetterRow) []byte {
+// openDeadLetter appends a dead letter without the closing brace.
+func openDeadLetter(out []byte, s encryption.Cipher, row *db.DeadLetterRow) []byte {
 	failed := row.FailedAt.UTC().Format(millisLayout)
 	out = codec.AppendUUID(append(out, `{"id":"`...), row.ID)
 	out = codec.AppendText(append(out, `","transactionId":`...), row.TransactionID)
@@ -181,5 +176,5 @@ func appendDeadLetter(out []byte, s encryption.Cipher, row *db.DeadLetterRow) []
 	if encrypted {
 		out = append(out, `,"isEncrypted":true`...)
 	}
-	return append(out, '}')
+	return out
 }

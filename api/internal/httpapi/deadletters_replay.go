@@ -54,6 +54,18 @@ func (h *replayer) replay(ctx context.Context, fn func(context.Context, db.Queri
 		Body: append(appendFailure(out, failure), '}')}
 }
 
+// replayByID moves one dead letter, and encrypts it if its destination requires that.
+func (h *replayer) replayByID(ctx context.Context, args db.ReplayDeadLetterParams) ([]db.ReplayRow, *statusReply) {
+	rows, failed := h.replay(ctx, func(ctx context.Context, q db.Querier) ([]db.ReplayRow, error) {
+		row, err := q.ReplayDeadLetter(ctx, args)
+		return []db.ReplayRow{row}, err
+	})
+	if failed != nil {
+		return nil, failed
+	}
+	return h.replayEncrypted(ctx, rows, args)
+}
+
 // replayEncrypted retries a rejected replay with the payload encrypted, because the stored
 // functions have no key. They use the envelope only for an encrypted queue.
 func (h *replayer) replayEncrypted(ctx context.Context, refused []db.ReplayRow, args db.ReplayDeadLetterParams) ([]db.ReplayRow, *statusReply) {

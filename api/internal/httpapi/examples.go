@@ -70,7 +70,7 @@ func replayExample() wire.ReplayResponse {
 		ReplayedAs: wire.ReplayedAs{MessageID: "01890a5d-ac96-7000-8000-0000002dd000", TransactionID: "dlq:" + exampleLetterID, QueueName: "orders", Status: "queued", Offset: &offset}}
 }
 
-// examplesFile holds responses of a running server, by operation id. For a failure that is not a
+// examplesFile holds example responses, by operation id. For a failure that is not a
 // plain Error, the status follows the id.
 //
 //go:embed examples.json

@@ -102,11 +102,11 @@ func (h *groupHandler) register(api huma.API) {
 	}, http.StatusBadRequest, http.StatusNotFound), h.seekQueue)
 	route(api, auth.ReadWrite, h.groupsOp(huma.Operation{
 		OperationID: "seek-partition", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/partitions/{partition}/seek",
-		Summary:     "Move a group on one partition, to the end or to a time",
+		Summary:     "Move a group on one partition, to the end, a time or an offset",
 		Description: "Without a body, moves the group to the end.",
 		RequestBody: where,
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.SeekPartitionResponse](api, "What was moved.", nil)},
-	}, http.StatusBadRequest, http.StatusNotFound), h.seekPartition)
+	}, http.StatusBadRequest, http.StatusNotFound, http.StatusConflict), h.seekPartition)
 	where.Required = false
 	route(api, auth.Admin, h.groupsOp(huma.Operation{
 		OperationID: "delete-consumer-group", Method: http.MethodDelete, Path: root + "/{group}",
@@ -218,11 +218,13 @@ func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *strin
 	}
 	args.Queue, args.ConsumerGroup, args.Partition, args.TenantID = in.Queue, in.Group, partition, auth.Tenant(ctx)
 	reply, err := h.callJSON(ctx, "seek", func(ctx context.Context, q db.Querier) ([]byte, error) {
-		return q.SeekConsumerGroup(ctx, args)
+		return q.SeekGroup(ctx, args)
 	})
 	if err == nil {
-		h.waiters.Moved(args.TenantID, &in.Queue, in.Group)
-		h.notifier.Pushed(args.TenantID, in.Queue)
+		if !args.DryRun {
+			h.waiters.Moved(args.TenantID, &in.Queue, in.Group)
+			h.notifier.Pushed(args.TenantID, in.Queue)
+		}
 		return reply, nil
 	}
 	var failed *wire.Error
@@ -236,7 +238,7 @@ func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *strin
 	return nil, err
 }
 
-func readSeek(raw []byte) (args db.SeekConsumerGroupParams, invalid *wire.Error) {
+func readSeek(raw []byte) (args db.SeekGroupParams, invalid *wire.Error) {
 	var body wire.SeekRequest
 	if len(bytes.TrimSpace(raw)) > 0 {
 		if err := readJSON(raw, &body); err != nil {
@@ -244,8 +246,9 @@ func readSeek(raw []byte) (args db.SeekConsumerGroupParams, invalid *wire.Error)
 		}
 	}
 	args.ToEnd = body.ToEnd != nil && *body.ToEnd
+	args.AtOffset, args.ExpectedOffset, args.DryRun = body.Offset, body.ExpectedOffset, body.DryRun != nil && *body.DryRun
 	switch {
-	case args.ToEnd:
+	case args.ToEnd, body.Offset != nil && body.Timestamp == nil:
 	case body.Timestamp == nil || *body.Timestamp == "":
 		invalid = wire.BadRequest("Must specify toEnd=true or a timestamp")
 	default:

@@ -47,6 +47,14 @@ func (h *identityHandler) register(api huma.API) {
 		OperationID: "logout", Method: http.MethodPost, Path: "/auth/logout", Tags: []string{"operations"},
 		Summary: "Log out", Description: "Always succeeds, because the server has no sessions.",
 	}, h.logout)
+	route(api, auth.AnyRole, h.op(huma.Operation{
+		OperationID: "get-identity", Method: http.MethodGet, Path: "/api/v1/whoami", Tags: []string{"operations"},
+		Summary: "Get the caller's subject, roles and tenant", Description: "Every role may call this route.",
+	}), h.whoami)
+}
+
+func (h *identityHandler) whoami(ctx context.Context, _ *struct{}) (*typedReply[wire.Identity], error) {
+	return &typedReply[wire.Identity]{auth.Describe(ctx, h.cfg.AuthRequired)}, nil
 }
 
 func (h *identityHandler) getMe(context.Context, *struct{}) (*meReply, error) {

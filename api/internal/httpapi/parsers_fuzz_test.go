@@ -123,7 +123,7 @@ func FuzzReadBodies(f *testing.F) {
 		if args, invalid := readSeek(bytes.Clone(body)); invalid != nil {
 			rejected(t, invalid)
 		} else {
-			require.True(t, args.ToEnd || codec.CheckText(*args.Since) == "")
+			require.True(t, args.ToEnd || args.AtOffset != nil || codec.CheckText(*args.Since) == "")
 		}
 		if queue, partition, invalid := readReplay(bytes.Clone(body)); invalid != nil {
 			rejected(t, invalid)

@@ -36,3 +36,12 @@ COMMENT ON VIEW queen.replay_row IS
 'The result of replaying a dead letter: moved (message_id and offset identify the new message); duplicate, failed or '
 'busy (the dead letter is kept and error gives the reason); gone; or movable in a dry run. queue and partition name '
 'the destination; transaction_id is that of the original message.';
+
+CREATE OR REPLACE VIEW queen.purge_row AS
+SELECT
+    0::integer AS deleted,
+    NULL::timestamptz AS after_failed_at,
+    NULL::uuid AS after_id
+WHERE false;
+COMMENT ON VIEW queen.purge_row IS
+'The result of one step of a purge, and the position from which to continue; null if the purge is complete.';

@@ -8,8 +8,10 @@ SELECT
     0::bigint AS processing,
     0::bigint AS completed,
     0::bigint AS dead,
-    NULL::timestamptz AS oldest_pending_at
+    NULL::timestamptz AS oldest_pending_at,
+    0::bigint AS pushed
 WHERE false;
 COMMENT ON VIEW queen.queue_count_row IS
 'The counts of a queue, summed over its partitions: retained messages, those pending for the slowest group, those '
-'under an active lease, completed messages, dead letters, and the timestamp of the oldest pending message.';
+'under an active lease, completed messages, dead letters, the timestamp of the oldest pending message, and the '
+'number of offsets assigned.';

@@ -21,7 +21,9 @@ CREATE OR REPLACE FUNCTION queen.redrive_dead_letters_step_v1(
     p_after_failed_at timestamptz DEFAULT NULL,
     p_after_id uuid DEFAULT NULL,
     p_dry_run boolean DEFAULT false,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_signature text DEFAULT NULL,
+    p_transaction_id text DEFAULT NULL
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -46,21 +48,9 @@ BEGIN
         array_agg(x.failed_at ORDER BY x.failed_at, x.id)
     INTO v_ids, v_partition_ids, v_times
     FROM (
-        SELECT c.*, row_number() OVER w AS ord, sum(octet_length(c.payload)) OVER w AS total
-        FROM (
-            SELECT d.id, d.partition_id, d.failed_at, d.payload
-            FROM queen._dead_letters(v_tenant) d
-            WHERE (p_queue IS NULL OR d.queue = p_queue COLLATE "C")
-              AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
-              AND (p_partition IS NULL OR d.partition = p_partition COLLATE "C")
-              AND d.failed_at >= coalesce(greatest(p_from, p_after_failed_at), '-infinity')
-              AND d.failed_at < coalesce(p_to, 'infinity')
-              AND (p_after_failed_at IS NULL OR (d.failed_at, d.id)
-                  > (p_after_failed_at, coalesce(p_after_id, '00000000-0000-0000-0000-000000000000')))
-              AND (p_error IS NULL OR strpos(d.error, p_error COLLATE "C") > 0)
-            ORDER BY d.failed_at, d.id
-            LIMIT least(p_max_rows, 1000)
-        ) c
+        SELECT c.*, row_number() OVER w AS ord, sum(c.bytes) OVER w AS total
+        FROM queen._dead_letter_batch(v_tenant, p_queue, p_consumer_group, p_partition, p_transaction_id, p_error,
+            p_from, p_to, p_signature, p_after_failed_at, p_after_id, p_max_rows) c
         WINDOW w AS (ORDER BY c.failed_at, c.id)
     ) x
     WHERE x.ord = 1 OR coalesce(x.total, 0) <= 4194304;
@@ -82,13 +72,13 @@ BEGIN
     FROM unnest(v_ids, v_times) WITH ORDINALITY u (id, at, ord) JOIN unnest(v_rows) r ON r.dlq_id = u.id ORDER BY u.ord;
 END $$;
 COMMENT ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer,
-    timestamptz, uuid, boolean, uuid) IS
+    timestamptz, uuid, boolean, uuid, text, text) IS
 'Moves a batch of matching dead letters back to their partitions, oldest first, and returns one result for each. To '
 'continue, pass the last row''s failed_at and dlq_id as p_after_failed_at and p_after_id until no rows are returned. '
 'Set p_to to the start time of the run, so that messages that fail again are not moved again. p_dry_run only reports '
 'what would move.';
 REVOKE ALL ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer,
-    timestamptz, uuid, boolean, uuid) FROM PUBLIC;
+    timestamptz, uuid, boolean, uuid, text, text) FROM PUBLIC;
 
 /*
  * Replays the dead letters of one partition, or predicts the results in a dry run.

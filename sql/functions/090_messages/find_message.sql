@@ -15,15 +15,7 @@ DECLARE
     v_at bigint;
 BEGIN
     SELECT max(h.base_offset + array_position(h.hashes, v_hash) - 1) INTO v_at
-    FROM (
-        (SELECT t.base_offset, t.hashes FROM queen.log_txns t
-         WHERE t.partition_id = p_partition_id AND NOT t.out_of_order AND t.hi >= left(p_transaction_id, 64) COLLATE "C"
-         ORDER BY t.hi
-         LIMIT 1)
-        UNION ALL
-        SELECT t.base_offset, t.hashes FROM queen.log_txns t
-        WHERE t.out_of_order AND t.hashes @> ARRAY[v_hash] AND t.partition_id IS NOT DISTINCT FROM p_partition_id
-    ) h
+    FROM queen._hashed_segments(p_partition_id, p_transaction_id, v_hash) h
     JOIN queen.log_segments s ON s.partition_id = p_partition_id AND s.base_offset = h.base_offset
     WHERE h.base_offset >= p_log_start
       AND array_position(h.hashes, v_hash) IS NOT NULL

@@ -33,6 +33,7 @@ LANGUAGE sql STABLE AS $$
         SELECT
             p.queue_id,
             count(*) AS partitions,
+            sum(p.last_offset + 1)::bigint AS pushed,
             sum(p.last_offset - p.log_start + 1 - p.removed_frames)::bigint AS total,
             sum(queen._owed(p.id, p.log_start, p.last_offset, p.removed_frames, w.done))::bigint AS pending,
             min((SELECT o.at FROM queen._pending_since(
@@ -57,6 +58,7 @@ LANGUAGE sql STABLE AS $$
         SELECT
             h.queue_id,
             count(*) AS partitions,
+            sum(h.head_offset + 1)::bigint AS pushed,
             sum(h.head_offset - h.log_start + 1 - h.removed_frames)::bigint AS total,
             sum(queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, w.done))::bigint AS pending,
             min((SELECT o.at FROM queen._pending_since(
@@ -115,7 +117,8 @@ LANGUAGE sql STABLE AS $$
         coalesce(a.total, 0) + coalesce(b.total, 0) - coalesce(a.pending, 0) - coalesce(b.pending, 0)
             - coalesce(c.not_completed, 0),
         coalesce(c.dead, 0),
-        least(a.oldest, b.oldest)
+        least(a.oldest, b.oldest),
+        coalesce(a.pushed, 0) + coalesce(b.pushed, 0)
     FROM queen.queues q
     LEFT JOIN settled a ON a.queue_id = q.id
     LEFT JOIN unsettled b ON b.queue_id = q.id

@@ -15,11 +15,11 @@ $$;
 REVOKE ALL ON FUNCTION queen._rate(bigint, bigint, timestamptz, timestamptz) FROM PUBLIC;
 
 /*
- * Counts all queues and writes one stats row for each. Rates cover the time since the previous call.
+ * Counts all queues and groups, and stores the counts. Rates cover the time since the previous call.
  *
  * Locks:     the caller holds the task's advisory lock; stats rows in queue id order, as in _store_retained_bytes.
  * Isolation: READ COMMITTED.
- * Bounds:    as _count_queues; writes one row per queue.
+ * Bounds:    as _count_queues and _count_groups; writes one row per queue.
  */
 CREATE OR REPLACE FUNCTION queen._store_queue_stats(
     p_at timestamptz,
@@ -29,14 +29,18 @@ CREATE OR REPLACE FUNCTION queen._store_queue_stats(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_counts queen.queue_count_row[];
+    v_previous timestamptz := (SELECT s.last_computed_at FROM queen.stats s WHERE s.stat_type = 'system');
+    v_seconds double precision := greatest(extract(epoch FROM p_at - queen._clamp_time(v_previous)), 0.001);
 BEGIN
     SELECT coalesce(array_agg(c), '{}') INTO r_counts FROM queen._count_queues(p_at) c;
-    INSERT INTO queen.stats (stat_type, stat_key, tenant_id, queue_id)
-    SELECT 'queue', q.id::text, q.tenant_id, q.id
+    INSERT INTO queen.stats (stat_type, stat_key, tenant_id, queue_id, pushed_total)
+    SELECT 'queue', q.id::text, q.tenant_id, q.id, CASE WHEN q.created_at > v_previous THEN 0 END
     FROM queen.queues q
     WHERE q.deleted_at IS NULL AND NOT EXISTS (SELECT FROM queen.stats s WHERE s.queue_id = q.id)
     ORDER BY q.id
     ON CONFLICT DO NOTHING;
+    PERFORM queen._store_group_stats(p_at, v_seconds);
+    PERFORM queen._store_history(r_counts, p_at, v_seconds);
     -- Lock after counting, so that the locks are held briefly.
     PERFORM FROM queen.stats s WHERE s.stat_type = 'queue' ORDER BY s.queue_id FOR UPDATE;
     DELETE FROM queen.stats s
@@ -67,6 +71,8 @@ BEGIN
         max_offset_lag = c.pending,
         ingested_per_second = queen._rate(c.total, s.prev_total_messages, p_at, s.prev_snapshot_at),
         processed_per_second = queen._rate(c.completed, s.prev_completed_messages, p_at, s.prev_snapshot_at),
+        pushed_per_second = greatest(c.pushed - s.pushed_total, 0) / v_seconds,
+        pushed_total = c.pushed,
         prev_total_messages = c.total,
         prev_completed_messages = c.completed,
         prev_snapshot_at = p_at,

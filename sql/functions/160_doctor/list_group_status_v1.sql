@@ -3,7 +3,7 @@
  * that has a subscription or a cursor, even one left by a single pop.
  *
  * Isolation: any; one statement.
- * Bounds:    as _group_lag.
+ * Bounds:    as _count_groups.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_group_status_v1(
@@ -17,29 +17,11 @@ SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
     SELECT
         q.name, g.consumer_group,
-        coalesce(s.partitions, 0), coalesce(s.partitions_behind, 0), coalesce(s.behind, 0),
-        s.oldest_at, queen._age_seconds(s.oldest_at), coalesce(s.leases, 0), coalesce(s.consumed, 0),
+        g.partitions, g.lagging_partitions, g.lag,
+        g.oldest_pending_at, queen._age_seconds(g.oldest_pending_at), g.leases, g.consumed,
         a.last_active_at, m.subscription_mode, q.id
     FROM queen.queues q
-    JOIN (
-        SELECT x.queue_id, x.consumer_group FROM queen.consumer_groups_metadata x
-        WHERE x.partition_name = '' AND x.namespace = '' AND x.task = ''
-        UNION
-        SELECT p.queue_id, c.consumer_group FROM queen.log_consumers c
-        JOIN queen.log_partitions p ON p.id = c.partition_id
-    ) g ON g.queue_id = q.id
-    LEFT JOIN (
-        SELECT
-            t.queue_id, t.consumer_group,
-            count(*) FILTER (WHERE t.has_cursor) AS partitions,
-            count(*) FILTER (WHERE t.lag > 0) AS partitions_behind,
-            sum(t.lag)::bigint AS behind,
-            min(t.oldest_at) AS oldest_at,
-            count(*) FILTER (WHERE t.worker_id IS NOT NULL AND t.lease_expires_at > statement_timestamp()) AS leases,
-            sum(t.total_consumed)::bigint AS consumed
-        FROM queen._group_lag(queen._tenant(p_tenant_id), NULL) t
-        GROUP BY t.queue_id, t.consumer_group
-    ) s ON s.queue_id = q.id AND s.consumer_group = g.consumer_group
+    JOIN queen._count_groups(queen._tenant(p_tenant_id), statement_timestamp()) g ON g.queue_id = q.id
     LEFT JOIN (
         SELECT x.queue_id, x.consumer_group, max(x.last_active_at) AS last_active_at FROM queen.group_activity x
         GROUP BY x.queue_id, x.consumer_group

@@ -1,0 +1,142 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+// letterBulkHandler moves and deletes the dead letters that a search found.
+type letterBulkHandler struct{ *replayer }
+
+type letterBatchInput struct {
+	RawBody []byte `contentType:"application/json"`
+}
+
+func (h *letterBulkHandler) register(api huma.API) {
+	const steps = " Repeat the request with after set to next until next is absent. Failures after the first step are left alone."
+	example := wire.DeadLetterFilter{Queue: "orders", Signature: "card <n> declined"}
+	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
+		OperationID: "redrive-dead-letters", Method: http.MethodPost, Path: "/api/v1/dlq/redrive",
+		Summary: "Move matching dead letters back to their queues",
+		Description: "Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so " +
+			"it is safe to repeat a step." + steps,
+		RequestBody: jsonBody[wire.DeadLetterBatchRequest](api, "The filter and position.", example), SkipValidateBody: true,
+	}), h.redrive)
+	route(api, auth.Admin, h.letterOp(huma.Operation{
+		OperationID: "purge-dead-letters", Method: http.MethodPost, Path: "/api/v1/dlq/purge",
+		Summary:     "Delete matching dead letters",
+		Description: "Deletes one batch, oldest first." + steps,
+		RequestBody: jsonBody[wire.DeadLetterBatchRequest](api, "The filter and position.", example), SkipValidateBody: true,
+	}), h.purge)
+	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
+		OperationID: "delete-dead-letter", Method: http.MethodDelete, Path: "/api/v1/dlq/{id}",
+		Summary: "Delete a dead letter", Description: "Other groups keep their dead letters of the same message.",
+		Errors: []int{http.StatusNotFound},
+	}), h.deleteOne)
+}
+
+func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (*typedReply[wire.RedriveResponse], error) {
+	l, invalid := readLetterBatch(ctx, in.RawBody)
+	if invalid != nil {
+		return nil, invalid
+	}
+	var rows []db.ReplayRow
+	err := h.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		if err := l.endNow(ctx, q); err != nil {
+			return err
+		}
+		rows, err = q.RedriveMatchingStep(ctx, db.RedriveMatchingStepParams{Queue: l.Queue, ConsumerGroup: l.ConsumerGroup,
+			Partition: l.Partition, TransactionID: l.TransactionID, Error: l.Error, Signature: l.Signature, Since: l.Since,
+			Until: l.Until, MaxRows: l.MaxRows, AfterFailedAt: l.AfterFailedAt, AfterID: l.AfterID, TenantID: l.TenantID})
+		return err
+	})
+	if err != nil {
+		return nil, h.fail(ctx, "redrive", err)
+	}
+	next := ""
+	if last := len(rows) - 1; last >= 0 {
+		next = l.cursorAfter(rows[last].FailedAt, rows[last].DlqID)
+	}
+	h.replayKept(ctx, rows)
+	counts, kept := map[string]int{}, []wire.KeptDeadLetter{}
+	for _, row := range rows {
+		counts[row.Result]++
+		if row.Result == "moved" {
+			h.waiters.Pushed(l.TenantID, row.Queue, row.Partition)
+			h.notifier.Pushed(l.TenantID, row.Queue)
+		} else if row.Result != "gone" {
+			kept = append(kept, wire.KeptDeadLetter{ID: row.DlqID.String(), Result: row.Result, Error: codec.Deref(row.Error)})
+		}
+	}
+	return &typedReply[wire.RedriveResponse]{wire.RedriveResponse{Moved: counts["moved"], Duplicate: counts["duplicate"],
+		Failed: counts["failed"], Busy: counts["busy"], Gone: counts["gone"], Kept: kept, Next: next}}, nil
+}
+
+// replayKept individually replays the dead letters that a step skipped because their partition was locked or their
+// payload must be encrypted. It stops at the first error, so that a step waits for at most one lock timeout.
+func (h *letterBulkHandler) replayKept(ctx context.Context, rows []db.ReplayRow) {
+	for i := range rows {
+		args := db.ReplayDeadLetterParams{ID: rows[i].DlqID, TenantID: auth.Tenant(ctx)}
+		result := rows[i : i+1]
+		var failed *statusReply
+		if rows[i].Result == "busy" {
+			result, failed = h.replayByID(ctx, args)
+		} else {
+			result, failed = h.replayEncrypted(ctx, result, args)
+		}
+		if failed != nil {
+			return
+		}
+		rows[i] = result[0]
+	}
+}
+
+func (h *letterBulkHandler) purge(ctx context.Context, in *letterBatchInput) (*typedReply[wire.PurgeResponse], error) {
+	query, invalid := readLetterBatch(ctx, in.RawBody)
+	if invalid != nil {
+		return nil, invalid
+	}
+	var step db.PurgeRow
+	err := h.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		if err := query.endNow(ctx, q); err != nil {
+			return err
+		}
+		step, err = q.DeleteDeadLettersStep(ctx, db.DeleteDeadLettersStepParams(query))
+		return err
+	})
+	if err != nil {
+		return nil, h.fail(ctx, "purge", err)
+	}
+	response := wire.PurgeResponse{Deleted: int(step.Deleted)}
+	if step.AfterID != nil {
+		response.Next = query.cursorAfter(*step.AfterFailedAt, *step.AfterID)
+	}
+	return &typedReply[wire.PurgeResponse]{response}, nil
+}
+
+func (h *letterBulkHandler) deleteOne(ctx context.Context, in *letterInput) (*typedReply[wire.PurgeResponse], error) {
+	id, err := uuid.Parse(in.ID)
+	if err != nil {
+		return nil, errNoDeadLetter
+	}
+	var existed bool
+	err = h.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		existed, err = q.DeleteDeadLetter(ctx, id, auth.Tenant(ctx))
+		return err
+	})
+	if err != nil {
+		return nil, h.fail(ctx, "delete a dead letter", err)
+	}
+	if !existed {
+		return nil, errNoDeadLetter
+	}
+	return &typedReply[wire.PurgeResponse]{wire.PurgeResponse{Deleted: 1}}, nil
+}

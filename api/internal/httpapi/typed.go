@@ -1,0 +1,43 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"regent.local/regent/db"
+)
+
+// typedReply is a response that Huma encodes.
+type typedReply[T any] struct{ Body T }
+
+// readValue returns the result of a database call that only reads.
+func readValue[T any](ctx context.Context, h *base, what string, fn func(context.Context, db.Querier) (T, error)) (value T, err error) {
+	err = h.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		value, err = fn(ctx, q)
+		return err
+	})
+	if err != nil {
+		return value, h.fail(ctx, what, err)
+	}
+	return value, nil
+}
+
+// readDocument is readValue for a call that returns JSON.
+func readDocument[T any](ctx context.Context, h *base, what string, fn func(context.Context, db.Querier) ([]byte, error)) (T, error) {
+	return readValue(ctx, h, what, func(ctx context.Context, q db.Querier) (value T, err error) {
+		document, err := fn(ctx, q)
+		if err == nil {
+			err = json.Unmarshal(document, &value)
+		}
+		return value, err
+	})
+}
+
+// inUTC converts an optional time to the zone and precision of the management routes.
+func inUTC(at *time.Time) *time.Time {
+	if at == nil {
+		return nil
+	}
+	return new(at.UTC().Truncate(time.Millisecond))
+}

@@ -1,0 +1,155 @@
+package api
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/wire"
+)
+
+// decoded returns the body of a successful response.
+func decoded[T any](t *testing.T, r reply) (value T) {
+	t.Helper()
+	require.Equal(t, 200, r.Status, "%s", r.Body)
+	r.into(t, &value)
+	return value
+}
+
+// column follows the cursors of a list, two items at a time, and joins one field of all items.
+func (ts *testServer) column(target, list, field string) string {
+	ts.t.Helper()
+	var values []string
+	for after, more := "", true; more; {
+		page := ts.document(target + "&limit=2&after=" + after)
+		require.LessOrEqual(ts.t, len(page[list].([]any)), 2)
+		for _, item := range page[list].([]any) {
+			values = append(values, fmt.Sprint(item.(map[string]any)[field]))
+		}
+		require.Less(ts.t, len(values), 100, "the cursor does not advance")
+		after, more = page["next"].(string)
+	}
+	return strings.Join(values, " ")
+}
+
+// pushSeries pushes the payloads 0 to n-1 through SQL, as one segment.
+func (ts *testServer) pushSeries(queue, partition string, n int) {
+	ts.t.Helper()
+	ts.sql(`SELECT queen.push_many_v1($1, ARRAY(SELECT to_json(i) FROM generate_series(0, $3 - 1) i), array_fill($2::text, ARRAY[$3]))`, queue, partition, n)
+}
+
+func (ts *testServer) refreshStats() {
+	ts.t.Helper()
+	ts.sql(`SELECT queen.log_refresh_all_stats_v1()`)
+}
+
+func TestQueueStatsAreSortedAndPaged(t *testing.T) {
+	t.Parallel()
+	ts := newTestServer(t)
+	ts.pushSeries("old", "p", 1)
+	ts.pushSeries("Big", "p", 9)
+	ts.pushSeries("a%", "p", 1)
+	ts.kill("dead", "p", "t", `1`, "g", "failed")
+	ts.pop("Big", "consumerGroup=slow&subscriptionMode=all&batch=2")
+	ts.pop("Big", "consumerGroup=fast&subscriptionMode=all&batch=8&autoAck=true")
+	ts.refreshStats()
+	ts.configure(`{"queue":"new"}`)
+	for query, want := range map[string]string{
+		"sort=name": "Big a% dead new old", "sort=pending": "Big a% old dead new", "sort=age": "old Big a% dead new",
+		"sort=deadLetters": "dead Big a% new old", "search=bI": "Big", "search=%25": "a%", "queue=ol": "",
+	} {
+		require.Equal(t, want, ts.column("/api/v1/stats/queues?"+query, "queues", "name"), query)
+	}
+	page := decoded[wire.QueueStatsPage](t, ts.get("/api/v1/stats/queues?limit=4"))
+	big := page.Queues[0]
+	require.Equal(t, []int64{5, 9, 2, 2}, []int64{page.Total, big.Pending, big.Processing, big.Groups})
+	require.Equal(t, "slow", *big.SlowestGroup)
+	require.Nil(t, big.RetainedBytes, "not measured yet")
+	require.Nil(t, page.Queues[3].CountedAt)
+	require.Equal(t, "after", ts.get("/api/v1/stats/queues?sort=age&after="+page.Next).failure(t).Invalid)
+	ts.sql(`SELECT queen.log_refresh_retained_bytes_v1()`)
+	require.Equal(t, "Big a% dead old new", ts.column("/api/v1/stats/queues?sort=bytes", "queues", "name"))
+}
+
+func TestGroupStatsAndPins(t *testing.T) {
+	t.Parallel()
+	ts := newTestServer(t)
+	ts.configure(`{"queue":"q","options":{"retentionEnabled":true,"completedRetentionSeconds":60,"groupIdleSeconds":300}}`)
+	ts.pushSeries("q", "p", 9)
+	ts.pop("q", "consumerGroup=done&subscriptionMode=all&batch=9&autoAck=true")
+	ts.pop("q", "consumerGroup=idle&subscriptionMode=all&batch=4&autoAck=true")
+	for range 5 {
+		ts.ackAll(ts.pop("q", "consumerGroup=stuck&subscriptionMode=all&batch=1"), "retry")
+	}
+	ts.pushSeries("q", "unread", 2)
+	ts.sql(`UPDATE queen.group_activity SET last_active_at = 'epoch', leased_until = 'epoch' WHERE consumer_group = 'idle'`)
+	const groups, pins = "/api/v1/stats/groups?sort=lag", "/api/v1/resources/queues/q/pins?"
+	require.Equal(t, "<nil> <nil> <nil>", ts.column(groups, "groups", "countedAt"))
+	ts.refreshStats()
+	for field, want := range map[string]string{"consumerGroup": "stuck idle done", "lag": "11 7 2", "laggingPartitions": "2 2 1", "stuckPartitions": "1 0 0"} {
+		require.Equal(t, want, ts.column(groups, "groups", field), field)
+	}
+	for field, want := range map[string]string{"consumerGroup": "idle stuck", "messages": "5 9", "holdsBack": "false true"} {
+		require.Equal(t, want, ts.column(pins, "pins", field), field)
+	}
+	require.Equal(t, "7", ts.column(groups+"&search=DL", "groups", "lag"))
+
+	ts.send("DELETE", "/api/v1/consumer-groups/stuck", "")
+	require.Equal(t, "idle done", ts.column(groups, "groups", "consumerGroup"), "a deleted group disappears at once")
+	require.Equal(t, "idle", ts.column(pins, "pins", "consumerGroup"))
+	ts.refreshStats()
+	require.Equal(t, 2, ts.count(`SELECT count(*) FROM queen.group_stats`))
+}
+
+func TestHistoryIncludesSQLTraffic(t *testing.T) {
+	t.Parallel()
+	ts := newTestServer(t, func(cfg *Config) { cfg.TenancyHeader, cfg.TrustedProxy = true, true })
+	start := ts.count(`SELECT extract(epoch FROM date_trunc('minute', now()))::bigint - 120`)
+	refreshAt := func(second int) {
+		ts.sql(`SELECT queen._store_queue_stats(at), queen._roll_up_stats(at) FROM to_timestamp($1) at`, start+second)
+	}
+	history := func(as *testServer, query string) (points [][3]float64) {
+		for _, p := range decoded[wire.StatsHistory](t, as.get("/api/v1/stats/history?"+query)).Points {
+			points = append(points, [3]float64{p.PushedPerSecond, p.ConsumedPerSecond, float64(p.Pending)})
+		}
+		return points
+	}
+	ts.pushSeries("q", "p", 5)
+	refreshAt(-10)
+	ts.pushSeries("q", "p", 30)
+	ts.pushSeries("new", "p", 10)
+	refreshAt(0)
+	refreshAt(10)
+	ts.sql(`SELECT queen.pop_v1('q', p_batch => 20, p_auto_ack => true)`)
+	refreshAt(20)
+	refreshAt(30)
+	require.Equal(t, [][3]float64{{0, 0, 5}, {3, 0, 35}, {0, 0, 35}, {0, 2, 15}, {0, 0, 15}}, history(ts, "queue=q"))
+	require.Equal(t, [][3]float64{{0, 0, 5}, {1, 0.5, 25}}, history(ts, "seconds=3600"))
+	require.Equal(t, [][3]float64{{}, {}}, history(ts.by("x-queen-tenant", tenantB), "seconds=3600"))
+	require.Empty(t, ts.by("x-queen-tenant", tenantB).column("/api/v1/stats/groups?", "groups", "queue"))
+	refreshAt(2 * 86400)
+	require.Zero(t, ts.count(`SELECT count(*) FROM queen.stats_history WHERE stat_type <> 'system'`), "old steps expire and idle queues add none")
+}
+
+func TestPagedRoutesNameInvalidParameters(t *testing.T) {
+	t.Parallel()
+	ts := newTestServer(t)
+	ts.configure(`{"queue":"q"}`)
+	for path, queries := range map[string][]string{
+		"stats/queues":                  {"sort=size", "search=%00"},
+		"stats/groups":                  {"sort=%00"},
+		"resources/queues/q/partitions": {"sort=x", "prefix=%00"},
+		"resources/queues/q/pins":       nil,
+		"messages/search":               {"order=x", "offset=1", "from=x", "text=%00"},
+		"dlq/search":                    {"to=x", "error=%00"},
+	} {
+		for _, query := range append(queries, "limit=0", "limit=1001", "after=x", "after=e30", "after=AAAA", "after=%00") {
+			r := ts.get("/api/v1/" + path + "?" + query)
+			name, _, _ := strings.Cut(query, "=")
+			require.Equal(t, 400, r.Status, "%s?%s: %s", path, query, r.Body)
+			require.Equal(t, name, r.failure(t).Invalid, "%s?%s: %s", path, query, r.Body)
+		}
+	}
+}

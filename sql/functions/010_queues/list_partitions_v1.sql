@@ -1,0 +1,107 @@
+/*
+ * Builds the response of GET /api/v1/resources/queues/{queue}/partitions.
+ *
+ * Bounds:    one page when sorted by name; otherwise the matching partitions and their cursors.
+ * Raises:    QN400 for an invalid sort order, limit or cursor; QN404 for an unknown queue.
+ */
+CREATE OR REPLACE FUNCTION queen.list_partitions_v1(
+    p_queue text,
+    p_consumer_group text DEFAULT NULL,
+    p_partition text DEFAULT NULL,
+    p_prefix text DEFAULT NULL,
+    p_sort text DEFAULT 'name',
+    p_limit integer DEFAULT 100,
+    p_after text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_custom_plan
+SET jit = off AS $$
+DECLARE
+    v_queue_id uuid := (queen._find_queue(p_queue, queen._tenant(p_tenant_id))).id;
+    r_after record := queen._parse_page(p_sort, '{name,lag,age}', p_limit, p_after);
+BEGIN
+    RETURN (
+        WITH matching AS NOT MATERIALIZED (
+            SELECT h.* FROM queen.partition_head h
+            WHERE h.queue_id = v_queue_id AND (p_partition IS NULL OR h.name = p_partition)
+              AND (p_prefix IS NULL OR starts_with(h.name, p_prefix))
+        ),
+        lagging AS (
+            SELECT h.id, h.name,
+                CASE p_sort WHEN 'lag' THEN -o.lag ELSE queen._time_rank((
+                    SELECT s.at FROM queen._pending_since(
+                        h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, c.done) s)) END AS rank
+            FROM matching h
+            CROSS JOIN LATERAL (
+                SELECT greatest(coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
+                    min(k.committed)), h.log_start - 1) AS done
+                FROM queen.log_consumers k
+                WHERE k.partition_id = h.id AND (p_consumer_group IS NULL OR k.consumer_group = p_consumer_group)
+            ) c
+            CROSS JOIN LATERAL (SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, c.done) AS lag) o
+            WHERE o.lag > 0
+            OFFSET 0 -- compute rank once
+        ),
+        page AS (
+            (SELECT h.id, h.name, 0 AS rank FROM matching h
+             WHERE p_sort = 'name' AND (p_after IS NULL OR h.name > r_after.name)
+             ORDER BY h.name LIMIT p_limit + 1)
+            UNION ALL
+            (SELECT l.id, l.name, l.rank FROM lagging l
+             WHERE p_sort <> 'name' AND (p_after IS NULL OR (l.rank, l.name) > (r_after.rank, r_after.name))
+             ORDER BY l.rank, l.name LIMIT p_limit + 1)
+        )
+        SELECT queen._page_document('partitions',
+            array_agg(queen._partition_state(p.id, p_consumer_group) ORDER BY p.rank, p.name),
+            array_agg(queen._page_cursor(p_sort, p.rank, p.name, '') ORDER BY p.rank, p.name),
+            p_limit)
+        FROM page p);
+END $$;
+COMMENT ON FUNCTION queen.list_partitions_v1(text, text, text, text, text, integer, text, uuid) IS
+'Returns a page of a queue''s partitions with the position of one group, by default the slowest. p_sort is name, lag '
+'or age; the last two return only lagging partitions. Pass the result''s next as p_after to continue.';
+REVOKE ALL ON FUNCTION queen.list_partitions_v1(text, text, text, text, text, integer, text, uuid) FROM PUBLIC;
+
+/*
+ * Describes a partition and the position of p_group in it, or of the slowest group as _backlog chooses it.
+ *
+ * Bounds:    the partition's cursors and dead letters, and a few segment lookups.
+ */
+CREATE OR REPLACE FUNCTION queen._partition_state(
+    p_partition_id uuid,
+    p_group text
+) RETURNS json
+LANGUAGE sql STABLE AS $$
+    SELECT json_build_object(
+        'id', h.id,
+        'name', h.name,
+        'logStart', h.log_start,
+        'headOffset', h.head_offset,
+        'messages', h.head_offset - h.log_start + 1 - h.removed_frames,
+        'sizeBytes', (SELECT s.bytes FROM queen._partition_size(h.id, h.log_start, h.head_cum, h.removed_bytes) s),
+        'deadLetters', (
+            SELECT count(*) FROM queen.log_dlq l
+            WHERE l.partition_id = h.id AND (p_group IS NULL OR l.consumer_group = p_group)),
+        'lastPushAt', queen._utc_ms(h.head_stamp),
+        'consumerGroup', coalesce(p_group, c.consumer_group),
+        'nextOffset', n.at,
+        'lag', queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, n.at - 1),
+        'oldestPendingAt', queen._utc_ms((SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, n.at) o)),
+        'deliveries', queen._deliveries(c, n.at),
+        'failures', coalesce(c.batch_retry_count, 0),
+        'leaseExpiresAt', CASE WHEN c.worker_id IS NOT NULL AND c.lease_expires_at > statement_timestamp()
+            THEN queen._utc_ms(c.lease_expires_at) END,
+        'retryAt', CASE WHEN c.retry_at > statement_timestamp() THEN queen._utc_ms(c.retry_at) END)
+    FROM queen.partition_head h
+    LEFT JOIN LATERAL (
+        SELECT k.* FROM queen.log_consumers k
+        WHERE k.partition_id = h.id AND (p_group IS NULL OR k.consumer_group = p_group)
+        ORDER BY k.consumer_group = '__QUEUE_MODE__', k.committed, k.consumer_group
+        LIMIT 1
+    ) c ON true
+    CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, c.committed) n (at)
+    WHERE h.id = p_partition_id
+$$;
+REVOKE ALL ON FUNCTION queen._partition_state(uuid, text) FROM PUBLIC;

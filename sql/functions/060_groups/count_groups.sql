@@ -1,0 +1,66 @@
+/*
+ * Counts the lag of every group that has a subscription or a cursor, for one tenant or, if p_tenant_id is NULL, for
+ * all. A registered group lags by all messages of the partitions that it has not read. The rate is 0. Callers disable
+ * nested loops.
+ *
+ * Isolation: any; one statement.
+ * Bounds:    partitions x groups; segment lookups only for unsettled partitions and lagging cursors.
+ */
+CREATE OR REPLACE FUNCTION queen._count_groups(
+    p_tenant_id uuid,
+    p_at timestamptz
+) RETURNS SETOF queen.group_stats
+LANGUAGE sql STABLE AS $$
+    WITH live AS NOT MATERIALIZED (
+        SELECT q.id FROM queen.queues q
+        WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
+    ),
+    registered AS (
+        SELECT m.queue_id, m.consumer_group
+        FROM queen.consumer_groups_metadata m
+        JOIN live q ON q.id = m.queue_id
+        WHERE m.partition_name = '' AND m.namespace = '' AND m.task = ''
+    ),
+    cursors AS (
+        SELECT
+            h.queue_id, c.consumer_group,
+            count(*) AS partitions,
+            count(*) FILTER (WHERE o.lag > 0) AS lagging,
+            sum(o.lag)::bigint AS lag,
+            min((SELECT s.at FROM queen._pending_since(
+                h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, d.done) s))
+                FILTER (WHERE h.head_offset > d.done) AS oldest,
+            count(*) FILTER (WHERE queen._is_stuck(c.attempt_count, c.attempt_offset, d.done)) AS stuck,
+            count(*) FILTER (WHERE c.worker_id IS NOT NULL AND c.lease_expires_at > p_at) AS leases,
+            sum(c.total_consumed)::bigint AS consumed
+        FROM queen.partition_head h
+        JOIN live q ON q.id = h.queue_id
+        JOIN queen.log_consumers c ON c.partition_id = h.id
+        CROSS JOIN LATERAL (SELECT greatest(c.committed, h.log_start - 1) AS done) d
+        CROSS JOIN LATERAL (SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done) AS lag) o
+        GROUP BY h.queue_id, c.consumer_group
+    ),
+    unread AS (
+        SELECT
+            h.queue_id, r.consumer_group,
+            count(*) AS lagging,
+            sum(h.head_offset - h.log_start + 1 - h.removed_frames)::bigint AS lag,
+            min((SELECT s.at FROM queen._pending_since(
+                h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.log_start - 1) s)) AS oldest
+        FROM queen.partition_head h
+        JOIN registered r ON r.queue_id = h.queue_id
+        WHERE h.head_offset - h.log_start + 1 > h.removed_frames
+          AND NOT EXISTS (
+              SELECT FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = r.consumer_group)
+        GROUP BY h.queue_id, r.consumer_group
+    )
+    SELECT
+        queue_id, consumer_group, r.queue_id IS NOT NULL, coalesce(c.partitions, 0),
+        coalesce(c.lagging, 0) + coalesce(u.lagging, 0), coalesce(c.lag, 0) + coalesce(u.lag, 0),
+        least(c.oldest, u.oldest), coalesce(c.lagging, 0), coalesce(c.lag, 0), c.oldest,
+        coalesce(c.stuck, 0), coalesce(c.leases, 0), coalesce(c.consumed, 0), 0::double precision
+    FROM registered r
+    LEFT JOIN unread u USING (queue_id, consumer_group)
+    FULL JOIN cursors c USING (queue_id, consumer_group)
+$$;
+REVOKE ALL ON FUNCTION queen._count_groups(uuid, timestamptz) FROM PUBLIC;

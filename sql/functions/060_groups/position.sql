@@ -1,0 +1,37 @@
+/*
+ * Returns the offset of the first stored message after a cursor, or the head + 1. A NULL cursor has read nothing.
+ *
+ * Bounds:    two index lookups, plus segments that compaction has emptied.
+ */
+CREATE OR REPLACE FUNCTION queen._next_offset(
+    p_partition_id uuid,
+    p_log_start bigint,
+    p_head bigint,
+    p_committed bigint
+) RETURNS TABLE (at bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce((
+        SELECT coalesce((SELECT min(o) FROM unnest(s.offsets) o WHERE o >= f.at), greatest(s.base_offset, f.at))
+        FROM queen.log_segments s
+        WHERE s.partition_id = p_partition_id AND queen._last_offset(s) >= f.at AND s.base_offset >= (
+            SELECT max(x.base_offset) FROM queen.log_segments x
+            WHERE x.partition_id = p_partition_id AND x.base_offset <= f.at)
+        ORDER BY s.base_offset
+        LIMIT 1), p_head + 1)
+    FROM (SELECT greatest(p_committed + 1, p_log_start) AS at) f
+    OFFSET 0 -- compute it once
+$$;
+REVOKE ALL ON FUNCTION queen._next_offset(uuid, bigint, bigint, bigint) FROM PUBLIC;
+
+-- Returns how often a cursor's next message has been delivered. As in a pop, deliveries behind another message of a
+-- batch count as one.
+CREATE OR REPLACE FUNCTION queen._deliveries(
+    r_cur queen.log_consumers,
+    p_next_offset bigint
+) RETURNS integer
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN p_next_offset = r_cur.attempt_offset THEN r_cur.attempt_count
+                WHEN p_next_offset BETWEEN r_cur.attempt_offset AND r_cur.attempt_end THEN 1
+                ELSE 0 END
+$$;
+REVOKE ALL ON FUNCTION queen._deliveries(queen.log_consumers, bigint) FROM PUBLIC;

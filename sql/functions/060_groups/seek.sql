@@ -1,0 +1,149 @@
+/*
+ * Moves the cursors and returns their number. A NULL p_partition means all partitions.
+ *
+ * Locks:     as seek_consumer_group_v1.
+ * Isolation: READ COMMITTED.
+ * Bounds:    as seek_consumer_group_v1.
+ * Raises:    55P03, and as _check_seek_offsets.
+ */
+CREATE OR REPLACE FUNCTION queen._seek(
+    p_queue_id uuid,
+    p_group text,
+    p_since timestamptz,
+    p_partition text,
+    p_offset bigint,
+    p_expected_offset bigint
+) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_watermark timestamptz := queen._quiet_mark();
+    v_ids uuid[];
+    v_count integer;
+BEGIN
+    PERFORM pg_advisory_xact_lock_shared(queen._group_lock(p_queue_id, p_group));
+    PERFORM pg_advisory_xact_lock(queen._floor_lock(p_queue_id, p_group));
+    PERFORM pg_advisory_xact_lock(queen._cursors_lock(p_queue_id, p_group));
+    PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR KEY SHARE;
+    v_ids := ARRAY(
+        SELECT p.id FROM queen.log_partitions p
+        WHERE p.queue_id = p_queue_id AND (p_partition IS NULL OR p.name = p_partition)
+        ORDER BY p.id);
+    -- Create missing cursors under the partition lock, so that they cannot outlive the partition.
+    INSERT INTO queen.log_consumers (partition_id, consumer_group)
+    SELECT l.id, p_group
+    FROM (
+        SELECT p.id FROM queen.log_partitions p
+        WHERE p.id = ANY (v_ids)
+          AND NOT EXISTS (SELECT FROM queen.log_consumers c WHERE c.partition_id = p.id AND c.consumer_group = p_group)
+        ORDER BY p.id
+        FOR KEY SHARE
+    ) l
+    ON CONFLICT (partition_id, consumer_group) DO NOTHING;
+    PERFORM FROM queen.log_consumers c
+    WHERE c.partition_id = ANY (v_ids) AND c.consumer_group = p_group
+    ORDER BY c.partition_id
+    FOR UPDATE;
+    PERFORM queen._check_seek_offsets(p_queue_id, p_group, p_partition, p_offset, p_expected_offset);
+    UPDATE queen.log_consumers c
+    SET committed = (SELECT t.committed FROM queen._seek_target(h.id, h.log_start, h.head_offset, p_since, p_offset) t),
+        batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
+        batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
+        isolated_to = NULL, expired_offset = NULL, skipped = NULL
+    FROM queen.partition_head h
+    WHERE h.id = ANY (v_ids) AND c.partition_id = h.id AND c.consumer_group = p_group;
+    GET DIAGNOSTICS v_count = ROW_COUNT;
+    -- Messages that are pending again may be below the scan watermark, so reset it, or add the single partition to
+    -- its held list. After a seek to the end, only messages that were not visible when the heads were read are
+    -- pending.
+    IF p_partition IS NOT NULL THEN
+        UPDATE queen.consumer_watermarks w SET held = ARRAY(SELECT DISTINCT x.id FROM unnest(w.held || v_ids) x (id))
+        WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
+    ELSE
+        DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
+        IF p_since IS NULL AND v_count > 0 THEN
+            PERFORM queen._start_watermark(p_queue_id, p_group, v_watermark);
+        END IF;
+    END IF;
+    RETURN v_count;
+END $$;
+REVOKE ALL ON FUNCTION queen._seek(uuid, text, timestamptz, text, bigint, bigint) FROM PUBLIC;
+
+-- Returns the cursor that a seek sets in one partition: before p_offset, before p_since, or at the head.
+CREATE OR REPLACE FUNCTION queen._seek_target(
+    p_partition_id uuid,
+    p_log_start bigint,
+    p_head bigint,
+    p_since timestamptz,
+    p_offset bigint
+) RETURNS TABLE (committed bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(p_offset - 1, CASE WHEN p_since IS NOT NULL THEN (
+        SELECT s.base_offset - 1
+        FROM queen.log_segments s
+        WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start AND s.created_at >= p_since
+        ORDER BY s.base_offset
+        LIMIT 1) END, p_head)
+    OFFSET 0 -- compute it once
+$$;
+REVOKE ALL ON FUNCTION queen._seek_target(uuid, bigint, bigint, timestamptz, bigint) FROM PUBLIC;
+
+-- Raises QN409 if the group is not at p_expected_offset, and QN400 if p_offset is outside the log.
+CREATE OR REPLACE FUNCTION queen._check_seek_offsets(
+    p_queue_id uuid,
+    p_group text,
+    p_partition text,
+    p_offset bigint,
+    p_expected_offset bigint
+) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r record;
+BEGIN
+    SELECT h.log_start, h.head_offset + 1 AS log_end, n.at INTO r
+    FROM queen.partition_head h
+    LEFT JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = p_group
+    CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, c.committed) n
+    WHERE h.queue_id = p_queue_id AND h.name = p_partition;
+    IF p_expected_offset <> r.at THEN
+        PERFORM queen._raise('QN409', format('the group is now at offset %s, not %s', r.at, p_expected_offset));
+    ELSIF p_offset NOT BETWEEN r.log_start AND r.log_end THEN
+        PERFORM queen._raise('QN400', format('offset must be from %s to %s', r.log_start, r.log_end), 'offset');
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_seek_offsets(uuid, text, text, bigint, bigint) FROM PUBLIC;
+
+-- Counts the effects of a seek without taking locks. Returns NULL if no partition matches.
+CREATE OR REPLACE FUNCTION queen._preview_seek(
+    p_queue_id uuid,
+    p_group text,
+    p_since timestamptz,
+    p_partition text,
+    p_offset bigint
+) RETURNS json
+LANGUAGE plpgsql STABLE
+SET plan_cache_mode = force_custom_plan AS $$
+BEGIN
+    RETURN (
+        SELECT json_build_object(
+            'partitions', count(*) FILTER (WHERE x.skipped <> 0),
+            'skipped', sum(greatest(x.skipped, 0)),
+            'repeated', sum(greatest(-x.skipped, 0)),
+            'leasesEnded', count(*) FILTER (WHERE x.leased))
+        FROM (
+            SELECT
+                queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, greatest(c.committed, h.log_start - 1))
+                    - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, t.committed) AS skipped,
+                c.worker_id IS NOT NULL AND c.lease_expires_at > statement_timestamp() AS leased
+            FROM queen.partition_head h
+            LEFT JOIN LATERAL (
+                SELECT k.committed, k.worker_id, k.lease_expires_at FROM queen.log_consumers k
+                WHERE k.partition_id = h.id AND k.consumer_group = p_group
+                OFFSET 0
+            ) c ON true
+            CROSS JOIN LATERAL queen._seek_target(h.id, h.log_start, h.head_offset, p_since, p_offset) t
+            WHERE h.queue_id = p_queue_id AND (p_partition IS NULL OR h.name = p_partition)
+            OFFSET 0
+        ) x
+        HAVING count(*) > 0);
+END $$;
+REVOKE ALL ON FUNCTION queen._preview_seek(uuid, text, timestamptz, text, bigint) FROM PUBLIC;

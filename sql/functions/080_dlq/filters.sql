@@ -1,0 +1,67 @@
+-- Returns the dead letters that match all non-NULL filters. The function is inlined. Signatures are expensive, so
+-- callers compare them after sorting and stop at the end of a page.
+CREATE OR REPLACE FUNCTION queen._matching_dead_letters(
+    p_tenant_id uuid,
+    p_queue text,
+    p_consumer_group text,
+    p_partition text,
+    p_transaction_id text,
+    p_error text,
+    p_from timestamptz,
+    p_to timestamptz
+) RETURNS SETOF queen.dead_letter_row
+LANGUAGE sql STABLE AS $$
+    SELECT d.*
+    FROM queen._dead_letters(p_tenant_id) d
+    WHERE (p_queue IS NULL OR d.queue = p_queue COLLATE "C")
+      AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
+      AND (p_partition IS NULL OR d.partition = p_partition COLLATE "C")
+      AND (p_transaction_id IS NULL OR d.transaction_id = p_transaction_id COLLATE "C")
+      AND (p_error IS NULL OR strpos(d.error, p_error COLLATE "C") > 0)
+      AND (p_from IS NULL OR d.failed_at >= p_from)
+      AND (p_to IS NULL OR d.failed_at < p_to)
+$$;
+REVOKE ALL ON FUNCTION queen._matching_dead_letters(uuid, text, text, text, text, text, timestamptz, timestamptz) FROM
+    PUBLIC;
+
+-- Returns the signature of an error. It is never empty, because an empty filter over HTTP matches everything.
+CREATE OR REPLACE FUNCTION queen._dead_letter_cause(
+    p_error text
+) RETURNS text
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT coalesce(nullif(queen._error_signature(p_error), ''), '<none>')
+$$;
+REVOKE ALL ON FUNCTION queen._dead_letter_cause(text) FROM PUBLIC;
+
+-- Selects the next dead letters of a redrive or purge, oldest first.
+CREATE OR REPLACE FUNCTION queen._dead_letter_batch(
+    p_tenant_id uuid,
+    p_queue text,
+    p_consumer_group text,
+    p_partition text,
+    p_transaction_id text,
+    p_error text,
+    p_from timestamptz,
+    p_to timestamptz,
+    p_signature text,
+    p_after_failed_at timestamptz,
+    p_after_id uuid,
+    p_max_rows integer
+) RETURNS TABLE (id uuid, partition_id uuid, failed_at timestamptz, bytes integer)
+LANGUAGE sql STABLE AS $$
+    SELECT o.id, o.partition_id, o.failed_at, o.bytes
+    FROM (
+        SELECT d.id, d.partition_id, d.failed_at, octet_length(d.payload) AS bytes, d.error
+        FROM queen._matching_dead_letters(
+            p_tenant_id, p_queue, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
+        WHERE p_after_failed_at IS NULL
+           OR (d.failed_at, d.id) > (p_after_failed_at, coalesce(p_after_id, '00000000-0000-0000-0000-000000000000'))
+        ORDER BY d.failed_at, d.id
+        OFFSET 0
+    ) o
+    WHERE p_signature IS NULL OR queen._dead_letter_cause(o.error) = p_signature
+    ORDER BY o.failed_at, o.id
+    LIMIT least(p_max_rows, 1000)
+$$;
+REVOKE ALL ON FUNCTION queen._dead_letter_batch(uuid, text, text, text, text, text, timestamptz, timestamptz, text,
+    timestamptz, uuid, integer) FROM PUBLIC;

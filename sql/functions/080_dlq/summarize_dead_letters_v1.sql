@@ -1,0 +1,55 @@
+/*
+ * Builds the response of GET /api/v1/dlq/summary.
+ *
+ * Bounds:    the matching dead letters, without payloads.
+ */
+CREATE OR REPLACE FUNCTION queen.summarize_dead_letters_v1(
+    p_queue text DEFAULT NULL,
+    p_consumer_group text DEFAULT NULL,
+    p_partition text DEFAULT NULL,
+    p_transaction_id text DEFAULT NULL,
+    p_error text DEFAULT NULL,
+    p_from timestamptz DEFAULT NULL,
+    p_to timestamptz DEFAULT NULL,
+    p_signature text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_custom_plan
+SET jit = off AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+BEGIN
+    RETURN (
+        WITH matching AS NOT MATERIALIZED (
+            SELECT d.queue, d.error, d.failed_at
+            FROM queen._matching_dead_letters(
+                v_tenant, p_queue, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
+            WHERE p_signature IS NULL OR queen._dead_letter_cause(d.error) = p_signature
+        ),
+        cause AS (
+            SELECT queen._dead_letter_cause(s.error) COLLATE "C" AS signature, count(*) AS n,
+                array_agg(DISTINCT s.queue COLLATE "C") AS queues, min(s.failed_at) AS first, max(s.failed_at) AS last
+            FROM (SELECT * FROM matching m ORDER BY m.failed_at DESC LIMIT 10000) s
+            GROUP BY 1
+        )
+        SELECT json_build_object(
+            'at', queen._utc(queen._clamp_time(least(p_to, statement_timestamp()))),
+            'total', CASE WHEN t.n < 10000 THEN t.n ELSE (SELECT count(*) FROM matching) END,
+            'sampled', t.n,
+            'causes', (
+                SELECT coalesce(json_agg(json_build_object(
+                    'signature', c.signature,
+                    'count', c.n,
+                    'queues', c.queues[1:5],
+                    'firstFailedAt', queen._utc_ms(c.first),
+                    'lastFailedAt', queen._utc_ms(c.last)) ORDER BY c.n DESC, c.signature), '[]')
+                FROM (SELECT * FROM cause x ORDER BY x.n DESC, x.signature LIMIT 50) c))
+        FROM (SELECT coalesce(sum(c.n), 0) AS n FROM cause c) t);
+END $$;
+COMMENT ON FUNCTION queen.summarize_dead_letters_v1(text, text, text, text, text, timestamptz, timestamptz, text, uuid)
+    IS
+'Counts matching dead letters, and groups the newest 10000 by signature: the error without ids, dates and numbers.';
+REVOKE ALL ON FUNCTION queen.summarize_dead_letters_v1(text, text, text, text, text, timestamptz, timestamptz, text,
+    uuid) FROM PUBLIC;

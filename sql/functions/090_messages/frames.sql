@@ -1,0 +1,86 @@
+-- Returns the segment that covers an offset between the log start and the head.
+CREATE OR REPLACE FUNCTION queen._segment_at(
+    p_partition_id uuid,
+    p_offset bigint
+) RETURNS SETOF queen.log_segments
+LANGUAGE sql STABLE AS $$
+    SELECT s.* FROM queen.log_segments s
+    WHERE s.partition_id = p_partition_id AND s.base_offset <= p_offset
+    ORDER BY s.base_offset DESC
+    LIMIT 1
+$$;
+REVOKE ALL ON FUNCTION queen._segment_at(uuid, bigint) FROM PUBLIC;
+
+-- Returns the message at an offset with its stored payload as a string, or no row if there is none.
+CREATE OR REPLACE FUNCTION queen._stored_message(
+    p_queue text,
+    p_partition text,
+    p_partition_id uuid,
+    p_offset bigint
+) RETURNS SETOF json
+LANGUAGE sql STABLE AS $$
+    SELECT json_build_object(
+        'queue', p_queue,
+        'partition', p_partition,
+        'partitionId', p_partition_id,
+        'offset', p_offset,
+        'id', m.id,
+        'transactionId', coalesce(s.transaction_ids[m.pos], m.id::text),
+        'key', s.keys[m.pos],
+        'traceId', s.trace_ids[m.pos],
+        'producerSub', s.producer_subs[m.pos],
+        'createdAt', queen._utc_ms(s.created_at),
+        'payload', s.payloads[m.pos])
+    FROM queen._segment_at(p_partition_id, p_offset) s
+    CROSS JOIN LATERAL (
+        SELECT queen._frame_position(s, p_offset) AS pos,
+            queen._message_id(s.id_base, s.message_ids, p_offset - s.base_offset) AS id
+    ) m
+    WHERE m.pos IS NOT NULL
+$$;
+REVOKE ALL ON FUNCTION queen._stored_message(text, text, uuid, bigint) FROM PUBLIC;
+
+-- Returns the offsets in a segment that match all non-NULL filters, reading only the arrays that they need. Text never
+-- matches an encrypted payload.
+CREATE OR REPLACE FUNCTION queen._matching_frames(
+    r_seg queen.log_segments,
+    p_transaction_id text,
+    p_key text,
+    p_text text
+) RETURNS TABLE (at bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT o.at
+    FROM ROWS FROM (
+        generate_series(0, r_seg.frames - 1),
+        unnest(r_seg.offsets),
+        unnest(CASE WHEN p_transaction_id IS NOT NULL THEN r_seg.transaction_ids END),
+        unnest(CASE WHEN p_key IS NOT NULL THEN r_seg.keys END),
+        unnest(CASE WHEN p_text IS NOT NULL THEN r_seg.payloads END)
+    ) f (pos, at, transaction_id, key, payload)
+    CROSS JOIN LATERAL (SELECT coalesce(f.at, r_seg.base_offset + f.pos) AS at) o
+    WHERE (p_transaction_id IS NULL OR p_transaction_id
+            = coalesce(f.transaction_id, queen._frame_id(r_seg.id_base, o.at - r_seg.base_offset)::text))
+      AND (p_key IS NULL OR f.key = p_key)
+      AND CASE WHEN p_text IS NULL THEN true
+               WHEN strpos(f.payload, p_text) = 0 THEN false
+               WHEN strpos(f.payload, '"authTag"') = 0 THEN true
+               ELSE NOT queen._are_envelopes(ARRAY[f.payload]) END
+$$;
+REVOKE ALL ON FUNCTION queen._matching_frames(queen.log_segments, text, text, text) FROM PUBLIC;
+
+-- Returns the rows of the deduplication index that may hold a transaction id.
+CREATE OR REPLACE FUNCTION queen._hashed_segments(
+    p_partition_id uuid,
+    p_transaction_id text,
+    p_hash bigint
+) RETURNS TABLE (base_offset bigint, hashes bigint[])
+LANGUAGE sql STABLE AS $$
+    (SELECT t.base_offset, t.hashes FROM queen.log_txns t
+     WHERE t.partition_id = p_partition_id AND NOT t.out_of_order AND t.hi >= left(p_transaction_id, 64) COLLATE "C"
+     ORDER BY t.hi
+     LIMIT 1)
+    UNION ALL
+    SELECT t.base_offset, t.hashes FROM queen.log_txns t
+    WHERE t.out_of_order AND t.hashes @> ARRAY[p_hash] AND t.partition_id IS NOT DISTINCT FROM p_partition_id
+$$;
+REVOKE ALL ON FUNCTION queen._hashed_segments(uuid, text, bigint) FROM PUBLIC;

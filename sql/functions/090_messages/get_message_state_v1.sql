@@ -1,0 +1,61 @@
+/*
+ * Returns a message and its state in each group, including registered groups that have not read the partition yet.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    a few index lookups per group.
+ * Raises:    QN404 if the tenant has no message at that offset.
+ */
+CREATE OR REPLACE FUNCTION queen.get_message_state_v1(
+    p_partition_id uuid,
+    p_offset bigint,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    r_part queen.partition_head;
+    v_message json;
+BEGIN
+    SELECT h.* INTO r_part FROM queen.partition_head h WHERE h.id = p_partition_id AND p_offset >= h.log_start;
+    SELECT m INTO v_message
+    FROM queen.queues q
+    CROSS JOIN LATERAL queen._stored_message(q.name, r_part.name, r_part.id, p_offset) m
+    WHERE q.id = r_part.queue_id AND q.tenant_id = v_tenant AND q.deleted_at IS NULL;
+    IF NOT FOUND THEN
+        PERFORM queen._raise('QN404', 'Message not found');
+    END IF;
+    RETURN (
+        SELECT json_build_object('message', v_message, 'groups', coalesce(json_agg(json_build_object(
+            'consumerGroup', g.consumer_group,
+            'status', CASE WHEN l.leased THEN 'processing' WHEN p_offset >= n.at THEN 'pending'
+                WHEN d.id IS NOT NULL THEN 'dead_letter' ELSE 'completed' END,
+            'nextOffset', n.at,
+            'deliveries', CASE WHEN p_offset = n.at THEN queen._deliveries(c, n.at) ELSE 0 END,
+            'leaseExpiresAt', CASE WHEN l.leased THEN queen._utc_ms(c.lease_expires_at) END,
+            'deadLetterId', d.id,
+            'errorMessage', d.error) ORDER BY g.consumer_group), '[]'))
+        FROM (
+            SELECT k.consumer_group FROM queen.log_consumers k WHERE k.partition_id = r_part.id
+            UNION
+            SELECT m.consumer_group FROM queen.consumer_groups_metadata m
+            WHERE m.queue_id = r_part.queue_id AND m.partition_name = ''
+        ) g
+        LEFT JOIN queen.log_consumers c ON c.partition_id = r_part.id AND c.consumer_group = g.consumer_group
+        CROSS JOIN LATERAL queen._next_offset(r_part.id, r_part.log_start, r_part.head_offset, c.committed) n
+        CROSS JOIN LATERAL (
+            SELECT p_offset BETWEEN n.at AND c.batch_end AND c.worker_id IS NOT NULL
+                AND c.lease_expires_at > statement_timestamp() AS leased
+        ) l
+        LEFT JOIN LATERAL (
+            SELECT x.id, x.error FROM queen.log_dlq x
+            WHERE x.partition_id = r_part.id AND x."offset" = p_offset AND x.consumer_group = g.consumer_group
+            ORDER BY x.failed_at DESC
+            LIMIT 1
+        ) d ON true);
+END $$;
+COMMENT ON FUNCTION queen.get_message_state_v1(uuid, bigint, uuid) IS
+'Returns the message at an offset with its status in every consumer group: pending, processing, completed or '
+'dead_letter.';
+REVOKE ALL ON FUNCTION queen.get_message_state_v1(uuid, bigint, uuid) FROM PUBLIC;

@@ -1,0 +1,69 @@
+/*
+ * Searches the offsets p_low to p_high of a partition until it has more than p_limit matches or has spent p_budget.
+ * next_offset is where to continue, or NULL at the end. From p_indexed_from on, the deduplication index finds a
+ * transaction id without a scan.
+ *
+ * Bounds:    p_budget units: one per segment, per 50 messages and per 16 KiB of payloads searched.
+ */
+CREATE OR REPLACE FUNCTION queen._search_partition(
+    p_partition_id uuid,
+    p_low bigint,
+    p_high bigint,
+    p_indexed_from bigint,
+    p_newest boolean,
+    p_transaction_id text,
+    p_key text,
+    p_text text,
+    p_limit integer,
+    p_budget bigint,
+    OUT offsets bigint[],
+    OUT next_offset bigint,
+    OUT cost bigint
+)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_low bigint := p_low;
+    v_high bigint := p_high;
+    v_hash bigint;
+    v_first bigint;
+    v_last bigint;
+    v_cost bigint;
+    v_found bigint[];
+BEGIN
+    offsets := '{}';
+    cost := 0;
+    -- A loop, because the search stops as soon as the page is full or the budget is spent.
+    WHILE v_low <= v_high LOOP
+        next_offset := CASE WHEN p_newest THEN v_high ELSE v_low END;
+        IF cost >= p_budget OR cardinality(offsets) > p_limit THEN
+            RETURN;
+        ELSIF p_transaction_id IS NOT NULL AND next_offset >= p_indexed_from THEN
+            v_hash := hashtextextended(p_transaction_id COLLATE "C", queen._id_seed(p_partition_id));
+            SELECT p_indexed_from, p_high, 1, array_agg(f.at) INTO v_first, v_last, v_cost, v_found
+            FROM queen._hashed_segments(p_partition_id, p_transaction_id, v_hash) h
+            CROSS JOIN LATERAL queen._segment_at(p_partition_id, h.base_offset) s
+            CROSS JOIN LATERAL queen._matching_frames(s, p_transaction_id, p_key, p_text) f
+            WHERE h.base_offset >= p_indexed_from AND array_position(h.hashes, v_hash) IS NOT NULL;
+        ELSE
+            SELECT s.base_offset, s.end_offset,
+                1 + s.frames / 50 + CASE WHEN p_text IS NULL THEN 0 ELSE s.bytes / 16384 END,
+                ARRAY(SELECT f.at FROM queen._matching_frames(s, p_transaction_id, p_key, p_text) f)
+            INTO v_first, v_last, v_cost, v_found
+            FROM queen._segment_at(p_partition_id, next_offset) s;
+        END IF;
+        cost := cost + coalesce(v_cost, 1);
+        IF cardinality(v_found) > 0 THEN
+            offsets := offsets || ARRAY(
+                SELECT o FROM unnest(v_found) o WHERE o BETWEEN v_low AND v_high
+                ORDER BY CASE WHEN p_newest THEN -o ELSE o END);
+        END IF;
+        IF p_newest THEN
+            v_high := v_first - 1;
+        ELSE
+            v_low := greatest(v_last, v_low) + 1;
+        END IF;
+    END LOOP;
+    next_offset := NULL;
+END $$;
+REVOKE ALL ON FUNCTION queen._search_partition(uuid, bigint, bigint, bigint, boolean, text, text, text, integer,
+    bigint) FROM PUBLIC;

@@ -1,0 +1,72 @@
+/*
+ * Builds the response of GET /api/v1/stats/groups.
+ *
+ * Bounds:    one row per group and queue.
+ * Raises:    QN400 for an invalid sort order, limit or cursor.
+ */
+CREATE OR REPLACE FUNCTION queen.list_group_stats_v1(
+    p_queue text DEFAULT NULL,
+    p_consumer_group text DEFAULT NULL,
+    p_search text DEFAULT NULL,
+    p_sort text DEFAULT 'name',
+    p_limit integer DEFAULT 100,
+    p_after text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+-- With missing or stale statistics, a nested loop join would be quadratic.
+SET enable_nestloop = off
+SET plan_cache_mode = force_custom_plan
+SET jit = off AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    r_after record := queen._parse_page(p_sort, '{name,lag,age}', p_limit, p_after);
+BEGIN
+    RETURN (
+        WITH matching AS (
+            SELECT g.*, q.name AS queue,
+                coalesce(CASE p_sort WHEN 'lag' THEN -g.lag WHEN 'age' THEN queen._time_rank(g.oldest_pending_at) END,
+                    0) AS rank
+            FROM (queen.group_stats FULL JOIN (
+                SELECT m.queue_id, m.consumer_group, m.subscription_mode FROM queen.consumer_groups_metadata m
+                WHERE m.partition_name = '' AND m.namespace = '' AND m.task = ''
+            ) r USING (queue_id, consumer_group)) g
+            JOIN queen.queues q ON q.id = g.queue_id
+            WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue)
+              AND (g.subscription_mode IS NOT NULL OR NOT g.registered) -- not deleted since the refresh
+              AND (p_consumer_group IS NULL OR g.consumer_group = p_consumer_group)
+              AND (p_search IS NULL OR strpos(lower(g.consumer_group COLLATE "default"), lower(p_search)) > 0
+                  OR strpos(lower(q.name COLLATE "default"), lower(p_search)) > 0)
+        )
+        SELECT queen._page_document('groups',
+            array_agg(json_build_object(
+                'queue', g.queue,
+                'consumerGroup', g.consumer_group,
+                'countedAt', CASE WHEN g.lag IS NOT NULL
+                    THEN (SELECT queen._utc_ms(s.last_computed_at) FROM queen.stats s WHERE s.stat_type = 'system') END,
+                'lag', coalesce(g.lag, 0),
+                'oldestPendingAt', queen._utc_ms(g.oldest_pending_at),
+                'partitions', coalesce(g.partitions, 0),
+                'laggingPartitions', coalesce(g.lagging_partitions, 0),
+                'stuckPartitions', coalesce(g.stuck_partitions, 0),
+                'leases', coalesce(g.leases, 0),
+                'consumedPerSecond', round(coalesce(g.consumed_per_second, 0)::numeric, 3),
+                'lastActiveAt', queen._utc_ms((
+                    SELECT max(a.last_active_at) FROM queen.group_activity a
+                    WHERE a.queue_id = g.queue_id AND a.consumer_group = g.consumer_group)),
+                'subscriptionMode', g.subscription_mode) ORDER BY g.rank, g.consumer_group, g.queue),
+            array_agg(queen._page_cursor(p_sort, g.rank, g.consumer_group, g.queue)
+                ORDER BY g.rank, g.consumer_group, g.queue),
+            p_limit, (SELECT count(*) FROM matching))
+        FROM (
+            SELECT * FROM matching m
+            WHERE p_after IS NULL OR (m.rank, m.consumer_group, m.queue) > (r_after.rank, r_after.name, r_after.subname)
+            ORDER BY m.rank, m.consumer_group, m.queue
+            LIMIT p_limit + 1
+        ) g);
+END $$;
+COMMENT ON FUNCTION queen.list_group_stats_v1(text, text, text, text, integer, text, uuid) IS
+'Returns a page of consumer groups with their lag from the last statistics refresh. p_search matches part of the '
+'group or queue name in any case. p_sort is name, lag or age. Pass the result''s next as p_after to continue.';
+REVOKE ALL ON FUNCTION queen.list_group_stats_v1(text, text, text, text, integer, text, uuid) FROM PUBLIC;

@@ -1,0 +1,75 @@
+/*
+ * Builds the response of GET /api/v1/stats/queues.
+ *
+ * Bounds:    the tenant's queues, and the groups of one page.
+ * Raises:    QN400 for an invalid sort order, limit or cursor.
+ */
+CREATE OR REPLACE FUNCTION queen.list_queue_stats_v1(
+    p_queue text DEFAULT NULL,
+    p_search text DEFAULT NULL,
+    p_sort text DEFAULT 'name',
+    p_limit integer DEFAULT 100,
+    p_after text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+-- With missing or stale statistics, a nested loop join would be quadratic.
+SET enable_nestloop = off
+SET plan_cache_mode = force_custom_plan
+SET jit = off AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    r_after record := queen._parse_page(p_sort, '{name,pending,age,deadLetters,bytes}', p_limit, p_after);
+BEGIN
+    RETURN (
+        WITH matching AS (
+            SELECT q.id, q.name, q.namespace, q.task, q.cleanup_policy, q.created_at,
+                coalesce(CASE p_sort
+                    WHEN 'pending' THEN -s.pending_messages
+                    WHEN 'age' THEN queen._time_rank(s.oldest_pending_at)
+                    WHEN 'deadLetters' THEN -s.dead_letter_messages
+                    WHEN 'bytes' THEN -s.retained_bytes END, 0) AS rank
+            FROM queen.queues q
+            LEFT JOIN queen.stats s ON s.queue_id = q.id
+            WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue)
+              AND (p_search IS NULL OR strpos(lower(q.name COLLATE "default"), lower(p_search)) > 0)
+        )
+        SELECT queen._page_document('queues',
+            array_agg(json_build_object(
+                'name', q.name,
+                'namespace', coalesce(q.namespace, ''),
+                'task', coalesce(q.task, ''),
+                'cleanupPolicy', q.cleanup_policy,
+                'createdAt', queen._utc_ms(q.created_at),
+                'countedAt', queen._utc_ms(s.last_computed_at),
+                'partitions', coalesce(s.child_count, 0),
+                'messages', coalesce(s.total_messages, 0),
+                'pending', coalesce(s.pending_messages, 0),
+                'processing', coalesce(s.processing_messages, 0),
+                'deadLetters', coalesce(s.dead_letter_messages, 0),
+                'oldestPendingAt', queen._utc_ms(s.oldest_pending_at),
+                'retainedBytes', CASE WHEN s.segment_count > 0 OR s.total_messages = 0 THEN s.retained_bytes END,
+                'pushedPerSecond', round(coalesce(s.pushed_per_second, 0)::numeric, 3),
+                'consumedPerSecond', round(coalesce(g.rate, 0)::numeric, 3),
+                'groups', g.groups,
+                'slowestGroup', g.slowest[1]) ORDER BY q.rank, q.name),
+            array_agg(queen._page_cursor(p_sort, q.rank, q.name, '') ORDER BY q.rank, q.name),
+            p_limit, (SELECT count(*) FROM matching))
+        FROM (
+            SELECT * FROM matching m
+            WHERE p_after IS NULL OR (m.rank, m.name) > (r_after.rank, r_after.name)
+            ORDER BY m.rank, m.name
+            LIMIT p_limit + 1
+        ) q
+        LEFT JOIN LATERAL (SELECT * FROM queen.stats x WHERE x.queue_id = q.id OFFSET 0) s ON true
+        CROSS JOIN LATERAL (
+            SELECT count(*) AS groups, sum(x.consumed_per_second) AS rate,
+                array_agg(x.consumer_group ORDER BY x.lag DESC, x.consumer_group) FILTER (WHERE x.lag > 0) AS slowest
+            FROM queen.group_stats x WHERE x.queue_id = q.id
+        ) g);
+END $$;
+COMMENT ON FUNCTION queen.list_queue_stats_v1(text, text, text, integer, text, uuid) IS
+'Returns a page of queues with their counts from the last statistics refresh. p_search matches part of the name in '
+'any case. p_sort is name, pending, age, deadLetters or bytes. Pass the result''s next as p_after to continue.';
+REVOKE ALL ON FUNCTION queen.list_queue_stats_v1(text, text, text, integer, text, uuid) FROM PUBLIC;

@@ -1,0 +1,37 @@
+/*
+ * Counts all groups into queen.group_stats. p_seconds is the time since the previous refresh.
+ *
+ * Locks:     the caller holds the task's advisory lock.
+ * Bounds:    as _count_groups; writes only the groups that changed.
+ */
+CREATE OR REPLACE FUNCTION queen._store_group_stats(
+    p_at timestamptz,
+    p_seconds double precision
+) RETURNS void
+LANGUAGE sql VOLATILE AS $$
+    WITH counted AS MATERIALIZED (
+        SELECT * FROM queen._count_groups(NULL, p_at)
+    ),
+    removed AS (
+        DELETE FROM queen.group_stats g
+        WHERE NOT EXISTS (SELECT FROM counted c WHERE c.queue_id = g.queue_id AND c.consumer_group = g.consumer_group)
+    )
+    INSERT INTO queen.group_stats
+    SELECT
+        c.queue_id, c.consumer_group, c.registered, c.partitions, c.lagging_partitions, c.lag, c.oldest_pending_at,
+        c.pinned_partitions, c.pinned_messages, c.pinned_since, c.stuck_partitions, c.leases, c.consumed,
+        -- The first count of an old queue is a baseline, not traffic.
+        CASE WHEN s.pushed_total IS NULL THEN 0 ELSE greatest(c.consumed - coalesce(g.consumed, 0), 0) / p_seconds END
+    FROM counted c
+    LEFT JOIN queen.stats s ON s.queue_id = c.queue_id
+    LEFT JOIN queen.group_stats g ON g.queue_id = c.queue_id AND g.consumer_group = c.consumer_group
+    WHERE ROW(c.*) IS DISTINCT FROM ROW(g.*)
+    ON CONFLICT ON CONSTRAINT group_stats_pkey DO UPDATE
+    SET registered = EXCLUDED.registered, partitions = EXCLUDED.partitions,
+        lagging_partitions = EXCLUDED.lagging_partitions, lag = EXCLUDED.lag,
+        oldest_pending_at = EXCLUDED.oldest_pending_at, pinned_partitions = EXCLUDED.pinned_partitions,
+        pinned_messages = EXCLUDED.pinned_messages, pinned_since = EXCLUDED.pinned_since,
+        stuck_partitions = EXCLUDED.stuck_partitions, leases = EXCLUDED.leases, consumed = EXCLUDED.consumed,
+        consumed_per_second = EXCLUDED.consumed_per_second
+$$;
+REVOKE ALL ON FUNCTION queen._store_group_stats(timestamptz, double precision) FROM PUBLIC;
