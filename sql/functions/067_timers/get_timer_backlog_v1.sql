@@ -2,7 +2,7 @@
  * Measures the due timers of all tenants. A timer scheduled for a past time is late only from when it was scheduled.
  *
  * Bounds:    p_limit timers.
- * Raises:    QN403 unless the session may act for the default tenant.
+ * Raises:    QN400 for an invalid limit; QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_timer_backlog_v1(p_limit integer DEFAULT 2000)
 RETURNS SETOF queen.timer_backlog_row
@@ -18,6 +18,9 @@ DECLARE
     v_now timestamptz := clock_timestamp();
 BEGIN
     PERFORM queen._require_whole_server();
+    IF (p_limit > 0) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'p_limit must be positive', 'p_limit');
+    END IF;
     RETURN QUERY
     SELECT count(*)::integer, count(*) = p_limit, greatest(date_part('epoch', v_now - min(d.since)), 0)
     FROM (
