@@ -133,3 +133,27 @@ func TestServerRunsWhereTheTimelineIsWithheld(t *testing.T) {
 	require.Equal(t, http.StatusOK, r.Status)
 	require.NotContains(t, string(r.Body), "timeline")
 }
+
+// An asynchronous failover gives an offset to another message, which only the timeline reveals.
+func TestAsynchronousFailoverIsVisible(t *testing.T) {
+	t.Parallel()
+	rs := newReplicaSet(t)
+	rs.sql(`ALTER SYSTEM RESET synchronous_standby_names`)
+	rs.sql(`SELECT pg_reload_conf()`)
+	rs.await("the doctor's note", func() bool {
+		return rs.count(`SELECT count(*) FROM queen.doctor_v1() WHERE finding LIKE 'asynchronous, timeline 1, 1 standby%can lose%'`) == 1
+	})
+	require.NoError(t, rs.standby.Stop(t.Context()))
+	const first = `{"entries":[{"queue":"q","partition":"p","offset":0}]}`
+	rs.pushOne("q", "p", `"lost"`)
+	require.Regexp(t, `"timeline":1,.*"offset":0,.*"lost"`, string(rs.post("/api/v1/fetch", first).Body))
+
+	rs.options.Settings = nil
+	rs.standby = startPostgres(t, rs.options)
+	ts := rs.onBothHosts(withoutListener)
+	require.Equal(t, 1, ts.count(`SELECT count(*) FROM queen.doctor_v1() WHERE finding LIKE '%not streaming%'`))
+	ts.sql(`SELECT pg_promote()`)
+	rs.await("the move", func() bool { return ts.timelines() == [2]int64{2, 2} })
+	ts.pushOne("q", "p", `"other"`)
+	require.Regexp(t, `"timeline":2,.*"offset":0,.*"other"`, string(ts.post("/api/v1/fetch", first).Body))
+}

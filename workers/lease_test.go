@@ -3,6 +3,7 @@ package workers_test
 import (
 	"context"
 	"errors"
+	"io"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -205,4 +206,29 @@ func TestStartRegistersAllTasks(t *testing.T) {
 	defer stop()
 	poll(t, d, `SELECT array_agg(task ORDER BY task) =
 		'{partition_cleanup,retained_bytes,retention,retention_watermark,stats_refresh}' FROM queen.maintenance_leases`)
+}
+
+// lostRelease loses the first release of a task.
+type lostRelease struct {
+	db.Querier
+	lost atomic.Bool
+}
+
+func (q *lostRelease) ReleaseTask(ctx context.Context, arg db.ReleaseTaskParams) (bool, error) {
+	if !q.lost.Swap(true) {
+		return false, io.ErrUnexpectedEOF
+	}
+	return q.Querier.ReleaseTask(ctx, arg)
+}
+
+// A claim that an outage left behind is released before it expires.
+func TestSingletonRepeatsAFailedRelease(t *testing.T) {
+	t.Parallel()
+	d := dbtest.New(t)
+	q := &lostRelease{Querier: db.New(d.Pool)}
+	defer workers.Start(t.Context(), task(q, "a", time.Hour, func(ctx context.Context) (workers.Result, error) {
+		_, err := d.Pool.Exec(ctx, `UPDATE queen.maintenance_leases SET lease_until = now() + interval '1 day'`)
+		return workers.Result{Done: true}, err
+	}))()
+	poll(t, d, `SELECT runs = 1 AND holder IS NULL FROM queen.maintenance_leases WHERE task = 't'`)
 }

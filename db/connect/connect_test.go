@@ -1,10 +1,13 @@
 package connect_test
 
 import (
+	"context"
 	"crypto/tls"
 	"fmt"
+	"net"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/require"
@@ -95,4 +98,17 @@ func TestLibpqKeywords(t *testing.T) {
 		_, err := connect.Parse("host=db "+pair, connect.Options{})
 		require.ErrorContains(t, err, strings.Split(pair, "=")[0])
 	}
+}
+
+// A frozen server accepts connections and never responds. No connect_timeout is set.
+func TestUnresponsiveFirstHostIsSkipped(t *testing.T) {
+	d := dbtest.NewEmpty(t)
+	frozen, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer frozen.Close()
+	target := d.Pool.Config().ConnConfig
+	pool := open(t, fmt.Sprintf("%s&host=127.0.0.1,%s&port=%d,%d", d.DSN, target.Host, frozen.Addr().(*net.TCPAddr).Port, target.Port))
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	require.NoError(t, pool.Ping(ctx))
 }
