@@ -1095,6 +1095,81 @@ components:
         - createdAt
         - failedAt
       type: object
+    DeadLetterBatchRequest:
+      properties:
+        after:
+          description: The value of next from the previous step.
+          type: string
+        all:
+          description: Must be true if no queue is given.
+          type: boolean
+        consumerGroup:
+          description: Only this group.
+          examples:
+            - billing
+          type: string
+        error:
+          description: Only errors that contain this text, case-sensitively.
+          type: string
+        from:
+          description: Only failures at or after this time.
+          type: string
+        limit:
+          description: Dead letters in this step. The default is 100.
+          examples:
+            - 500
+          format: int32
+          maximum: 1000
+          minimum: 1
+          type: integer
+        partition:
+          description: Only this partition.
+          type: string
+        queue:
+          description: Only this queue.
+          examples:
+            - orders
+          type: string
+        signature:
+          description: Only errors with this signature, as returned by the summary.
+          type: string
+        to:
+          description: Only failures before this time.
+          type: string
+        transactionId:
+          description: Only this message.
+          type: string
+      type: object
+    DeadLetterCause:
+      properties:
+        count:
+          examples:
+            - 3200
+          format: int64
+          type: integer
+        firstFailedAt:
+          format: date-time
+          type: string
+        lastFailedAt:
+          format: date-time
+          type: string
+        queues:
+          description: The first five affected queues by name.
+          items:
+            type: string
+          type: array
+        signature:
+          description: The error with ids, dates and numbers replaced, or <none>.
+          examples:
+            - card <n> declined
+          type: string
+      required:
+        - signature
+        - count
+        - queues
+        - firstFailedAt
+        - lastFailedAt
+      type: object
     DeadLetterList:
       properties:
         messages:
@@ -1113,6 +1188,18 @@ components:
         - messages
         - pagination
         - total
+      type: object
+    DeadLetterPage:
+      properties:
+        messages:
+          items:
+            $ref: "#/components/schemas/DeadLetter"
+          type: array
+        next:
+          description: Pass as after to get the next page. Absent on the last page.
+          type: string
+      required:
+        - messages
       type: object
     DeadLetterSignatures:
       properties:
@@ -1167,6 +1254,36 @@ components:
         - avgBytes
         - signatures
         - byDay
+      type: object
+    DeadLetterSummary:
+      properties:
+        at:
+          description: Time of the count. Pass it as to, so that a redrive or purge leaves later failures alone.
+          examples:
+            - "2026-07-30T09:12:44.011204Z"
+          type: string
+        causes:
+          description: The 50 most frequent, most frequent first.
+          items:
+            $ref: "#/components/schemas/DeadLetterCause"
+          type: array
+        sampled:
+          description: How many of them, newest first, were grouped into causes; at most 10000.
+          examples:
+            - 5000
+          format: int64
+          type: integer
+        total:
+          description: All matching dead letters.
+          examples:
+            - 5000
+          format: int64
+          type: integer
+      required:
+        - at
+        - total
+        - sampled
+        - causes
       type: object
     DeleteDeadLettersResponse:
       properties:
@@ -1284,12 +1401,61 @@ components:
         - avgLagMs
         - maxLagMs
       type: object
+    DoctorFinding:
+      properties:
+        check:
+          examples:
+            - maintenance
+          type: string
+        finding:
+          type: string
+        object:
+          description: What is affected.
+          type: string
+        severity:
+          enum:
+            - error
+            - warning
+            - note
+          type: string
+        statement:
+          description: SQL that fixes it, one statement per line.
+          type:
+            - string
+            - "null"
+      required:
+        - check
+        - severity
+        - object
+        - finding
+        - statement
+      type: object
+    DoctorReport:
+      properties:
+        findings:
+          description: Most severe first.
+          items:
+            $ref: "#/components/schemas/DoctorFinding"
+          type: array
+        total:
+          description: All findings, including those beyond the limit.
+          examples:
+            - 1
+          format: int64
+          type: integer
+      required:
+        - findings
+        - total
+      type: object
     Error:
       properties:
         code:
           description: "Machine-readable code: QNxxx, an SQLSTATE, or a keyword."
           examples:
             - QN400
+          type: string
+        detail:
+          description: "Key-value and timer routes: the message, because error repeats the code."
           type: string
         error:
           description: Human-readable error message.
@@ -1298,6 +1464,9 @@ components:
           type: string
         invalid:
           description: The invalid option or argument, if known.
+          type: string
+        reason:
+          description: "Key-value, timer and transaction routes: a more specific code."
           type: string
         retryable:
           description: Whether the same call may succeed later.
@@ -1534,6 +1703,160 @@ components:
         - group
         - "n"
       type: object
+    GroupDelivery:
+      properties:
+        consumerGroup:
+          examples:
+            - billing
+          type: string
+        deadLetterId:
+          format: uuid
+          type:
+            - string
+            - "null"
+        deliveries:
+          description: How often the message has been delivered, if it is the group's next message; otherwise 0.
+          examples:
+            - 1
+          format: int32
+          type: integer
+        errorMessage:
+          description: The dead letter's error.
+          type:
+            - string
+            - "null"
+        leaseExpiresAt:
+          description: Set while the status is processing.
+          format: date-time
+          type:
+            - string
+            - "null"
+        nextOffset:
+          description: Offset of the group's next message in the partition.
+          examples:
+            - 1090
+          format: int64
+          type: integer
+        status:
+          description: completed means that the group is past the message, by an ack, a seek or its subscription.
+          enum:
+            - pending
+            - processing
+            - completed
+            - dead_letter
+          type: string
+      required:
+        - consumerGroup
+        - status
+        - nextOffset
+        - deliveries
+        - leaseExpiresAt
+        - deadLetterId
+        - errorMessage
+      type: object
+    GroupStats:
+      properties:
+        consumedPerSecond:
+          description: Between the last two refreshes, over HTTP and SQL.
+          examples:
+            - 40
+          format: double
+          type: number
+        consumerGroup:
+          description: __QUEUE_MODE__ for consumers without a group.
+          examples:
+            - billing
+          type: string
+        countedAt:
+          description: Time of the counts. If null, the group has not been counted yet and they are 0.
+          format: date-time
+          type:
+            - string
+            - "null"
+        lag:
+          description: Messages that the group has not consumed.
+          examples:
+            - 310
+          format: int64
+          type: integer
+        laggingPartitions:
+          examples:
+            - 2
+          format: int64
+          type: integer
+        lastActiveAt:
+          format: date-time
+          type:
+            - string
+            - "null"
+        leases:
+          description: Partitions under an active lease.
+          examples:
+            - 1
+          format: int64
+          type: integer
+        oldestPendingAt:
+          description: When the oldest of them was stored.
+          format: date-time
+          type:
+            - string
+            - "null"
+        partitions:
+          description: Partitions in which the group has a cursor.
+          examples:
+            - 8
+          format: int64
+          type: integer
+        queue:
+          examples:
+            - orders
+          type: string
+        stuckPartitions:
+          description: Partitions whose next message has been delivered five times or more.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        subscriptionMode:
+          description: all, new or timestamp; null for a group that never popped from the whole queue.
+          examples:
+            - all
+          type:
+            - string
+            - "null"
+      required:
+        - queue
+        - consumerGroup
+        - countedAt
+        - lag
+        - oldestPendingAt
+        - partitions
+        - laggingPartitions
+        - stuckPartitions
+        - leases
+        - consumedPerSecond
+        - lastActiveAt
+        - subscriptionMode
+      type: object
+    GroupStatsPage:
+      properties:
+        groups:
+          items:
+            $ref: "#/components/schemas/GroupStats"
+          type: array
+        next:
+          description: Pass as after to get the next page. Absent on the last page.
+          type: string
+        total:
+          description: Matching groups on all pages.
+          examples:
+            - 1
+          format: int64
+          type: integer
+      required:
+        - groups
+        - total
+      type: object
     Health:
       properties:
         database:
@@ -1567,6 +1890,58 @@ components:
         - database
         - engine
         - version
+      type: object
+    Identity:
+      properties:
+        accessLevels:
+          description: The access levels of the routes that these roles may call.
+          items:
+            type: string
+          type: array
+        authRequired:
+          description: Whether the server requires a token.
+          type: boolean
+        roles:
+          description: admin, read-write, read-only or write-only. Without authentication, admin.
+          items:
+            type: string
+          type: array
+        serverWide:
+          description: Whether the caller may use routes that cover all tenants.
+          type: boolean
+        subject:
+          description: The token's subject or the API key's name.
+          type:
+            - string
+            - "null"
+        tenant:
+          format: uuid
+          type: string
+      required:
+        - authRequired
+        - subject
+        - roles
+        - accessLevels
+        - tenant
+        - serverWide
+      type: object
+    KeptDeadLetter:
+      properties:
+        error:
+          type: string
+        id:
+          format: uuid
+          type: string
+        result:
+          enum:
+            - duplicate
+            - failed
+            - busy
+          type: string
+      required:
+        - id
+        - result
+        - error
       type: object
     LabelMessages:
       properties:
@@ -1797,6 +2172,83 @@ components:
         - bufferedMessages
         - bufferHealthy
         - bufferStats
+      type: object
+    MaintenanceTask:
+      properties:
+        enabled:
+          type: boolean
+        holder:
+          description: The server that holds the task's lease.
+          type:
+            - string
+            - "null"
+        lastDurationMs:
+          examples:
+            - 12
+          format: int64
+          type:
+            - integer
+            - "null"
+        lastEndAt:
+          description: End of the last successful run.
+          format: date-time
+          type:
+            - string
+            - "null"
+        lastStartAt:
+          format: date-time
+          type:
+            - string
+            - "null"
+        nextDueAt:
+          format: date-time
+          type:
+            - string
+            - "null"
+        overdueSeconds:
+          description: 0 if the task is not due, is running or is disabled.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        periodSeconds:
+          examples:
+            - 10
+          format: double
+          type: number
+        running:
+          type: boolean
+        runs:
+          description: Successful runs.
+          examples:
+            - 360
+          format: int64
+          type: integer
+        task:
+          examples:
+            - retention
+          type: string
+      required:
+        - task
+        - enabled
+        - periodSeconds
+        - nextDueAt
+        - overdueSeconds
+        - running
+        - holder
+        - lastStartAt
+        - lastEndAt
+        - lastDurationMs
+        - runs
+      type: object
+    MaintenanceTaskList:
+      properties:
+        tasks:
+          items:
+            $ref: "#/components/schemas/MaintenanceTask"
+          type: array
+      required:
+        - tasks
       type: object
     Me:
       properties:
@@ -2061,6 +2513,25 @@ components:
         - timestamp
         - messages
       type: object
+    MessageSearchPage:
+      properties:
+        messages:
+          items:
+            $ref: "#/components/schemas/StoredMessage"
+          type: array
+        next:
+          description: Pass as after to continue, even if this page is empty. Absent when the search is complete.
+          type: string
+        scannedPartitions:
+          description: Partitions examined by this request.
+          examples:
+            - 8
+          format: int64
+          type: integer
+      required:
+        - messages
+        - scannedPartitions
+      type: object
     MessageSeries:
       properties:
         dataPoints:
@@ -2091,12 +2562,28 @@ components:
         - from
         - to
       type: object
+    MessageState:
+      properties:
+        groups:
+          description: By name.
+          items:
+            $ref: "#/components/schemas/GroupDelivery"
+          type: array
+        message:
+          $ref: "#/components/schemas/StoredMessage"
+      required:
+        - message
+        - groups
+      type: object
     MissingDeadLetter:
       properties:
         code:
           description: "Machine-readable code: QNxxx, an SQLSTATE, or a keyword."
           examples:
             - QN400
+          type: string
+        detail:
+          description: "Key-value and timer routes: the message, because error repeats the code."
           type: string
         dlqId:
           type: string
@@ -2109,6 +2596,9 @@ components:
           description: The invalid option or argument, if known.
           type: string
         message:
+          type: string
+        reason:
+          description: "Key-value, timer and transaction routes: a more specific code."
           type: string
         result:
           enum:
@@ -2135,6 +2625,9 @@ components:
           examples:
             - QN400
           type: string
+        detail:
+          description: "Key-value and timer routes: the message, because error repeats the code."
+          type: string
         error:
           description: Human-readable error message.
           examples:
@@ -2146,6 +2639,9 @@ components:
         message:
           type: string
         partitionId:
+          type: string
+        reason:
+          description: "Key-value, timer and transaction routes: a more specific code."
           type: string
         retryable:
           description: Whether the same call may succeed later.
@@ -2531,6 +3027,129 @@ components:
         - capturedAt
         - rows
       type: object
+    PartitionPage:
+      properties:
+        next:
+          description: Pass as after to get the next page. Absent on the last page.
+          type: string
+        partitions:
+          items:
+            $ref: "#/components/schemas/PartitionState"
+          type: array
+      required:
+        - partitions
+      type: object
+    PartitionState:
+      properties:
+        consumerGroup:
+          description: "The group that the remaining fields describe: the requested or the slowest one. Null if no group has read the partition."
+          examples:
+            - billing
+          type:
+            - string
+            - "null"
+        deadLetters:
+          description: Dead letters of the requested group, or of all groups.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        deliveries:
+          description: How often the next message has been delivered.
+          examples:
+            - 1
+          format: int32
+          type: integer
+        failures:
+          description: Failed acks that count toward retryLimit.
+          examples:
+            - 0
+          format: int32
+          type: integer
+        headOffset:
+          description: Last assigned offset; -1 before the first push.
+          examples:
+            - 1399
+          format: int64
+          type: integer
+        id:
+          format: uuid
+          type: string
+        lag:
+          description: Messages that the group has not consumed.
+          examples:
+            - 310
+          format: int64
+          type: integer
+        lastPushAt:
+          format: date-time
+          type:
+            - string
+            - "null"
+        leaseExpiresAt:
+          description: Null without an active lease.
+          format: date-time
+          type:
+            - string
+            - "null"
+        logStart:
+          description: First retained offset.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        messages:
+          description: Retained messages, consumed or not.
+          examples:
+            - 1400
+          format: int64
+          type: integer
+        name:
+          examples:
+            - customer-17
+          type: string
+        nextOffset:
+          description: Offset of the group's next message; headOffset + 1 if there is none.
+          examples:
+            - 1090
+          format: int64
+          type: integer
+        oldestPendingAt:
+          description: When the next message was stored.
+          format: date-time
+          type:
+            - string
+            - "null"
+        retryAt:
+          description: End of the current retry back-off.
+          format: date-time
+          type:
+            - string
+            - "null"
+        sizeBytes:
+          description: Uncompressed size of the retained messages.
+          examples:
+            - 194883
+          format: int64
+          type: integer
+      required:
+        - id
+        - name
+        - logStart
+        - headOffset
+        - messages
+        - sizeBytes
+        - deadLetters
+        - lastPushAt
+        - consumerGroup
+        - nextOffset
+        - lag
+        - oldestPendingAt
+        - deliveries
+        - failures
+        - leaseExpiresAt
+        - retryAt
+      type: object
     PartitionStatus:
       properties:
         createdAt:
@@ -2588,6 +3207,62 @@ components:
         - lastActivity
         - oldestMessage
         - newestMessage
+      type: object
+    Pin:
+      properties:
+        consumerGroup:
+          examples:
+            - billing
+          type: string
+        countedAt:
+          format: date-time
+          type: string
+        holdsBack:
+          description: "Whether it delays deletion: completedRetentionSeconds is in effect, and groupIdleSeconds does not exclude the group."
+          type: boolean
+        lastActiveAt:
+          format: date-time
+          type:
+            - string
+            - "null"
+        messages:
+          description: Messages that it has not consumed in them.
+          examples:
+            - 310
+          format: int64
+          type: integer
+        partitions:
+          description: Partitions in which its cursor is behind.
+          examples:
+            - 2
+          format: int64
+          type: integer
+        pinnedSince:
+          description: When the oldest of them was stored.
+          format: date-time
+          type:
+            - string
+            - "null"
+      required:
+        - consumerGroup
+        - partitions
+        - messages
+        - pinnedSince
+        - lastActiveAt
+        - holdsBack
+        - countedAt
+      type: object
+    PinPage:
+      properties:
+        next:
+          description: Pass as after to get the next page. Absent on the last page.
+          type: string
+        pins:
+          items:
+            $ref: "#/components/schemas/Pin"
+          type: array
+      required:
+        - pins
       type: object
     PoolMetrics:
       properties:
@@ -2762,6 +3437,10 @@ components:
             additionalProperties: {}
             type: object
           type: array
+        streamStateBytes:
+          description: Size of the stream state table with its indexes.
+          format: int64
+          type: integer
         tableCache:
           description: The 20 tables that read most.
           items:
@@ -2769,7 +3448,7 @@ components:
             type: object
           type: array
         tableSizes:
-          description: The 20 largest tables of schema queen.
+          description: The 20 largest tables of Regent.
           items:
             additionalProperties: {}
             type: object
@@ -2848,6 +3527,19 @@ components:
       required:
         - user
         - system
+      type: object
+    PurgeResponse:
+      properties:
+        deleted:
+          examples:
+            - 500
+          format: int64
+          type: integer
+        next:
+          description: Pass as after to continue. Absent when the purge is complete.
+          type: string
+      required:
+        - deleted
       type: object
     PushItem:
       properties:
@@ -3367,6 +4059,53 @@ components:
         - emptyPerSecond
         - parkedCount
       type: object
+    QueueOption:
+      properties:
+        accepts:
+          description: The valid values, in words.
+          examples:
+            - true or false
+          type: string
+        default: {}
+        description:
+          type: string
+        enforced:
+          description: False if the option is only stored.
+          type: boolean
+        name:
+          examples:
+            - leaseTime
+          type: string
+        type:
+          enum:
+            - number
+            - boolean
+            - string
+          type: string
+        value: {}
+      required:
+        - name
+        - type
+        - value
+        - default
+        - accepts
+        - enforced
+        - description
+      type: object
+    QueueOptionList:
+      properties:
+        options:
+          items:
+            $ref: "#/components/schemas/QueueOption"
+          type: array
+        queue:
+          examples:
+            - orders
+          type: string
+      required:
+        - queue
+        - options
+      type: object
     QueueOptions:
       properties:
         cleanupPolicy:
@@ -3811,6 +4550,137 @@ components:
         - retentionSinkHold
         - retentionSinkHoldMaxSeconds
       type: object
+    QueueStats:
+      properties:
+        cleanupPolicy:
+          examples:
+            - delete
+          type: string
+        consumedPerSecond:
+          description: Summed over all groups.
+          examples:
+            - 40
+          format: double
+          type: number
+        countedAt:
+          description: Time of the counts. If null, the queue has not been counted yet and they are 0.
+          format: date-time
+          type:
+            - string
+            - "null"
+        createdAt:
+          format: date-time
+          type: string
+        deadLetters:
+          examples:
+            - 0
+          format: int64
+          type: integer
+        groups:
+          examples:
+            - 2
+          format: int64
+          type: integer
+        messages:
+          description: Retained messages, consumed or not.
+          examples:
+            - 12904
+          format: int64
+          type: integer
+        name:
+          examples:
+            - orders
+          type: string
+        namespace:
+          examples:
+            - billing
+          type: string
+        oldestPendingAt:
+          description: When the oldest pending message was stored.
+          format: date-time
+          type:
+            - string
+            - "null"
+        partitions:
+          examples:
+            - 8
+          format: int64
+          type: integer
+        pending:
+          description: Messages pending for the slowest group, including those being processed.
+          examples:
+            - 310
+          format: int64
+          type: integer
+        processing:
+          description: Messages under an active lease.
+          examples:
+            - 24
+          format: int64
+          type: integer
+        pushedPerSecond:
+          description: Between the last two refreshes, over HTTP and SQL.
+          examples:
+            - 41.5
+          format: double
+          type: number
+        retainedBytes:
+          description: Compressed size of the payloads; null until it is measured.
+          examples:
+            - 194883
+          format: int64
+          type:
+            - integer
+            - "null"
+        slowestGroup:
+          description: The group with the largest lag; null if none lags.
+          examples:
+            - billing
+          type:
+            - string
+            - "null"
+        task:
+          examples:
+            - invoice
+          type: string
+      required:
+        - name
+        - namespace
+        - task
+        - cleanupPolicy
+        - createdAt
+        - countedAt
+        - partitions
+        - messages
+        - pending
+        - processing
+        - deadLetters
+        - oldestPendingAt
+        - retainedBytes
+        - pushedPerSecond
+        - consumedPerSecond
+        - groups
+        - slowestGroup
+      type: object
+    QueueStatsPage:
+      properties:
+        next:
+          description: Pass as after to get the next page. Absent on the last page.
+          type: string
+        queues:
+          items:
+            $ref: "#/components/schemas/QueueStats"
+          type: array
+        total:
+          description: Matching queues on all pages.
+          examples:
+            - 1
+          format: int64
+          type: integer
+      required:
+        - queues
+        - total
+      type: object
     QueueStatus:
       properties:
         partitions:
@@ -4009,12 +4879,62 @@ components:
         - pending
         - processing
       type: object
+    RedriveResponse:
+      properties:
+        busy:
+          description: Kept, because another session held a lock. Another redrive can move them.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        duplicate:
+          description: Kept, because the partition already has the transactionId.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        failed:
+          description: Kept, because the payload cannot be pushed.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        gone:
+          description: Replayed or deleted concurrently.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        kept:
+          items:
+            $ref: "#/components/schemas/KeptDeadLetter"
+          type: array
+        moved:
+          description: Appended to their partitions and deleted.
+          examples:
+            - 500
+          format: int64
+          type: integer
+        next:
+          description: Pass as after to continue. Absent when the redrive is complete.
+          type: string
+      required:
+        - moved
+        - duplicate
+        - failed
+        - busy
+        - gone
+        - kept
+      type: object
     ReplayFailure:
       properties:
         code:
           description: "Machine-readable code: QNxxx, an SQLSTATE, or a keyword."
           examples:
             - QN400
+          type: string
+        detail:
+          description: "Key-value and timer routes: the message, because error repeats the code."
           type: string
         dlqId:
           format: uuid
@@ -4031,6 +4951,9 @@ components:
           type: string
         invalid:
           description: The invalid option or argument, if known.
+          type: string
+        reason:
+          description: "Key-value, timer and transaction routes: a more specific code."
           type: string
         result:
           enum:
@@ -4647,6 +5570,70 @@ components:
         - series
         - totals
       type: object
+    RetentionStatus:
+      properties:
+        active:
+          description: Whether any rule deletes messages.
+          type: boolean
+        deletedBytesLastDay:
+          examples:
+            - 1290000
+          format: int64
+          type: integer
+        deletedLastDay:
+          description: Messages deleted in the last 24 hours.
+          examples:
+            - 86000
+          format: int64
+          type: integer
+        inactiveBecause:
+          description: Why no rule is active.
+          type:
+            - string
+            - "null"
+        lastDeletedAt:
+          format: date-time
+          type:
+            - string
+            - "null"
+        messages:
+          examples:
+            - 12904
+          format: int64
+          type: integer
+        oldestMessageAt:
+          format: date-time
+          type:
+            - string
+            - "null"
+        overdueSeconds:
+          description: By how much the oldest message exceeds retentionSeconds.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        queue:
+          examples:
+            - orders
+          type: string
+        sizeBytes:
+          description: Uncompressed size of the retained messages.
+          examples:
+            - 194883
+          format: int64
+          type: integer
+      required:
+        - queue
+        - active
+        - inactiveBecause
+        - messages
+        - sizeBytes
+        - oldestMessageAt
+        - overdueSeconds
+        - deletedLastDay
+        - deletedBytesLastDay
+        - lastDeletedAt
+      type: object
     RetentionSums:
       properties:
         bytes:
@@ -4884,6 +5871,64 @@ components:
         - reason
         - maintenance_mode
         - pop_maintenance_mode
+      type: object
+    StatsHistory:
+      properties:
+        points:
+          description: Oldest first. A step without a statistics refresh has no point.
+          items:
+            $ref: "#/components/schemas/StatsPoint"
+          type: array
+        stepSeconds:
+          description: Resolution of the points.
+          examples:
+            - 10
+          format: int32
+          type: integer
+      required:
+        - stepSeconds
+        - points
+      type: object
+    StatsPoint:
+      properties:
+        at:
+          description: Time of the last refresh in the step.
+          format: date-time
+          type: string
+        consumedPerSecond:
+          description: Summed over all groups.
+          examples:
+            - 40
+          format: double
+          type: number
+        deadLetters:
+          examples:
+            - 0
+          format: int64
+          type: integer
+        lagSeconds:
+          description: Age of the oldest pending message.
+          examples:
+            - 12
+          format: int64
+          type: integer
+        pending:
+          examples:
+            - 310
+          format: int64
+          type: integer
+        pushedPerSecond:
+          examples:
+            - 41.5
+          format: double
+          type: number
+      required:
+        - at
+        - pushedPerSecond
+        - consumedPerSecond
+        - pending
+        - deadLetters
+        - lagSeconds
       type: object
     StatsSummary:
       properties:
@@ -5245,6 +6290,395 @@ components:
         - processing
         - completed
         - deadLetter
+      type: object
+    StoredMessage:
+      properties:
+        createdAt:
+          format: date-time
+          type: string
+        data:
+          description: The payload as pushed.
+        id:
+          format: uuid
+          type: string
+        isEncrypted:
+          description: Whether it is stored encrypted.
+          type: boolean
+        key:
+          type:
+            - string
+            - "null"
+        offset:
+          examples:
+            - 1090
+          format: int64
+          type: integer
+        partition:
+          examples:
+            - customer-17
+          type: string
+        partitionId:
+          format: uuid
+          type: string
+        producerSub:
+          type:
+            - string
+            - "null"
+        queue:
+          examples:
+            - orders
+          type: string
+        traceId:
+          type:
+            - string
+            - "null"
+        transactionId:
+          examples:
+            - order-4711
+          type: string
+      required:
+        - queue
+        - partition
+        - partitionId
+        - offset
+        - id
+        - transactionId
+        - key
+        - traceId
+        - producerSub
+        - createdAt
+        - isEncrypted
+        - data
+      type: object
+    StreamAck:
+      properties:
+        count:
+          description: With release_lease false and no transactionId, the number of messages to complete.
+          format: int32
+          minimum: 0
+          type: integer
+        leaseId:
+          type: string
+        status:
+          description: Default completed. failed releases the lease without moving the cursor or counting a retry.
+          type: string
+        transactionId:
+          description: With release_lease false, the last message to complete.
+          type: string
+      required:
+        - leaseId
+      type: object
+    StreamAckResult:
+      properties:
+        count:
+          description: Messages completed.
+          format: int64
+          type: integer
+        dlq:
+          description: Always false.
+          type: boolean
+        lease_released:
+          type: boolean
+        success:
+          type: boolean
+      required:
+        - success
+        - count
+        - lease_released
+        - dlq
+      type:
+        - object
+        - "null"
+    StreamCycleRequest:
+      properties:
+        ack:
+          $ref: "#/components/schemas/StreamAck"
+          description: Without it, no lease is needed and the cursor stays.
+        consumer_group:
+          description: The group that holds the lease.
+          type: string
+        partition_id:
+          type: string
+        push_items:
+          items:
+            $ref: "#/components/schemas/StreamPushItem"
+          type: array
+        query_id:
+          type: string
+        release_lease:
+          description: False completes only part of the batch and keeps the lease for the rest. Default true.
+          type: boolean
+        state_ops:
+          description: Applied in order.
+          items:
+            $ref: "#/components/schemas/StreamStateOp"
+          type: array
+      required:
+        - query_id
+        - partition_id
+      type: object
+    StreamCycleResult:
+      properties:
+        ack_result:
+          $ref: "#/components/schemas/StreamAckResult"
+        code:
+          description: "With error: QN404 for an unknown query, QN409 for a conflict."
+          type: string
+        error:
+          type: string
+        partition_id:
+          type: string
+        push_results:
+          description: One per queue and partition.
+          items:
+            $ref: "#/components/schemas/StreamPushResult"
+          type: array
+        query_id:
+          type: string
+        queueName:
+          description: The source queue.
+          type: string
+        state_ops_applied:
+          format: int64
+          type: integer
+        success:
+          type: boolean
+      required:
+        - success
+        - query_id
+        - partition_id
+        - queueName
+        - state_ops_applied
+        - push_results
+        - ack_result
+      type: object
+    StreamPushItem:
+      properties:
+        data:
+          description: Used if payload is absent.
+        key:
+          description: Compaction key.
+          type: string
+        messageId:
+          description: Used as transactionId if that is absent. The server assigns message ids.
+          type: string
+        partition:
+          description: Default if absent.
+          type: string
+        payload:
+          description: Any JSON. Default {}.
+        queue:
+          description: An item with an empty name is skipped.
+          type: string
+        transactionId:
+          description: A duplicate is skipped; the cycle still commits.
+          type: string
+      required:
+        - queue
+      type: object
+    StreamPushResult:
+      properties:
+        baseOffset:
+          description: Offset of the first stored message.
+          format: int64
+          type:
+            - integer
+            - "null"
+        count:
+          description: Messages stored.
+          format: int64
+          type: integer
+        partition:
+          type: string
+        queue:
+          type: string
+        status:
+          description: queued, or duplicate if all messages were duplicates.
+          type: string
+      required:
+        - queue
+        - partition
+        - status
+        - baseOffset
+        - count
+      type: object
+    StreamQuery:
+      properties:
+        config_hash:
+          type: string
+        name:
+          type: string
+        query_id:
+          type: string
+        sink_queue:
+          type:
+            - string
+            - "null"
+        source_queue:
+          type: string
+        state_bytes:
+          description: Stored size of the keys and values.
+          format: int64
+          type: integer
+        state_idle_seconds:
+          description: 0 if state does not expire.
+          format: int32
+          type: integer
+        state_keys:
+          format: int64
+          type: integer
+      required:
+        - query_id
+        - name
+        - source_queue
+        - sink_queue
+        - config_hash
+        - state_idle_seconds
+        - state_keys
+        - state_bytes
+      type: object
+    StreamQueryDeletion:
+      properties:
+        deleted:
+          description: False if the query did not exist.
+          type: boolean
+      required:
+        - deleted
+      type: object
+    StreamQueryList:
+      properties:
+        queries:
+          items:
+            $ref: "#/components/schemas/StreamQuery"
+          type: array
+      required:
+        - queries
+      type: object
+    StreamQueryRequest:
+      properties:
+        config_hash:
+          description: Any text that changes when the format of the state does.
+          examples:
+            - v1
+          type: string
+        name:
+          description: Unique within the tenant.
+          examples:
+            - revenue
+          type: string
+        reset:
+          description: If the name has another config_hash, delete its state instead of failing.
+          type: boolean
+        sink_queue:
+          description: Informational.
+          examples:
+            - totals
+          type: string
+        source_queue:
+          description: Informational.
+          examples:
+            - orders
+          type: string
+        state_idle_seconds:
+          description: Delete keys that are not written for this long. 0 keeps them. If absent, the setting is unchanged.
+          format: int32
+          maximum: 2147483647
+          minimum: 0
+          type: integer
+      required:
+        - name
+        - source_queue
+        - config_hash
+      type: object
+    StreamRegistration:
+      properties:
+        config_hash:
+          type: string
+        fresh:
+          description: Whether the name was new.
+          type: boolean
+        name:
+          type: string
+        query_id:
+          type: string
+        reset:
+          description: Whether the state was deleted.
+          type: boolean
+        success:
+          type: boolean
+      required:
+        - success
+        - query_id
+        - name
+        - config_hash
+        - fresh
+        - reset
+      type: object
+    StreamState:
+      properties:
+        rows:
+          items:
+            $ref: "#/components/schemas/StreamStateRow"
+          type: array
+        success:
+          type: boolean
+      required:
+        - success
+        - rows
+      type: object
+    StreamStateOp:
+      properties:
+        key:
+          description: At most 2048 bytes, without NUL.
+          type: string
+        type:
+          description: upsert or delete.
+          type: string
+        value:
+          description: Any JSON. Default {}.
+      required:
+        - type
+        - key
+      type: object
+    StreamStateRequest:
+      properties:
+        key_prefix:
+          description: Literal text, not a pattern.
+          type: string
+        keys:
+          description: Empty selects all keys.
+          items:
+            type: string
+          type: array
+        partition_id:
+          description: The partitionId of a source message.
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+        query_id:
+          examples:
+            - 5b0c7a52-9d41-4c1b-9a60-2f1d8f0c5e11
+          type: string
+        ripe_at_or_before:
+          description: Selects values whose member windowEnd is a number no greater than this.
+          format: int64
+          type: integer
+      required:
+        - query_id
+        - partition_id
+      type: object
+    StreamStateRow:
+      properties:
+        key:
+          type: string
+        updated_at:
+          format: date-time
+          type: string
+        value: {}
+      required:
+        - key
+        - value
+        - updated_at
       type: object
     SubscriptionRequest:
       properties:
@@ -5707,6 +7141,9 @@ components:
           examples:
             - QN400
           type: string
+        detail:
+          description: "Key-value and timer routes: the message, because error repeats the code."
+          type: string
         error:
           description: Human-readable error message.
           examples:
@@ -5714,6 +7151,9 @@ components:
           type: string
         invalid:
           description: The invalid option or argument, if known.
+          type: string
+        reason:
+          description: "Key-value, timer and transaction routes: a more specific code."
           type: string
         retryable:
           description: Whether the same call may succeed later.
@@ -9061,6 +10501,16 @@ paths:
               schema:
                 $ref: "#/components/schemas/Error"
           description: Request Timeout
+        "409":
+          content:
+            application/json:
+              example:
+                code: QN409
+                error: the group is now at offset 1091, not 1090
+                retryable: false
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
         "413":
           content:
             application/json:
@@ -9109,7 +10559,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Move a group on one partition, to the end or to a time
+      summary: Move a group on one partition, to the end, a time or an offset
       tags:
         - groups
       x-access-level: read-write
@@ -9623,6 +11073,779 @@ paths:
       tags:
         - dead letters
       x-access-level: read-only
+  /api/v1/dlq/purge:
+    post:
+      description: Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+      operationId: purge-dead-letters
+      requestBody:
+        content:
+          application/json:
+            example:
+              queue: orders
+              signature: card <n> declined
+            schema:
+              $ref: "#/components/schemas/DeadLetterBatchRequest"
+        description: The filter and position.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                deleted: 42
+              schema:
+                $ref: "#/components/schemas/PurgeResponse"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Delete matching dead letters
+      tags:
+        - dead letters
+      x-access-level: admin
+  /api/v1/dlq/redrive:
+    post:
+      description: Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+      operationId: redrive-dead-letters
+      requestBody:
+        content:
+          application/json:
+            example:
+              queue: orders
+              signature: card <n> declined
+            schema:
+              $ref: "#/components/schemas/DeadLetterBatchRequest"
+        description: The filter and position.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                busy: 0
+                duplicate: 0
+                failed: 0
+                gone: 0
+                kept: []
+                moved: 100
+                next: eyJGYWlsZWRBdCI6IjIwMjYtMDctMzAifQ
+              schema:
+                $ref: "#/components/schemas/RedriveResponse"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Move matching dead letters back to their queues
+      tags:
+        - dead letters
+      x-access-level: read-write
+  /api/v1/dlq/search:
+    get:
+      description: The summary, redrive and purge take the same filters.
+      operationId: search-dead-letters
+      parameters:
+        - description: Only this queue.
+          explode: false
+          in: query
+          name: queue
+          schema:
+            description: Only this queue.
+            examples:
+              - orders
+            type: string
+        - description: Only this group.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Only this group.
+            examples:
+              - billing
+            type: string
+        - description: Only this partition.
+          explode: false
+          in: query
+          name: partition
+          schema:
+            description: Only this partition.
+            type: string
+        - description: Only this message.
+          explode: false
+          in: query
+          name: transactionId
+          schema:
+            description: Only this message.
+            type: string
+        - description: Only errors that contain this text, case-sensitively.
+          explode: false
+          in: query
+          name: error
+          schema:
+            description: Only errors that contain this text, case-sensitively.
+            type: string
+        - description: Only errors with this signature, as returned by the summary.
+          explode: false
+          in: query
+          name: signature
+          schema:
+            description: Only errors with this signature, as returned by the summary.
+            type: string
+        - description: Only failures at or after this time.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: Only failures at or after this time.
+            type: string
+        - description: Only failures before this time.
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: Only failures before this time.
+            type: string
+        - description: Page size.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Page size.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            maxLength: 4096
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                messages:
+                  - id: 0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11
+                    transactionId: order-4711
+                    partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                    queue: orders
+                    partition: customer-17
+                    consumerGroup: billing
+                    errorMessage: card declined
+                    retryCount: 3
+                    data:
+                      total: 12.5
+                    producerSub: null
+                    createdAt: "2026-07-30T09:00:00Z"
+                    failedAt: "2026-07-30T09:00:00Z"
+              schema:
+                $ref: "#/components/schemas/DeadLetterPage"
+          description: A page of dead letters.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Search dead letters, newest first
+      tags:
+        - dead letters
+      x-access-level: read-only
+  /api/v1/dlq/summary:
+    get:
+      description: The total is exact. The causes cover the newest 10000 matches.
+      operationId: summarize-dead-letters
+      parameters:
+        - description: Only this queue.
+          explode: false
+          in: query
+          name: queue
+          schema:
+            description: Only this queue.
+            examples:
+              - orders
+            type: string
+        - description: Only this group.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Only this group.
+            examples:
+              - billing
+            type: string
+        - description: Only this partition.
+          explode: false
+          in: query
+          name: partition
+          schema:
+            description: Only this partition.
+            type: string
+        - description: Only this message.
+          explode: false
+          in: query
+          name: transactionId
+          schema:
+            description: Only this message.
+            type: string
+        - description: Only errors that contain this text, case-sensitively.
+          explode: false
+          in: query
+          name: error
+          schema:
+            description: Only errors that contain this text, case-sensitively.
+            type: string
+        - description: Only errors with this signature, as returned by the summary.
+          explode: false
+          in: query
+          name: signature
+          schema:
+            description: Only errors with this signature, as returned by the summary.
+            type: string
+        - description: Only failures at or after this time.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: Only failures at or after this time.
+            type: string
+        - description: Only failures before this time.
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: Only failures before this time.
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                at: "2026-07-30T09:12:44.011204Z"
+                causes:
+                  - count: 3200
+                    firstFailedAt: "2026-07-30T09:00:00.000Z"
+                    lastFailedAt: "2026-07-30T09:00:12.000Z"
+                    queues:
+                      - orders
+                    signature: card <n> declined
+                sampled: 3200
+                total: 3200
+              schema:
+                $ref: "#/components/schemas/DeadLetterSummary"
+          description: The counts.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Count dead letters by cause
+      tags:
+        - dead letters
+      x-access-level: read-only
+  /api/v1/dlq/{id}:
+    delete:
+      description: Other groups keep their dead letters of the same message.
+      operationId: delete-dead-letter
+      parameters:
+        - description: Id of the dead letter.
+          in: path
+          name: id
+          required: true
+          schema:
+            description: Id of the dead letter.
+            examples:
+              - 0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                deleted: 1
+              schema:
+                $ref: "#/components/schemas/PurgeResponse"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Delete a dead letter
+      tags:
+        - dead letters
+      x-access-level: read-write
+    get:
+      description: Returns the error and the original payload.
+      operationId: get-dead-letter
+      parameters:
+        - description: Id of the dead letter.
+          in: path
+          name: id
+          required: true
+          schema:
+            description: Id of the dead letter.
+            examples:
+              - 0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                id: 0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11
+                transactionId: order-4711
+                partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                queue: orders
+                partition: customer-17
+                consumerGroup: billing
+                errorMessage: card declined
+                retryCount: 3
+                data:
+                  total: 12.5
+                producerSub: null
+                createdAt: "2026-07-30T09:00:00Z"
+                failedAt: "2026-07-30T09:00:00Z"
+              schema:
+                $ref: "#/components/schemas/DeadLetter"
+          description: The dead letter.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get a dead letter
+      tags:
+        - dead letters
+      x-access-level: read-only
   /api/v1/dlq/{id}/replay:
     post:
       description: In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
@@ -9774,6 +11997,112 @@ paths:
       tags:
         - dead letters
       x-access-level: read-write
+  /api/v1/doctor:
+    get:
+      description: Runs queen.doctor_v1, which changes nothing. It reads every cursor, so do not call it every few seconds.
+      operationId: run-doctor
+      parameters:
+        - description: Maximum number of findings.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Maximum number of findings.
+            format: int64
+            maximum: 1000
+            minimum: 1
+            type: integer
+        - description: Warn if a queue without limits will reach this size within 30 days.
+          explode: false
+          in: query
+          name: sizeBytes
+          schema:
+            default: 107374182400
+            description: Warn if a queue without limits will reach this size within 30 days.
+            format: int64
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                findings: []
+                total: 0
+              schema:
+                $ref: "#/components/schemas/DoctorReport"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Check the installation
+      tags:
+        - operations
+      x-access-level: admin
   /api/v1/fetch:
     post:
       description: "Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB."
@@ -10363,6 +12692,204 @@ paths:
       tags:
         - browse
       x-access-level: read-only
+  /api/v1/messages/search:
+    get:
+      description: Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
+      operationId: search-messages
+      parameters:
+        - description: Only this queue.
+          explode: false
+          in: query
+          name: queue
+          schema:
+            description: Only this queue.
+            examples:
+              - orders
+            type: string
+        - description: Only partitions with this name.
+          explode: false
+          in: query
+          name: partition
+          schema:
+            description: Only partitions with this name.
+            type: string
+        - description: Only messages with this transaction id.
+          explode: false
+          in: query
+          name: transactionId
+          schema:
+            description: Only messages with this transaction id.
+            examples:
+              - order-4711
+            type: string
+        - description: Only messages with this key.
+          explode: false
+          in: query
+          name: key
+          schema:
+            description: Only messages with this key.
+            type: string
+        - description: Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+          explode: false
+          in: query
+          name: text
+          schema:
+            description: Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+            type: string
+        - description: Only messages stored at or after this time.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: Only messages stored at or after this time.
+            type: string
+        - description: Only messages stored before this time.
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: Only messages stored before this time.
+            type: string
+        - description: The first offset to examine, or -1 for all. Requires queue and partition.
+          explode: false
+          in: query
+          name: offset
+          schema:
+            default: -1
+            description: The first offset to examine, or -1 for all. Requires queue and partition.
+            format: int64
+            minimum: -1
+            type: integer
+        - description: "Which messages of each partition come first: newest or oldest."
+          explode: false
+          in: query
+          name: order
+          schema:
+            default: newest
+            description: "Which messages of each partition come first: newest or oldest."
+            type: string
+        - description: Page size.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Page size.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            maxLength: 4096
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                messages:
+                  - createdAt: "2026-07-30T09:00:00.000Z"
+                    data:
+                      total: 12.5
+                    id: 01890a5d-ac96-7000-8000-0000002dd000
+                    isEncrypted: false
+                    key: null
+                    offset: 1090
+                    partition: customer-17
+                    partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                    producerSub: null
+                    queue: orders
+                    traceId: null
+                    transactionId: order-4711
+                scannedPartitions: 8
+              schema:
+                $ref: "#/components/schemas/MessageSearchPage"
+          description: The matches of this step.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Search messages by transaction id, key, text or time
+      tags:
+        - browse
+      x-access-level: read-only
   /api/v1/messages/{partitionId}/{transactionId}:
     delete:
       description: Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.
@@ -10915,6 +13442,140 @@ paths:
       summary: List partitions, all or those written since a time
       tags:
         - messages
+      x-access-level: read-only
+  /api/v1/partitions/{partitionId}/messages/{offset}:
+    get:
+      description: Returns 404 if retention or compaction has deleted the message.
+      operationId: get-message-state
+      parameters:
+        - description: Id of the partition.
+          in: path
+          name: partitionId
+          required: true
+          schema:
+            description: Id of the partition.
+            examples:
+              - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+            type: string
+        - description: Offset of the message.
+          in: path
+          name: offset
+          required: true
+          schema:
+            description: Offset of the message.
+            examples:
+              - 1090
+            format: int64
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                groups:
+                  - consumerGroup: billing
+                    deadLetterId: null
+                    deliveries: 2
+                    errorMessage: null
+                    leaseExpiresAt: null
+                    nextOffset: 1090
+                    status: pending
+                message:
+                  createdAt: "2026-07-30T09:00:00.000Z"
+                  data:
+                    total: 12.5
+                  id: 01890a5d-ac96-7000-8000-0000002dd000
+                  isEncrypted: false
+                  key: null
+                  offset: 1090
+                  partition: customer-17
+                  partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                  producerSub: null
+                  queue: orders
+                  traceId: null
+                  transactionId: order-4711
+              schema:
+                $ref: "#/components/schemas/MessageState"
+          description: The message.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get a message and its status in every group
+      tags:
+        - browse
       x-access-level: read-only
   /api/v1/pop:
     get:
@@ -12258,6 +14919,523 @@ paths:
       tags:
         - queues
       x-access-level: read-only
+  /api/v1/resources/queues/{queue}/options:
+    get:
+      description: The default is the value that configuring an option as null restores.
+      operationId: list-queue-options
+      parameters:
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                options:
+                  - accepts: true or false
+                    default: false
+                    description: Enables the age and size limits.
+                    enforced: true
+                    name: retentionEnabled
+                    type: boolean
+                    value: true
+                queue: orders
+              schema:
+                $ref: "#/components/schemas/QueueOptionList"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List a queue's options with their defaults
+      tags:
+        - queues
+      x-access-level: read-only
+  /api/v1/resources/queues/{queue}/partitions:
+    get:
+      description: The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.
+      operationId: list-partitions
+      parameters:
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+        - description: The group to describe. The default is the slowest group of each partition.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: The group to describe. The default is the slowest group of each partition.
+            type: string
+        - description: Only this partition.
+          explode: false
+          in: query
+          name: partition
+          schema:
+            description: Only this partition.
+            type: string
+        - description: Only names that start with this text.
+          explode: false
+          in: query
+          name: prefix
+          schema:
+            description: Only names that start with this text.
+            type: string
+        - description: name, or largest first by lag or age.
+          explode: false
+          in: query
+          name: sort
+          schema:
+            default: name
+            description: name, or largest first by lag or age.
+            type: string
+        - description: Page size.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Page size.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            maxLength: 4096
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                partitions:
+                  - consumerGroup: billing
+                    deadLetters: 0
+                    deliveries: 2
+                    failures: 2
+                    headOffset: 1399
+                    id: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                    lag: 310
+                    lastPushAt: "2026-07-30T09:00:12.000Z"
+                    leaseExpiresAt: null
+                    logStart: 0
+                    messages: 1400
+                    name: customer-17
+                    nextOffset: 1090
+                    oldestPendingAt: "2026-07-30T09:00:00.000Z"
+                    retryAt: null
+                    sizeBytes: 194883
+              schema:
+                $ref: "#/components/schemas/PartitionPage"
+          description: A page of partitions.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List partitions with a group's position
+      tags:
+        - queues
+      x-access-level: read-only
+  /api/v1/resources/queues/{queue}/pins:
+    get:
+      description: completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed every STATS_INTERVAL_MS.
+      operationId: list-pins
+      parameters:
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+        - description: Page size.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Page size.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            maxLength: 4096
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                pins:
+                  - consumerGroup: billing
+                    countedAt: "2026-07-30T09:00:12.000Z"
+                    holdsBack: true
+                    lastActiveAt: "2026-07-30T09:00:12.000Z"
+                    messages: 310
+                    partitions: 1
+                    pinnedSince: "2026-07-30T09:00:00.000Z"
+              schema:
+                $ref: "#/components/schemas/PinPage"
+          description: A page of groups.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List the groups that retention waits for
+      tags:
+        - queues
+      x-access-level: read-only
+  /api/v1/resources/queues/{queue}/retention:
+    get:
+      description: The counts are current, and read all partitions of the queue.
+      operationId: get-retention-status
+      parameters:
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                active: false
+                deletedBytesLastDay: 0
+                deletedLastDay: 0
+                inactiveBecause: retentionEnabled is false
+                lastDeletedAt: null
+                messages: 12904
+                oldestMessageAt: "2026-07-30T09:00:00.000Z"
+                overdueSeconds: 0
+                queue: orders
+                sizeBytes: 194883
+              schema:
+                $ref: "#/components/schemas/RetentionStatus"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get a queue's size and recent deletions
+      tags:
+        - queues
+      x-access-level: read-only
   /api/v1/resources/queues/{queue}/retention-preview:
     get:
       description: Deletes nothing. To preview a change of options, configure the queue with dryRun.
@@ -12462,6 +15640,414 @@ paths:
       security:
         - token: []
       summary: List tasks
+      tags:
+        - numbers
+      x-access-level: read-only
+  /api/v1/stats/groups:
+    get:
+      description: Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
+      operationId: list-group-stats
+      parameters:
+        - description: Only this queue.
+          explode: false
+          in: query
+          name: queue
+          schema:
+            description: Only this queue.
+            type: string
+        - description: Only this group.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Only this group.
+            type: string
+        - description: Only group or queue names that contain this text, in any case.
+          explode: false
+          in: query
+          name: search
+          schema:
+            description: Only group or queue names that contain this text, in any case.
+            type: string
+        - description: name, or largest first by lag or age.
+          explode: false
+          in: query
+          name: sort
+          schema:
+            default: name
+            description: name, or largest first by lag or age.
+            type: string
+        - description: Page size.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Page size.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            maxLength: 4096
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                groups:
+                  - consumedPerSecond: 40
+                    consumerGroup: billing
+                    countedAt: "2026-07-30T09:00:12.000Z"
+                    lag: 310
+                    laggingPartitions: 1
+                    lastActiveAt: "2026-07-30T09:00:12.000Z"
+                    leases: 1
+                    oldestPendingAt: "2026-07-30T09:00:00.000Z"
+                    partitions: 8
+                    queue: orders
+                    stuckPartitions: 0
+                    subscriptionMode: all
+                total: 1
+              schema:
+                $ref: "#/components/schemas/GroupStatsPage"
+          description: A page of groups.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Search and sort consumer groups by their stored lag
+      tags:
+        - numbers
+      x-access-level: read-only
+  /api/v1/stats/history:
+    get:
+      description: Includes traffic through SQL. Steps are 10 seconds for up to 20 minutes, one minute for up to two hours, and otherwise 15 minutes. Rates are too low for a step in which idle partitions were deleted.
+      operationId: get-stats-history
+      parameters:
+        - description: Only this queue.
+          explode: false
+          in: query
+          name: queue
+          schema:
+            description: Only this queue.
+            type: string
+        - description: How far to go back.
+          explode: false
+          in: query
+          name: seconds
+          schema:
+            default: 900
+            description: How far to go back.
+            format: int32
+            maximum: 86400
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                points:
+                  - at: "2026-07-30T09:00:12.000Z"
+                    consumedPerSecond: 40
+                    deadLetters: 0
+                    lagSeconds: 12
+                    pending: 310
+                    pushedPerSecond: 41.5
+                stepSeconds: 10
+              schema:
+                $ref: "#/components/schemas/StatsHistory"
+          description: The series.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get recent traffic and backlog
+      tags:
+        - numbers
+      x-access-level: read-only
+  /api/v1/stats/queues:
+    get:
+      description: The counts are refreshed every STATS_INTERVAL_MS. A new queue is listed at once.
+      operationId: list-queue-stats
+      parameters:
+        - description: Only this queue.
+          explode: false
+          in: query
+          name: queue
+          schema:
+            description: Only this queue.
+            type: string
+        - description: Only names that contain this text, in any case.
+          explode: false
+          in: query
+          name: search
+          schema:
+            description: Only names that contain this text, in any case.
+            type: string
+        - description: name, or largest first by pending, age, deadLetters or bytes.
+          explode: false
+          in: query
+          name: sort
+          schema:
+            default: name
+            description: name, or largest first by pending, age, deadLetters or bytes.
+            type: string
+        - description: Page size.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Page size.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            maxLength: 4096
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queues:
+                  - cleanupPolicy: delete
+                    consumedPerSecond: 40
+                    countedAt: "2026-07-30T09:00:12.000Z"
+                    createdAt: "2026-07-30T09:00:00.000Z"
+                    deadLetters: 0
+                    groups: 1
+                    messages: 12904
+                    name: orders
+                    namespace: shop
+                    oldestPendingAt: "2026-07-30T09:00:00.000Z"
+                    partitions: 8
+                    pending: 310
+                    processing: 24
+                    pushedPerSecond: 41.5
+                    retainedBytes: 194883
+                    slowestGroup: billing
+                    task: ""
+                total: 1
+              schema:
+                $ref: "#/components/schemas/QueueStatsPage"
+          description: A page of queues.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Search and sort queues by their stored counts
       tags:
         - numbers
       x-access-level: read-only
@@ -13753,6 +17339,100 @@ paths:
       tags:
         - operations
       x-access-level: admin
+  /api/v1/system/tasks:
+    get:
+      description: Returns the last run and the next due time of each task.
+      operationId: list-maintenance-tasks
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                tasks:
+                  - enabled: true
+                    holder: null
+                    lastDurationMs: 9
+                    lastEndAt: "2026-07-30T09:00:00.009Z"
+                    lastStartAt: "2026-07-30T09:00:00.000Z"
+                    nextDueAt: "2026-07-30T09:00:12.000Z"
+                    overdueSeconds: 0
+                    periodSeconds: 12
+                    running: false
+                    runs: 360
+                    task: stats_refresh
+              schema:
+                $ref: "#/components/schemas/MaintenanceTaskList"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List the background tasks
+      tags:
+        - operations
+      x-access-level: admin
   /api/v1/traces:
     post:
       description: Traces outlive their message, its partition and its queue; nothing purges them.
@@ -14373,6 +18053,96 @@ paths:
       tags:
         - messages
       x-access-level: read-write
+  /api/v1/whoami:
+    get:
+      description: Every role may call this route.
+      operationId: get-identity
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                accessLevels:
+                  - read-only
+                authRequired: true
+                roles:
+                  - read-only
+                serverWide: true
+                subject: key:grafana
+                tenant: 00000000-0000-0000-0000-000000000001
+              schema:
+                $ref: "#/components/schemas/Identity"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get the caller's subject, roles and tenant
+      tags:
+        - operations
+      x-access-level: any-role
   /auth/login:
     get:
       description: Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.
@@ -14761,6 +18531,587 @@ paths:
       tags:
         - numbers
       x-access-level: read-only
+  /streams/v1/cycle:
+    post:
+      description: A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+      operationId: commit-stream-cycle
+      requestBody:
+        content:
+          application/json:
+            example:
+              query_id: 5b0c7a52-9d41-4c1b-9a60-2f1d8f0c5e11
+              partition_id: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+              consumer_group: streams.revenue
+              state_ops:
+                - type: upsert
+                  key: total
+                  value:
+                    sum: 42
+              push_items:
+                - queue: totals
+                  payload:
+                    sum: 42
+              ack:
+                leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+            schema:
+              $ref: "#/components/schemas/StreamCycleRequest"
+        description: The changes.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                success: true
+                query_id: 5b0c7a52-9d41-4c1b-9a60-2f1d8f0c5e11
+                partition_id: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                queueName: orders
+                state_ops_applied: 1
+                push_results:
+                  - queue: totals
+                    partition: Default
+                    status: queued
+                    baseOffset: 17
+                    count: 1
+                ack_result:
+                  success: true
+                  count: 2
+                  lease_released: true
+                  dlq: false
+              schema:
+                $ref: "#/components/schemas/StreamCycleResult"
+          description: What was committed, or why nothing was.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Change state, push and acknowledge, all or nothing
+      tags:
+        - streams
+      x-access-level: read-write
+  /streams/v1/queries:
+    get:
+      description: Measures the state of each query, which takes time in proportion to its keys.
+      operationId: list-stream-queries
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queries:
+                  - query_id: 5b0c7a52-9d41-4c1b-9a60-2f1d8f0c5e11
+                    name: revenue
+                    source_queue: orders
+                    sink_queue: null
+                    config_hash: v1
+                    state_idle_seconds: 0
+                    state_keys: 8
+                    state_bytes: 412
+              schema:
+                $ref: "#/components/schemas/StreamQueryList"
+          description: The queries by name.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List stream queries
+      tags:
+        - streams
+      x-access-level: read-only
+    post:
+      description: Returns the same id for the same name. Another config_hash without reset returns 409, with query_id and name. A new name beyond the tenant's quota returns 403, with denied set to true.
+      operationId: register-stream-query
+      requestBody:
+        content:
+          application/json:
+            example:
+              name: revenue
+              source_queue: orders
+              config_hash: v1
+            schema:
+              $ref: "#/components/schemas/StreamQueryRequest"
+        description: The query.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                success: true
+                query_id: 5b0c7a52-9d41-4c1b-9a60-2f1d8f0c5e11
+                name: revenue
+                config_hash: v1
+                fresh: true
+                reset: false
+              schema:
+                $ref: "#/components/schemas/StreamRegistration"
+          description: The query is registered.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Register a stream query
+      tags:
+        - streams
+      x-access-level: read-write
+  /streams/v1/queries/{name}:
+    delete:
+      description: The query's consumer group remains.
+      operationId: delete-stream-query
+      parameters:
+        - description: Percent-encoded.
+          in: path
+          name: name
+          required: true
+          schema:
+            description: Percent-encoded.
+            examples:
+              - revenue
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                deleted: true
+              schema:
+                $ref: "#/components/schemas/StreamQueryDeletion"
+          description: Whether the query existed.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Delete a stream query and its state
+      tags:
+        - streams
+      x-access-level: admin
+  /streams/v1/state/get:
+    post:
+      description: Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.
+      operationId: get-stream-state
+      requestBody:
+        content:
+          application/json:
+            example:
+              query_id: 5b0c7a52-9d41-4c1b-9a60-2f1d8f0c5e11
+              partition_id: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+            schema:
+              $ref: "#/components/schemas/StreamStateRequest"
+        description: The keys to read.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                success: true
+                rows:
+                  - key: total
+                    value:
+                      sum: 42
+                    updated_at: "2026-07-30T09:00:00Z"
+              schema:
+                $ref: "#/components/schemas/StreamState"
+          description: The keys in byte order.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Read the state of a stream query in one partition
+      tags:
+        - streams
+      x-access-level: read-only
 servers:
   - description: The server that offers this document.
     url: /
@@ -14769,6 +19120,8 @@ tags:
     name: messages
   - description: Configure, list and delete queues.
     name: queues
+  - description: Keep state that commits together with acks and pushes.
+    name: streams
   - description: Read messages and their traces without consuming them.
     name: browse
   - description: List, replay and delete dead letters.

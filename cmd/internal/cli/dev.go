@@ -9,6 +9,7 @@ import (
 func newDevCmd() *cobra.Command {
 	var listen listenFlags
 	var dataDir, binDir string
+	var demo bool
 	cmd := &cobra.Command{
 		Use:   "dev",
 		Short: "Run the server with a private PostgreSQL",
@@ -26,6 +27,10 @@ package directories. If it finds none and runs as root on Debian or Ubuntu, it
 installs the postgresql package with apt-get, without the default cluster.
 Otherwise it prints the install command and exits.
 
+--demo simulates a shop in four queues: demo.orders has a slow group,
+demo.payments collects dead letters, one message blocks a partition of
+demo.shipments, and demo.stock is compacted. The queues remain afterwards.
+
 ` + accessHelp + "\n\n" + spoolHelp,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -33,11 +38,12 @@ Otherwise it prints the install command and exits.
 			if err != nil {
 				return err
 			}
-			return daemon.Dev(cmd, cfg, dataDir, binDir)
+			return daemon.Dev(cmd, cfg, dataDir, binDir, demo)
 		},
 	}
 	listen.addFlags(cmd)
 	cmd.Flags().StringVar(&dataDir, "data-dir", daemon.DefaultDataDir, "directory for the database and its files")
 	cmd.Flags().StringVar(&binDir, "pg-bin", "", "directory that contains postgres and initdb (default: PG_BINDIR, else detected)")
+	cmd.Flags().BoolVar(&demo, "demo", false, "run a sample workload to explore in the console")
 	return cmd
 }

@@ -42,8 +42,13 @@ type database struct {
 	server *embedded.Server
 }
 
-// Dev runs the server on a private PostgreSQL in dataDir until cmd's context ends.
-func Dev(cmd *cobra.Command, cfg api.Config, dataDir, binDir string) error {
+// Dev runs the server on a private PostgreSQL in dataDir until cmd's context ends. withDemo adds a sample workload.
+func Dev(cmd *cobra.Command, cfg api.Config, dataDir, binDir string, withDemo bool) error {
+	if withDemo {
+		if err := configureDemo(&cfg); err != nil {
+			return err
+		}
+	}
 	log, err := newLogger(cmd.ErrOrStderr(), cfg.Ignored)
 	if err != nil {
 		return err
@@ -65,7 +70,7 @@ func Dev(cmd *cobra.Command, cfg api.Config, dataDir, binDir string) error {
 	if err := d.start(cmd.Context()); err != nil {
 		return startFailed(cmd.Context(), err)
 	}
-	err = serveDev(cmd, cfg, d)
+	err = serveDev(cmd, cfg, d, withDemo)
 	if errors.Is(err, context.Canceled) {
 		err = startFailed(cmd.Context(), err)
 	}
@@ -81,7 +86,7 @@ func startFailed(ctx context.Context, err error) error {
 }
 
 // serveDev serves on d until the command's context ends or serving fails.
-func serveDev(cmd *cobra.Command, cfg api.Config, d *database) error {
+func serveDev(cmd *cobra.Command, cfg api.Config, d *database, withDemo bool) error {
 	ctx, cancel := context.WithCancel(cmd.Context())
 	cfg.DatabaseURL = d.current().DSN()
 	if err := migrate.Up(ctx, cfg.DatabaseURL, d.log); err != nil {
@@ -104,6 +109,9 @@ func serveDev(cmd *cobra.Command, cfg api.Config, d *database) error {
 		<-watched
 	}()
 	return ServeAPI(ctx, cfg, pool, d.log, func(address string) error {
+		if withDemo {
+			go runDemo(ctx, address, d.log) // Shutdown does not wait for it: unacknowledged messages are redelivered.
+		}
 		return term.WriteAll(cmd.OutOrStdout(), []byte(d.banner(address)))
 	})
 }
