@@ -13,7 +13,7 @@ PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 # Modules beside the root one.
 MODULES := $(patsubst %/go.mod,%,$(wildcard cmd/peers/go.mod))
 SPECTRAL := @stoplight/spectral-cli@6.16.3
-MATRIX  := 16.14.0-beta.17 17.10.0-beta.17 18.4.0-beta.17
+MATRIX  := 16 17 18
 
 # With the same flag everywhere, builds, tests and linters share compiled packages.
 export GOFLAGS += -trimpath
@@ -67,7 +67,7 @@ test-long: ## Run all tests at full size, including soaks and latency checks
 test-model: ## Run only the model tests at full size
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 40m -count=1 -run TestModel ./db
 
-test-matrix: ## Run all tests on PostgreSQL 16, 17 and 18 (fetched with npm into .cache)
+test-matrix: ## Run all tests on PostgreSQL 16, 17 and 18 (needs micromamba)
 	GO='$(GO)' .tools/matrix $(MATRIX)
 
 generate: ## Generate package db, the OpenAPI document and the SQL and CLI references
