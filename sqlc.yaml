@@ -32,6 +32,10 @@ sql:
           - {column: queen.pop_row.keys, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.pop_row.trace_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.pop_row.producer_subs, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.sink_segment_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.sink_segment_row.keys, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.sink_segment_row.trace_ids, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.sink_segment_row.producer_subs, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.fetch_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.fetch_row.keys, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.found_push_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
@@ -73,6 +77,10 @@ sql:
           queen_task_claim_row: TaskClaimRow
           queen_retention_due_row: RetentionDueRow
           queen_retention_step_row: RetentionStepRow
+          queen_sink_window_row: SinkWindowRow
+          queen_sink_segment_row: SinkSegmentRow
+          queen_sink_loss_row: SinkLossRow
+          queen_sink_status_row: SinkStatusRow
           queen_walk_row: WalkRow
           queen_message_row: MessageRow
           queen_message_mode_row: MessageModeRow

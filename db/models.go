@@ -491,6 +491,64 @@ type RetentionStepRow struct {
 	Done      bool
 }
 
+// An inclusive range of offsets that was deleted before a sink had archived it, with the timestamps at its ends.
+type SinkLossRow struct {
+	Partition   string
+	FirstOffset int64
+	LastOffset  int64
+	FirstAt     time.Time
+	LastAt      time.Time
+}
+
+// A segment in a window. Message i has offset base_offset + i (offsets[i] after compaction). A row with null payloads ends a full page: continue from its partition and base_offset.
+type SinkSegmentRow struct {
+	Partition      string
+	BaseOffset     int64
+	CreatedAt      time.Time
+	IDBase         uuid.UUID
+	Payloads       []string
+	TransactionIds []*string
+	Keys           []*string
+	TraceIds       []*string
+	ProducerSubs   []*string
+	Offsets        []int64
+	MessageIds     []uuid.UUID
+}
+
+// A row of queen.sink_status.
+type SinkStatusRow struct {
+	Sink           string
+	Queue          string
+	State          string
+	Destination    *string
+	Owner          *string
+	ArchivedUntil  *time.Time
+	LagSeconds     int64
+	Windows        int64
+	Records        int64
+	Bytes          int64
+	RecordsLost    int64
+	Hold           bool
+	LastCommitAt   *time.Time
+	LastError      *string
+	LastErrorAt    *time.Time
+	SafeTimeHeldBy *string
+}
+
+// The next step of a sink on a queue. action is wait (for wait_ms), open (record an intent for window k) or resume (finish the recorded intent). version is that of the pointer. The last four columns are set only for resume.
+type SinkWindowRow struct {
+	Action      string
+	WaitMs      int64
+	Version     int64
+	K           int64
+	TStart      time.Time
+	TEnd        time.Time
+	Format      string
+	Compression string
+	Key         string
+	Manifest    string
+}
+
 // The result of replaying part of a spool file. replayed is false if the file was at a different position and nothing was stored. position is the current position. groups lists the zero-based push groups that stored messages, and frames the number stored by each.
 type SpoolStepRow struct {
 	Replayed bool

@@ -210,6 +210,10 @@ type Querier interface {
 	ListQueues(ctx context.Context, tenantID uuid.UUID, cached bool) ([]byte, error)
 	// ListRetainedBytes returns the largest queues by stored payload size as last measured, up to the given number.
 	ListRetainedBytes(ctx context.Context, maxRows int32) ([]RetainedBytesRow, error)
+	// ListSinkStatus returns the progress of each sink on each queue.
+	ListSinkStatus(ctx context.Context, tenantID *uuid.UUID) ([]SinkStatusRow, error)
+	// ListSinks returns ListSinkStatus as the document of the API.
+	ListSinks(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
 	// ListStoredQueues returns a page of queues, newest first, with their counts from the last statistics refresh.
 	ListStoredQueues(ctx context.Context, arg ListStoredQueuesParams) ([]byte, error)
 	// ListStreamQueries returns a tenant's stream queries with the size of their state.
@@ -303,6 +307,10 @@ type Querier interface {
 	// ReplaySpool stores part of a server's spool file exactly once, by recording the file position in the same
 	// transaction.
 	ReplaySpool(ctx context.Context, arg ReplaySpoolParams) (SpoolStepRow, error)
+	// Restore stores a batch of archived messages exactly once and returns the position in their source.
+	Restore(ctx context.Context, arg RestoreParams) (int64, error)
+	// RestorePositions returns how many rows of each source a restore has processed.
+	RestorePositions(ctx context.Context, arg RestorePositionsParams) ([]int64, error)
 	// RetentionCutoffs returns the current retention cutoffs, size limits and idle groups of each queue.
 	RetentionCutoffs(ctx context.Context) ([]QueenRetentionCutoffRow, error)
 	// RetentionDue returns the partitions that are due for retention, oldest first, with the rules of their queues.
@@ -334,6 +342,25 @@ type Querier interface {
 	// SettleHeadsStep copies the head of idle partitions to their partition rows, which saves readers a segment
 	// lookup.
 	SettleHeadsStep(ctx context.Context, maxRows int32, quietSeconds int32) (StepRow, error)
+	// SinkClaim claims a sink's task for a queue, or returns no row.
+	SinkClaim(ctx context.Context, arg SinkClaimParams) ([]TaskClaimRow, error)
+	// SinkCommit moves the pointer to the end of a window.
+	SinkCommit(ctx context.Context, arg SinkCommitParams) error
+	// SinkDue registers queues with a sink (all queues if nil) and returns those that are due.
+	SinkDue(ctx context.Context, arg SinkDueParams) ([]string, error)
+	// SinkIntent records the proposed window as the queue's intent.
+	SinkIntent(ctx context.Context, arg SinkIntentParams) error
+	// SinkLosses returns the losses for the manifest of the open window.
+	SinkLosses(ctx context.Context, arg SinkLossesParams) ([]SinkLossRow, error)
+	// SinkPlan returns a queue's open intent, its next window, or how long to wait.
+	SinkPlan(ctx context.Context, arg SinkPlanParams) (SinkWindowRow, error)
+	// SinkPlanTimeouts prepares the transaction of SinkPlan. The statement may be slow, because it visits every partition
+	// with a backlog, but a frozen client must not keep its locks.
+	SinkPlanTimeouts(ctx context.Context) error
+	// SinkRead returns a page of the segments in a window.
+	SinkRead(ctx context.Context, arg SinkReadParams) ([]SinkSegmentRow, error)
+	// SinkRelease releases a sink's task and records the outcome.
+	SinkRelease(ctx context.Context, arg SinkReleaseParams) error
 	// StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,
 	// and a nil LeaseID means no ack.
 	StreamCycle(ctx context.Context, arg StreamCycleParams) ([]byte, error)

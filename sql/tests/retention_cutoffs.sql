@@ -25,7 +25,7 @@ CREATE FUNCTION pg_temp.cut(p_queue text) RETURNS jsonb LANGUAGE sql AS $$
     FROM queen.log_retention_cutoffs_v1(NULL, pg_temp.now()) c WHERE c.queue = p_queue
 $$;
 CREATE FUNCTION pg_temp.point(p_value jsonb, p_queue text DEFAULT 'sink') RETURNS void LANGUAGE sql AS $$
-    SELECT queen.kv_put_v1('queen-s3', queen._sink_key('mirror', p_queue), p_value)
+    SELECT queen.kv_put_v1('queen-s3', queen._sink_key('mirror', p_queue, 'committed'), p_value)
 $$;
 
 DO $$
@@ -87,7 +87,10 @@ BEGIN
     ASSERT pg_temp.cut('sink') @> '{"age": 1000, "completed": 1000, "hold": "cap"}', 'the hold has a maximum duration';
     PERFORM pg_temp.point('{"tEnd": "2026-01-10T11:55:00z"}');
     ASSERT pg_temp.cut('sink') @> '{"age": 360}', 'RFC 3339 in lower case';
+    PERFORM pg_temp.point('{"tEnd": 1768046100000000}');
+    ASSERT pg_temp.cut('sink') @> '{"age": 360, "hold": "pointer"}', 'microseconds since the epoch';
     FOREACH v_bad IN ARRAY ARRAY['null', '1', '"2026-01-10T11:55:00Z"', '[]', '{}', '{"tend": "2026-01-10T11:55:00Z"}', '{"tEnd": null}', '{"tEnd": 1768046100}',
+        '{"tEnd": 1768046100000000000}', '{"tEnd": 1768046100000000.5}', '{"tEnd": -1}',
         '{"tEnd": ""}', '{"tEnd": "now"}', '{"tEnd": "infinity"}', '{"tEnd": "-infinity"}', '{"tEnd": "epoch"}', '{"tEnd": "2026-01-10"}', '{"tEnd": "2026-01-10T11:55:00"}',
         '{"tEnd": "2026-13-45T99:99:99Z"}', '{"tEnd": "2026-02-30T00:00:00Z"}', '{"tEnd": "0000-00-00T00:00:00Z"}', '{"tEnd": "9999-12-31T25:00:00Z"}', '{"tEnd": {"tEnd": "2026-01-10T11:55:00Z"}}',
         '{"tEnd": "2026-01-10T11:55:00+99:99"}', '{"tEnd": "2026-01-10T11:55:00Z\n"}']
@@ -104,9 +107,9 @@ BEGIN
     UPDATE queen.kv SET tenant_id = gen_random_uuid();
     ASSERT pg_temp.cut('sink') @> '{"hold": "cap"}', 'of the queue''s own tenant';
     -- Names that contain the key separator.
-    ASSERT queen._sink_key('s3.a_b-C', 'orders') = 's3:s3.a_b-C:orders:committed', queen._sink_key('s3.a_b-C', 'orders');
-    ASSERT queen._sink_key('m', 'a:b/c %é') = 's3:m:a%3Ab%2Fc%20%25%C3%A9:committed', 'escaped: ' || queen._sink_key('m', 'a:b/c %é');
-    ASSERT queen._sink_key('m', '') = 's3:m::committed', 'the queue with the empty name';
+    ASSERT queen._sink_key('s3.a_b-C', 'orders', 'committed') = 's3:s3.a_b-C:orders:committed', queen._sink_key('s3.a_b-C', 'orders', 'committed');
+    ASSERT queen._sink_key('m', 'a:b/c %é', 'committed') = 's3:m:a%3Ab%2Fc%20%25%C3%A9:committed', 'escaped: ' || queen._sink_key('m', 'a:b/c %é', 'committed');
+    ASSERT queen._sink_key('m', '', 'committed') = 's3:m::committed', 'the queue with the empty name';
     PERFORM queen.configure_queue_v1('a:b', v_all);
     PERFORM pg_temp.point('{"tEnd": "2026-01-10T11:55:00Z"}', 'a:b');
     ASSERT pg_temp.cut('a:b') @> '{"age": 360}';

@@ -98,7 +98,8 @@ BEGIN
             partition_id, base_offset, end_offset, created_at, id_base, frames, bytes, orig_bytes, cum_bytes,
             payloads, transaction_ids, keys, trace_ids, producer_subs, message_ids)
         VALUES (r_part.id, v_next, v_next + v_frames - 1, v_stamp, v_id_base::uuid, v_frames, v_bytes, v_bytes, v_cum,
-                v_payloads, v_ids, v_keys, v_traces, v_subs, p_message_ids[v_done + 1 : v_done + v_frames]);
+                v_payloads, v_ids, v_keys, v_traces, v_subs,
+                nullif(p_message_ids[v_done + 1 : v_done + v_frames], '{}'));
         INSERT INTO queen.log_txns (
             partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high, out_of_order)
         VALUES (r_part.id, v_next, v_next + v_frames - 1, v_stamp, v_hashes, v_lo, v_hi, greatest(v_high, v_hi),

@@ -1,6 +1,7 @@
 -- Stores any number of groups: creates missing partitions, checks encryption, locks the partitions and writes. Locks
 -- and errors are those of log_push_v1. Timers pass p_message_ids and a transaction id for every message: the messages
 -- are then stored under those ids, which must end in 20 zero bits, and are not deduplicated.
+-- A restore passes an empty array, which only disables deduplication.
 CREATE OR REPLACE FUNCTION queen._push_groups(
     p_queues text[],
     p_partitions text[],

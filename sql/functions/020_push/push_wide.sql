@@ -61,7 +61,7 @@ BEGIN
             payloads, transaction_ids, keys, trace_ids, producer_subs, message_ids)
         SELECT g.id, g.next, g.next + g.frames - 1, g.stamp, g.id_base, g.frames, g.bytes, g.bytes, g.cum + g.bytes,
                g.payloads, g.ids, g.keys, queen._elements(p_trace_ids, g.item, g.upto)::uuid[],
-               queen._elements(p_producer_subs, g.item, g.upto), p_message_ids[g.item : g.upto]
+               queen._elements(p_producer_subs, g.item, g.upto), nullif(p_message_ids[g.item : g.upto], '{}')
         FROM accepted g
     ), sidecar AS (
         INSERT INTO queen.log_txns (

@@ -42,13 +42,7 @@ BEGIN
     CROSS JOIN LATERAL (
         SELECT q.retention_enabled AND q.cleanup_policy LIKE '%delete%' AS deletes
     ) w
-    LEFT JOIN LATERAL (
-        SELECT k.pointer_before, greatest(k.pointer_before,
-            v_now - make_interval(secs => greatest(q.retention_sink_hold_max_seconds, 60))) AS hold_before
-        FROM (SELECT queen._sink_checkpoint(q.tenant_id, q.retention_sink_hold, q.name, v_now)
-            - interval '60 seconds' AS pointer_before) k
-        WHERE q.retention_sink_hold <> ''
-    ) h ON true
+    LEFT JOIN LATERAL queen._sink_hold(q, v_now) h ON true
     CROSS JOIN LATERAL (
         SELECT CASE WHEN q.group_idle_seconds > 0 THEN v_now
             - make_interval(secs => q.group_idle_seconds) END AS idle_before
@@ -86,52 +80,3 @@ LANGUAGE sql STABLE AS $$
         WHERE p.queue_id = p_queue_id AND c.worker_id IS NOT NULL AND c.lease_expires_at > p_now)
 $$;
 REVOKE ALL ON FUNCTION queen._idle_groups(uuid, timestamptz, timestamptz) FROM PUBLIC;
-
-/*
- * Returns the time up to which a sink has copied a queue, from the tenant's key s3:<sink>:<queue>:committed in
- * namespace queen-s3. Returns NULL if the value is missing, expired or not of the form {"tEnd": <RFC 3339 time>}, so
- * a bad value cannot affect other queues.
- *
- * Bounds:    one index lookup.
- */
-CREATE OR REPLACE FUNCTION queen._sink_checkpoint(
-    p_tenant_id uuid,
-    p_sink text,
-    p_queue text,
-    p_now timestamptz
-) RETURNS timestamptz
-LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    v_value jsonb := (
-        SELECT k.value FROM queen.kv k
-        WHERE k.tenant_id = p_tenant_id AND k.namespace = 'queen-s3' AND k.key = queen._sink_key(p_sink, p_queue)
-          AND (k.expires_at IS NULL OR k.expires_at > p_now));
-    v_text text := CASE WHEN jsonb_typeof(v_value) = 'object'
-        AND jsonb_typeof(v_value -> 'tEnd') = 'string' THEN v_value ->> 'tEnd' END;
-BEGIN
-    IF v_text COLLATE "C" ~ '^\d{4}-\d\d-\d\d[Tt]\d\d:\d\d:\d\d(\.\d{1,9})?([Zz]|[+-]\d\d:\d\d)$' THEN
-        RETURN v_text::timestamptz;
-    END IF;
-    RETURN NULL;
--- The pattern accepts impossible dates and times. The subtransaction is acceptable because only queues with a sink
--- get here.
-EXCEPTION WHEN data_exception THEN
-    RETURN NULL;
-END $$;
-REVOKE ALL ON FUNCTION queen._sink_checkpoint(uuid, text, text, timestamptz) FROM PUBLIC;
-
--- Builds a sink's checkpoint key. The queue name is percent-encoded (except A-Z a-z 0-9 - . _ ~), because it may
--- contain colons.
-CREATE OR REPLACE FUNCTION queen._sink_key(
-    p_sink text,
-    p_queue text
-) RETURNS text
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT 's3:' || p_sink || ':' || coalesce(string_agg(
-        CASE WHEN c.ch COLLATE "C" ~ '^[A-Za-z0-9._~-]$' THEN c.ch
-             ELSE regexp_replace(upper(encode(convert_to(c.ch, 'UTF8'), 'hex')), '(..)', '%\1', 'g') END, ''
-                 ORDER BY c.n), '') || ':committed'
-    FROM regexp_split_to_table(p_queue, '') WITH ORDINALITY c (ch, n)
-    WHERE c.ch <> ''
-$$;
-REVOKE ALL ON FUNCTION queen._sink_key(text, text) FROM PUBLIC;

@@ -27,6 +27,7 @@ BEGIN
         RETURN 0;
     END IF;
     SELECT p.log_start INTO v_start FROM queen.log_partitions p WHERE p.id = p_partition_id;
+    PERFORM queen._record_sink_losses(p_partition_id, v_end + 1);
     PERFORM queen._move_log_start(p_partition_id, v_end + 1);
     WITH gone AS (
         DELETE FROM queen.log_segments s WHERE s.partition_id = p_partition_id AND s.base_offset = ANY (v_bases)

@@ -62,6 +62,7 @@ BEGIN
     END LOOP;
     r_out.log_start := r_part.log_start;
     IF r_out.segments > 0 THEN
+        PERFORM queen._record_sink_losses(p_partition_id, r_cut.boundary);
         r_out.log_start := queen._move_log_start(p_partition_id, r_cut.boundary);
     END IF;
     r_out.done := r_out.segments = 0 AND r_out.reclaimed < v_rows;

@@ -35,6 +35,13 @@ BEGIN
     SELECT * INTO r_at FROM queen.log_compaction c WHERE c.partition_id = p_partition_id;
     SELECT p.log_start, coalesce(queen._newest_base(p.id, p.log_start), p.log_start) INTO v_start, v_newest
     FROM queen.log_partitions p WHERE p.id = p_partition_id;
+    -- A sink must first archive superseded values and tombstones; a missed tombstone would revive its key on restore.
+    v_compact_until := least(v_compact_until, (
+        SELECT h.hold_before
+        FROM queen.log_partitions p
+        JOIN queen.queues q ON q.id = p.queue_id
+        CROSS JOIN LATERAL queen._sink_hold(q, p_now) h
+        WHERE p.id = p_partition_id));
     r_new := queen._compacted(r_at, v_start, v_newest, v_compact_until, v_expire_before, greatest(p_max_frames, 1));
     IF r_new.examined = 0 THEN
         RETURN NULL;

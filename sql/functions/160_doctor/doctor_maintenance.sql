@@ -37,7 +37,7 @@ LANGUAGE sql VOLATILE AS $$
         'maintenance', 'warning', format('task %s', l.task), 'it is paused on all servers',
         format('UPDATE queen.maintenance_leases SET enabled = true WHERE task = %L;', l.task)
     FROM queen.maintenance_leases l
-    WHERE NOT l.enabled
+    WHERE NOT l.enabled AND l.task NOT LIKE 'sink:%' -- see _doctor_sinks
     UNION ALL
     -- An expired claim has no holder. An active claim is a long run and is not reported.
     SELECT
@@ -48,7 +48,7 @@ LANGUAGE sql VOLATILE AS $$
         format(E'CALL queen.run_maintenance_v1();\nUPDATE queen.maintenance_leases SET next_due_at '
             '= clock_timestamp() WHERE task = %L;', l.task)
     FROM queen.maintenance_leases l
-    WHERE l.enabled AND coalesce(l.lease_until <= clock_timestamp(), true)
+    WHERE l.enabled AND l.task NOT LIKE 'sink:%' AND coalesce(l.lease_until <= clock_timestamp(), true)
       AND l.next_due_at < clock_timestamp() - greatest(p_late, least(l.period_ms, 31536000000) * interval '2 ms')
     UNION ALL
     SELECT

@@ -17,6 +17,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
             coalesce(l.lease_until > clock_timestamp(), false), l.holder, l.last_start_at, l.last_end_at,
             l.last_duration_ms, l.runs
         FROM queen.maintenance_leases l
+        WHERE l.task NOT LIKE 'sink:%' -- these name queues, and are listed in sink_status
         UNION ALL
         SELECT
             'settle', true, 2, m.at + interval '2 seconds', queen._age_seconds(m.at + interval '2 seconds'), false,

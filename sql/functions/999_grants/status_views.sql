@@ -5,7 +5,7 @@ LANGUAGE sql STABLE AS $$
     SELECT v.view, v.routine, '{queen_reader,queen_admin,queen_server}'::text[]
     FROM (VALUES
         ('queue_status', 'list_queue_status_v1'), ('group_status', 'list_group_status_v1'),
-        ('partition_status', 'list_partition_status_v1'),
+        ('partition_status', 'list_partition_status_v1'), ('sink_status', 'list_sink_status_v1'),
         ('retention_status', 'list_retention_status_v1'), ('maintenance_status', 'list_maintenance_status_v1'),
         ('partition_pins', 'list_partition_pins_v1')) v (view, routine)
 $$;

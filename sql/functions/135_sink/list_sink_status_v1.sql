@@ -1,0 +1,48 @@
+/*
+ * Returns the progress of each sink on each queue, as in sink_status. Only the default tenant has any.
+ *
+ * Bounds:    the archived queues and their uncommitted losses.
+ * Raises:    QN403 if the session may not act for the given tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.list_sink_status_v1(p_tenant_id uuid DEFAULT NULL) RETURNS SETOF queen.sink_status_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off
+AS $$
+BEGIN
+    IF queen._tenant(p_tenant_id) <> queen._sink_tenant() THEN
+        RETURN;
+    END IF;
+    RETURN QUERY
+    SELECT a.sink::text, a.queue::text,
+        CASE
+            WHEN w.missing THEN 'missing'
+            WHEN NOT l.enabled THEN 'paused'
+            WHEN greatest(l.next_due_at, l.lease_until, q.created_at) < clock_timestamp() - interval '5 minutes'
+                THEN 'stopped'
+            ELSE coalesce(a.failure, 'ok')
+        END,
+        a.destination, a.owner, queen._clamp_time(nullif(a.archived_until, 'epoch')),
+        CASE WHEN w.missing THEN 0
+            ELSE queen._age_seconds(coalesce(nullif(a.archived_until, 'epoch'), q.created_at)) END::bigint,
+        a.windows, a.records, a.bytes,
+        a.records_lost + (
+            SELECT coalesce(sum(x.records), 0)::bigint FROM queen.sink_losses x
+            WHERE x.queue = a.queue AND x.sink = a.sink),
+        coalesce(q.retention_sink_hold = a.sink, false), a.last_commit_at, a.last_error, a.last_error_at,
+        a.safe_time_held_by
+    FROM queen.sink_queues a
+    CROSS JOIN LATERAL (
+        SELECT * FROM queen.maintenance_leases t WHERE t.task = queen._sink_task(a.sink, a.queue) OFFSET 0
+    ) l
+    LEFT JOIN LATERAL (
+        SELECT u.created_at, u.retention_sink_hold FROM queen.queues u
+        WHERE u.tenant_id = queen._sink_tenant() AND u.name = a.queue AND u.deleted_at IS NULL
+        OFFSET 0
+    ) q ON true
+    CROSS JOIN LATERAL (SELECT q.created_at IS NULL AND NOT queen._sink_is_active(a) AS missing) w
+    ORDER BY a.sink, a.queue;
+END $$;
+COMMENT ON FUNCTION queen.list_sink_status_v1(uuid) IS
+'Returns the progress of each sink on each queue, as in sink_status.';
+REVOKE ALL ON FUNCTION queen.list_sink_status_v1(uuid) FROM PUBLIC;

@@ -1,0 +1,67 @@
+/*
+ * Stores a batch of archived messages exactly once, by moving the source's position from p_from to p_to in the same
+ * transaction. If the position is not p_from, nothing is stored. Returns the position. The messages are grouped as
+ * for log_push_v1 and are not deduplicated.
+ *
+ * Locks:     a missing queue, the position's row, then as log_push_v1.
+ * Isolation: READ COMMITTED only.
+ * Raises:    QN409 for plaintext if the queue is encrypted; 22P02 for invalid JSON; as log_push_v1.
+ */
+CREATE OR REPLACE FUNCTION queen.log_restore_v1(
+    p_queue text,
+    p_source text,
+    p_from bigint,
+    p_to bigint,
+    p_partitions text[],
+    p_counts integer[],
+    p_payloads text[],
+    p_transaction_ids text[],
+    p_keys text[],
+    p_trace_ids text[],
+    p_producer_subs text[]
+) RETURNS bigint
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_sort = off
+SET jit = off
+AS $$
+DECLARE
+    v_tenant uuid := queen._current_tenant();
+    v_queues text[] := array_fill(p_queue, ARRAY[coalesce(cardinality(p_partitions), 0)]);
+    v_queue_id uuid;
+    v_position bigint;
+BEGIN
+    PERFORM queen._require_read_committed();
+    PERFORM queen._check_name(p_queue, 'queue'), queen._check_name(p_source, 'p_source');
+    PERFORM queen._check_push(v_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
+        p_producer_subs, NULL, NULL);
+    PERFORM queen._check_items(p_transaction_ids, p_keys), queen._check_surrogates(p_payloads::json[]);
+    IF (p_from >= 0 AND p_to > p_from) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'p_to must be above p_from', 'p_to');
+    END IF;
+    PERFORM queen._ensure_queue(p_queue, v_tenant);
+    v_queue_id := (queen._find_queue(p_queue, v_tenant)).id;
+    INSERT INTO queen.sink_restores (queue_id, source, position) VALUES (v_queue_id, p_source, 0)
+    ON CONFLICT DO NOTHING;
+    SELECT r.position INTO v_position FROM queen.sink_restores r
+    WHERE r.queue_id = v_queue_id AND r.source = p_source
+    FOR UPDATE;
+    IF v_position <> p_from THEN
+        RETURN v_position;
+    END IF;
+    IF cardinality(p_payloads) > 0 THEN
+        PERFORM queen._raise('QN409', format('queue "%s" is encrypted, but the archive holds plaintext', p_queue))
+        FROM unnest(queen._push_groups(v_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL,
+            false, v_tenant, p_trace_ids, p_producer_subs, NULL, p_message_ids => '{}')) r
+        WHERE r.status = 'failed';
+    END IF;
+    UPDATE queen.sink_restores r SET position = p_to WHERE r.queue_id = v_queue_id AND r.source = p_source;
+    RETURN p_to;
+END $$;
+COMMENT ON FUNCTION queen.log_restore_v1(text, text, bigint, bigint, text[], integer[], text[], text[], text[], text[],
+    text[]) IS
+'Stores a batch of archived messages exactly once and returns the restore''s position in their source.';
+REVOKE ALL ON FUNCTION queen.log_restore_v1(text, text, bigint, bigint, text[], integer[], text[], text[], text[],
+    text[], text[]) FROM PUBLIC;

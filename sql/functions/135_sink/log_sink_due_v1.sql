@@ -1,0 +1,70 @@
+/*
+ * Registers the queues that are new to a sink, and returns those that p_holder may claim now, longest due first.
+ *
+ * A new queue is archived from its first message. With p_latest_ms, a queue that is older than the sink starts that
+ * many milliseconds ago instead.
+ *
+ * Locks:     the new rows, in name order.
+ * Bounds:    the queues of the sink.
+ * Raises:    QN400 for an invalid name; QN403 unless the session may act for the default tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.log_sink_due_v1(
+    p_sink text,
+    p_holder text,
+    p_queues text[] DEFAULT NULL,
+    p_latest_ms bigint DEFAULT NULL
+) RETURNS text[]
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off
+AS $$
+DECLARE
+    v_queues text[] := p_queues;
+BEGIN
+    PERFORM queen._require_whole_server();
+    IF NOT queen._is_list(p_queues) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_queues');
+    ELSIF p_sink IS NULL OR p_sink COLLATE "C" !~ '^[A-Za-z0-9._-]{1,64}$' THEN
+        PERFORM queen._raise('QN400', 'p_sink must be 1 to 64 letters, digits, dots, underscores or hyphens', 'p_sink');
+    END IF;
+    PERFORM queen._check_name(n, 'p_queues') FROM unnest(p_queues) n WHERE queen._is_bad_name(n);
+    IF p_queues IS NULL THEN
+        v_queues := ARRAY(
+            SELECT q.name FROM queen.queues q WHERE q.tenant_id = queen._sink_tenant() AND q.deleted_at IS NULL);
+    END IF;
+    WITH added AS (
+        INSERT INTO queen.sink_queues (queue, sink, archived_until)
+        SELECT n.name, p_sink, CASE
+            WHEN p_latest_ms IS NOT NULL AND EXISTS (
+                SELECT FROM queen.queues q
+                WHERE q.tenant_id = queen._sink_tenant() AND q.name = n.name AND q.deleted_at IS NULL
+                  AND q.created_at < (
+                      SELECT coalesce(min(a.registered_at), 'infinity') FROM queen.sink_queues a WHERE a.sink = p_sink))
+            THEN clock_timestamp() - p_latest_ms * interval '1 ms'
+            ELSE 'epoch' END
+        FROM (
+            SELECT unnest(v_queues) COLLATE "C"
+            EXCEPT
+            SELECT a.queue FROM queen.sink_queues a WHERE a.sink = p_sink
+        ) n (name)
+        ORDER BY n.name
+        ON CONFLICT DO NOTHING
+        RETURNING queue
+    )
+    -- This period gives the shortest lease. The schedule is set by log_sink_release_v1.
+    INSERT INTO queen.maintenance_leases (task, period_ms)
+    SELECT queen._sink_task(p_sink, a.queue), 2000 FROM added a
+    ON CONFLICT DO NOTHING;
+    RETURN ARRAY(
+        SELECT a.queue
+        FROM queen.sink_queues a
+        CROSS JOIN LATERAL (
+            SELECT * FROM queen.maintenance_leases t WHERE t.task = queen._sink_task(a.sink, a.queue) OFFSET 0
+        ) l
+        WHERE a.sink = p_sink AND (p_queues IS NULL OR a.queue = ANY (p_queues))
+          AND queen._sink_claimable(l, p_holder) AND queen._sink_is_active(a)
+        ORDER BY l.next_due_at);
+END $$;
+COMMENT ON FUNCTION queen.log_sink_due_v1(text, text, text[], bigint) IS
+'Registers queues with a sink (all queues if p_queues is null) and returns those that are due.';
+REVOKE ALL ON FUNCTION queen.log_sink_due_v1(text, text, text[], bigint) FROM PUBLIC;
