@@ -1,0 +1,92 @@
+package s3sink
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Verification is the result of checking the archive of one queue. The counts cover its intact objects.
+type Verification struct {
+	Queue    string     `json:"queue"`
+	Objects  int64      `json:"objects"`
+	Records  int64      `json:"records"`
+	Bytes    int64      `json:"bytes"`
+	End      *time.Time `json:"end"` // of the last window
+	Problems []Problem  `json:"problems"`
+}
+
+// Intact reports whether the archive is as the sink wrote it. Recorded losses do not count.
+func (v Verification) Intact() bool {
+	return !slices.ContainsFunc(v.Problems, func(p Problem) bool { return p.Kind != "lost" })
+}
+
+// Verify downloads and decodes the selected objects of a queue, or of all queues if queue is empty.
+func (a *Archive) Verify(ctx context.Context, queue string, f Filter) (results []Verification, err error) {
+	names := []string{escapeName(queue)}
+	if queue == "" {
+		if names, err = a.escapedNames(ctx); err != nil {
+			return nil, err
+		}
+	}
+	for _, name := range names {
+		result, err := a.verifyQueue(ctx, name, f)
+		if err != nil {
+			return nil, err
+		}
+		results = append(results, result)
+	}
+	return results, nil
+}
+
+// escapedNames returns the queues that have a manifest or an object.
+func (a *Archive) escapedNames(ctx context.Context) ([]string, error) {
+	names := map[string]bool{}
+	for _, prefix := range []string{a.destination.Prefix + "/_queen/", a.destination.Prefix + "/queue="} {
+		keys, err := a.store.list(ctx, prefix)
+		if err != nil {
+			return nil, err
+		}
+		for _, key := range keys {
+			if name, _, ok := strings.Cut(strings.TrimPrefix(key, prefix), "/"); ok && windowNumber(key) > 0 {
+				names[name] = true
+			}
+		}
+	}
+	if len(names) == 0 {
+		return nil, fmt.Errorf("%w in %s", ErrNotArchived, a.destination)
+	}
+	return slices.Sorted(maps.Keys(names)), nil
+}
+
+func (a *Archive) verifyQueue(ctx context.Context, name string, f Filter) (Verification, error) {
+	x, err := a.readIndex(ctx, name, f)
+	if err != nil {
+		return Verification{}, err
+	}
+	v := Verification{Queue: x.queue, Problems: x.problems}
+	if x.end > 0 {
+		v.End = new(time.UnixMicro(x.end).UTC())
+	}
+	for _, key := range x.strays {
+		v.Problems = append(v.Problems, Problem{"stray", key, "no manifest lists this object"})
+	}
+	var done int64
+	for _, o := range x.objects {
+		a.report(x, done)
+		done += o.Records
+		switch err := a.readObject(ctx, o, func(*record) error { return nil }); {
+		case isDefect(err):
+			v.Problems = append(v.Problems, problemOf(o.Key, err))
+		case err != nil:
+			return v, err
+		default:
+			v.Objects, v.Records, v.Bytes = v.Objects+1, v.Records+o.Records, v.Bytes+o.Bytes
+		}
+	}
+	a.report(x, done)
+	return v, nil
+}
