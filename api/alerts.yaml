@@ -101,6 +101,27 @@ groups:
         annotations:
           summary: More queues or groups lag than /metrics/prometheus shows.
           action: Raise REGENT_METRICS_LAG_SERIES if Prometheus has room for the series.
+      - alert: RegentSinkBehind
+        expr: max by (sink, queue) (queen_s3_lag_seconds) > 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The archive of {{ $labels.queue }} is more than an hour behind.
+          action: regent sink status names the cause. Fix it before retentionSinkHoldMaxSeconds has passed.
+      - alert: RegentSinkFailing
+        expr: max by (sink, queue) (queen_s3_failing) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The sink {{ $labels.sink }} cannot archive {{ $labels.queue }}.
+          action: regent sink status shows the error.
+      - alert: RegentSinkLostMessages
+        expr: max by (sink, queue) (increase(queen_s3_records_lost_total[1h])) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Messages of {{ $labels.queue }} were deleted before they were archived.
+          action: regent doctor names the options that allow this; regent sink verify lists the offsets.
       - alert: RegentTaskLate
         expr: max by (task) (queen_task_overdue_seconds) > 300
         for: 5m

@@ -5872,6 +5872,109 @@ components:
         - maintenance_mode
         - pop_maintenance_mode
       type: object
+    SinkList:
+      properties:
+        sinks:
+          description: One entry per sink and queue; empty if nothing is archived.
+          items:
+            $ref: "#/components/schemas/SinkStatus"
+          type: array
+      required:
+        - sinks
+      type: object
+    SinkStatus:
+      properties:
+        archivedUntil:
+          description: "The pointer: the sink has processed every earlier message."
+          format: date-time
+          type:
+            - string
+            - "null"
+        bytes:
+          description: Size of the objects written.
+          format: int64
+          type: integer
+        destination:
+          examples:
+            - s3://archive/queen
+          type:
+            - string
+            - "null"
+        hold:
+          description: Whether the queue's retentionSinkHold names this sink.
+          type: boolean
+        lagSeconds:
+          description: Age of the pointer. Up to the maximum window age is normal.
+          format: int64
+          type: integer
+        lastCommitAt:
+          format: date-time
+          type:
+            - string
+            - "null"
+        lastError:
+          description: The latest failure. It remains after the sink has recovered.
+          type:
+            - string
+            - "null"
+        lastErrorAt:
+          format: date-time
+          type:
+            - string
+            - "null"
+        owner:
+          description: The server that is working on the queue, or did so last.
+          type:
+            - string
+            - "null"
+        queue:
+          examples:
+            - orders
+          type: string
+        records:
+          description: Messages archived.
+          format: int64
+          type: integer
+        recordsLost:
+          description: Messages deleted before they were archived.
+          format: int64
+          type: integer
+        safeTimeHeldBy:
+          description: The open transaction that the sink is waiting for.
+          type:
+            - string
+            - "null"
+        sink:
+          examples:
+            - default
+          type: string
+        state:
+          description: ok; failing (it is retried); conflict (it needs an operator); paused; stopped (no server runs it); or missing (the queue does not exist).
+          examples:
+            - ok
+          type: string
+        windows:
+          description: Number of the last committed window.
+          format: int64
+          type: integer
+      required:
+        - sink
+        - queue
+        - state
+        - destination
+        - owner
+        - archivedUntil
+        - lagSeconds
+        - windows
+        - records
+        - bytes
+        - recordsLost
+        - hold
+        - lastCommitAt
+        - lastError
+        - lastErrorAt
+        - safeTimeHeldBy
+      type: object
     StatsHistory:
       properties:
         points:
@@ -15640,6 +15743,105 @@ paths:
       security:
         - token: []
       summary: List tasks
+      tags:
+        - numbers
+      x-access-level: read-only
+  /api/v1/sinks:
+    get:
+      description: Covers the sinks of all servers. Only queues of the default tenant are archived.
+      operationId: list-sinks
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                sinks:
+                  - sink: default
+                    queue: orders
+                    state: ok
+                    destination: s3://archive/queen
+                    owner: regent-1/7/K3QZ5A
+                    archivedUntil: "2026-07-30T09:00:00Z"
+                    lagSeconds: 42
+                    windows: 12
+                    records: 12904
+                    bytes: 194883
+                    recordsLost: 0
+                    hold: true
+                    lastCommitAt: "2026-07-30T09:00:00Z"
+                    lastError: null
+                    lastErrorAt: null
+                    safeTimeHeldBy: null
+              schema:
+                $ref: "#/components/schemas/SinkList"
+          description: The sinks.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List archived queues and their progress
       tags:
         - numbers
       x-access-level: read-only

@@ -74,6 +74,7 @@ func TestSeriesOfPrometheus(t *testing.T) {
 	got := ts.pop(`a"b\c`, "consumerGroup=g&subscriptionMode=all")
 	ts.ackAll(got, "dlq")
 	ts.pushOne(`a"b\c`, "p", `1`)
+	ts.sql(`SELECT queen.log_sink_due_v1('default', 'test')`)
 	ts.pop("q", "")
 	waiting := ts.popLater("/api/v1/pop/queue/q?wait=true&timeout=60000")
 	ts.waitForWaiters(1)

@@ -104,6 +104,7 @@ func resources(b *base, d Deps) []resource {
 		&queueHandler{b, d.Keyring, d.Waiters, d.Notifier},
 		&inspectHandler{b},
 		&retentionHandler{b},
+		&sinkHandler{b},
 		&deadLetterHandler{replays},
 		&letterSearchHandler{b, d.Keyring},
 		&letterBulkHandler{replays},

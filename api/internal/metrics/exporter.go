@@ -125,9 +125,13 @@ func (x *Exporter) gather() ([]byte, error) {
 func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
 	var replication db.ReplicationRow
 	var totals db.ClusterMetricsRow
+	var sinks []db.SinkStatusRow
 	var tasks []db.MaintenanceStatusRow
 	err := x.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		if replication, err = q.GetReplication(ctx); err != nil {
+			return err
+		}
+		if sinks, err = q.ListSinkStatus(ctx, nil); err != nil {
 			return err
 		}
 		if tasks, err = q.ListMaintenanceStatus(ctx); err != nil {
@@ -155,5 +159,6 @@ func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
 	e.out = append(e.out, recent.text...)
 	recent.writeAges(e)
 	writeLag(e, lag)
+	writeSinks(e, sinks)
 	return e.out, nil
 }

@@ -122,6 +122,11 @@ func ServeAPI(ctx context.Context, cfg api.Config, pool *pgxpool.Pool, log *slog
 		return err
 	}
 	if !cfg.ReadOnly {
+		stopSink, err := startSink(ctx, pool, server, log)
+		if err != nil {
+			return errors.Join(err, listener.Close())
+		}
+		defer stopSink()
 		stopLoops := startLoops(ctx, pool, server, cfg, log)
 		defer stopLoops()
 	}

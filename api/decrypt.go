@@ -1,0 +1,18 @@
+package api
+
+import (
+	"errors"
+
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/ident"
+)
+
+// DecryptPayload returns a stored payload of the default tenant as it was sent. It fails for an envelope that none of
+// the server's keys decrypts.
+func (s *Server) DecryptPayload(stored string) (string, error) {
+	text := s.keyring.For(ident.DefaultTenant).Decrypt(stored)
+	if text == stored && encryption.IsEnvelope(stored) {
+		return "", errors.New("its key is in neither QUEEN_ENCRYPTION_KEY nor REGENT_ENCRYPTION_KEYS")
+	}
+	return text, nil
+}
