@@ -24,7 +24,7 @@ func TestDocsPageNeedsNoTokenAndNoOtherHost(t *testing.T) {
 	assets := regexp.MustCompile(`(?:src|href)="([^"]+)"`).FindAllStringSubmatch(get("/docs"), -1)
 	require.NotEmpty(t, assets)
 	for _, asset := range assets {
-		require.Regexp(t, `^/docs/`, asset[1])
-		require.NotEmpty(t, get(asset[1]))
+		require.Regexp(t, `^docs/`, asset[1])
+		require.NotEmpty(t, get("/"+asset[1]))
 	}
 }
