@@ -82,6 +82,7 @@ func New(cfg Config, conns *pgxpool.Pool, log *slog.Logger) (*Server, error) {
 	if err := s.buildHandler(); err != nil {
 		return nil, errors.Join(err, s.closeResources())
 	}
+	s.handler = s.withConsole(s.handler)
 	if s.spool != nil {
 		if err := s.pause.Read(context.Background()); err != nil {
 			log.Warn("cannot read the pause flags", "error", wire.Clip(err.Error(), 300))

@@ -28,6 +28,7 @@ type Config struct {
 	MaxBodyBytes int64  // QUEEN_MAX_BODY_BYTES: largest request body
 	TLSCert      string // REGENT_TLS_CERT: PEM file; with TLSKey the API speaks TLS only
 	TLSKey       string // REGENT_TLS_KEY: PEM file
+	Console      string // REGENT_CONSOLE: on, read-only or off
 	Version      string // build version, shown by /health and in the document
 
 	MaxItems         int   // REGENT_MAX_ITEMS: messages or acknowledgments per request; 0 is no limit
@@ -106,7 +107,7 @@ type Ignored struct {
 // DefaultConfig returns the settings for an empty environment.
 func DefaultConfig() Config {
 	return Config{
-		BindAddr: "127.0.0.1", Port: 6632, MaxBodyBytes: 64 << 20, Version: "dev",
+		BindAddr: "127.0.0.1", Port: 6632, MaxBodyBytes: 64 << 20, Version: "dev", Console: ConsoleOn,
 		MaxItems: 250_000, MaxInflightBytes: 96 << 20,
 		PopTimeout: 30 * time.Second, PopWaitInitial: 100 * time.Millisecond, PopWaitThreshold: 3,
 		PopWaitFactor: 2, PopWaitMax: time.Second, SubscriptionMode: "new",
@@ -180,7 +181,7 @@ func (c Config) check() error {
 	if c.RateLimit < 0 || c.RateBurst < 0 {
 		return errors.New("REGENT_RATE_LIMIT and REGENT_RATE_BURST must not be negative")
 	}
-	if err := errors.Join(c.JWT.Check(), c.checkTLS(), httpapi.CheckOrigins(c.CORSOrigins)); err != nil {
+	if err := errors.Join(c.JWT.Check(), c.checkTLS(), c.checkConsole(), httpapi.CheckOrigins(c.CORSOrigins)); err != nil {
 		return err
 	}
 	if c.Flushers < 1 || c.AcquireTimeout <= 0 {

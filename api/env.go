@@ -65,6 +65,7 @@ func ConfigFromEnv(lookup func(string) (string, bool)) (Config, error) {
 	env.listen(&cfg)
 	env.text("REGENT_TLS_CERT", &cfg.TLSCert)
 	env.text("REGENT_TLS_KEY", &cfg.TLSKey)
+	env.text("REGENT_CONSOLE", &cfg.Console)
 	env.millis("REGENT_HEADER_TIMEOUT_MS", &cfg.HeaderTimeout, 1)
 	env.millis("REGENT_BODY_TIMEOUT_MS", &cfg.BodyTimeout, 1)
 	env.rate("REGENT_RATE_LIMIT", &cfg.RateLimit)

@@ -18,7 +18,7 @@ func TestUnknownRoutesAreJSONAndNeverRedirect(t *testing.T) {
 		status         int
 		code           string
 	}{
-		{"GET", "/", 404, "no_such_route"},
+		{"POST", "/", 404, "no_such_route"},
 		{"GET", "/index.html", 404, "no_such_route"},
 		{"GET", "/api/v1/nothing", 404, "no_such_route"},
 		{"POST", "/nothing", 404, "no_such_route"},

@@ -1,0 +1,111 @@
+package console
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+// action is a route that changes something. GET returns a dialog that describes the change, and
+// POST applies it. The query string holds the scope, and the form what the user typed.
+type action struct {
+	needs    permission
+	required []string              // query parameters
+	confirm  func(*request) string // returns what the user must type
+	dialog   func(*request) (ui.Dialog, error)
+	apply    func(*request) (outcome, error)
+}
+
+// outcome is the result of an action.
+type outcome struct {
+	summary  string  // logged, and shown on the next page
+	location string  // the next page; empty reloads the current one
+	progress ui.Node // replaces the dialog instead of leaving the page
+}
+
+const resultCookie = "regent_result"
+
+// denied returns why the visitor may not use the action, or "".
+func (a action) denied(r *request) string {
+	if r.console.ReadOnly {
+		return "The console is read-only on this server."
+	}
+	return r.lacks(a.needs)
+}
+
+func (a action) check(r *request) error {
+	if reason := a.denied(r); reason != "" {
+		return wire.NewError(http.StatusForbidden, "", reason)
+	}
+	return r.require(a.required...)
+}
+
+func (a action) confirmation(r *request) string {
+	if a.confirm == nil {
+		return ""
+	}
+	return a.confirm(r)
+}
+
+func (a action) serveDialog(w http.ResponseWriter, r *request) error {
+	if err := a.check(r); err != nil {
+		return err
+	}
+	dialog, err := a.dialog(r)
+	if err != nil {
+		return err
+	}
+	if dialog.Submit != "" {
+		dialog.URL, dialog.Confirm = cmp.Or(dialog.URL, r.here()), a.confirmation(r)
+	}
+	r.render(w, http.StatusOK, dialog)
+	return nil
+}
+
+func (a action) serveChange(w http.ResponseWriter, r *request) error {
+	if err := a.check(r); err != nil {
+		return err
+	}
+	if err := r.readForm(w, maxFormBytes); err != nil {
+		return err
+	}
+	if want := a.confirmation(r); r.PostForm.Get("confirm") != want {
+		return wire.BadRequest("The name does not match. Type " + want + " to confirm.")
+	}
+	result, err := a.apply(r)
+	log := r.console.Log.With("action", r.name, "scope", wire.Clip(r.URL.RawQuery, 4096),
+		"subject", orZero(r.user.Subject), "tenant", r.user.Tenant, "address", r.RemoteAddr)
+	if err != nil {
+		log.WarnContext(r.Context(), "console action failed", "error", err)
+		return err
+	}
+	log.InfoContext(r.Context(), "console action", "result", result.summary)
+	if result.progress != nil {
+		r.render(w, http.StatusOK, result.progress)
+		return nil
+	}
+	r.setCookie(w, resultCookie, url.QueryEscape(wire.Clip(result.summary, 1000)))
+	if result.location == "" {
+		w.Header().Set("HX-Refresh", "true")
+	} else {
+		w.Header().Set("HX-Redirect", result.location)
+	}
+	return nil
+}
+
+// takeResult returns the summary of the previous action once.
+func (r *request) takeResult(w http.ResponseWriter) string {
+	summary, _ := url.QueryUnescape(cookieValue(r.Request, resultCookie)) // a damaged cookie shows nothing
+	if summary != "" {
+		r.setCookie(w, resultCookie, "")
+	}
+	return summary
+}
+
+// button returns a button that opens an action's dialog, or says why the visitor cannot use it.
+func (r *request) button(tone ui.Tone, label, name string, scope url.Values) ui.Button {
+	return ui.Button{Label: label, Tone: tone, URL: withQuery(name, scope), Denied: r.console.actions[name].denied(r)}
+}

@@ -1,0 +1,105 @@
+package console_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestDeletionsNeedTheNameAndAreLogged(t *testing.T) {
+	s := newSite(t).as("admin", "")
+	s.populate("orders")
+	for _, c := range []struct {
+		dialog        response
+		confirm, page string
+		want          string
+	}{
+		{s.follow(s.follow(s.get("dead-letters"), "firstorders"), "Delete"), "delete", "dead-letters", "Nothing to list"},
+		{s.get("delete-group?queue=orders&group=orders"), "orders", "groups", "No consumer groups"},
+		{s.get("delete-queue?queue=orders"), "orders", "queues", "No queues yet"},
+	} {
+		require.Contains(t, s.submit(c.dialog, "confirm", "order").text(), "The name does not match")
+		require.NotContains(t, s.text(c.page), c.want)
+		s.ok(s.submit(c.dialog, "confirm", c.confirm))
+		require.Contains(t, s.text(c.page), c.want)
+	}
+	require.Regexp(t, `action=delete-queue scope="queue=orders" subject=\S*admin-key`, s.log.String())
+}
+
+func TestRepeatedFormsChangeNothing(t *testing.T) {
+	s := newSite(t)
+	create, push := s.get("create-queue"), s.get("push?queue=orders")
+	for _, want := range []int{http.StatusOK, http.StatusConflict} {
+		require.Equal(t, want, s.submit(create, "queue", "orders").Code)
+		require.Equal(t, want, s.submit(push, "payload", "1").Code)
+	}
+}
+
+func TestOptionsFormSendsOnlyChanges(t *testing.T) {
+	s := newSite(t)
+	s.call("configure", object{"queue": "orders", "options": object{"retryLimit": 9, "maxDeliveries": 4}})
+	// The form was opened while retryLimit was 3.
+	dialog := s.get("configure?queue=orders&set.retryLimit=3&was.retryLimit=3&set.leaseTime=2m&was.leaseTime=5m&set.maxDeliveries=&was.maxDeliveries=4")
+	require.Contains(t, dialog.text(), "leaseTime 5m 2m")
+	s.ok(s.submit(dialog))
+	stored := s.text("/api/v1/resources/queues/orders")
+	require.Contains(t, strings.ReplaceAll(stored, " ", ""), `"leaseTime":120,"retryLimit":9`)
+	require.NotContains(t, stored, "maxDeliveries")
+	require.Contains(t, s.get("configure?queue=orders&set.leaseTime=1,5").text(), "leaseTime must be a whole number")
+}
+
+func TestSkipFailsIfTheGroupHasMoved(t *testing.T) {
+	s := newSite(t)
+	s.sql("SELECT queen.push_v1('orders', '1') FROM generate_series(1, 4)")
+	s.consume("orders", "billing", "failed", "")
+	const partitions = "group?queue=orders&group=billing&panel=partitions"
+	dialog := s.follow(s.get(partitions), "Skip")
+	s.consume("orders", "billing", "completed", "")
+	s.consume("orders", "billing", "completed", "")
+	require.Equal(t, http.StatusConflict, s.submit(dialog).Code)
+	require.Contains(t, s.text(partitions), "Offset 2")
+
+	s.ok(s.submit(s.get("seek?queue=orders&group=billing&to=earliest")))
+	require.Contains(t, s.text(partitions), "Offset 0")
+	s.ok(s.submit(s.get("seek?queue=orders&group=billing&to=latest")))
+	require.Contains(t, s.text(partitions), "The group is up to date")
+}
+
+func TestBulkActionsCoverTheFilterUpToThePreview(t *testing.T) {
+	for action, confirm := range map[string]string{"redrive": "", "purge": "orders"} {
+		t.Run(action, func(t *testing.T) {
+			s := newSite(t)
+			fail := func(queue, reason string) {
+				s.push(object{"queue": queue, "payload": 1})
+				s.consume(queue, "billing", "dlq", reason)
+			}
+			for _, reason := range []string{"timeout early", "declined", "timeout early", "timeout early"} {
+				fail("orders", reason)
+			}
+			fail("other", "timeout elsewhere")
+			dialog := s.get(action + "?queue=orders&error=timeout&to=2999-01-01")
+			fail("orders", "timeout later")
+
+			dialog = s.submit(dialog, "rate", "8", "confirm", confirm)
+			require.Contains(t, dialog.text(), "in progress Processed 2 of 3")
+			for len(dialog.elements("hx-post")) > 0 {
+				dialog = s.submit(dialog)
+			}
+			require.Contains(t, dialog.text(), "finished Processed 3 of 3")
+			require.Regexp(t, "timeout later.*timeout elsewhere.*declined", s.text("dead-letters"))
+			require.NotContains(t, s.text("dead-letters"), "timeout early")
+		})
+	}
+}
+
+func TestPausesAppearOnTheOverview(t *testing.T) {
+	s := newSite(t)
+	for traffic, problem := range map[string]string{"pushes": "Pushes are paused", "pops": "Pops are paused"} {
+		s.ok(s.submit(s.follow(s.get("system"), "Pause "+traffic)))
+		require.Contains(t, s.text("./"), problem)
+		s.ok(s.submit(s.follow(s.get("system"), "Resume "+traffic)))
+		require.NotContains(t, s.text("./"), problem)
+	}
+}

@@ -1,0 +1,151 @@
+package console
+
+import (
+	"cmp"
+	"maps"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+// deadLetterFilters lists each filter's parameter, which the API shares, with its label and CLI flag.
+var deadLetterFilters = []struct{ name, label, placeholder, flag string }{
+	{"consumerGroup", "Group", "All", "--group"},
+	{"partition", "Partition", "All", "--partition"},
+	{"error", "Error contains", "", "--error"},
+	{"signature", "Cause", "", "--signature"},
+	{"from", "Failed since", "15m ago", "--since"},
+	{"to", "Failed before", "Now", "--until"},
+}
+
+func deadLetterFilterNames() (names []string) {
+	for _, filter := range deadLetterFilters {
+		names = append(names, filter.name)
+	}
+	return names
+}
+
+// deadLetterQuery returns the filter in the URL. The list, its summary and bulk actions all use it.
+func deadLetterQuery(r *request) (url.Values, error) {
+	query := r.filters(append(deadLetterFilterNames(), "queue")...)
+	return query, resolveTimes(query, "from", "to")
+}
+
+func summarizeDeadLetters(r *request) (query url.Values, summary wire.DeadLetterSummary, err error) {
+	if query, err = deadLetterQuery(r); err == nil {
+		summary, err = get[wire.DeadLetterSummary](r, "dlq/summary", query)
+	}
+	return query, summary, err
+}
+
+func deadLettersPage(r *request) (ui.Heading, []panel) {
+	fields := []ui.Node{r.field("queue", "Queue", "All")}
+	for _, filter := range deadLetterFilters {
+		if filter.name != "signature" { // chosen from the list of causes
+			fields = append(fields, r.field(filter.name, filter.label, filter.placeholder))
+		}
+	}
+	replay, remove := r.button(ui.Neutral, "Replay selected", "replay", nil), r.button(ui.Danger, "Delete selected", "delete-dead-letters", nil)
+	replay.Selection, remove.Selection = true, true
+	return listHeading(r, "Dead letters"), []panel{
+		{id: "causes", controls: ui.Filter("Filter", r.filters("signature"), fields...), load: loadCauses, deferred: true},
+		{id: "list", title: "Newest first", controls: ui.Inline(remove, replay), load: loadDeadLetters, live: len(r.filters(deadLetterFilterNames()...)) == 0},
+	}
+}
+
+func loadCauses(r *request) (ui.Node, error) {
+	query, summary, err := summarizeDeadLetters(r)
+	if err != nil || summary.Total == 0 {
+		empty := ui.Empty("No dead letters", "A message that exhausts its retries appears here with its error.", ui.KeepLive())
+		return r.emptyList(empty, deadLetterFilterNames()...), err
+	}
+	count, note := "Count", ui.Plural(summary.Total, "dead letter")+"."
+	if summary.Sampled < summary.Total {
+		count, note = "In sample", note+" The causes are from a sample of the newest "+ui.FormatNumber(float64(summary.Sampled))+"."
+	}
+	table := ui.NewTable("Causes", ui.Col("Cause"), ui.Num(count), ui.Col("Queues"), ui.Col("Last failure"), ui.Actions())
+	for _, cause := range summary.Causes {
+		scope := with(query, "signature", cause.Signature)
+		table.Add(cause.Signature, ui.Link(r.here("signature", cause.Signature), ui.Prose(cause.Signature)), ui.Count(cause.Count),
+			ui.Name(strings.Join(cause.Queues, ", ")), ui.Time(cause.LastFailedAt),
+			ui.Inline(r.button(ui.Danger, "Purge", "purge", scope), r.button(ui.Neutral, "Redrive", "redrive", scope)))
+	}
+	asOf, live := liveIfSmall(summary.Total)
+	return ui.Join(table, ui.Footer(note+asOf,
+		ui.If(query.Has("signature"), ui.LinkButton(r.here("signature", ""), "Show all causes")),
+		r.button(ui.Danger, "Purge all matches", "purge", query), r.button(ui.Neutral, "Redrive all matches", "redrive", query),
+	), ui.If(len(r.filters(deadLetterFilterNames()...)) == 0, ui.Join(live))), nil
+}
+
+func loadDeadLetters(r *request) (ui.Node, error) {
+	query, err := deadLetterQuery(r)
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(query, r.listQuery())
+	list, err := get[wire.DeadLetterPage](r, "dlq/search", query)
+	table := ui.NewTable("Dead letters", append([]ui.Column{{Title: "Select", Hidden: true}}, deadLetterColumns()...)...)
+	for _, letter := range list.Messages {
+		box := ui.Checkbox(letter.ID, "Select "+wire.Clip(letter.TransactionID, excerptBytes))
+		table.Add(letter.ID, append([]ui.Node{box}, deadLetterCells(letter)...)...)
+	}
+	return ui.Join(table.Or(ui.Paragraph("Nothing to list.")), r.pager("", list.Next)), err
+}
+
+func deadLetterColumns() []ui.Column {
+	return []ui.Column{ui.Col("Transaction id"), ui.Col("Error"), ui.Col("Queue"), ui.Col("Partition"), ui.Col("Group"), ui.Col("Failed")}
+}
+
+func deadLetterCells(letter wire.DeadLetter) []ui.Node {
+	return []ui.Node{
+		ui.Link(link("dead-letter", "id", letter.ID), idExcerpt(letter.TransactionID)), errorExcerpt(letter.ErrorMessage),
+		ui.Name(letter.Queue), ui.Name(letter.Partition), ui.Name(groupName(letter.ConsumerGroup)), ui.Time(letter.FailedAt),
+	}
+}
+
+func errorExcerpt(text *string) ui.Node {
+	return ui.Prose(cmp.Or(wire.Clip(orZero(text), excerptBytes), "No error given"))
+}
+
+func deadLetter(r *request) (wire.DeadLetter, error) {
+	return get[wire.DeadLetter](r, apiPath("dlq/%s", r.query.Get("id")), nil)
+}
+
+func deadLetterPage(r *request) (ui.Heading, []panel) {
+	show, scope := shared(r, deadLetter), with(r.scope("id"), "return", "list")
+	heading := ui.Heading{
+		Title: "Dead letter", Parents: []ui.NavLink{{Label: "Dead letters", URL: "dead-letters"}},
+		Buttons: []ui.Node{r.button(ui.Danger, "Delete", "delete-dead-letters", scope), r.button(ui.Accent, "Replay", "replay", scope)},
+	}
+	return heading, []panel{
+		{id: "details", load: show(deadLetterDetails)},
+		{id: "error", title: "Error", load: show(deadLetterError)},
+		{id: "payload", title: "Payload", load: show(deadLetterPayload)},
+	}
+}
+
+func deadLetterDetails(_ *request, letter wire.DeadLetter) (ui.Node, error) {
+	original := func(offset int64) ui.Node { return ui.Link(messageURL(letter.PartitionID, offset), offsetText(offset)) }
+	return ui.Facts(
+		ui.Labeled("Transaction id", ui.Code(letter.TransactionID)), ui.Labeled("Dead letter id", ui.Code(letter.ID)),
+		ui.Labeled("Queue", queueLink(letter.Queue)), ui.Labeled("Group", groupLink(letter.Queue, letter.ConsumerGroup)),
+		ui.Labeled("Partition", partitionLink(letter.Queue, letter.Partition)), ui.Labeled("Failed", ui.Time(letter.FailedAt)),
+		ui.Labeled("Offset", ui.Optional(letter.Offset, original)), ui.Labeled("Retries", ui.Count(letter.RetryCount)),
+	), nil
+}
+
+func deadLetterError(_ *request, letter wire.DeadLetter) (ui.Node, error) {
+	return ui.Preformatted(cmp.Or(wire.Clip(orZero(letter.ErrorMessage), 64<<10), "No error given")), nil
+}
+
+func deadLetterPayload(r *request, letter wire.DeadLetter) (ui.Node, error) {
+	return payloadView(r, letter.Data, letter.IsEncrypted, "dead-letter-payload"), nil
+}
+
+func downloadDeadLetter(w http.ResponseWriter, r *request) error {
+	letter, err := deadLetter(r)
+	return sendPayload(w, letter.Data, err)
+}

@@ -1,0 +1,84 @@
+package console
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+const (
+	redeliveryWarning = "Each message is appended to its partition again, so every group receives it, including groups that already processed it."
+	deletionWarning   = "Deleted dead letters cannot be replayed or restored."
+	maxSelected       = 100
+)
+
+// selection returns the ids of the selected dead letters, oldest first. The list shows the newest first.
+func selection(r *request) ([]string, error) {
+	ids := slices.Clone(r.query["id"])
+	if len(ids) == 0 || len(ids) > maxSelected {
+		return nil, wire.BadRequest(fmt.Sprintf("Select between 1 and %d dead letters first.", maxSelected))
+	}
+	slices.Reverse(ids)
+	return ids, nil
+}
+
+func replayDialog(r *request) (ui.Dialog, error) {
+	ids, err := selection(r)
+	var commands []string
+	for _, id := range ids {
+		commands = append(commands, command("dlq replay", []string{id}))
+	}
+	return ui.Dialog{
+		Title: "Replay " + ui.Plural(len(ids), "dead letter"), Submit: "Replay",
+		Body: ui.Notice(ui.Warning, redeliveryWarning), Command: strings.Join(commands, "\n"),
+	}, err
+}
+
+func replaySelected(r *request) (outcome, error) {
+	return applyToSelection(r, "Replayed", func(id string) error {
+		result, err := post[wire.ReplayResponse](r, apiPath("dlq/%s/replay", id), wire.ReplayRequest{})
+		if result.Result == "duplicate" {
+			return wire.NewError(http.StatusConflict, "", "the partition already has this message")
+		}
+		return err
+	})
+}
+
+func confirmDelete(*request) string { return "delete" }
+
+func deleteSelectedDialog(r *request) (ui.Dialog, error) {
+	ids, err := selection(r)
+	return ui.Dialog{Title: "Delete " + ui.Plural(len(ids), "dead letter"), Submit: "Delete", Danger: true, Body: ui.Notice(ui.Danger, deletionWarning)}, err
+}
+
+func deleteSelected(r *request) (outcome, error) {
+	return applyToSelection(r, "Deleted", func(id string) error {
+		_, err := call[wire.PurgeResponse](r, http.MethodDelete, apiPath("dlq/%s", id), nil)
+		return err
+	})
+}
+
+// applyToSelection stops at the first failure. It skips dead letters that are gone, so it can be repeated.
+func applyToSelection(r *request, verb string, apply func(id string) error) (result outcome, err error) {
+	ids, err := selection(r)
+	done := 0
+	for _, id := range ids {
+		if err := apply(id); err == nil {
+			done++
+		} else if statusOf(err) != http.StatusNotFound {
+			return result, fmt.Errorf("%s %d of %d. Dead letter %s failed: %w", verb, done, len(ids), id, err)
+		}
+	}
+	result.summary = verb + " " + ui.Plural(done, "dead letter") + "."
+	if done < len(ids) {
+		result.summary += fmt.Sprintf(" %d no longer existed.", len(ids)-done)
+	}
+	if r.query.Get("return") == "list" {
+		result.location = "dead-letters"
+	}
+	return result, err
+}

@@ -1,0 +1,93 @@
+package console
+
+import (
+	"math"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"regent.local/regent/api/wire"
+)
+
+// unit is a suffix of a quantity and its multiplier.
+type unit struct {
+	suffix string
+	size   int64
+}
+
+// units lists the suffixes of a quantity from the largest to the base unit.
+type units []unit
+
+var (
+	inSeconds      = units{{"d", 86400}, {"h", 3600}, {"m", 60}, {"s", 1}}
+	inMilliseconds = units{{"h", 3600_000}, {"m", 60_000}, {"s", 1000}, {"ms", 1}}
+	inBytes        = units{{"TiB", 1 << 40}, {"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 10}, {"B", 1}}
+)
+
+// format uses the largest unit that represents n exactly.
+func (us units) format(n int64) string {
+	for _, u := range us {
+		if n > 0 && n%u.size == 0 {
+			return strconv.FormatInt(n/u.size, 10) + u.suffix
+		}
+	}
+	return strconv.FormatInt(n, 10)
+}
+
+// parse reads a whole number with an optional suffix.
+func (us units) parse(field, text string) (int64, error) {
+	text = strings.TrimSpace(text)
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+		return n, nil
+	}
+	var suffixes []string
+	for _, u := range us {
+		n, err := strconv.ParseInt(strings.TrimSpace(strings.TrimSuffix(text, u.suffix)), 10, 64)
+		if err == nil && n >= 0 && n <= math.MaxInt64/u.size {
+			return n * u.size, nil
+		}
+		suffixes = append(suffixes, u.suffix)
+	}
+	if len(us) == 0 {
+		return 0, wire.BadField(field, "must be a whole number")
+	}
+	return 0, wire.BadField(field, "must be a whole number, optionally followed by one of "+strings.Join(suffixes, ", "))
+}
+
+func parseInt(field, text string) (int64, error) { return units{}.parse(field, text) }
+
+// epoch precedes every message.
+const epoch = "1970-01-01T00:00:00Z"
+
+// parseTime reads a relative time, RFC 3339, or a date and time in UTC as the console shows it.
+func parseTime(field, text string) (time.Time, error) {
+	text = strings.TrimSuffix(strings.TrimSpace(text), " UTC")
+	if amount, relative := strings.CutSuffix(text, " ago"); relative && strings.ContainsAny(amount, "dhms") {
+		if seconds, err := inSeconds.parse(field, amount); err == nil && seconds <= math.MaxInt32 {
+			return time.Now().Add(-time.Duration(seconds) * time.Second).Truncate(time.Second), nil
+		}
+	}
+	for _, layout := range []string{time.RFC3339, time.DateTime, "2006-01-02T15:04:05", "2006-01-02 15:04", time.DateOnly} {
+		if at, err := time.Parse(layout, text); err == nil {
+			return at, nil
+		}
+	}
+	return time.Time{}, wire.BadField(field, `must be a time such as "15m ago", 2026-12-01 14:30 (UTC) or RFC 3339`)
+}
+
+func timestamp(at time.Time) string { return at.UTC().Format(time.RFC3339Nano) }
+
+// resolveTimes rewrites the named parameters, where present, as RFC 3339.
+func resolveTimes(query url.Values, names ...string) error {
+	for _, name := range names {
+		if query.Has(name) {
+			at, err := parseTime(name, query.Get(name))
+			if err != nil {
+				return err
+			}
+			query.Set(name, timestamp(at))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,175 @@
+// Refresh, dialogs, error display and shortcuts. htmx sends the requests; the server renders all HTML.
+'use strict';
+
+/**
+ * The part of htmx's request context that this script reads.
+ * @typedef {{sourceElement: HTMLElement, response?: {status: number, headers: Headers}, text?: string}} Exchange
+ */
+
+const refreshMs = 5000;
+const resultMs = 10000;
+const root = document.documentElement;
+let resultTimer = 0;
+let stepTimer = 0;
+let stopped = false;
+
+// Runs before the first paint, so the other theme never flashes.
+root.dataset.theme = localStorage.getItem('regent-theme') ?? '';
+
+const dialog = () => document.querySelector('dialog');
+const paused = () => sessionStorage.getItem('regent-paused') === 'true';
+
+/** @param {string} selector @param {string} text @param {ParentNode} parent */
+function setText(selector, text, parent = document) {
+  parent.querySelector(selector)?.replaceChildren(...(text ? [text] : []));
+}
+
+/** Shows the result of an action, which screen readers announce. @param {string} text */
+function announce(text) {
+  setText('#result', text);
+  clearTimeout(resultTimer);
+  resultTimer = window.setTimeout(() => setText('#result', ''), resultMs);
+}
+
+/** @param {Element} panel */
+function reload(panel) {
+  panel.dispatchEvent(new Event('refresh'));
+}
+
+/** Reloads the live panels, except where text or rows are selected, and those that an outage interrupted. */
+function refresh() {
+  if (paused() || document.hidden || dialog()?.open) return;
+  const selection = getSelection();
+  for (const panel of document.querySelectorAll('.body[data-live], .body:has([data-live]), [data-unavailable] > .body')) {
+    const selected = selection?.type === 'Range' && selection.containsNode(panel, true);
+    if (!selected && !panel.querySelector('input:checked')) reload(panel);
+  }
+}
+
+/** @param {boolean} value */
+function setPaused(value) {
+  sessionStorage.setItem('regent-paused', String(value));
+  root.toggleAttribute('data-paused', value);
+  setText('#pause', value ? 'Resume refresh' : 'Pause refresh');
+}
+
+function switchTheme() {
+  const dark = root.dataset.theme ? root.dataset.theme === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
+  root.dataset.theme = dark ? 'light' : 'dark';
+  localStorage.setItem('regent-theme', root.dataset.theme);
+}
+
+/** Requests the next step of a bulk action after the delay that the server chose. */
+function scheduleStep() {
+  clearTimeout(stepTimer);
+  const form = document.querySelector('dialog[open] [data-delay]');
+  if (form instanceof HTMLFormElement && !stopped) {
+    stepTimer = window.setTimeout(() => form.requestSubmit(), Number(form.dataset.delay));
+  }
+}
+
+/** A step that is under way completes, so the counts stay exact. @param {boolean} value */
+function setStopped(value) {
+  stopped = value;
+  setText('#stop', stopped ? 'Continue' : 'Stop');
+  setText('#progress-state', stopped ? 'Stopped.' : 'Closing this dialog stops the action.');
+  scheduleStep();
+}
+
+/** Copies a command, or selects it where there is no clipboard (plain HTTP). @param {HTMLElement} button */
+async function copy(button) {
+  const command = button.previousElementSibling;
+  if (!command) return;
+  try {
+    await navigator.clipboard.writeText(command.textContent ?? '');
+    button.textContent = 'Copied';
+  } catch {
+    getSelection()?.selectAllChildren(command);
+  }
+}
+
+/**
+ * Shows an error beside the content that it concerns, or clears it if text is empty.
+ * @param {HTMLElement} source @param {string} text @param {boolean} unavailable
+ */
+function showError(source, text, unavailable) {
+  if (source.matches('.body') && source.parentElement) {
+    source.parentElement.toggleAttribute('data-unavailable', unavailable);
+    setText('[data-error]', text, source.parentElement);
+  } else if (source.closest('dialog[open]')) {
+    setText('[data-error]', text, source);
+    if (text && source.id === 'progress') setStopped(true);
+  } else if (text) {
+    announce(text);
+  }
+}
+
+/** @param {string} name @param {(exchange: Exchange, event: Event) => void} handle */
+function onExchange(name, handle) {
+  document.addEventListener(name, (event) => {
+    const { ctx } = /** @type {CustomEvent<{ctx?: Exchange}>} */ (event).detail;
+    if (ctx) handle(ctx, event);
+  });
+}
+
+onExchange('htmx:after:request', ({ sourceElement, response, text }, event) => {
+  if (!response || response.status < 400) return showError(sourceElement, '', false);
+  event.preventDefault(); // htmx would replace the content with the error
+  if (response.status === 401) return location.reload(); // redirects to the login page and back
+  const plain = response.headers.get('Content-Type')?.startsWith('text/plain');
+  showError(sourceElement, (plain && text) || `The request failed with status ${response.status}.`, response.status > 501);
+});
+
+onExchange('htmx:error', ({ sourceElement }) => showError(sourceElement, 'The server did not respond.', true));
+
+onExchange('htmx:after:swap', ({ sourceElement }) => {
+  const box = dialog();
+  if (!box || sourceElement.matches('.body')) return;
+  if (!box.contains(sourceElement)) {
+    stopped = false;
+    box.showModal();
+  }
+  if (sourceElement.id !== 'progress') {
+    const first = box.querySelector('input:not([type=hidden]), select, textarea') ?? box.querySelector('h2');
+    if (first instanceof HTMLElement) first.focus();
+  }
+  scheduleStep();
+});
+
+/** @type {Record<string, (button: HTMLElement) => unknown>} */
+const buttons = {
+  '#pause': () => {
+    setPaused(!paused());
+    refresh();
+  },
+  '#theme': switchTheme,
+  '#stop': () => setStopped(!stopped),
+  '[aria-disabled]': (button) => announce(button.title),
+  '[data-close]': () => dialog()?.close(),
+  '[data-copy]': copy,
+  '[data-retry]': () => document.querySelectorAll('.failure:has([data-error]:not(:empty)) + .body').forEach(reload),
+};
+
+document.addEventListener('click', ({ target }) => {
+  for (const [selector, handle] of Object.entries(buttons)) {
+    if (target instanceof HTMLElement && target.matches(selector)) handle(target);
+  }
+});
+
+document.addEventListener('keydown', (event) => {
+  if (event.key !== '/' || event.ctrlKey || event.metaKey || event.altKey) return;
+  if (event.target instanceof Element && event.target.closest('input, textarea, select, dialog')) return;
+  event.preventDefault();
+  document.getElementById('search')?.focus();
+});
+
+document.addEventListener('DOMContentLoaded', () => {
+  setPaused(paused());
+  announce(document.getElementById('result')?.dataset.result ?? '');
+  dialog()?.addEventListener('close', () => {
+    clearTimeout(stepTimer);
+    if (document.getElementById('progress')) document.querySelectorAll('.body').forEach(reload);
+  });
+  document.addEventListener('visibilitychange', refresh);
+  setInterval(refresh, refreshMs);
+});

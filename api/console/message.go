@@ -1,0 +1,87 @@
+package console
+
+import (
+	"fmt"
+	"net/http"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+func messageState(r *request) (wire.MessageState, error) {
+	return get[wire.MessageState](r, apiPath("partitions/%s/messages/%s", r.query.Get("partitionId"), r.query.Get("offset")), nil)
+}
+
+func messagePage(r *request) (ui.Heading, []panel) {
+	show := shared(r, messageState)
+	heading := ui.Heading{
+		Title: "Message", Parents: []ui.NavLink{{Label: "Messages", URL: "messages"}},
+		Buttons: []ui.Node{r.button(ui.Neutral, "Push a copy", "push-copy", r.scope("partitionId", "offset"))},
+	}
+	return heading, []panel{
+		{id: "details", load: show(messageDetails)},
+		{id: "groups", title: "Consumer groups", load: show(messageGroups), live: true},
+		{id: "payload", title: "Payload", load: show(messagePayload)},
+		{id: "traces", title: "Traces", load: show(messageTraces)},
+	}
+}
+
+func messageDetails(_ *request, state wire.MessageState) (ui.Node, error) {
+	m := state.Message
+	return ui.Facts(
+		ui.Labeled("Transaction id", ui.Code(m.TransactionID)), ui.Labeled("Message id", ui.Code(m.ID)),
+		ui.Labeled("Queue", queueLink(m.Queue)), ui.Labeled("Stored", ui.Time(m.CreatedAt)),
+		ui.Labeled("Partition", partitionLink(m.Queue, m.Partition)), ui.Labeled("Key", ui.Optional(m.Key, ui.Code)),
+		ui.Labeled("Offset", offsetText(m.Offset)), ui.Labeled("Producer", ui.Optional(m.ProducerSub, ui.Name)),
+	), nil
+}
+
+func messageGroups(r *request, state wire.MessageState) (ui.Node, error) {
+	m := state.Message
+	table := ui.NewTable("Consumer groups", ui.Col("Group"), ui.Col("State"), ui.Col("Detail"), ui.Num("Next offset"), ui.Actions())
+	for _, g := range state.Groups {
+		badge, detail := deliveryState(m, g)
+		skip := skipButton(r, params("queue", m.Queue, "group", g.ConsumerGroup, "partition", m.Partition), m.Offset)
+		table.Add(g.ConsumerGroup, groupLink(m.Queue, g.ConsumerGroup), badge, detail, offsetText(g.NextOffset), ui.If(g.NextOffset == m.Offset, skip))
+	}
+	return table.Or(ui.Paragraph("No group reads this partition.")), nil
+}
+
+func deliveryState(m wire.StoredMessage, g wire.GroupDelivery) (badge, detail ui.Node) {
+	deliveries := "Delivered " + ui.Plural(g.Deliveries, "time")
+	switch {
+	case g.Status == "dead_letter":
+		return ui.Badge(ui.Danger, "Dead letter"), ui.Link(link("dead-letter", "id", orZero(g.DeadLetterID)), errorExcerpt(g.ErrorMessage))
+	case g.Status == "completed":
+		return ui.Badge(ui.Neutral, "Completed"), ui.Muted("The group is past this message")
+	case g.Status == "processing":
+		return ui.Badge(ui.Accent, "Processing"), ui.Join(ui.If(g.Deliveries > 0, ui.Text(deliveries+". ")),
+			ui.Text("The lease ends "+ui.Relative(orZero(g.LeaseExpiresAt))))
+	case g.NextOffset == m.Offset:
+		return ui.Badge(ui.Accent, "Pending"), ui.Text("Next for this group. " + deliveries)
+	}
+	return ui.Badge(ui.Accent, "Pending"), ui.Link(messageURL(m.PartitionID, g.NextOffset), ui.Text(fmt.Sprint("Waiting behind offset ", g.NextOffset)))
+}
+
+func messagePayload(r *request, state wire.MessageState) (ui.Node, error) {
+	return payloadView(r, state.Message.Data, state.Message.IsEncrypted, "message-payload"), nil
+}
+
+func downloadMessage(w http.ResponseWriter, r *request) error {
+	state, err := messageState(r)
+	return sendPayload(w, state.Message.Data, err)
+}
+
+// maxTraces is the number of trace events that a message page shows.
+const maxTraces = 50
+
+func messageTraces(r *request, state wire.MessageState) (ui.Node, error) {
+	list, err := get[wire.TraceList](r, apiPath("traces/%s/%s", state.Message.PartitionID, state.Message.TransactionID), nil)
+	table := ui.NewTable("Traces", ui.Col("Time"), ui.Col("Event"), ui.Col("Group"), ui.Col("Data"))
+	omitted := max(len(list.Traces)-maxTraces, 0)
+	for _, trace := range list.Traces[omitted:] {
+		table.Add(trace.ID, ui.Time(trace.CreatedAt), ui.Name(trace.EventType), ui.Name(groupName(trace.ConsumerGroup)), ui.Prose(wire.Clip(string(trace.Data), 500)))
+	}
+	return ui.Join(table.Or(ui.Paragraph("No consumer has recorded a trace for this message.")),
+		ui.If(omitted > 0, ui.Footer(ui.Plural(omitted, "earlier event")+" not shown."))), err
+}

@@ -1,0 +1,141 @@
+package console
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+// messageFilters are the search parameters besides the queue. The page and the API use the same names.
+var messageFilters = []string{"partition", "transactionId", "key", "text", "from", "to", "offset", "order"}
+
+// searchTime is how long a page continues a search that has found nothing before it asks the user.
+const searchTime = 400 * time.Millisecond
+
+func messagesPage(r *request) (ui.Heading, []panel) {
+	order := r.field("order", "Order", "")
+	order.Choices = []ui.Choice{{Label: "Newest first"}, {Value: "oldest", Label: "Oldest first"}}
+	list := panel{id: "messages", load: loadMessages, controls: ui.Filter("Search", nil,
+		r.field("queue", "Queue", "All"), r.field("partition", "Partition", "All"), r.field("transactionId", "Transaction id", ""),
+		r.field("key", "Key", ""), r.field("text", "Payload contains", ""), r.field("from", "From", "15m ago"),
+		r.field("to", "To", "Now"), r.field("offset", "Start at offset", ""), order)}
+	switch filters := r.filters(messageFilters...); {
+	case len(filters) == 0:
+		list.load, list.live = loadNewestMessages, true
+	case len(filters) == 1 && filters.Has("partition") && r.queue() != "":
+		list.live = true
+	}
+	return listHeading(r, "Messages"), []panel{list}
+}
+
+func messageQuery(r *request) (url.Values, error) {
+	query := r.listQuery(append([]string{"queue"}, messageFilters...)...)
+	return query, resolveTimes(query, "from", "to")
+}
+
+func loadMessages(r *request) (ui.Node, error) {
+	query, err := messageQuery(r)
+	if err != nil {
+		return nil, err
+	}
+	return messageResults(r, query, r.emptyList(nil, messageFilters...))
+}
+
+func messageResults(r *request, query url.Values, empty ui.Node) (ui.Node, error) {
+	deadline := time.Now().Add(searchTime)
+	found, err := get[wire.MessageSearchPage](r, "messages/search", query)
+	for err == nil && len(found.Messages) == 0 && found.Next != "" && time.Now().Before(deadline) {
+		found, err = get[wire.MessageSearchPage](r, "messages/search", with(query, "after", found.Next))
+	}
+	switch {
+	case len(found.Messages) > 0:
+		return ui.Join(messageTable(found.Messages), r.pager("Ordered by queue, partition and offset.", found.Next, exportButton(query))), err
+	case found.Next != "":
+		return ui.Empty("No match so far", "The search has not covered all messages yet. A queue, partition or time range makes it faster.",
+			ui.LinkButton(r.here("after", found.Next), "Continue searching")), err
+	case query.Has("after"):
+		return ui.Empty("No more matches", "The search is complete.", ui.LinkButton(r.here(), "First page")), err
+	}
+	return empty, err
+}
+
+func loadNewestMessages(r *request) (ui.Node, error) {
+	list, err := get[wire.MessageList](r, "messages", with(r.filters("queue"), "from", epoch, "limit", pageSize))
+	if err != nil || len(list.Messages) == 0 {
+		return ui.Empty("No messages", "New messages appear here as they arrive.", pushCommand(cmp.Or(r.queue(), "orders"))), err
+	}
+	var messages []wire.StoredMessage
+	for _, m := range list.Messages {
+		messages = append(messages, wire.StoredMessage{
+			Queue: m.Queue, Partition: m.Partition, PartitionID: m.PartitionID, Offset: m.Segment.Seq + m.Segment.FrameIdx,
+			TransactionID: orZero(m.TransactionID), CreatedAt: m.CreatedAt, IsEncrypted: m.IsEncrypted, Data: m.Data,
+		})
+	}
+	return ui.Join(messageTable(messages), ui.Footer("The newest messages of the 10,000 partitions written last. A search covers all partitions.",
+		exportButton(r.filters("queue")), ui.LinkButton(r.here("order", "oldest"), "Browse all"))), nil
+}
+
+func pushCommand(queue string) ui.Node {
+	return ui.Command(`echo '{"hello": "world"}' | ` + command("push", []string{queue}))
+}
+
+func messageTable(messages []wire.StoredMessage) ui.Node {
+	table := ui.NewTable("Messages", ui.Col("Transaction id"), ui.Col("Queue"), ui.Col("Partition"), ui.Num("Offset"), ui.Col("Payload"), ui.Col("Stored"))
+	for _, m := range messages {
+		address := messageURL(m.PartitionID, m.Offset)
+		table.Add(address, ui.Link(address, idExcerpt(m.TransactionID)), ui.Name(m.Queue), partitionLink(m.Queue, m.Partition),
+			offsetText(m.Offset), payloadExcerpt(m.Data, m.IsEncrypted), ui.Time(m.CreatedAt))
+	}
+	return table
+}
+
+func messageURL(partitionID string, offset int64) string {
+	return link("message", "partitionId", partitionID, "offset", fmt.Sprint(offset))
+}
+
+func offsetText(offset int64) ui.Node { return ui.Text(fmt.Sprint(offset)) }
+
+func exportButton(query url.Values) ui.Node {
+	query = with(query)
+	query.Del("after")
+	query.Del("limit")
+	return ui.LinkButton(withQuery("export", query), "Export")
+}
+
+// exportMessages streams all matches as NDJSON, up to the time of the request.
+func exportMessages(w http.ResponseWriter, r *request) error {
+	query, err := messageQuery(r)
+	if err != nil {
+		return err
+	}
+	query = with(query, "limit", "500", "to", cmp.Or(query.Get("to"), timestamp(time.Now())))
+	if !query.Has("offset") {
+		query.Set("order", "oldest") // pushing the file again keeps the order
+	}
+	found, err := get[wire.MessageSearchPage](r, "messages/search", query)
+	if err != nil {
+		return err
+	}
+	setAttachment(w, "application/x-ndjson", "messages.ndjson")
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	for {
+		for _, m := range found.Messages {
+			err = cmp.Or(err, encoder.Encode(m))
+		}
+		if err != nil {
+			r.console.Log.WarnContext(r.Context(), "console export failed", "error", err)
+			panic(http.ErrAbortHandler) // the browser must not take a partial file for a complete one
+		}
+		if found.Next == "" {
+			return nil
+		}
+		found, err = get[wire.MessageSearchPage](r, "messages/search", with(query, "after", found.Next))
+	}
+}

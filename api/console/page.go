@@ -1,0 +1,107 @@
+package console
+
+import (
+	"errors"
+	"net/http"
+	"runtime/debug"
+	"slices"
+	"sync"
+
+	"regent.local/regent/api/console/internal/ui"
+)
+
+// page is a route that shows data.
+type page struct {
+	section  string   // label of its entry in the navigation
+	required []string // query parameters
+	// layout describes the page. It does not call the API; the panels do.
+	layout func(*request) (ui.Heading, []panel)
+}
+
+// panel is a part of a page. The page's URL with panel=id returns only its body.
+type panel struct {
+	id, title string
+	controls  ui.Node
+	load      loader
+	live      bool // refreshed periodically, so it may read only stored counts or one page of rows
+	deferred  bool // may be slow, so the browser requests it separately
+}
+
+// loader returns the body of a panel. The body is ignored if there is an error.
+type loader func(*request) (ui.Node, error)
+
+func (p page) serve(w http.ResponseWriter, r *request) error {
+	if err := r.require(p.required...); err != nil {
+		return err
+	}
+	heading, panels := p.layout(r)
+	if r.query.Has("panel") {
+		return servePanel(w, r, panels)
+	}
+	loaded, errs := make([]ui.Panel, len(panels)), make([]error, len(panels))
+	var loading sync.WaitGroup
+	for i, part := range panels {
+		loading.Go(func() { loaded[i], errs[i] = part.initial(r) })
+	}
+	loading.Wait()
+	// The first panel shows the subject of the page.
+	status := statusOf(errs[0])
+	if status == http.StatusNotFound {
+		heading.Buttons, heading.Tabs = nil, nil
+		loaded = []ui.Panel{{ID: "missing", Body: ui.Empty("Not found", errs[0].Error())}}
+	}
+	frame := r.frame(p.section)
+	frame.Result = r.takeResult(w)
+	r.render(w, status, ui.Page(frame, heading, loaded))
+	return nil
+}
+
+func servePanel(w http.ResponseWriter, r *request, panels []panel) error {
+	i := slices.IndexFunc(panels, func(p panel) bool { return p.id == r.query.Get("panel") })
+	if i < 0 {
+		return notFound("This panel does not exist.")
+	}
+	body, err := panels[i].load(r)
+	if err == nil {
+		r.render(w, http.StatusOK, body)
+	}
+	return err
+}
+
+// initial returns the panel as it first appears. It runs outside the request's goroutine, where a
+// panic would end the process.
+func (p panel) initial(r *request) (view ui.Panel, err error) {
+	view = ui.Panel{ID: p.id, Title: p.title, Controls: p.controls, Live: p.live, URL: withQuery(r.name, with(r.query, "panel", p.id))}
+	defer func() {
+		if cause := recover(); cause != nil {
+			r.console.Log.ErrorContext(r.Context(), "console panel panicked", "page", r.name, "cause", cause, "stack", string(debug.Stack()))
+			err = errors.New("internal error")
+		}
+		if err != nil {
+			view.Body, view.Error, view.Unavailable = nil, err.Error(), statusOf(err) == http.StatusServiceUnavailable
+		}
+	}()
+	if !p.deferred {
+		view.Body, err = p.load(r)
+	}
+	return view, err
+}
+
+// fixed returns a panel loader for content that needs no API call.
+func fixed(content ui.Node) loader {
+	return func(*request) (ui.Node, error) { return content, nil }
+}
+
+// shared returns a constructor for panel loaders that show parts of one API response.
+func shared[T any](r *request, fetch func(*request) (T, error)) func(view func(*request, T) (ui.Node, error)) loader {
+	once := sync.OnceValues(func() (T, error) { return fetch(r) })
+	return func(view func(*request, T) (ui.Node, error)) loader {
+		return func(r *request) (ui.Node, error) {
+			value, err := once()
+			if err != nil {
+				return nil, err
+			}
+			return view(r, value)
+		}
+	}
+}

@@ -1,0 +1,84 @@
+package console
+
+import (
+	"fmt"
+	"net/url"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+func partitionsPage(r *request) (ui.Heading, []panel) {
+	return queueHeading(r), []panel{{id: "partitions", controls: r.quickFilter("prefix", "Partition prefix"), load: loadPartitions}}
+}
+
+// listPartitions returns a page of partitions and its footer. Sorting by lag or age scans the queue.
+func listPartitions(r *request, sort sorting, query url.Values) (partitions []wire.PartitionState, footer ui.Node, err error) {
+	q, err := queueStats(r, r.queue())
+	if err != nil {
+		return nil, nil, err
+	}
+	list, err := get[wire.PartitionPage](r, apiPath("resources/queues/%s/partitions", q.Name), with(query, "sort", sort.key))
+	if sort.key == "name" {
+		return list.Partitions, ui.Join(r.pager("", list.Next), ui.KeepLive()), err
+	}
+	note, live := liveIfSmall(q.Partitions)
+	all := ui.LinkButton(r.here("sort", "name"), "All partitions")
+	return list.Partitions, ui.Join(r.pager("Only partitions with pending messages are listed."+note, list.Next, all), live), err
+}
+
+func loadPartitions(r *request) (ui.Node, error) {
+	sort := r.sorting("name")
+	partitions, footer, err := listPartitions(r, sort, r.listQuery("prefix"))
+	table := ui.NewTable("Partitions", sort.by("name", ui.Col("Partition")), sort.by("lag", ui.Num("Pending")), sort.by("age", ui.Num("Oldest")),
+		ui.Col("Slowest group"), ui.Num("Dead letters"), ui.Num("Retained"), ui.Num("Uncompressed"), ui.Col("Last push"))
+	for _, p := range partitions {
+		table.Add(p.ID, partitionLink(r.queue(), p.Name), ui.Count(p.Lag), age(p.OldestPendingAt),
+			ui.Optional(p.ConsumerGroup, func(group string) ui.Node { return groupLink(r.queue(), group) }),
+			deadLetterCount(p.DeadLetters, params("queue", r.queue(), "partition", p.Name)),
+			ui.Count(p.Messages), ui.Bytes(p.SizeBytes), ui.Optional(p.LastPushAt, ui.Time))
+	}
+	empty := ui.Empty("No partitions", "The first push to a partition creates it.")
+	return ui.Join(table.Or(r.emptyList(empty, "prefix", "sort")), footer), err
+}
+
+func loadGroupPartitions(r *request) (ui.Node, error) {
+	sort := r.sorting("lag")
+	partitions, footer, err := listPartitions(r, sort, with(r.listQuery("prefix"), "consumerGroup", r.group()))
+	table := ui.NewTable("Partitions", sort.by("name", ui.Col("Partition")), ui.Col("State"), sort.by("lag", ui.Num("Lag")),
+		sort.by("age", ui.Num("Oldest")), ui.Col("Next message"), ui.Num("Deliveries"), ui.Num("Failures"), ui.Actions())
+	for _, p := range partitions {
+		next := ui.Muted(ui.Unknown)
+		if p.Lag > 0 {
+			next = ui.Link(messageURL(p.ID, p.NextOffset), ui.Text(fmt.Sprint("Offset ", p.NextOffset)))
+		}
+		scope := with(r.scope("queue", "group"), "partition", p.Name)
+		table.Add(p.ID, partitionLink(r.queue(), p.Name), partitionState(p), ui.Count(p.Lag), age(p.OldestPendingAt), next,
+			ui.Count(p.Deliveries), ui.Count(p.Failures),
+			ui.Inline(ui.If(p.Lag > 0, skipButton(r, scope, p.NextOffset)), r.button(ui.Neutral, "Seek", "seek", scope)))
+	}
+	return ui.Join(table.Or(r.emptyList(ui.Empty("The group is up to date", ""), "prefix")), footer), err
+}
+
+// stuckDeliveries is the number of deliveries from which the statistics count a partition as stuck.
+const stuckDeliveries = 5
+
+func partitionState(p wire.PartitionState) ui.Node {
+	tone, state, detail := ui.Neutral, "Waiting", ""
+	switch {
+	case p.Lag == 0:
+		return ui.Badge(tone, "Up to date")
+	case p.RetryAt != nil:
+		tone, state, detail = ui.Warning, "Retrying", "next attempt "+ui.Relative(*p.RetryAt)
+	case p.LeaseExpiresAt != nil:
+		tone, state, detail = ui.Accent, "Processing", "lease ends "+ui.Relative(*p.LeaseExpiresAt)
+	}
+	if p.Deliveries >= stuckDeliveries {
+		tone, state = ui.Danger, "Stuck"
+	}
+	return ui.Inline(ui.Badge(tone, state), ui.Muted(detail))
+}
+
+func partitionLink(queue, partition string) ui.Node {
+	return ui.Link(link("messages", "queue", queue, "partition", partition), ui.Name(partition))
+}

@@ -1,0 +1,127 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+const (
+	// problemsPerKind limits the overview to the worst groups, queues and sinks.
+	problemsPerKind = 5
+	// staleAfter is the age at which stored counts are a problem.
+	staleAfter = 5 * time.Minute
+)
+
+func loadProblems(r *request) (ui.Node, error) {
+	queues, err := get[wire.QueueStatsPage](r, "stats/queues", params("sort", "deadLetters", "limit", strconv.Itoa(problemsPerKind+1)))
+	if err != nil {
+		return nil, err
+	}
+	var problems []ui.Problem
+	for _, check := range []func(*request) ([]ui.Problem, error){pauseProblems, spoolProblems, groupProblems} {
+		found, err := check(r)
+		if err != nil {
+			return nil, err
+		}
+		problems = append(problems, found...)
+	}
+	problems = slices.Concat(problems, deadLetterProblems(queues.Queues), statisticsProblems(queues.Queues))
+	switch {
+	case len(problems) > 0:
+		return ui.Problems(problems), nil
+	case queues.Total == 0:
+		return gettingStarted(r), nil
+	}
+	return ui.Empty("Nothing needs attention", "No group is lagging, and there are no dead letters."), nil
+}
+
+// worst shortens a list of problems, and links to the rest.
+func worst(problems []ui.Problem, more, url string) []ui.Problem {
+	if len(problems) <= problemsPerKind {
+		return problems
+	}
+	return append(problems[:problemsPerKind], ui.Problem{Tone: ui.Neutral, Kind: "More", Title: more, URL: url})
+}
+
+func groupProblems(r *request) (problems []ui.Problem, err error) {
+	list, err := get[wire.GroupStatsPage](r, "stats/groups", params("sort", "age", "limit", pageSize))
+	for _, g := range list.Groups {
+		if tone, state := groupState(g); tone != ui.Neutral {
+			problems = append(problems, ui.Problem{
+				Tone: tone, Kind: state, URL: link("group", "queue", g.Queue, "group", g.ConsumerGroup),
+				Title: groupName(g.ConsumerGroup) + " on " + ui.DisplayName(g.Queue),
+				Detail: fmt.Sprintf("%s behind in %s, the oldest from %s", ui.Plural(g.Lag, "message"),
+					ui.Plural(g.LaggingPartitions, "partition"), ui.Relative(*g.OldestPendingAt)),
+			})
+		}
+	}
+	return worst(problems, "Other lagging groups", link("groups", "sort", "age")), err
+}
+
+func deadLetterProblems(queues []wire.QueueStats) (problems []ui.Problem) {
+	for _, q := range queues {
+		if q.DeadLetters > 0 {
+			problems = append(problems, ui.Problem{Tone: ui.Warning, Kind: "Dead letters", URL: link("dead-letters", "queue", q.Name),
+				Title: ui.Plural(q.DeadLetters, "dead letter") + " in " + ui.DisplayName(q.Name)})
+		}
+	}
+	return worst(problems, "Other queues with dead letters", link("queues", "sort", "deadLetters"))
+}
+
+func statisticsProblems(queues []wire.QueueStats) []ui.Problem {
+	for _, q := range queues {
+		if time.Since(*cmp.Or(q.CountedAt, &q.CreatedAt)) > staleAfter {
+			return []ui.Problem{{Tone: ui.Warning, Kind: "Statistics", URL: "system#tasks",
+				Title: "The counts are out of date", Detail: countedAt(q.CountedAt)}}
+		}
+	}
+	return nil
+}
+
+func pauseProblems(r *request) (problems []ui.Problem, err error) {
+	if r.lacks(serverAdmin) != "" {
+		return nil, nil
+	}
+	status, err := get[wire.MaintenanceStatus](r, "system/maintenance", nil)
+	if status.MaintenanceMode {
+		problems = append(problems, ui.Problem{Tone: ui.Danger, Kind: "Paused", Title: "Pushes are paused", URL: "system#traffic"})
+	}
+	if status.PopMaintenanceMode {
+		problems = append(problems, ui.Problem{Tone: ui.Danger, Kind: "Paused", Title: "Pops are paused", URL: "system#traffic"})
+	}
+	return problems, err
+}
+
+func spoolProblems(r *request) (problems []ui.Problem, err error) {
+	if r.lacks(serverReader) != "" {
+		return nil, nil
+	}
+	spool, err := get[wire.Buffers](r, "status/buffers", nil)
+	if spool.Failed > 0 {
+		problems = append(problems, ui.Problem{Tone: ui.Danger, Kind: "Spool", URL: "system#spool",
+			Title: "The database rejected " + ui.Plural(spool.Failed, "spooled message")})
+	}
+	if spool.Pending > 0 {
+		problems = append(problems, ui.Problem{Tone: ui.Warning, Kind: "Spool", URL: "system#spool",
+			Title: ui.Plural(spool.Pending, "message") + " waiting on this server's disk"})
+	}
+	return problems, err
+}
+
+// loadDoctorSummary shows the most severe finding. It is a separate panel because the checks are slow.
+func loadDoctorSummary(r *request) (ui.Node, error) {
+	report, err := get[wire.DoctorReport](r, "doctor", params("limit", "1"))
+	summary := ui.Problem{Tone: ui.Neutral, Kind: "Doctor", Title: "No errors or warnings", URL: "system#doctor"}
+	if len(report.Findings) > 0 && severityTone(report.Findings[0].Severity) != ui.Neutral {
+		first := report.Findings[0]
+		summary.Tone, summary.Title = severityTone(first.Severity), ui.Plural(report.Total, "finding")
+		summary.Detail = first.Object + ": " + first.Finding
+	}
+	return ui.Problems([]ui.Problem{summary}), err
+}

@@ -1,0 +1,128 @@
+package console
+
+import (
+	"cmp"
+	"net/url"
+	"strings"
+	"time"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+func queuesPage(r *request) (ui.Heading, []panel) {
+	return ui.Heading{Title: "Queues", Buttons: []ui.Node{r.button(ui.Accent, "Create queue", "create-queue", nil)}},
+		[]panel{{id: "queues", controls: r.quickFilter("search", "Queue name"), load: loadQueues, live: true}}
+}
+
+func loadQueues(r *request) (ui.Node, error) {
+	sort := r.sorting("pending")
+	list, err := get[wire.QueueStatsPage](r, "stats/queues", with(r.listQuery("search"), "sort", sort.key))
+	if err != nil || len(list.Queues) == 0 {
+		return r.emptyList(gettingStarted(r), "search"), err
+	}
+	return ui.Join(queueTable(list.Queues, sort.by), r.pager(queuesNote(list), list.Next)), nil
+}
+
+func queuesNote(list wire.QueueStatsPage) string {
+	var at *time.Time
+	for _, q := range list.Queues {
+		at = cmp.Or(at, q.CountedAt)
+	}
+	return ui.Plural(list.Total, "queue") + ". " + countedAt(at) + " Sizes are compressed and measured less often."
+}
+
+func queueTable(queues []wire.QueueStats, by func(key string, column ui.Column) ui.Column) ui.Node {
+	table := ui.NewTable("Queues", by("name", ui.Col("Queue")), by("pending", ui.Num("Pending")), by("age", ui.Num("Oldest")),
+		ui.Col("Slowest group"), by("deadLetters", ui.Num("Dead letters")), ui.Num("Pushed"), ui.Num("Partitions"),
+		ui.Num("Retained"), by("bytes", ui.Num("Size")))
+	for _, q := range queues {
+		table.Add(q.Name,
+			ui.Inline(queueLink(q.Name), ui.If(strings.Contains(q.CleanupPolicy, "compact"), ui.Badge(ui.Neutral, "Compacted"))),
+			counted(q.CountedAt, ui.Count(q.Pending)),
+			age(q.OldestPendingAt),
+			ui.Optional(q.SlowestGroup, func(group string) ui.Node { return groupLink(q.Name, group) }),
+			counted(q.CountedAt, deadLetterCount(q.DeadLetters, params("queue", q.Name))),
+			counted(q.CountedAt, perSecond(q.PushedPerSecond)),
+			counted(q.CountedAt, ui.Count(q.Partitions)),
+			counted(q.CountedAt, ui.Count(q.Messages)),
+			queueSize(q))
+	}
+	return table
+}
+
+func queueSize(q wire.QueueStats) ui.Node {
+	return ui.Optional(q.RetainedBytes, func(n int64) ui.Node { return ui.Link(link("retention", "queue", q.Name), ui.Bytes(n)) })
+}
+
+func deadLetterCount(n int64, filter url.Values) ui.Node {
+	if n == 0 {
+		return ui.Count(n)
+	}
+	return ui.Link(withQuery("dead-letters", filter), ui.Count(n))
+}
+
+// queue returns the name of the queue in the URL.
+func (r *request) queue() string { return r.query.Get("queue") }
+
+func queueStats(r *request, name string) (wire.QueueStats, error) {
+	list, err := get[wire.QueueStatsPage](r, "stats/queues", params("queue", name, "sort", "name", "limit", "1"))
+	if len(list.Queues) == 0 || list.Queues[0].Name != name {
+		return wire.QueueStats{}, cmp.Or(err, notFound("Queue "+ui.DisplayName(name)+" does not exist."))
+	}
+	return list.Queues[0], nil
+}
+
+// queueHeading is shared by the pages of one queue.
+func queueHeading(r *request) ui.Heading {
+	tabs := []ui.NavLink{
+		{Label: "Summary", URL: "queue"},
+		{Label: "Partitions", URL: "partitions"},
+		{Label: "Messages", URL: "messages"},
+		{Label: "Dead letters", URL: "dead-letters"},
+		{Label: "Retention", URL: "retention"},
+		{Label: "Options", URL: "options"},
+	}
+	for i, tab := range tabs {
+		tabs[i].Current, tabs[i].URL = tab.URL == r.name, link(tab.URL, "queue", r.queue())
+	}
+	return ui.Heading{
+		Title: ui.DisplayName(r.queue()), Parents: []ui.NavLink{{Label: "Queues", URL: "queues"}}, Tabs: tabs,
+		Buttons: []ui.Node{
+			r.button(ui.Danger, "Delete queue", "delete-queue", r.scope("queue")),
+			r.button(ui.Accent, "Push message", "push", r.scope("queue", "partition")),
+		},
+	}
+}
+
+// listHeading is the heading of a list that may be limited to one queue.
+func listHeading(r *request, title string) ui.Heading {
+	if r.queue() != "" {
+		return queueHeading(r)
+	}
+	return ui.Heading{Title: title}
+}
+
+func queuePage(r *request) (ui.Heading, []panel) {
+	return queueHeading(r), []panel{
+		{id: "counts", load: loadQueueCounts, live: true},
+		historyPanel(r),
+		{id: "groups", title: "Consumer groups", load: loadGroups, live: true},
+	}
+}
+
+func loadQueueCounts(r *request) (ui.Node, error) {
+	q, err := queueStats(r, r.queue())
+	if err != nil {
+		return nil, err
+	}
+	recent, err := get[wire.StatsHistory](r, "stats/history", params("queue", q.Name, "seconds", "60"))
+	return ui.Join(ui.Figures(
+		ui.Labeled("Pending", counted(q.CountedAt, ui.Count(q.Pending))),
+		ui.Labeled("Oldest pending", age(q.OldestPendingAt)),
+		ui.Labeled("Time to drain", ui.Text(timeToDrain(recent.Points))),
+		ui.Labeled("Dead letters", counted(q.CountedAt, deadLetterCount(q.DeadLetters, r.scope("queue")))),
+		ui.Labeled("Retained", counted(q.CountedAt, ui.Count(q.Messages))),
+		ui.Labeled("Size", queueSize(q)),
+	), ui.Footer(countedAt(q.CountedAt)+" Time to drain follows the trend of the last minute.")), err
+}

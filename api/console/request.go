@@ -1,0 +1,109 @@
+package console
+
+import (
+	"errors"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+// request is a request to the console.
+type request struct {
+	*http.Request
+	console *console
+	name    string // of the page or action
+	query   url.Values
+	token   string
+	user    wire.Identity
+}
+
+// handler writes a response, or writes nothing and returns an error.
+type handler func(http.ResponseWriter, *request) error
+
+// Limits for reading a form.
+const (
+	maxFormBytes = 4 << 20
+	formTimeout  = time.Minute
+)
+
+// public adapts a handler that needs no login.
+func (c *console) public(handle handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, raw *http.Request) {
+		r := &request{Request: raw, console: c, name: strings.TrimPrefix(raw.URL.Path, "/console/"), token: tokenOf(raw)}
+		var err error
+		if r.query, err = url.ParseQuery(raw.URL.RawQuery); err != nil {
+			r.fail(w, wire.BadRequest("The address is malformed: "+err.Error()))
+		} else if err = handle(w, r); err != nil {
+			r.fail(w, err)
+		}
+	})
+}
+
+// private adapts a handler for visitors whom the API accepts.
+func (c *console) private(handle handler) http.Handler {
+	return c.public(func(w http.ResponseWriter, r *request) error {
+		if err := r.identify(); err != nil {
+			return err
+		}
+		return handle(w, r)
+	})
+}
+
+// readForm parses a body of at most limit bytes into r.PostForm.
+func (r *request) readForm(w http.ResponseWriter, limit int64) error {
+	control := http.NewResponseController(w)
+	_ = control.SetReadDeadline(time.Now().Add(formTimeout)) // not every writer supports deadlines
+	r.Body = http.MaxBytesReader(w, r.Body, limit)
+	if err := r.ParseForm(); err != nil {
+		return wire.BadRequest("The form cannot be read: " + err.Error())
+	}
+	_ = control.SetReadDeadline(time.Time{})
+	return nil
+}
+
+// require returns an error if a parameter is absent. The empty string is a valid name.
+func (r *request) require(names ...string) error {
+	for _, name := range names {
+		if !r.query.Has(name) {
+			return wire.BadField(name, "is missing from the address")
+		}
+	}
+	return nil
+}
+
+func (r *request) render(w http.ResponseWriter, status int, node ui.Node) {
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(status)
+	_ = node.Render(r.Context(), w) // fails only if the browser has disconnected
+}
+
+// fail reports an error as plain text to the page's script, and as a page otherwise.
+func (r *request) fail(w http.ResponseWriter, err error) {
+	switch status := statusOf(err); {
+	case r.Header.Get("HX-Request") != "":
+		http.Error(w, err.Error(), status)
+	case status == http.StatusUnauthorized:
+		redirect(w, link("login", "next", r.here()))
+	default:
+		r.render(w, status, ui.ErrorPage(http.StatusText(status), err.Error()))
+	}
+}
+
+// statusOf returns the HTTP status of an error, or 200 for nil.
+func statusOf(err error) int {
+	if err == nil {
+		return http.StatusOK
+	}
+	if known, ok := errors.AsType[*wire.Error](err); ok {
+		return known.GetStatus()
+	}
+	return http.StatusInternalServerError
+}
+
+func notFound(text string) error { return wire.NewError(http.StatusNotFound, "", text) }
+
+func pageNotFound(http.ResponseWriter, *request) error { return notFound("This page does not exist.") }

@@ -1,0 +1,108 @@
+package console
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+// retentionOptions are the options that decide when messages are deleted.
+var retentionOptions = []string{
+	"retentionEnabled", "completedRetentionSeconds", "retentionSeconds", "retentionBytes", "retentionMessages",
+	"groupIdleSeconds", "maxWaitTimeSeconds", "retentionSinkHold", "cleanupPolicy",
+}
+
+// ruleOptions maps the name of a retention rule to its option.
+var ruleOptions = map[string]string{
+	"retention": "retentionSeconds", "completed_retention": "completedRetentionSeconds", "retention_bytes": "retentionBytes",
+	"retention_messages": "retentionMessages", "max_wait_time_eviction": "maxWaitTimeSeconds",
+}
+
+func retentionPage(r *request) (ui.Heading, []panel) {
+	return queueHeading(r), []panel{
+		{id: "size", load: loadRetentionStatus},
+		{id: "pins", title: "What prevents deletion", load: loadPins, live: true},
+		{id: "next", title: "Next run", load: loadRetentionPreview, deferred: true},
+		{id: "rules", title: "Rules", load: loadRetentionOptions},
+		{id: "deleted", title: "Deleted in the last 24 hours", load: loadDeletions, deferred: true},
+	}
+}
+
+func loadRetentionStatus(r *request) (ui.Node, error) {
+	status, err := get[wire.RetentionStatus](r, apiPath("resources/queues/%s/retention", r.queue()), nil)
+	note := ui.Footer("Retention is active.")
+	if !status.Active {
+		note = ui.Footer("No rule deletes messages: "+orZero(status.InactiveBecause)+".", ui.Badge(ui.Warning, "Retention is off"))
+	}
+	return ui.Join(ui.Figures(
+		ui.Labeled("Retained", ui.Count(status.Messages)),
+		ui.Labeled("Uncompressed", ui.Bytes(status.SizeBytes)),
+		ui.Labeled("Oldest message", age(status.OldestMessageAt)),
+		ui.Labeled("Deleted in 24h", ui.Count(status.DeletedLastDay)),
+	), note), err
+}
+
+func loadPins(r *request) (ui.Node, error) {
+	list, err := get[wire.PinPage](r, apiPath("resources/queues/%s/pins", r.queue()), r.listQuery())
+	if err != nil || len(list.Pins) == 0 {
+		return ui.Paragraph("No group is behind."), err
+	}
+	table := ui.NewTable("Groups that are behind", ui.Col("Group"), ui.Col("Effect"), ui.Num("Unconsumed"), ui.Num("Partitions"),
+		ui.Col("Oldest unconsumed"), ui.Col("Last active"))
+	for _, pin := range list.Pins {
+		effect := ui.Muted("None under the current rules")
+		if pin.HoldsBack {
+			effect = ui.Badge(ui.Warning, "Prevents deletion")
+		}
+		table.Add(pin.ConsumerGroup, groupLink(r.queue(), pin.ConsumerGroup), effect, ui.Count(pin.Messages), ui.Count(pin.Partitions),
+			ui.Optional(pin.PinnedSince, ui.Time), ui.Optional(pin.LastActiveAt, ui.Time))
+	}
+	note := "completedRetentionSeconds deletes a message only after every group has consumed it. "
+	return ui.Join(table, r.pager(note+countedAt(&list.Pins[0].CountedAt), list.Next)), nil
+}
+
+func loadRetentionPreview(r *request) (ui.Node, error) {
+	preview, err := get[wire.RetentionPreview](r, apiPath("resources/queues/%s/retention-preview", r.queue()), nil)
+	return retentionPreview("Next deletions", preview), err
+}
+
+func deletionTable(label string) *ui.Table {
+	return ui.NewTable(label, ui.Col("Rule"), ui.Num("Messages"), ui.Num("Unconsumed"), ui.Num("Size"))
+}
+
+func ruleName(rule string) ui.Node { return ui.Code(cmp.Or(ruleOptions[rule], rule)) }
+
+func retentionPreview(label string, preview wire.RetentionPreview) ui.Node {
+	table := deletionTable(label)
+	for _, sum := range preview.WouldDelete {
+		table.Add(sum.Rule, ruleName(sum.Rule), ui.Count(sum.Messages), ui.Count(sum.Unread), ui.Bytes(sum.Bytes))
+	}
+	return ui.Join(
+		ui.Paragraph("The next retention run would delete "+ui.Plural(preview.Totals.Messages, "message")+"."),
+		ui.If(preview.Totals.Unread > 0, ui.Notice(ui.Danger, "This includes "+ui.Plural(preview.Totals.Unread, "message")+" that not every group has consumed.")),
+		ui.If(!preview.Complete, ui.Notice(ui.Warning, "The preview reached its size limit, so more may be deleted.")),
+		ui.If(preview.Rules.HoldBefore != nil, ui.Notice(ui.Neutral, "The sink in retentionSinkHold keeps the age rules from deleting messages stored after "+orZero(preview.Rules.HoldBefore)+".")),
+		table.Or(nil))
+}
+
+func loadRetentionOptions(r *request) (ui.Node, error) {
+	options, err := queueOptions(r)
+	position := func(o wire.QueueOption) int { return slices.Index(retentionOptions, o.Name) }
+	options = slices.DeleteFunc(options, func(o wire.QueueOption) bool { return position(o) < 0 })
+	slices.SortFunc(options, func(a, b wire.QueueOption) int { return position(a) - position(b) })
+	return optionsForm(r, options), err
+}
+
+func loadDeletions(r *request) (ui.Node, error) {
+	history, err := get[wire.RetentionSeries](r, "analytics/retention", params("queue", r.queue(), "from", timestamp(time.Now().Add(-24*time.Hour))))
+	table := deletionTable("Past deletions")
+	for _, rule := range slices.Sorted(maps.Keys(history.Totals.Rules)) {
+		sum := history.Totals.Rules[rule]
+		table.Add(rule, ruleName(rule), ui.Count(sum.Messages), ui.Count(sum.Unread), ui.Bytes(sum.Bytes))
+	}
+	return table.Or(ui.Paragraph("Nothing was deleted.")), err
+}

@@ -1,0 +1,61 @@
+package console
+
+import "regent.local/regent/api/console/internal/ui"
+
+// sections returns the main navigation.
+func sections() []ui.NavLink {
+	return []ui.NavLink{
+		{Label: "Overview", URL: "./"},
+		{Label: "Queues", URL: "queues"},
+		{Label: "Groups", URL: "groups"},
+		{Label: "Messages", URL: "messages"},
+		{Label: "Dead letters", URL: "dead-letters"},
+		{Label: "System", URL: "system"},
+	}
+}
+
+func pages() map[string]page {
+	queue := []string{"queue"}
+	return map[string]page{
+		"{$}":          {"Overview", nil, overviewPage},
+		"search":       {"", []string{"q"}, searchPage},
+		"queues":       {"Queues", nil, queuesPage},
+		"queue":        {"Queues", queue, queuePage},
+		"partitions":   {"Queues", queue, partitionsPage},
+		"options":      {"Queues", queue, optionsPage},
+		"retention":    {"Queues", queue, retentionPage},
+		"groups":       {"Groups", nil, groupsPage},
+		"group":        {"Groups", []string{"queue", "group"}, groupPage},
+		"messages":     {"Messages", nil, messagesPage},
+		"message":      {"Messages", []string{"partitionId", "offset"}, messagePage},
+		"dead-letters": {"Dead letters", nil, deadLettersPage},
+		"dead-letter":  {"Dead letters", []string{"id"}, deadLetterPage},
+		"system":       {"System", nil, systemPage},
+	}
+}
+
+func downloads() map[string]handler {
+	return map[string]handler{
+		"export":              exportMessages,
+		"message-payload":     downloadMessage,
+		"dead-letter-payload": downloadDeadLetter,
+	}
+}
+
+func actions() map[string]action {
+	queue, group := []string{"queue"}, []string{"queue", "group"}
+	return map[string]action{
+		"create-queue":        {needs: readWrite, dialog: createQueueDialog, apply: createQueue},
+		"delete-queue":        {needs: admin, required: queue, confirm: confirmQueue, dialog: deleteQueueDialog, apply: deleteQueue},
+		"configure":           {needs: readWrite, required: queue, dialog: configureDialog, apply: configure},
+		"push":                {needs: writeOnly, required: queue, dialog: pushDialog, apply: push},
+		"push-copy":           {needs: writeOnly, required: []string{"partitionId", "offset"}, dialog: pushCopyDialog, apply: pushCopy},
+		"seek":                {needs: readWrite, required: group, dialog: seekDialog, apply: seek},
+		"delete-group":        {needs: admin, required: group, confirm: confirmGroup, dialog: deleteGroupDialog, apply: deleteGroup},
+		"replay":              {needs: readWrite, dialog: replayDialog, apply: replaySelected},
+		"delete-dead-letters": {needs: readWrite, confirm: confirmDelete, dialog: deleteSelectedDialog, apply: deleteSelected},
+		"redrive":             {needs: readWrite, dialog: redriveDialog, apply: redriveStep},
+		"purge":               {needs: admin, confirm: confirmPurge, dialog: purgeDialog, apply: purgeStep},
+		"pause":               {needs: serverAdmin, required: []string{"traffic", "paused"}, dialog: pauseDialog, apply: setPaused},
+	}
+}

@@ -1,0 +1,59 @@
+package console
+
+import (
+	"cmp"
+	"strings"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+func searchPage(r *request) (ui.Heading, []panel) {
+	return ui.Heading{Title: "Results for “" + r.searchTerm() + "”"}, []panel{
+		{id: "messages", title: "Messages with this transaction id", load: searchMessages, deferred: true},
+		{id: "names", title: "Queues and groups", load: searchNames},
+		{id: "dead-letters", title: "Dead letters with this transaction id", load: searchDeadLetters, deferred: true},
+	}
+}
+
+// searchTerm ignores the spaces around pasted text.
+func (r *request) searchTerm() string {
+	return cmp.Or(strings.TrimSpace(r.query.Get("q")), r.query.Get("q"))
+}
+
+func searchMessages(r *request) (ui.Node, error) {
+	return messageResults(r, with(r.listQuery(), "transactionId", r.searchTerm()),
+		ui.Empty("No message", "", ui.LinkButton(link("messages", "text", r.searchTerm()), "Search payloads instead")))
+}
+
+func searchDeadLetters(r *request) (ui.Node, error) {
+	list, err := get[wire.DeadLetterPage](r, "dlq/search", params("transactionId", r.searchTerm(), "limit", pageSize))
+	table := ui.NewTable("Dead letters", deadLetterColumns()...)
+	for _, letter := range list.Messages {
+		table.Add(letter.ID, deadLetterCells(letter)...)
+	}
+	return table.Or(ui.Empty("No dead letter", "")), err
+}
+
+func searchNames(r *request) (ui.Node, error) {
+	query := params("search", r.searchTerm(), "sort", "name", "limit", "10")
+	queues, err := get[wire.QueueStatsPage](r, "stats/queues", query)
+	if err != nil {
+		return nil, err
+	}
+	groups, err := get[wire.GroupStatsPage](r, "stats/groups", query)
+	if err != nil || queues.Total+groups.Total == 0 {
+		return ui.Empty("No queue or group", ""), err
+	}
+	table := ui.NewTable("Queues and groups", ui.Col("Name"), ui.Col("Kind"), ui.Num("Pending"))
+	for _, q := range queues.Queues {
+		table.Add(q.Name, queueLink(q.Name), ui.Text("Queue"), counted(q.CountedAt, ui.Count(q.Pending)))
+	}
+	for _, g := range groups.Groups {
+		table.Add(g.Queue+"\x00"+g.ConsumerGroup, groupLink(g.Queue, g.ConsumerGroup),
+			ui.Prose("Group on "+ui.DisplayName(g.Queue)), counted(g.CountedAt, ui.Count(g.Lag)))
+	}
+	return ui.Join(table, ui.Footer(ui.Plural(queues.Total, "queue")+" and "+ui.Plural(groups.Total, "group")+".",
+		ui.If(queues.Next != "", ui.LinkButton(link("queues", "search", r.searchTerm()), "All matching queues")),
+		ui.If(groups.Next != "", ui.LinkButton(link("groups", "search", r.searchTerm()), "All matching groups")))), nil
+}

@@ -1,0 +1,54 @@
+package console
+
+import (
+	"math"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/wire"
+)
+
+func TestQuantities(t *testing.T) {
+	for _, us := range []units{nil, inSeconds, inMilliseconds, inBytes} {
+		for _, n := range []int64{-1, 0, 1, 90, 1000, 1024, 60_000, 86400, 1 << 40, math.MaxInt64} {
+			parsed, err := us.parse("size", us.format(n))
+			require.NoError(t, err)
+			require.Equal(t, n, parsed)
+		}
+		for _, text := range []string{"", "s", "1.5h", "1,000", "7 days", "1GB", "-1s", "9223372036854775807h"} {
+			_, err := us.parse("size", text)
+			require.ErrorContains(t, err, "size must be a whole number", text)
+		}
+	}
+	require.Equal(t, "7d", inSeconds.format(604800))
+}
+
+func TestTimes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { // the clock starts at 2000-01-01
+		for _, text := range []string{"30m ago", "1999-12-31 23:30", " 1999-12-31 23:30:00 UTC", "2000-01-01T01:30:00+02:00"} {
+			at, err := parseTime("from", text)
+			require.NoError(t, err)
+			require.Equal(t, "1999-12-31T23:30:00Z", timestamp(at), text)
+		}
+		for _, text := range []string{"", "30 ago", "30m", "01/02/2026", "999999999d ago"} {
+			_, err := parseTime("from", text)
+			require.ErrorContains(t, err, "from must be a time", text)
+		}
+	})
+}
+
+func TestTimeToDrain(t *testing.T) {
+	for pending, want := range map[int64]string{0: "Drained", 75: "3m", 100: "Unchanged", 101: "Growing"} {
+		require.Equal(t, want, timeToDrain([]wire.StatsPoint{{At: time.Unix(0, 0), Pending: 100}, {At: time.Unix(60, 0), Pending: pending}}))
+	}
+}
+
+func TestGroupIsLaggingAfterFiveMinutes(t *testing.T) {
+	for seconds, want := range map[int64]string{300: "Behind", 301: "Lagging"} {
+		_, state := groupState(wire.GroupStats{OldestPendingAt: new(time.Unix(0, 0)), CountedAt: new(time.Unix(seconds, 0))})
+		require.Equal(t, want, state)
+	}
+}
