@@ -2,6 +2,7 @@
 
 GO      ?= go
 TOOL    := $(GO) tool -modfile=$(CURDIR)/.tools/go.mod
+TEMPL   := $(TOOL) templ generate -path api/console/internal/ui
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(shell git rev-parse --short=12 HEAD 2>/dev/null)
 # The race detector needs cgo, which Go turns off where there is no C compiler.
@@ -19,7 +20,7 @@ MATRIX  := 16 17 18
 export GOFLAGS += -trimpath
 
 .DEFAULT_GOAL := help
-.PHONY: help run build install dist test test-race test-compat test-cluster test-dist test-packages test-long test-model test-matrix generate sdk verify lint bench extension
+.PHONY: help run build install dist test test-race test-compat test-cluster test-dist test-packages test-browser test-long test-model test-matrix generate sdk verify lint bench extension
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -60,6 +61,9 @@ test-dist: ## Check make install and this platform's archive outside the checkou
 test-packages: ## Install the three clients into empty projects and run their examples (needs npm and python3)
 	.tools/test-packages
 
+test-browser: build ## Test the web console in Chromium (needs npm; installs Chromium on Debian)
+	.tools/test-browser
+
 test-long: ## Run all tests at full size, including soaks and latency checks
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 2h -count=1 -p 1 ./...
 	REGENT_TEST_LONG=1 $(MAKE) test-cluster
@@ -70,8 +74,9 @@ test-model: ## Run only the model tests at full size
 test-matrix: ## Run all tests on PostgreSQL 16, 17 and 18 (needs micromamba)
 	GO='$(GO)' .tools/matrix $(MATRIX)
 
-generate: ## Generate package db, the OpenAPI document and the SQL and CLI references
+generate: ## Generate package db, the console's templates, the OpenAPI document and the SQL and CLI references
 	$(TOOL) sqlc generate
+	$(TEMPL)
 	@mkdir -p .cache
 	$(GO) run ./cmd/regent openapi > .cache/openapi.yaml
 	mv .cache/openapi.yaml api/openapi.yaml
@@ -82,6 +87,7 @@ sdk: ## Generate the clients in api/sdk from the OpenAPI document (needs npm and
 
 verify: ## Check that generated files and module files are current; changes nothing
 	$(TOOL) sqlc diff
+	$(TEMPL) -check
 	@for f in db/*.sql.go; do \
 		test ! -e "$$f" -o -e "sql/queries/$$(basename "$$f" .go)" || { echo "$$f: its queries are gone" >&2; exit 1; }; \
 	done

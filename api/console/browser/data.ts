@@ -1,0 +1,41 @@
+// Situations that the tests start from.
+import type { Item, Server } from './server.js';
+
+export function items(count: number, item: (i: number) => Item): Item[] {
+  return Array.from({ length: count }, (_, i) => item(i));
+}
+
+/** Group billing has failed six times on order-7, the first of 20 messages of customer-7. Shipping is up to date. */
+export async function stuckGroup(server: Server): Promise<void> {
+  await server.api('configure', { queue: 'orders', options: { retryLimit: 100 } });
+  await server.push('orders', items(200, (i) => ({
+    partition: `customer-${i % 10}`, transactionId: `order-${i}`, payload: { order: i, currency: i === 7 ? 'XXX' : 'EUR' },
+  })));
+  await server.drain('orders', 'shipping');
+  for (let attempt = 0; attempt < 6; attempt++) {
+    const blocking = await server.pop('orders', 'billing', 'batch=1', 'customer-7');
+    await server.drain('orders', 'billing');
+    await server.ack('billing', blocking, 'failed');
+  }
+}
+
+/** Of the dead letters, 60% are timeouts, 30% declined cards and 10% invalid addresses. */
+export async function failedPayments(server: Server, count: number): Promise<void> {
+  const error = (i: number) => {
+    if (i % 10 < 6) return `gateway timeout after ${3000 + i} ms`;
+    return i % 10 < 9 ? `card ${1000 + i} was declined` : 'invalid billing address';
+  };
+  await server.push('payments', items(count, (i) => ({
+    partition: `account-${i % 1000}`, transactionId: `payment-${i}`, payload: { error: error(i) },
+  })));
+  await server.drain('payments', 'charges', 'dlq');
+}
+
+/** Queue events deletes consumed messages, but group audit has stopped after the first of 1,001. */
+export async function abandonedGroup(server: Server): Promise<void> {
+  await server.push('events', [{ payload: {} }]);
+  await server.drain('events', 'audit');
+  await server.push('events', items(1000, () => ({ payload: { session: crypto.randomUUID() } })));
+  await server.drain('events', 'analytics');
+  await server.api('configure', { queue: 'events', options: { retentionEnabled: true, completedRetentionSeconds: 3600 } });
+}

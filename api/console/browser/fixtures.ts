@@ -1,0 +1,38 @@
+// Gives each test its own server, and fails it on a script error, a CSP violation or a request to another host.
+import { test as base, expect, type Locator, type Page } from '@playwright/test';
+import { Server } from './server.js';
+
+export const test = base.extend<{ settings: Record<string, string>; server: Server }>({
+  settings: [{}, { option: true }],
+  server: async ({ settings }, use) => {
+    const server = await Server.start(settings);
+    await use(server);
+    await server.stop();
+  },
+  baseURL: ({ server }, use) => use(`${server.url}/console/`),
+  page: async ({ page }, use) => {
+    const problems: string[] = [];
+    page.on('pageerror', (error) => problems.push(error.message));
+    page.on('request', (request) => {
+      if (!/^(data:|(blob:)?http:\/\/127\.0\.0\.1:)/.test(request.url())) problems.push(`request to ${request.url()}`);
+    });
+    await page.addInitScript(() => document.addEventListener('securitypolicyviolation', (event) => {
+      throw new Error(`CSP violation: ${event.violatedDirective} ${event.blockedURI}`);
+    }));
+    await use(page);
+    expect(problems).toEqual([]);
+  },
+});
+
+type Scope = Page | Locator;
+
+export const button = (scope: Scope, name: string) => scope.getByRole('button', { name, exact: true }).first();
+export const link = (scope: Scope, name: string | RegExp) => scope.getByRole('link', { name, exact: true }).first();
+export const row = (scope: Scope, text: string) => scope.locator('tbody tr', { hasText: text });
+export const figure = (scope: Scope, label: string) => scope.locator(`dt:text-is("${label}") + dd`);
+
+/** Waits until every panel has loaded. */
+export async function loaded(page: Page): Promise<void> {
+  await page.waitForLoadState();
+  await expect(page.locator('.body:empty')).toHaveCount(0);
+}

@@ -1,0 +1,101 @@
+// Runs bin/regent with its own PostgreSQL, and calls its API.
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+
+const binary = fileURLToPath(new URL('../../../bin/regent', import.meta.url));
+
+export interface Item {
+  payload: unknown;
+  partition?: string;
+  transactionId?: string;
+}
+
+export interface Message {
+  transactionId: string;
+  partitionId: string;
+  leaseId: string;
+  data: { error?: string };
+}
+
+export class Server {
+  private constructor(
+    readonly url: string,
+    private readonly dsn: string,
+    readonly stop: () => Promise<void>,
+  ) {}
+
+  static async start(settings: Record<string, string>): Promise<Server> {
+    const dir = mkdtempSync(join(tmpdir(), 'regent-browser-'));
+    chmodSync(dir, 0o755); // PostgreSQL runs as another user when the tests run as root
+    const env = { ...process.env, PORT: '0', STATS_INTERVAL_MS: '1000', RETAINED_BYTES_INTERVAL_MS: '1000',
+      METRICS_FLUSH_MS: '1000', RETENTION_INTERVAL: '500', ...settings };
+    const child = spawn(binary, ['dev', '--data-dir', 'data'], { cwd: dir, env });
+    const exited = once(child, 'close');
+    const stop = async () => {
+      child.kill();
+      await exited;
+      rmSync(dir, { recursive: true, force: true });
+    };
+    let log = '';
+    child.stderr.on('data', (chunk: Buffer) => (log += chunk.toString()));
+    for await (const line of createInterface(child.stdout)) {
+      const url = /API +(\S+)/.exec(line)?.[1];
+      if (url) return new Server(url, readFileSync(join(dir, 'data/dsn'), 'utf8').trim(), stop);
+    }
+    await stop();
+    throw new Error(`regent did not start:\n${log}`);
+  }
+
+  /** Runs a shell command in which regent addresses this server, and $DSN its database. */
+  shell(command: string): string {
+    const env = { ...process.env, PATH: `${dirname(binary)}:${process.env.PATH}`, REGENT_URL: this.url, DSN: this.dsn };
+    return execFileSync('sh', ['-c', command], { env, encoding: 'utf8', stdio: 'pipe' });
+  }
+
+  /** Sends a POST if there is a body, and a GET otherwise. */
+  async api<T>(route: string, body?: object): Promise<T> {
+    const response = await fetch(`${this.url}/api/v1/${route}`, body && { method: 'POST', body: JSON.stringify(body) });
+    const text = await response.text();
+    if (!response.ok) throw new Error(`${route}: ${response.status} ${text}`);
+    return JSON.parse(text || '{}') as T;
+  }
+
+  async push(queue: string, items: Item[]): Promise<void> {
+    await this.api('push', { items: items.map((item) => ({ queue, ...item })) });
+  }
+
+  async pop(queue: string, group: string, options = '', partition?: string): Promise<Message[]> {
+    const path = encodeURIComponent(queue) + (partition ? `/partition/${partition}` : '');
+    const route = `pop/queue/${path}?consumerGroup=${encodeURIComponent(group)}&subscriptionMode=all&${options}`;
+    return (await this.api<{ messages?: Message[] }>(route)).messages ?? [];
+  }
+
+  /** A failed message gets the error that its payload names. */
+  async ack(group: string, messages: Message[], status: string): Promise<void> {
+    const acknowledgments = messages.map(({ transactionId, partitionId, leaseId, data }) =>
+      ({ transactionId, partitionId, leaseId, status, error: data.error }));
+    await this.api('ack/batch', { consumerGroup: group, acknowledgments });
+  }
+
+  /** Acknowledges every pending message of a group. */
+  async drain(queue: string, group: string, status = 'completed'): Promise<void> {
+    for (;;) {
+      const messages = await this.pop(queue, group, 'batch=1000&partitions=64');
+      if (messages.length === 0) return;
+      await this.ack(group, messages, status);
+    }
+  }
+
+  async deadLetters(filter = ''): Promise<number> {
+    return (await this.api<{ total: number }>(`dlq/summary?${filter}`)).total;
+  }
+
+  async refreshCounts(): Promise<void> {
+    await this.api('stats/refresh', {});
+  }
+}
