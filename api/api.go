@@ -19,12 +19,14 @@ import (
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/kv"
 	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/produce"
+	"regent.local/regent/api/internal/quota"
 	"regent.local/regent/api/internal/spool"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
@@ -49,6 +51,8 @@ type Server struct {
 	notifier    *notify.Notifier
 	producer    *produce.Producer
 	consumer    *consume.Consumer
+	quota       *quota.Gate
+	kv          *kv.Store
 	counters    *metrics.Counters
 	collector   *metrics.Collector
 	exporter    *metrics.Exporter
@@ -77,8 +81,10 @@ func New(cfg Config, conns *pgxpool.Pool, log *slog.Logger) (*Server, error) {
 	if err := s.openResources(); err != nil {
 		return nil, errors.Join(err, s.closeResources())
 	}
+	s.buildKV()
 	s.buildMessagePath()
 	s.buildMetrics()
+	s.exporter.Register(s.kv.Collectors()...)
 	if err := s.buildHandler(); err != nil {
 		return nil, errors.Join(err, s.closeResources())
 	}

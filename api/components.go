@@ -105,6 +105,7 @@ func (s *Server) buildHandler() (err error) {
 		PopTimeout: c.PopTimeout, SubscriptionMode: c.SubscriptionMode, MaxItems: c.MaxItems,
 		CORSOrigins: c.CORSOrigins, AuthRequired: c.Guarded(), Loopback: c.local(), ReadOnly: c.ReadOnly, MaxReplicaLag: c.MaxReplicaLag,
 	}, httpapi.Deps{
+		KV: s.kv, Quota: s.quota,
 		Pool: s.pool, Auth: s.auth, Producer: s.producer, Consumer: s.consumer, Keyring: s.keyring, Spool: s.spool,
 		Pause: s.pause, Waiters: s.waiters, Notifier: s.notifier, Collector: s.collector, Exporter: s.exporter,
 		Budget: s.budget, Log: s.log, Stopping: s.stopping,

@@ -95,6 +95,8 @@ type Config struct {
 	Listen    bool   // REGENT_LISTEN: exchange push notifications with other servers; without it pops poll
 	ListenURL string // REGENT_LISTEN: the connection to listen on, where DatabaseURL leads to a transaction-mode pooler
 
+	KV KVConfig
+
 	Ignored []Ignored // variables whose value was invalid
 }
 
@@ -119,7 +121,7 @@ func DefaultConfig() Config {
 		BufferMaxBytes: 1 << 30, BufferFlush: 100 * time.Millisecond, BufferBatch: 100, BufferEvents: 10_000,
 		RetentionEvery: 5 * time.Second, RetentionBatch: 1000, RetentionParallelism: 1, RetentionWalk: 24 * time.Hour,
 		PartitionCleanup: true, PartitionCleanupDays: 30, MetricsRetentionDays: 90,
-		CompactEvery: 15 * time.Second,
+		CompactEvery: 15 * time.Second, KV: defaultKV(),
 		MetricsFlush: time.Minute, MetricsLimit: 1000,
 		StatsEvery: 10 * time.Second, RetainedEvery: 10 * time.Minute,
 		Flushers: 2, Listen: true,

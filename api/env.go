@@ -76,6 +76,7 @@ func ConfigFromEnv(lookup func(string) (string, bool)) (Config, error) {
 	env.list("JWT_SKIP_PATHS", &cfg.SkipPaths)
 	env.boolean("QUEEN_TENANCY_HEADER", &cfg.TenancyHeader)
 	env.boolean("QUEEN_KV_TRUSTED_PROXY", &cfg.TrustedProxy)
+	readKV(&env, &cfg.KV, cfg.TenancyHeader)
 	cfg.DatabaseURL = env.database()
 	cfg.Ignored = env.ignored
 	return cfg, errors.Join(append(env.errs, cfg.check())...)

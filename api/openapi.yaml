@@ -1925,6 +1925,326 @@ components:
         - tenant
         - serverWide
       type: object
+    KVDeleteRequest:
+      properties:
+        expect:
+          description: The version that the key must have.
+          format: int64
+          type: integer
+      type: object
+    KVEntry:
+      properties:
+        expired:
+          description: Whether the key has expired and awaits deletion.
+          type: boolean
+        expiresAt:
+          description: Null for never.
+          format: date-time
+          type:
+            - string
+            - "null"
+        key:
+          type: string
+        updatedAt:
+          format: date-time
+          type: string
+        value:
+          description: Omitted with keysOnly.
+        version:
+          format: int64
+          type: integer
+      required:
+        - key
+        - version
+        - expiresAt
+        - updatedAt
+      type: object
+    KVListRequest:
+      properties:
+        after:
+          description: nextAfter of the previous page.
+          type: string
+        includeExpired:
+          description: Include expired keys that have not been deleted yet.
+          type: boolean
+        keysOnly:
+          description: Omit the values.
+          type: boolean
+        limit:
+          description: Keys per page; 100 by default, at most 1000.
+          format: int32
+          type: integer
+        namespace:
+          type: string
+        prefix:
+          description: A literal prefix.
+          type: string
+      required:
+        - namespace
+      type: object
+    KVNamespace:
+      properties:
+        keys:
+          description: Includes expired keys that have not been deleted yet.
+          format: int64
+          type: integer
+        namespace:
+          type: string
+      required:
+        - namespace
+        - keys
+      type: object
+    KVNamespaceList:
+      properties:
+        namespaces:
+          items:
+            $ref: "#/components/schemas/KVNamespace"
+          type: array
+      required:
+        - namespaces
+      type: object
+    KVOperation:
+      properties:
+        after:
+          description: "getPrefix: nextAfter of the previous page."
+          type: string
+        delta:
+          description: "incr: the number to add."
+          format: double
+          type: number
+        expect:
+          description: "put, delete: the version that the key must have, or 0 if it must be absent."
+          format: int64
+          type: integer
+        forever:
+          description: The key never expires.
+          type: boolean
+        key:
+          description: Required, except for getMany and getPrefix.
+          type: string
+        keys:
+          description: "getMany: the keys to read."
+          items:
+            type: string
+          type: array
+        keysOnly:
+          description: "getPrefix: omit the values."
+          type: boolean
+        limit:
+          description: "getPrefix: keys per page; 100 by default, at most 1000."
+          format: int64
+          type: integer
+        max:
+          description: "incr: the largest allowed result."
+          format: double
+          type: number
+        min:
+          description: "incr: the smallest allowed result."
+          format: double
+          type: number
+        ns:
+          description: "Namespace: 1 to 64 lower-case letters, digits, dots, underscores or hyphens."
+          type: string
+        op:
+          enum:
+            - get
+            - getMany
+            - getPrefix
+            - put
+            - putIfAbsent
+            - delete
+            - incr
+          type: string
+        prefix:
+          description: "getPrefix: a literal, non-empty prefix."
+          type: string
+        required:
+          description: Roll back the whole call if this write is not applied.
+          type: boolean
+        ttlSeconds:
+          description: "put, putIfAbsent, incr: time to live. Give either this or forever."
+          format: int64
+          type: integer
+        value:
+          description: "put, putIfAbsent: any JSON value."
+      required:
+        - op
+        - ns
+      type: object
+    KVPage:
+      properties:
+        bytes:
+          description: Size of the returned values.
+          format: int64
+          type: integer
+        nextAfter:
+          description: Pass as after for the next page.
+          type:
+            - string
+            - "null"
+        rows:
+          items:
+            $ref: "#/components/schemas/KVEntry"
+          type: array
+        truncated:
+          description: Whether there is another page.
+          type: boolean
+      required:
+        - rows
+        - truncated
+        - nextAfter
+        - bytes
+      type: object
+    KVPutRequest:
+      properties:
+        expect:
+          description: The version that the key must have, or 0 if it must be absent.
+          format: int64
+          type: integer
+        forever:
+          description: The key never expires.
+          type: boolean
+        ttlSeconds:
+          description: Time to live. Give either this or forever.
+          format: int64
+          type: integer
+        value:
+          description: Any JSON value.
+      required:
+        - value
+      type: object
+    KVRequest:
+      properties:
+        operations:
+          description: Executed in one transaction. A key may be written only once.
+          items:
+            $ref: "#/components/schemas/KVOperation"
+          type: array
+      required:
+        - operations
+      type: object
+    KVResponse:
+      properties:
+        failedIndex:
+          description: Index of that operation.
+          format: int64
+          type: integer
+        kvReason:
+          description: Why it was not applied.
+          type: string
+        ok:
+          description: Present and false if a required operation was not applied. Nothing was written.
+          type: boolean
+        reason:
+          description: kv_precondition.
+          type: string
+        results:
+          description: One per operation, in request order.
+          items:
+            $ref: "#/components/schemas/KVResult"
+          type: array
+        value:
+          description: Current value of its key.
+        version:
+          description: Current version of its key; 0 if absent.
+          format: int64
+          type: integer
+      type: object
+    KVResult:
+      properties:
+        applied:
+          description: Whether a write took effect.
+          type: boolean
+        expiresAt:
+          description: "get: null for never."
+          format: date-time
+          type:
+            - string
+            - "null"
+        found:
+          description: "get: whether the key exists."
+          type: boolean
+        index:
+          description: Position of the operation in the request.
+          format: int64
+          type: integer
+        key:
+          type: string
+        missing:
+          description: "getMany: the absent keys, in request order."
+          items:
+            type: string
+          type: array
+        nextAfter:
+          description: "getPrefix: pass as after for the next page."
+          type:
+            - string
+            - "null"
+        op:
+          type: string
+        reason:
+          description: "Why not: exists, absent, version, limit or type."
+          type: string
+        rows:
+          description: "getMany, getPrefix: in byte order of keys."
+          items:
+            $ref: "#/components/schemas/KVEntry"
+          type: array
+        truncated:
+          description: Whether more rows exist than were returned.
+          type: boolean
+        updatedAt:
+          format: date-time
+          type: string
+        value:
+          description: The current value, or the one that was deleted.
+        version:
+          description: Changes with every write; 0 if absent. Compare only for equality.
+          format: int64
+          type: integer
+      required:
+        - index
+        - op
+      type: object
+    KVSwitchRequest:
+      properties:
+        kv:
+          description: Allow key-value reads and writes.
+          type: boolean
+        timersFire:
+          description: Fire timers that are due.
+          type: boolean
+        timersSchedule:
+          description: Allow scheduling timers.
+          type: boolean
+      type: object
+    KVSwitches:
+      properties:
+        kvEnabled:
+          type: boolean
+        quotaAgeMs:
+          description: Time since this server read them.
+          format: int64
+          type: integer
+        quotaHot:
+          description: Whether any tenant is close to a limit.
+          type: boolean
+        quotaTenants:
+          description: Tenants that have a quota or measured usage.
+          format: int64
+          type: integer
+        timersFireEnabled:
+          type: boolean
+        timersScheduleEnabled:
+          type: boolean
+      required:
+        - kvEnabled
+        - timersScheduleEnabled
+        - timersFireEnabled
+        - quotaTenants
+        - quotaAgeMs
+        - quotaHot
+      type: object
     KeptDeadLetter:
       properties:
         error:
@@ -12330,6 +12650,513 @@ paths:
       tags:
         - messages
       x-access-level: read-only
+  /api/v1/kv:
+    post:
+      description: Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
+      operationId: apply-kv
+      requestBody:
+        content:
+          application/json:
+            example:
+              operations:
+                - op: put
+                  ns: carts
+                  key: customer-17
+                  value:
+                    items: 3
+                  ttlSeconds: 3600
+            schema:
+              $ref: "#/components/schemas/KVRequest"
+        description: The operations.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                results:
+                  - index: 0
+                    op: put
+                    applied: true
+                    key: customer-17
+                    value:
+                      items: 3
+                    version: 42
+              schema:
+                $ref: "#/components/schemas/KVResponse"
+          description: The results.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Read and write keys
+      tags:
+        - kv
+      x-access-level: read-write
+  /api/v1/kv/{ns}/{key}:
+    delete:
+      description: Returns the deleted value, or applied false if the key is absent or expect does not match.
+      operationId: delete-kv
+      parameters:
+        - description: Namespace of the key.
+          in: path
+          name: ns
+          required: true
+          schema:
+            description: Namespace of the key.
+            examples:
+              - carts
+            type: string
+        - description: The key. Slashes in it need not be escaped.
+          in: path
+          name: key
+          required: true
+          schema:
+            description: The key. Slashes in it need not be escaped.
+            examples:
+              - customer-17
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              expect: 42
+            schema:
+              $ref: "#/components/schemas/KVDeleteRequest"
+        description: The condition.
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                index: 0
+                op: delete
+                applied: true
+                key: customer-17
+                value:
+                  items: 3
+                version: 42
+              schema:
+                $ref: "#/components/schemas/KVResult"
+          description: The result.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Delete a key
+      tags:
+        - kv
+      x-access-level: read-write
+    get:
+      description: An absent or expired key returns 200 with found false.
+      operationId: get-kv
+      parameters:
+        - description: Namespace of the key.
+          in: path
+          name: ns
+          required: true
+          schema:
+            description: Namespace of the key.
+            examples:
+              - carts
+            type: string
+        - description: The key. Slashes in it need not be escaped.
+          in: path
+          name: key
+          required: true
+          schema:
+            description: The key. Slashes in it need not be escaped.
+            examples:
+              - customer-17
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                index: 0
+                op: get
+                found: true
+                key: customer-17
+                value:
+                  items: 3
+                version: 42
+                expiresAt: "2026-07-30T10:00:00Z"
+                updatedAt: "2026-07-30T09:00:00Z"
+              schema:
+                $ref: "#/components/schemas/KVResult"
+          description: The value.
+          headers:
+            ETag:
+              schema:
+                description: The version in quotes, if the key exists.
+                type: string
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get the value of a key
+      tags:
+        - kv
+      x-access-level: read-only
+    put:
+      description: Replaces the value and its expiry. If expect does not match, returns applied false and the current value.
+      operationId: put-kv
+      parameters:
+        - description: Namespace of the key.
+          in: path
+          name: ns
+          required: true
+          schema:
+            description: Namespace of the key.
+            examples:
+              - carts
+            type: string
+        - description: The key. Slashes in it need not be escaped.
+          in: path
+          name: key
+          required: true
+          schema:
+            description: The key. Slashes in it need not be escaped.
+            examples:
+              - customer-17
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              value:
+                items: 3
+              ttlSeconds: 3600
+            schema:
+              $ref: "#/components/schemas/KVPutRequest"
+        description: The value.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                index: 0
+                op: put
+                applied: true
+                key: customer-17
+                value:
+                  items: 3
+                version: 42
+              schema:
+                $ref: "#/components/schemas/KVResult"
+          description: The result.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Store the value of a key
+      tags:
+        - kv
+      x-access-level: read-write
   /api/v1/lease/{leaseId}/extend:
     post:
       description: Extends every live lease under the id. It is safe to retry.
@@ -14355,6 +15182,212 @@ paths:
       tags:
         - messages
       x-access-level: write-only
+  /api/v1/resources/kv/list:
+    post:
+      description: Returns one page, in byte order. A page of large values may have fewer keys than limit.
+      operationId: list-kv
+      requestBody:
+        content:
+          application/json:
+            example:
+              namespace: carts
+              prefix: customer-
+            schema:
+              $ref: "#/components/schemas/KVListRequest"
+        description: The keys to list.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                rows:
+                  - key: customer-17
+                    value:
+                      items: 3
+                    version: 42
+                    expiresAt: "2026-07-30T10:00:00Z"
+                    updatedAt: "2026-07-30T09:00:00Z"
+                    expired: false
+                truncated: false
+                nextAfter: null
+                bytes: 12
+              schema:
+                $ref: "#/components/schemas/KVPage"
+          description: The page.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List the keys of a namespace
+      tags:
+        - kv
+      x-access-level: read-only
+  /api/v1/resources/kv/namespaces:
+    get:
+      description: Counts the keys of each namespace.
+      operationId: list-kv-namespaces
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                namespaces:
+                  - namespace: carts
+                    keys: 1
+              schema:
+                $ref: "#/components/schemas/KVNamespaceList"
+          description: The namespaces.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List the key-value namespaces
+      tags:
+        - kv
+      x-access-level: read-only
   /api/v1/resources/namespaces:
     get:
       description: Partition counts are current. Message counts come from the last refresh.
@@ -17053,6 +18086,208 @@ paths:
       tags:
         - numbers
       x-access-level: read-only
+  /api/v1/system/kv-timers:
+    get:
+      description: Also shows the age of this server's copy of the quotas.
+      operationId: get-kv-switches
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                kvEnabled: true
+                timersScheduleEnabled: true
+                timersFireEnabled: true
+                quotaTenants: 1
+                quotaAgeMs: 1200
+                quotaHot: false
+              schema:
+                $ref: "#/components/schemas/KVSwitches"
+          description: The switches.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get the key-value and timer switches
+      tags:
+        - operations
+      x-access-level: admin
+    post:
+      description: A disabled operation returns 503, or 403 in a transaction. Timers can always be read and canceled. The other servers follow within half a second.
+      operationId: set-kv-switches
+      requestBody:
+        content:
+          application/json:
+            example:
+              timersFire: true
+            schema:
+              $ref: "#/components/schemas/KVSwitchRequest"
+        description: The switches to change.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                kvEnabled: true
+                timersScheduleEnabled: true
+                timersFireEnabled: true
+                quotaTenants: 1
+                quotaAgeMs: 1200
+                quotaHot: false
+              schema:
+                $ref: "#/components/schemas/KVSwitches"
+          description: The switches.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Enable or disable the key-value store and timers
+      tags:
+        - operations
+      x-access-level: admin
   /api/v1/system/maintenance:
     get:
       description: Reads the switches from the database; while it is away, as this server saw them last.
@@ -19324,6 +20559,8 @@ tags:
     name: queues
   - description: Keep state that commits together with acks and pushes.
     name: streams
+  - description: Read and write the key-value store.
+    name: kv
   - description: Read messages and their traces without consuming them.
     name: browse
   - description: List, replay and delete dead letters.

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -58,7 +59,7 @@ var anyNumber = regexp.MustCompile(`\\?"(version|[a-z_]*(lag|age|overdue)_second
 // out takes them out again, with every id and time.
 func (of things) out(text string) string {
 	names := slices.Collect(maps.Keys(of))
-	slices.SortFunc(names, func(a, b string) int { return len(of[b]) - len(of[a]) }) // one may hold another
+	slices.SortFunc(names, func(a, b string) int { return cmp.Or(len(of[b])-len(of[a]), cmp.Compare(a, b)) }) // one may hold another
 	for _, name := range names {
 		text = strings.ReplaceAll(text, of[name], "{"+name+"}")
 	}
@@ -72,6 +73,7 @@ func populate(ts *testServer, tenant string) things {
 	}
 	ts.configure(`{"queue":"kka1.nn","options":{"retryLimit":3}}`)
 	ts.push(`{"items":[{"queue":"kka1.nn","partition":"kka3","transactionId":"kka4","payload":1,"key":"kk7"},{"queue":"kka1.nn","partition":"kka3","payload":2},{"queue":"kka1.nn","partition":"kka3","payload":3}]}`)
+	ts.sql("SELECT queen.kv_put_v1('kka1', 'kk7', '5', NULL, $1), queen.set_kv_quota_v1($1)", tenant)
 	dead := ts.pop("kka1.nn", "subscriptionMode=all&consumerGroup=kka2&batch=1")
 	ts.sql("INSERT INTO queen_streams.quota (tenant_id) VALUES ($1)", tenant)
 	stream := testStream{ts, ts.registerStream(`"name":"kka6","config_hash":"v1"`).QueryID, dead.PartitionID}
@@ -82,7 +84,7 @@ func populate(ts *testServer, tenant string) things {
 	leased := ts.pop("kka1.nn", "consumerGroup=kka2&batch=1")
 	ts.sql(`SELECT queen.log_apply_timers_v1('[{"queue":"kka1.nn","timer_key":"kka8","partition":"p","payload":"1","delay_ms":1e9}]', p_tenant_id => $1)`, tenant)
 	ts.sql("SELECT queen.create_api_key_v1('kka6', 'admin', sha256('a'), $1)", tenant)
-	return things{"queue": "kka1.nn", "namespace": "kka1", "partition": "kka3", "group": "kka2", "partitionId": dead.PartitionID, "transactionId": "kka4",
+	return things{"ns": "kka1", "key": "kk7", "queue": "kka1.nn", "namespace": "kka1", "partition": "kka3", "group": "kka2", "partitionId": dead.PartitionID, "transactionId": "kka4",
 		"leaseId": leased.LeaseID, "id": letter.ID, "traceName": "kka5", "timerKey": "kka8", "queryId": stream.query, "name": "kka6"}
 }
 
@@ -98,6 +100,7 @@ func state(t *testing.T, on *dbtest.Database, tenant string) string {
 		`SELECT to_jsonb(c)::text FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(d)::text FROM queen.log_dlq d JOIN queen.log_partitions p ON p.id = d.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(t)::text FROM queen.log_timers t WHERE tenant_id = $1 ORDER BY 1`,
+		`SELECT to_jsonb(k)::text FROM queen.kv k WHERE tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(m)::text FROM queen.message_traces m WHERE tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(k)::text FROM queen.api_keys k WHERE tenant_id = $1 ORDER BY 1`,
 	} {
@@ -124,6 +127,10 @@ var walkBodies = map[string]string{
 	"ack":                 `{"transactionId":"{transactionId}","partitionId":"{partitionId}","consumerGroup":"{group}","leaseId":"{leaseId}"}`,
 	"ack-batch":           `{"consumerGroup":"{group}","acknowledgments":[{"transactionId":"{transactionId}","partitionId":"{partitionId}","status":"failed"},{"transactionId":"{transactionId}","partitionId":"{partitionId}","leaseId":"{leaseId}","status":"dlq"}]}`,
 	"transaction":         `{"operations":[{"type":"ack","transactionId":"{transactionId}","partitionId":"{partitionId}","consumerGroup":"{group}"}],"requiredLeases":["{leaseId}"]}`,
+	"apply-kv":            `[{"op":"incr","ns":"{ns}","key":"{key}","delta":1,"forever":true},{"op":"getPrefix","ns":"{ns}","prefix":"k"},{"op":"getMany","ns":"{ns}","keys":["{key}"]}]`,
+	"put-kv":              `{"value":1,"forever":true,"expect":0}`,
+	"delete-kv":           `{}`,
+	"list-kv":             `{"namespace":"{ns}"}`,
 	"extend-lease":        `{}`,
 	"configure-queue":     `{"queue":"{queue}","options":{"retryLimit":7}}`,
 	"replay-dead-letter":  `{"queue":"{queue}"}`,
@@ -258,9 +265,10 @@ var walkArguments = map[string]string{
 	"p_transaction_id": `'{transactionId}'`, "p_transaction_ids": `ARRAY['{transactionId}']`, "p_lease_id": `'{leaseId}'`, "p_id": `'{id}'`,
 	"p_timer_key": `'{timerKey}'`, "p_deliver_at": `'2100-01-01'`,
 	"p_query_id": `'{queryId}'`, "p_source_queue": `'{queue}'`, "p_config_hash": `'v2'`, "p_reset": `true`, "p_state_idle_seconds": `1`,
+	"p_expect": `0`, "p_operations": `'[{"op":"get","ns":"{ns}","key":"{key}"}]'`,
 	"p_trace_name": `'{traceName}'`, "p_trace_names": `ARRAY['{traceName}']`, "p_namespace": `'{namespace}'`, "p_name": `'{name}'`,
 	"p_payload": `'1'`, "p_payloads": `'{1}'`, "p_data": `'{"b":1}'`, "p_timestamp": `'2030-01-01T00:00:00Z'`, "p_role": `'admin'`,
-	"p_sha256": `sha256('{name}')`, "p_mode": `'merge'`, "p_key": `'kk7'`, "p_value": `'1'`, "p_partition_ids": `ARRAY['{partitionId}']::uuid[]`,
+	"p_sha256": `sha256('{name}')`, "p_mode": `'merge'`, "p_key": `'{key}'`, "p_value": `'1'`, "p_partition_ids": `ARRAY['{partitionId}']::uuid[]`,
 	"p_before": `now()`, "p_from": `'2030-01-01'`, "p_to": `'2030-01-02'`, "p_offset": `0`, "p_task": `'t'`, "p_period_ms": `1`, "p_holder": `'h'`, "p_fence": `1`, "p_succeeded": `true`,
 }
 
@@ -269,6 +277,7 @@ var walkArguments = map[string]string{
 var wholeServer = []string{"log_retention_step_v1", "log_evict_max_wait_step_v1", "log_purge_hashes_step_v1",
 	"log_fire_timers_step_v1", "get_timer_backlog_v1",
 	"log_compact_step_v1", "log_purge_dead_letters_step_v1", "get_maintenance_v1", "set_maintenance_v1", "log_expire_stream_state_step_v1",
+	"set_kv_quota_v1", "get_kv_switches_v1", "set_kv_switches_v1", "get_kv_backlog_v1", "log_expire_kv_step_v1", "log_refresh_kv_usage_step_v1",
 	"log_refresh_all_stats_v1", "log_refresh_retained_bytes_v1", "log_register_task_v1", "log_claim_task_v1", "log_renew_task_v1", "log_release_task_v1",
 	"log_reclaim_step_v1", "log_forget_groups_step_v1", "log_retention_due_v1", "log_cleanup_partitions_step_v1", "log_purge_metrics_step_v1",
 	"log_walk_watermarks_step_v1", "get_system_metrics_v1", "get_worker_metrics_v1", "get_postgres_stats_v1", "get_status_v1"}

@@ -19,12 +19,14 @@ import (
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/kv"
 	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/produce"
+	"regent.local/regent/api/internal/quota"
 	"regent.local/regent/api/internal/spool"
 )
 
@@ -51,6 +53,8 @@ type Deps struct {
 	Budget    *admission.Budget
 	Producer  *produce.Producer
 	Consumer  *consume.Consumer
+	KV        *kv.Store
+	Quota     *quota.Gate
 	Keyring   *encryption.Keyring
 	Spool     *spool.Spool
 	Pause     *pause.Flags
@@ -105,6 +109,8 @@ func resources(b *base, d Deps) []resource {
 		&inspectHandler{b},
 		&retentionHandler{b},
 		&sinkHandler{b},
+		&kvHandler{b, d.KV},
+		&kvSwitchHandler{b, d.Quota},
 		&deadLetterHandler{replays},
 		&letterSearchHandler{b, d.Keyring},
 		&letterBulkHandler{replays},
@@ -134,6 +140,7 @@ func newAPI(cfg Config, mux *http.ServeMux) huma.API {
 		{Name: "messages", Description: "Push, pop, acknowledge."},
 		{Name: "queues", Description: "Configure, list and delete queues."},
 		{Name: "streams", Description: "Keep state that commits together with acks and pushes."},
+		{Name: "kv", Description: "Read and write the key-value store."},
 		{Name: "browse", Description: "Read messages and their traces without consuming them."},
 		{Name: "dead letters", Description: "List, replay and delete dead letters."},
 		{Name: "groups", Description: "Inspect, move and delete consumer groups."},
@@ -146,7 +153,7 @@ func newAPI(cfg Config, mux *http.ServeMux) huma.API {
 	config.Formats = map[string]huma.Format{"application/json": {Marshal: writeJSON, Unmarshal: readJSON}}
 	config.DefaultFormat = "application/json"
 	api := humago.New(mux, config)
-	api.UseMiddleware(requireValidQuery, discardGetBody)
+	api.UseMiddleware(rejectKeyQuery, requireValidQuery, discardGetBody)
 	return api
 }
 

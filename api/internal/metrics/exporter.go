@@ -40,6 +40,7 @@ type Exporter struct {
 	pool      *pool.Pool
 	log       *slog.Logger
 	registry  *prometheus.Registry
+	sweeper   sweeperSeries
 
 	timeout  atomic.Int64 // a time.Duration
 	reading  singleflight.Group
@@ -57,6 +58,7 @@ func NewExporter(cfg ExporterConfig, collector *Collector, conns *pool.Pool, log
 	x.lag.background, x.activity.background = cfg.Go, cfg.Go
 	x.registerCounters()
 	x.registerCalls()
+	x.registerSweeper()
 	x.registerGauges()
 	x.registerAdmission()
 	x.SetTimeout(time.Second)
@@ -127,6 +129,7 @@ func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
 	var totals db.ClusterMetricsRow
 	var sinks []db.SinkStatusRow
 	var tasks []db.MaintenanceStatusRow
+	var expired db.KVBacklogRow
 	err := x.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		if replication, err = q.GetReplication(ctx); err != nil {
 			return err
@@ -135,6 +138,9 @@ func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
 			return err
 		}
 		if tasks, err = q.ListMaintenanceStatus(ctx); err != nil {
+			return err
+		}
+		if expired, err = q.GetKVBacklog(ctx); err != nil {
 			return err
 		}
 		totals, err = q.ClusterMetrics(ctx)
@@ -156,6 +162,7 @@ func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
 	writeReplication(e, &replication)
 	writeCluster(e, &totals)
 	writeTasks(e, tasks)
+	writeKVBacklog(e, expired)
 	e.out = append(e.out, recent.text...)
 	recent.writeAges(e)
 	writeLag(e, lag)

@@ -69,6 +69,18 @@ BEGIN
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;
+    FOR v_step IN 1 .. p_max_steps
+    LOOP
+        SELECT s.done INTO v_done FROM queen.log_expire_kv_step_v1() s;
+        COMMIT;
+        EXIT WHEN v_done;
+    END LOOP;
+    FOR v_step IN 1 .. p_max_steps
+    LOOP
+        SELECT s.done INTO v_done FROM queen.log_refresh_kv_usage_step_v1() s;
+        COMMIT;
+        EXIT WHEN v_done;
+    END LOOP;
     FOR v_id IN SELECT d.partition_id FROM queen.log_compact_due_v1(10000) d
     LOOP
         FOR v_step IN 1 .. p_max_steps
