@@ -92,7 +92,7 @@ func (s *suite) run(ctx context.Context) (err error) {
 	begin := time.Now()
 	var lines []line
 	defer func() { s.report(lines, time.Since(begin)) }() // an interrupted run keeps its finished rows
-	for _, g := range slices.Concat(everydayGroups, groups) {
+	for _, g := range slices.Concat(everydayGroups, kvGroups, groups) {
 		if len(s.topics) > 0 && !slices.Contains(s.topics, cmp.Or(g.topic, messagesTopic)) {
 			continue
 		}
@@ -151,6 +151,8 @@ func (s *suite) cell(ctx context.Context, c cell) (*benchkit.Result, error) {
 		program, args = s.self, []string{"application", "--regent", s.released}
 	case earlierCell:
 		program = s.released
+	case kvCell:
+		program, args = s.self, []string{kvCell, "--regent", s.regent}
 	case riverCell:
 		program, args = s.self, []string{"river"}
 	}
