@@ -7,3 +7,5 @@ actions:
     update: {x-go-type: json.RawMessage}
   - target: $.components.schemas[*].properties.data
     update: {x-go-type: json.RawMessage}
+  - target: $.components.schemas['KVOperation','KVPutRequest','KVResponse','KVResult','KVEntry','StreamStateOp','StreamStateRow'].properties.value
+    update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}

@@ -66,6 +66,7 @@ func (e BrowsedMessageStatus) Valid() bool {
 // Defines values for ChangedEntryError.
 const (
 	ChangedEntryErrorBADCURSOR               ChangedEntryError = "BAD_CURSOR"
+	ChangedEntryErrorREPLICALAG              ChangedEntryError = "REPLICA_LAG"
 	ChangedEntryErrorUNKNOWNTOPICORPARTITION ChangedEntryError = "UNKNOWN_TOPIC_OR_PARTITION"
 )
 
@@ -73,6 +74,8 @@ const (
 func (e ChangedEntryError) Valid() bool {
 	switch e {
 	case ChangedEntryErrorBADCURSOR:
+		return true
+	case ChangedEntryErrorREPLICALAG:
 		return true
 	case ChangedEntryErrorUNKNOWNTOPICORPARTITION:
 		return true
@@ -150,9 +153,31 @@ func (e ConsumerGroupStorage) Valid() bool {
 	}
 }
 
+// Defines values for DoctorFindingSeverity.
+const (
+	DoctorFindingSeverityError   DoctorFindingSeverity = "error"
+	DoctorFindingSeverityNote    DoctorFindingSeverity = "note"
+	DoctorFindingSeverityWarning DoctorFindingSeverity = "warning"
+)
+
+// Valid indicates whether the value is a known member of the DoctorFindingSeverity enum.
+func (e DoctorFindingSeverity) Valid() bool {
+	switch e {
+	case DoctorFindingSeverityError:
+		return true
+	case DoctorFindingSeverityNote:
+		return true
+	case DoctorFindingSeverityWarning:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for FetchedEntryError.
 const (
 	FetchedEntryErrorOFFSETOUTOFRANGE        FetchedEntryError = "OFFSET_OUT_OF_RANGE"
+	FetchedEntryErrorREPLICALAG              FetchedEntryError = "REPLICA_LAG"
 	FetchedEntryErrorUNKNOWNTOPICORPARTITION FetchedEntryError = "UNKNOWN_TOPIC_OR_PARTITION"
 )
 
@@ -161,7 +186,33 @@ func (e FetchedEntryError) Valid() bool {
 	switch e {
 	case FetchedEntryErrorOFFSETOUTOFRANGE:
 		return true
+	case FetchedEntryErrorREPLICALAG:
+		return true
 	case FetchedEntryErrorUNKNOWNTOPICORPARTITION:
+		return true
+	default:
+		return false
+	}
+}
+
+// Defines values for GroupDeliveryStatus.
+const (
+	GroupDeliveryStatusCompleted  GroupDeliveryStatus = "completed"
+	GroupDeliveryStatusDeadLetter GroupDeliveryStatus = "dead_letter"
+	GroupDeliveryStatusPending    GroupDeliveryStatus = "pending"
+	GroupDeliveryStatusProcessing GroupDeliveryStatus = "processing"
+)
+
+// Valid indicates whether the value is a known member of the GroupDeliveryStatus enum.
+func (e GroupDeliveryStatus) Valid() bool {
+	switch e {
+	case GroupDeliveryStatusCompleted:
+		return true
+	case GroupDeliveryStatusDeadLetter:
+		return true
+	case GroupDeliveryStatusPending:
+		return true
+	case GroupDeliveryStatusProcessing:
 		return true
 	default:
 		return false
@@ -198,6 +249,60 @@ func (e HealthStatus) Valid() bool {
 	case Healthy:
 		return true
 	case Unhealthy:
+		return true
+	default:
+		return false
+	}
+}
+
+// Defines values for KVOperationOp.
+const (
+	Delete      KVOperationOp = "delete"
+	Get         KVOperationOp = "get"
+	GetMany     KVOperationOp = "getMany"
+	GetPrefix   KVOperationOp = "getPrefix"
+	Incr        KVOperationOp = "incr"
+	Put         KVOperationOp = "put"
+	PutIfAbsent KVOperationOp = "putIfAbsent"
+)
+
+// Valid indicates whether the value is a known member of the KVOperationOp enum.
+func (e KVOperationOp) Valid() bool {
+	switch e {
+	case Delete:
+		return true
+	case Get:
+		return true
+	case GetMany:
+		return true
+	case GetPrefix:
+		return true
+	case Incr:
+		return true
+	case Put:
+		return true
+	case PutIfAbsent:
+		return true
+	default:
+		return false
+	}
+}
+
+// Defines values for KeptDeadLetterResult.
+const (
+	KeptDeadLetterResultBusy      KeptDeadLetterResult = "busy"
+	KeptDeadLetterResultDuplicate KeptDeadLetterResult = "duplicate"
+	KeptDeadLetterResultFailed    KeptDeadLetterResult = "failed"
+)
+
+// Valid indicates whether the value is a known member of the KeptDeadLetterResult enum.
+func (e KeptDeadLetterResult) Valid() bool {
+	switch e {
+	case KeptDeadLetterResultBusy:
+		return true
+	case KeptDeadLetterResultDuplicate:
+		return true
+	case KeptDeadLetterResultFailed:
 		return true
 	default:
 		return false
@@ -330,6 +435,27 @@ func (e PushResultStatus) Valid() bool {
 	case PushResultStatusFailed:
 		return true
 	case PushResultStatusQueued:
+		return true
+	default:
+		return false
+	}
+}
+
+// Defines values for QueueOptionType.
+const (
+	Boolean QueueOptionType = "boolean"
+	Number  QueueOptionType = "number"
+	String  QueueOptionType = "string"
+)
+
+// Valid indicates whether the value is a known member of the QueueOptionType enum.
+func (e QueueOptionType) Valid() bool {
+	switch e {
+	case Boolean:
+		return true
+	case Number:
+		return true
+	case String:
 		return true
 	default:
 		return false
@@ -662,7 +788,7 @@ type BusStatus struct {
 
 // ChangedEntry defines model for ChangedEntry.
 type ChangedEntry struct {
-	// Error The queue does not exist, or after is not valid for this queue and mode.
+	// Error The queue does not exist, or after is not valid for this queue and mode. A standby reports a queue that it has not received as REPLICA_LAG.
 	Error *ChangedEntryError `json:"error,omitempty"`
 
 	// Next Pass as after to get the next page; null on the last page. Absent with an error.
@@ -673,7 +799,7 @@ type ChangedEntry struct {
 	Queue      string              `json:"queue"`
 }
 
-// ChangedEntryError The queue does not exist, or after is not valid for this queue and mode.
+// ChangedEntryError The queue does not exist, or after is not valid for this queue and mode. A standby reports a queue that it has not received as REPLICA_LAG.
 type ChangedEntryError string
 
 // ChangedPartition defines model for ChangedPartition.
@@ -726,6 +852,11 @@ type ChangedResponse struct {
 
 	// SafeTimeHeldBy What holds safeTime back, when it is more than five seconds old.
 	SafeTimeHeldBy *string `json:"safeTimeHeldBy,omitempty"`
+
+	// Timeline The PostgreSQL timeline. If it changes, a failover may have reused offsets. Absent if unknown.
+	//
+	// Example: 1
+	Timeline *int64 `json:"timeline,omitempty"`
 }
 
 // ConfigureOptions defines model for ConfigureOptions.
@@ -1067,6 +1198,11 @@ type DeadLetter struct {
 	// IsEncrypted Whether it is stored encrypted; absent when not.
 	IsEncrypted *bool `json:"isEncrypted,omitempty"`
 
+	// Offset Offset of the original message. Absent from GET /api/v1/dlq.
+	//
+	// Example: 1090
+	Offset *int64 `json:"offset,omitempty"`
+
 	// Partition Example: customer-17
 	Partition string `json:"partition"`
 
@@ -1088,6 +1224,64 @@ type DeadLetter struct {
 	TransactionID string `json:"transactionId"`
 }
 
+// DeadLetterBatchRequest defines model for DeadLetterBatchRequest.
+type DeadLetterBatchRequest struct {
+	// After The value of next from the previous step.
+	After *string `json:"after,omitempty"`
+
+	// All Must be true if no queue is given.
+	All *bool `json:"all,omitempty"`
+
+	// ConsumerGroup Only this group.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// Error Only errors that contain this text, case-sensitively.
+	Error *string `json:"error,omitempty"`
+
+	// From Only failures at or after this time.
+	From *string `json:"from,omitempty"`
+
+	// Limit Dead letters in this step. The default is 100.
+	//
+	// Example: 500
+	Limit *int32 `json:"limit,omitempty"`
+
+	// Partition Only this partition.
+	Partition *string `json:"partition,omitempty"`
+
+	// Queue Only this queue.
+	//
+	// Example: orders
+	Queue *string `json:"queue,omitempty"`
+
+	// Signature Only errors with this signature, as returned by the summary.
+	Signature *string `json:"signature,omitempty"`
+
+	// To Only failures before this time.
+	To *string `json:"to,omitempty"`
+
+	// TransactionID Only this message.
+	TransactionID *string `json:"transactionId,omitempty"`
+}
+
+// DeadLetterCause defines model for DeadLetterCause.
+type DeadLetterCause struct {
+	// Count Example: 3200
+	Count         int64     `json:"count"`
+	FirstFailedAt time.Time `json:"firstFailedAt"`
+	LastFailedAt  time.Time `json:"lastFailedAt"`
+
+	// Queues The first five affected queues by name.
+	Queues []string `json:"queues"`
+
+	// Signature The error with ids, dates and numbers replaced, or <none>.
+	//
+	// Example: card <n> declined
+	Signature string `json:"signature"`
+}
+
 // DeadLetterList defines model for DeadLetterList.
 type DeadLetterList struct {
 	Messages   []DeadLetter `json:"messages"`
@@ -1097,6 +1291,14 @@ type DeadLetterList struct {
 	//
 	// Example: 1
 	Total int64 `json:"total"`
+}
+
+// DeadLetterPage defines model for DeadLetterPage.
+type DeadLetterPage struct {
+	Messages []DeadLetter `json:"messages"`
+
+	// Next Pass as after to get the next page. Absent on the last page.
+	Next *string `json:"next,omitempty"`
 }
 
 // DeadLetterSignatures defines model for DeadLetterSignatures.
@@ -1117,6 +1319,27 @@ type DeadLetterSignatures struct {
 
 	// Signatures The eight most frequent.
 	Signatures []ErrorSignature `json:"signatures"`
+}
+
+// DeadLetterSummary defines model for DeadLetterSummary.
+type DeadLetterSummary struct {
+	// At Time of the count. Pass it as to, so that a redrive or purge leaves later failures alone.
+	//
+	// Example: 2026-07-30T09:12:44.011204Z
+	At string `json:"at"`
+
+	// Causes The 50 most frequent, most frequent first.
+	Causes []DeadLetterCause `json:"causes"`
+
+	// Sampled How many of them, newest first, were grouped into causes; at most 10000.
+	//
+	// Example: 5000
+	Sampled int64 `json:"sampled"`
+
+	// Total All matching dead letters.
+	//
+	// Example: 5000
+	Total int64 `json:"total"`
 }
 
 // DeleteDeadLettersResponse defines model for DeleteDeadLettersResponse.
@@ -1190,12 +1413,43 @@ type DeliveredLag struct {
 	QueueName string  `json:"queueName"`
 }
 
+// DoctorFinding defines model for DoctorFinding.
+type DoctorFinding struct {
+	// Check Example: maintenance
+	Check   string `json:"check"`
+	Finding string `json:"finding"`
+
+	// Object What is affected.
+	Object   string                `json:"object"`
+	Severity DoctorFindingSeverity `json:"severity"`
+
+	// Statement SQL that fixes it, one statement per line.
+	Statement *string `json:"statement"`
+}
+
+// DoctorFindingSeverity defines model for DoctorFinding.Severity.
+type DoctorFindingSeverity string
+
+// DoctorReport defines model for DoctorReport.
+type DoctorReport struct {
+	// Findings Most severe first.
+	Findings []DoctorFinding `json:"findings"`
+
+	// Total All findings, including those beyond the limit.
+	//
+	// Example: 1
+	Total int64 `json:"total"`
+}
+
 // Error defines model for Error.
 type Error struct {
 	// Code Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
 	//
 	// Example: QN400
 	Code string `json:"code"`
+
+	// Detail Key-value and timer routes: the message, because error repeats the code.
+	Detail *string `json:"detail,omitempty"`
 
 	// Error Human-readable error message.
 	//
@@ -1204,6 +1458,9 @@ type Error struct {
 
 	// Invalid The invalid option or argument, if known.
 	Invalid *string `json:"invalid,omitempty"`
+
+	// Reason Key-value, timer and transaction routes: a more specific code.
+	Reason *string `json:"reason,omitempty"`
 
 	// Retryable Whether the same call may succeed later.
 	Retryable bool `json:"retryable"`
@@ -1296,11 +1553,16 @@ type FetchRequest struct {
 // FetchResponse defines model for FetchResponse.
 type FetchResponse struct {
 	Entries []FetchedEntry `json:"entries"`
+
+	// Timeline The PostgreSQL timeline. If it changes, a failover may have reused offsets. Absent if unknown.
+	//
+	// Example: 1
+	Timeline *int64 `json:"timeline,omitempty"`
 }
 
 // FetchedEntry defines model for FetchedEntry.
 type FetchedEntry struct {
-	// Error No such queue, or an offset below logStartOffset or above highWatermark. A partition that nobody pushed to is an empty log.
+	// Error No such queue, or an offset below logStartOffset or above highWatermark. A partition that nobody pushed to is an empty log. A standby reports a queue or offset that it has not received as REPLICA_LAG.
 	Error *FetchedEntryError `json:"error,omitempty"`
 
 	// HighWatermark The offset that the next message gets. To read from there is valid, and empty for now.
@@ -1315,7 +1577,7 @@ type FetchedEntry struct {
 	Records []FetchedRecord `json:"records"`
 }
 
-// FetchedEntryError No such queue, or an offset below logStartOffset or above highWatermark. A partition that nobody pushed to is an empty log.
+// FetchedEntryError No such queue, or an offset below logStartOffset or above highWatermark. A partition that nobody pushed to is an empty log. A standby reports a queue or offset that it has not received as REPLICA_LAG.
 type FetchedEntryError string
 
 // FetchedRecord defines model for FetchedRecord.
@@ -1340,15 +1602,111 @@ type GroupCount struct {
 	N     int64  `json:"n"`
 }
 
+// GroupDelivery defines model for GroupDelivery.
+type GroupDelivery struct {
+	// ConsumerGroup Example: billing
+	ConsumerGroup string              `json:"consumerGroup"`
+	DeadLetterID  *openapi_types.UUID `json:"deadLetterId"`
+
+	// Deliveries How often the message has been delivered, if it is the group's next message; otherwise 0.
+	//
+	// Example: 1
+	Deliveries int32 `json:"deliveries"`
+
+	// ErrorMessage The dead letter's error.
+	ErrorMessage *string `json:"errorMessage"`
+
+	// LeaseExpiresAt Set while the status is processing.
+	LeaseExpiresAt *time.Time `json:"leaseExpiresAt"`
+
+	// NextOffset Offset of the group's next message in the partition.
+	//
+	// Example: 1090
+	NextOffset int64 `json:"nextOffset"`
+
+	// Status completed means that the group is past the message, by an ack, a seek or its subscription.
+	Status GroupDeliveryStatus `json:"status"`
+}
+
+// GroupDeliveryStatus completed means that the group is past the message, by an ack, a seek or its subscription.
+type GroupDeliveryStatus string
+
+// GroupStats defines model for GroupStats.
+type GroupStats struct {
+	// ConsumedPerSecond Between the last two refreshes, over HTTP and SQL.
+	//
+	// Example: 40
+	ConsumedPerSecond float64 `json:"consumedPerSecond"`
+
+	// ConsumerGroup __QUEUE_MODE__ for consumers without a group.
+	//
+	// Example: billing
+	ConsumerGroup string `json:"consumerGroup"`
+
+	// CountedAt Time of the counts. If null, the group has not been counted yet and they are 0.
+	CountedAt *time.Time `json:"countedAt"`
+
+	// Lag Messages that the group has not consumed.
+	//
+	// Example: 310
+	Lag int64 `json:"lag"`
+
+	// LaggingPartitions Example: 2
+	LaggingPartitions int64      `json:"laggingPartitions"`
+	LastActiveAt      *time.Time `json:"lastActiveAt"`
+
+	// Leases Partitions under an active lease.
+	//
+	// Example: 1
+	Leases int64 `json:"leases"`
+
+	// OldestPendingAt When the oldest of them was stored.
+	OldestPendingAt *time.Time `json:"oldestPendingAt"`
+
+	// Partitions Partitions in which the group has a cursor.
+	//
+	// Example: 8
+	Partitions int64 `json:"partitions"`
+
+	// Queue Example: orders
+	Queue string `json:"queue"`
+
+	// StuckPartitions Partitions whose next message has been delivered five times or more.
+	//
+	// Example: 0
+	StuckPartitions int64 `json:"stuckPartitions"`
+
+	// SubscriptionMode all, new or timestamp; null for a group that never popped from the whole queue.
+	//
+	// Example: all
+	SubscriptionMode *string `json:"subscriptionMode"`
+}
+
+// GroupStatsPage defines model for GroupStatsPage.
+type GroupStatsPage struct {
+	Groups []GroupStats `json:"groups"`
+
+	// Next Pass as after to get the next page. Absent on the last page.
+	Next *string `json:"next,omitempty"`
+
+	// Total Matching groups on all pages.
+	//
+	// Example: 1
+	Total int64 `json:"total"`
+}
+
 // Health defines model for Health.
 type Health struct {
-	// Database connected means that the database responds and accepts writes.
+	// Database connected means that the database responds and, unless readOnly is set, accepts writes.
 	//
 	// Example: connected
 	Database HealthDatabase `json:"database"`
 
 	// Engine Example: segments-rust
 	Engine string `json:"engine"`
+
+	// ReadOnly The server was started with --read-only and rejects writes.
+	ReadOnly *bool `json:"readOnly,omitempty"`
 
 	// Status Example: healthy
 	Status HealthStatus `json:"status"`
@@ -1357,13 +1715,271 @@ type Health struct {
 	Version string `json:"version"`
 }
 
-// HealthDatabase connected means that the database responds and accepts writes.
+// HealthDatabase connected means that the database responds and, unless readOnly is set, accepts writes.
 //
 // Example: connected
 type HealthDatabase string
 
 // HealthStatus Example: healthy
 type HealthStatus string
+
+// Identity defines model for Identity.
+type Identity struct {
+	// AccessLevels The access levels of the routes that these roles may call.
+	AccessLevels []string `json:"accessLevels"`
+
+	// AuthRequired Whether the server requires a token.
+	AuthRequired bool `json:"authRequired"`
+
+	// Roles admin, read-write, read-only or write-only. Without authentication, admin.
+	Roles []string `json:"roles"`
+
+	// ServerWide Whether the caller may use routes that cover all tenants.
+	ServerWide bool `json:"serverWide"`
+
+	// Subject The token's subject or the API key's name.
+	Subject *string            `json:"subject"`
+	Tenant  openapi_types.UUID `json:"tenant"`
+}
+
+// KVDeleteRequest defines model for KVDeleteRequest.
+type KVDeleteRequest struct {
+	// Expect The version that the key must have.
+	Expect *int64 `json:"expect,omitempty"`
+}
+
+// KVEntry defines model for KVEntry.
+type KVEntry struct {
+	// Expired Whether the key has expired and awaits deletion.
+	Expired *bool `json:"expired,omitempty"`
+
+	// ExpiresAt Null for never.
+	ExpiresAt *time.Time `json:"expiresAt"`
+	Key       string     `json:"key"`
+	UpdatedAt time.Time  `json:"updatedAt"`
+
+	// Value Omitted with keysOnly.
+	Value   json.RawMessage `json:"value,omitempty"`
+	Version int64           `json:"version"`
+}
+
+// KVListRequest defines model for KVListRequest.
+type KVListRequest struct {
+	// After nextAfter of the previous page.
+	After *string `json:"after,omitempty"`
+
+	// IncludeExpired Include expired keys that have not been deleted yet.
+	IncludeExpired *bool `json:"includeExpired,omitempty"`
+
+	// KeysOnly Omit the values.
+	KeysOnly *bool `json:"keysOnly,omitempty"`
+
+	// Limit Keys per page; 100 by default, at most 1000.
+	Limit     *int32 `json:"limit,omitempty"`
+	Namespace string `json:"namespace"`
+
+	// Prefix A literal prefix.
+	Prefix *string `json:"prefix,omitempty"`
+}
+
+// KVNamespace defines model for KVNamespace.
+type KVNamespace struct {
+	// Keys Includes expired keys that have not been deleted yet.
+	Keys      int64  `json:"keys"`
+	Namespace string `json:"namespace"`
+}
+
+// KVNamespaceList defines model for KVNamespaceList.
+type KVNamespaceList struct {
+	Namespaces []KVNamespace `json:"namespaces"`
+}
+
+// KVOperation defines model for KVOperation.
+type KVOperation struct {
+	// After getPrefix: nextAfter of the previous page.
+	After *string `json:"after,omitempty"`
+
+	// Delta incr: the number to add.
+	Delta *float64 `json:"delta,omitempty"`
+
+	// Expect put, delete: the version that the key must have, or 0 if it must be absent.
+	Expect *int64 `json:"expect,omitempty"`
+
+	// Forever The key never expires.
+	Forever *bool `json:"forever,omitempty"`
+
+	// Key Required, except for getMany and getPrefix.
+	Key *string `json:"key,omitempty"`
+
+	// Keys getMany: the keys to read.
+	Keys *[]string `json:"keys,omitempty"`
+
+	// KeysOnly getPrefix: omit the values.
+	KeysOnly *bool `json:"keysOnly,omitempty"`
+
+	// Limit getPrefix: keys per page; 100 by default, at most 1000.
+	Limit *int64 `json:"limit,omitempty"`
+
+	// Max incr: the largest allowed result.
+	Max *float64 `json:"max,omitempty"`
+
+	// Min incr: the smallest allowed result.
+	Min *float64 `json:"min,omitempty"`
+
+	// Ns Namespace: 1 to 64 lower-case letters, digits, dots, underscores or hyphens.
+	Ns string        `json:"ns"`
+	Op KVOperationOp `json:"op"`
+
+	// Prefix getPrefix: a literal, non-empty prefix.
+	Prefix *string `json:"prefix,omitempty"`
+
+	// Required Roll back the whole call if this write is not applied.
+	Required *bool `json:"required,omitempty"`
+
+	// TTLSeconds put, putIfAbsent, incr: time to live. Give either this or forever.
+	TTLSeconds *int64 `json:"ttlSeconds,omitempty"`
+
+	// Value put, putIfAbsent: any JSON value.
+	Value json.RawMessage `json:"value,omitempty"`
+}
+
+// KVOperationOp defines model for KVOperation.Op.
+type KVOperationOp string
+
+// KVPage defines model for KVPage.
+type KVPage struct {
+	// Bytes Size of the returned values.
+	Bytes int64 `json:"bytes"`
+
+	// NextAfter Pass as after for the next page.
+	NextAfter *string   `json:"nextAfter"`
+	Rows      []KVEntry `json:"rows"`
+
+	// Truncated Whether there is another page.
+	Truncated bool `json:"truncated"`
+}
+
+// KVPutRequest defines model for KVPutRequest.
+type KVPutRequest struct {
+	// Expect The version that the key must have, or 0 if it must be absent.
+	Expect *int64 `json:"expect,omitempty"`
+
+	// Forever The key never expires.
+	Forever *bool `json:"forever,omitempty"`
+
+	// TTLSeconds Time to live. Give either this or forever.
+	TTLSeconds *int64 `json:"ttlSeconds,omitempty"`
+
+	// Value Any JSON value.
+	Value json.RawMessage `json:"value"`
+}
+
+// KVRequest defines model for KVRequest.
+type KVRequest struct {
+	// Operations Executed in one transaction. A key may be written only once.
+	Operations []KVOperation `json:"operations"`
+}
+
+// KVResponse defines model for KVResponse.
+type KVResponse struct {
+	// FailedIndex Index of that operation.
+	FailedIndex *int64 `json:"failedIndex,omitempty"`
+
+	// KvReason Why it was not applied.
+	KvReason *string `json:"kvReason,omitempty"`
+
+	// Ok Present and false if a required operation was not applied. Nothing was written.
+	Ok *bool `json:"ok,omitempty"`
+
+	// Reason kv_precondition.
+	Reason *string `json:"reason,omitempty"`
+
+	// Results One per operation, in request order.
+	Results *[]KVResult `json:"results,omitempty"`
+
+	// Value Current value of its key.
+	Value json.RawMessage `json:"value,omitempty"`
+
+	// Version Current version of its key; 0 if absent.
+	Version *int64 `json:"version,omitempty"`
+}
+
+// KVResult defines model for KVResult.
+type KVResult struct {
+	// Applied Whether a write took effect.
+	Applied *bool `json:"applied,omitempty"`
+
+	// ExpiresAt get: null for never.
+	ExpiresAt *time.Time `json:"expiresAt,omitempty"`
+
+	// Found get: whether the key exists.
+	Found *bool `json:"found,omitempty"`
+
+	// Index Position of the operation in the request.
+	Index int64   `json:"index"`
+	Key   *string `json:"key,omitempty"`
+
+	// Missing getMany: the absent keys, in request order.
+	Missing *[]string `json:"missing,omitempty"`
+
+	// NextAfter getPrefix: pass as after for the next page.
+	NextAfter *string `json:"nextAfter,omitempty"`
+	Op        string  `json:"op"`
+
+	// Reason Why not: exists, absent, version, limit or type.
+	Reason *string `json:"reason,omitempty"`
+
+	// Rows getMany, getPrefix: in byte order of keys.
+	Rows *[]KVEntry `json:"rows,omitempty"`
+
+	// Truncated Whether more rows exist than were returned.
+	Truncated *bool      `json:"truncated,omitempty"`
+	UpdatedAt *time.Time `json:"updatedAt,omitempty"`
+
+	// Value The current value, or the one that was deleted.
+	Value json.RawMessage `json:"value,omitempty"`
+
+	// Version Changes with every write; 0 if absent. Compare only for equality.
+	Version *int64 `json:"version,omitempty"`
+}
+
+// KVSwitchRequest defines model for KVSwitchRequest.
+type KVSwitchRequest struct {
+	// Kv Allow key-value reads and writes.
+	Kv *bool `json:"kv,omitempty"`
+
+	// TimersFire Fire timers that are due.
+	TimersFire *bool `json:"timersFire,omitempty"`
+
+	// TimersSchedule Allow scheduling timers.
+	TimersSchedule *bool `json:"timersSchedule,omitempty"`
+}
+
+// KVSwitches defines model for KVSwitches.
+type KVSwitches struct {
+	KvEnabled bool `json:"kvEnabled"`
+
+	// QuotaAgeMs Time since this server read them.
+	QuotaAgeMs int64 `json:"quotaAgeMs"`
+
+	// QuotaHot Whether any tenant is close to a limit.
+	QuotaHot bool `json:"quotaHot"`
+
+	// QuotaTenants Tenants that have a quota or measured usage.
+	QuotaTenants          int64 `json:"quotaTenants"`
+	TimersFireEnabled     bool  `json:"timersFireEnabled"`
+	TimersScheduleEnabled bool  `json:"timersScheduleEnabled"`
+}
+
+// KeptDeadLetter defines model for KeptDeadLetter.
+type KeptDeadLetter struct {
+	Error  string               `json:"error"`
+	ID     openapi_types.UUID   `json:"id"`
+	Result KeptDeadLetterResult `json:"result"`
+}
+
+// KeptDeadLetterResult defines model for KeptDeadLetter.Result.
+type KeptDeadLetterResult string
 
 // LabelMessages defines model for LabelMessages.
 type LabelMessages struct {
@@ -1490,6 +2106,44 @@ type MaintenanceStatus struct {
 
 	// PopMaintenanceMode Whether pops are paused on all servers.
 	PopMaintenanceMode bool `json:"popMaintenanceMode"`
+}
+
+// MaintenanceTask defines model for MaintenanceTask.
+type MaintenanceTask struct {
+	Enabled bool `json:"enabled"`
+
+	// Holder The server that holds the task's lease.
+	Holder *string `json:"holder"`
+
+	// LastDurationMs Example: 12
+	LastDurationMs *int64 `json:"lastDurationMs"`
+
+	// LastEndAt End of the last successful run.
+	LastEndAt   *time.Time `json:"lastEndAt"`
+	LastStartAt *time.Time `json:"lastStartAt"`
+	NextDueAt   *time.Time `json:"nextDueAt"`
+
+	// OverdueSeconds 0 if the task is not due, is running or is disabled.
+	//
+	// Example: 0
+	OverdueSeconds int64 `json:"overdueSeconds"`
+
+	// PeriodSeconds Example: 10
+	PeriodSeconds float64 `json:"periodSeconds"`
+	Running       bool    `json:"running"`
+
+	// Runs Successful runs.
+	//
+	// Example: 360
+	Runs int64 `json:"runs"`
+
+	// Task Example: retention
+	Task string `json:"task"`
+}
+
+// MaintenanceTaskList defines model for MaintenanceTaskList.
+type MaintenanceTaskList struct {
+	Tasks []MaintenanceTask `json:"tasks"`
 }
 
 // Me defines model for Me.
@@ -1630,6 +2284,19 @@ type MessagePoint struct {
 	Timestamp time.Time `json:"timestamp"`
 }
 
+// MessageSearchPage defines model for MessageSearchPage.
+type MessageSearchPage struct {
+	Messages []StoredMessage `json:"messages"`
+
+	// Next Pass as after to continue, even if this page is empty. Absent when the search is complete.
+	Next *string `json:"next,omitempty"`
+
+	// ScannedPartitions Partitions examined by this request.
+	//
+	// Example: 8
+	ScannedPartitions int64 `json:"scannedPartitions"`
+}
+
 // MessageSeries defines model for MessageSeries.
 type MessageSeries struct {
 	DataPoints []MessagePoint `json:"dataPoints"`
@@ -1647,13 +2314,23 @@ type MessageSeries struct {
 // MessageSeriesInterval Example: hour
 type MessageSeriesInterval string
 
+// MessageState defines model for MessageState.
+type MessageState struct {
+	// Groups By name.
+	Groups  []GroupDelivery `json:"groups"`
+	Message StoredMessage   `json:"message"`
+}
+
 // MissingDeadLetter defines model for MissingDeadLetter.
 type MissingDeadLetter struct {
 	// Code Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
 	//
 	// Example: QN400
-	Code  string `json:"code"`
-	DlqID string `json:"dlqId"`
+	Code string `json:"code"`
+
+	// Detail Key-value and timer routes: the message, because error repeats the code.
+	Detail *string `json:"detail,omitempty"`
+	DlqID  string  `json:"dlqId"`
 
 	// Error Human-readable error message.
 	//
@@ -1661,9 +2338,12 @@ type MissingDeadLetter struct {
 	Error string `json:"error"`
 
 	// Invalid The invalid option or argument, if known.
-	Invalid *string                 `json:"invalid,omitempty"`
-	Message string                  `json:"message"`
-	Result  MissingDeadLetterResult `json:"result"`
+	Invalid *string `json:"invalid,omitempty"`
+	Message string  `json:"message"`
+
+	// Reason Key-value, timer and transaction routes: a more specific code.
+	Reason *string                 `json:"reason,omitempty"`
+	Result MissingDeadLetterResult `json:"result"`
 
 	// Retryable Whether the same call may succeed later.
 	Retryable bool `json:"retryable"`
@@ -1680,6 +2360,9 @@ type MissingMessage struct {
 	// Example: QN400
 	Code string `json:"code"`
 
+	// Detail Key-value and timer routes: the message, because error repeats the code.
+	Detail *string `json:"detail,omitempty"`
+
 	// Error Human-readable error message.
 	//
 	// Example: items[3].queue is longer than 255 characters
@@ -1689,6 +2372,9 @@ type MissingMessage struct {
 	Invalid     *string `json:"invalid,omitempty"`
 	Message     string  `json:"message"`
 	PartitionID string  `json:"partitionId"`
+
+	// Reason Key-value, timer and transaction routes: a more specific code.
+	Reason *string `json:"reason,omitempty"`
 
 	// Retryable Whether the same call may succeed later.
 	Retryable     bool   `json:"retryable"`
@@ -1901,6 +2587,80 @@ type PartitionLiveness struct {
 	Rows []QueueLiveness `json:"rows"`
 }
 
+// PartitionPage defines model for PartitionPage.
+type PartitionPage struct {
+	// Next Pass as after to get the next page. Absent on the last page.
+	Next       *string          `json:"next,omitempty"`
+	Partitions []PartitionState `json:"partitions"`
+}
+
+// PartitionState defines model for PartitionState.
+type PartitionState struct {
+	// ConsumerGroup The group that the remaining fields describe: the requested or the slowest one. Null if no group has read the partition.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup"`
+
+	// DeadLetters Dead letters of the requested group, or of all groups.
+	//
+	// Example: 0
+	DeadLetters int64 `json:"deadLetters"`
+
+	// Deliveries How often the next message has been delivered.
+	//
+	// Example: 1
+	Deliveries int32 `json:"deliveries"`
+
+	// Failures Failed acks that count toward retryLimit.
+	//
+	// Example: 0
+	Failures int32 `json:"failures"`
+
+	// HeadOffset Last assigned offset; -1 before the first push.
+	//
+	// Example: 1399
+	HeadOffset int64              `json:"headOffset"`
+	ID         openapi_types.UUID `json:"id"`
+
+	// Lag Messages that the group has not consumed.
+	//
+	// Example: 310
+	Lag        int64      `json:"lag"`
+	LastPushAt *time.Time `json:"lastPushAt"`
+
+	// LeaseExpiresAt Null without an active lease.
+	LeaseExpiresAt *time.Time `json:"leaseExpiresAt"`
+
+	// LogStart First retained offset.
+	//
+	// Example: 0
+	LogStart int64 `json:"logStart"`
+
+	// Messages Retained messages, consumed or not.
+	//
+	// Example: 1400
+	Messages int64 `json:"messages"`
+
+	// Name Example: customer-17
+	Name string `json:"name"`
+
+	// NextOffset Offset of the group's next message; headOffset + 1 if there is none.
+	//
+	// Example: 1090
+	NextOffset int64 `json:"nextOffset"`
+
+	// OldestPendingAt When the next message was stored.
+	OldestPendingAt *time.Time `json:"oldestPendingAt"`
+
+	// RetryAt End of the current retry back-off.
+	RetryAt *time.Time `json:"retryAt"`
+
+	// SizeBytes Uncompressed size of the retained messages.
+	//
+	// Example: 194883
+	SizeBytes int64 `json:"sizeBytes"`
+}
+
 // PartitionStatus defines model for PartitionStatus.
 type PartitionStatus struct {
 	// CreatedAt Example: 2026-07-30T09:12:44.031Z
@@ -1929,6 +2689,37 @@ type PartitionStatus struct {
 	// Example: 2026-07-30T09:12:45.1Z
 	OldestMessage *time.Time  `json:"oldestMessage"`
 	Stats         QueueCounts `json:"stats"`
+}
+
+// Pin defines model for Pin.
+type Pin struct {
+	// ConsumerGroup Example: billing
+	ConsumerGroup string    `json:"consumerGroup"`
+	CountedAt     time.Time `json:"countedAt"`
+
+	// HoldsBack Whether it delays deletion: completedRetentionSeconds is in effect, and groupIdleSeconds does not exclude the group.
+	HoldsBack    bool       `json:"holdsBack"`
+	LastActiveAt *time.Time `json:"lastActiveAt"`
+
+	// Messages Messages that it has not consumed in them.
+	//
+	// Example: 310
+	Messages int64 `json:"messages"`
+
+	// Partitions Partitions in which its cursor is behind.
+	//
+	// Example: 2
+	Partitions int64 `json:"partitions"`
+
+	// PinnedSince When the oldest of them was stored.
+	PinnedSince *time.Time `json:"pinnedSince"`
+}
+
+// PinPage defines model for PinPage.
+type PinPage struct {
+	// Next Pass as after to get the next page. Absent on the last page.
+	Next *string `json:"next,omitempty"`
+	Pins []Pin   `json:"pins"`
 }
 
 // PoolMetrics defines model for PoolMetrics.
@@ -2019,16 +2810,22 @@ type PostgresStats struct {
 	HotUpdates       []map[string]interface{} `json:"hotUpdates"`
 	IndexCache       []map[string]interface{} `json:"indexCache"`
 
+	// StreamStateBytes Size of the stream state table with its indexes.
+	StreamStateBytes *int64 `json:"streamStateBytes,omitempty"`
+
 	// TableCache The 20 tables that read most.
 	TableCache []map[string]interface{} `json:"tableCache"`
 
-	// TableSizes The 20 largest tables of schema queen.
+	// TableSizes The 20 largest tables of Regent.
 	TableSizes []map[string]interface{} `json:"tableSizes"`
 	Timestamp  time.Time                `json:"timestamp"`
 }
 
 // Probe defines model for Probe.
 type Probe struct {
+	// Reason Why the status is unavailable.
+	Reason *string `json:"reason,omitempty"`
+
 	// Status Example: ok
 	Status ProbeStatus `json:"status"`
 }
@@ -2055,6 +2852,15 @@ type ProcessorShares struct {
 
 	// User Always 0.
 	User float64 `json:"user"`
+}
+
+// PurgeResponse defines model for PurgeResponse.
+type PurgeResponse struct {
+	// Deleted Example: 500
+	Deleted int64 `json:"deleted"`
+
+	// Next Pass as after to continue. Absent when the purge is complete.
+	Next *string `json:"next,omitempty"`
 }
 
 // PushItem defines model for PushItem.
@@ -2330,6 +3136,35 @@ type QueueOpsPoint struct {
 	PushRequests  int64   `json:"pushRequests"`
 	QueueName     string  `json:"queueName"`
 	Transactions  int64   `json:"transactions"`
+}
+
+// QueueOption defines model for QueueOption.
+type QueueOption struct {
+	// Accepts The valid values, in words.
+	//
+	// Example: true or false
+	Accepts     string      `json:"accepts"`
+	Default     interface{} `json:"default"`
+	Description string      `json:"description"`
+
+	// Enforced False if the option is only stored.
+	Enforced bool `json:"enforced"`
+
+	// Name Example: leaseTime
+	Name  string          `json:"name"`
+	Type  QueueOptionType `json:"type"`
+	Value interface{}     `json:"value"`
+}
+
+// QueueOptionType defines model for QueueOption.Type.
+type QueueOptionType string
+
+// QueueOptionList defines model for QueueOptionList.
+type QueueOptionList struct {
+	Options []QueueOption `json:"options"`
+
+	// Queue Example: orders
+	Queue string `json:"queue"`
 }
 
 // QueueOptions defines model for QueueOptions.
@@ -2662,6 +3497,84 @@ type QueueSettings struct {
 	WindowBuffer int32 `json:"windowBuffer"`
 }
 
+// QueueStats defines model for QueueStats.
+type QueueStats struct {
+	// CleanupPolicy Example: delete
+	CleanupPolicy string `json:"cleanupPolicy"`
+
+	// ConsumedPerSecond Summed over all groups.
+	//
+	// Example: 40
+	ConsumedPerSecond float64 `json:"consumedPerSecond"`
+
+	// CountedAt Time of the counts. If null, the queue has not been counted yet and they are 0.
+	CountedAt *time.Time `json:"countedAt"`
+	CreatedAt time.Time  `json:"createdAt"`
+
+	// DeadLetters Example: 0
+	DeadLetters int64 `json:"deadLetters"`
+
+	// Groups Example: 2
+	Groups int64 `json:"groups"`
+
+	// Messages Retained messages, consumed or not.
+	//
+	// Example: 12904
+	Messages int64 `json:"messages"`
+
+	// Name Example: orders
+	Name string `json:"name"`
+
+	// Namespace Example: billing
+	Namespace string `json:"namespace"`
+
+	// OldestPendingAt When the oldest pending message was stored.
+	OldestPendingAt *time.Time `json:"oldestPendingAt"`
+
+	// Partitions Example: 8
+	Partitions int64 `json:"partitions"`
+
+	// Pending Messages pending for the slowest group, including those being processed.
+	//
+	// Example: 310
+	Pending int64 `json:"pending"`
+
+	// Processing Messages under an active lease.
+	//
+	// Example: 24
+	Processing int64 `json:"processing"`
+
+	// PushedPerSecond Between the last two refreshes, over HTTP and SQL.
+	//
+	// Example: 41.5
+	PushedPerSecond float64 `json:"pushedPerSecond"`
+
+	// RetainedBytes Compressed size of the payloads; null until it is measured.
+	//
+	// Example: 194883
+	RetainedBytes *int64 `json:"retainedBytes"`
+
+	// SlowestGroup The group with the largest lag; null if none lags.
+	//
+	// Example: billing
+	SlowestGroup *string `json:"slowestGroup"`
+
+	// Task Example: invoice
+	Task string `json:"task"`
+}
+
+// QueueStatsPage defines model for QueueStatsPage.
+type QueueStatsPage struct {
+	// Next Pass as after to get the next page. Absent on the last page.
+	Next   *string      `json:"next,omitempty"`
+	Queues []QueueStats `json:"queues"`
+
+	// Total Matching queues on all pages.
+	//
+	// Example: 1
+	Total int64 `json:"total"`
+}
+
 // QueueStatus defines model for QueueStatus.
 type QueueStatus struct {
 	// Partitions By name.
@@ -2754,6 +3667,11 @@ type QueueSummary struct {
 	RetainedBytes int64         `json:"retainedBytes"`
 	Segments      QueueSegments `json:"segments"`
 
+	// StatsAge Seconds since pending and processing were counted; -1 if they have not been.
+	//
+	// Example: 4
+	StatsAge *int64 `json:"statsAge,omitempty"`
+
 	// Task Example: invoice
 	Task string `json:"task"`
 }
@@ -2776,13 +3694,48 @@ type QueueTotalsList struct {
 	Total int64 `json:"total"`
 }
 
+// RedriveResponse defines model for RedriveResponse.
+type RedriveResponse struct {
+	// Busy Kept, because another session held a lock. Another redrive can move them.
+	//
+	// Example: 0
+	Busy int64 `json:"busy"`
+
+	// Duplicate Kept, because the partition already has the transactionId.
+	//
+	// Example: 0
+	Duplicate int64 `json:"duplicate"`
+
+	// Failed Kept, because the payload cannot be pushed.
+	//
+	// Example: 0
+	Failed int64 `json:"failed"`
+
+	// Gone Replayed or deleted concurrently.
+	//
+	// Example: 0
+	Gone int64            `json:"gone"`
+	Kept []KeptDeadLetter `json:"kept"`
+
+	// Moved Appended to their partitions and deleted.
+	//
+	// Example: 500
+	Moved int64 `json:"moved"`
+
+	// Next Pass as after to continue. Absent when the redrive is complete.
+	Next *string `json:"next,omitempty"`
+}
+
 // ReplayFailure defines model for ReplayFailure.
 type ReplayFailure struct {
 	// Code Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
 	//
 	// Example: QN400
-	Code  string              `json:"code"`
-	DlqID *openapi_types.UUID `json:"dlqId,omitempty"`
+	Code string `json:"code"`
+
+	// Detail Key-value and timer routes: the message, because error repeats the code.
+	Detail *string             `json:"detail,omitempty"`
+	DlqID  *openapi_types.UUID `json:"dlqId,omitempty"`
 
 	// DlqRowRemoved false if nothing changed; null if the outcome is unknown.
 	DlqRowRemoved *bool `json:"dlqRowRemoved"`
@@ -2793,8 +3746,11 @@ type ReplayFailure struct {
 	Error string `json:"error"`
 
 	// Invalid The invalid option or argument, if known.
-	Invalid *string              `json:"invalid,omitempty"`
-	Result  *ReplayFailureResult `json:"result,omitempty"`
+	Invalid *string `json:"invalid,omitempty"`
+
+	// Reason Key-value, timer and transaction routes: a more specific code.
+	Reason *string              `json:"reason,omitempty"`
+	Result *ReplayFailureResult `json:"result,omitempty"`
 
 	// Retryable Whether the same call may succeed later.
 	Retryable bool `json:"retryable"`
@@ -3163,6 +4119,41 @@ type RetentionSeries struct {
 	Totals    RetentionDeleted  `json:"totals"`
 }
 
+// RetentionStatus defines model for RetentionStatus.
+type RetentionStatus struct {
+	// Active Whether any rule deletes messages.
+	Active bool `json:"active"`
+
+	// DeletedBytesLastDay Example: 1290000
+	DeletedBytesLastDay int64 `json:"deletedBytesLastDay"`
+
+	// DeletedLastDay Messages deleted in the last 24 hours.
+	//
+	// Example: 86000
+	DeletedLastDay int64 `json:"deletedLastDay"`
+
+	// InactiveBecause Why no rule is active.
+	InactiveBecause *string    `json:"inactiveBecause"`
+	LastDeletedAt   *time.Time `json:"lastDeletedAt"`
+
+	// Messages Example: 12904
+	Messages        int64      `json:"messages"`
+	OldestMessageAt *time.Time `json:"oldestMessageAt"`
+
+	// OverdueSeconds By how much the oldest message exceeds retentionSeconds.
+	//
+	// Example: 0
+	OverdueSeconds int64 `json:"overdueSeconds"`
+
+	// Queue Example: orders
+	Queue string `json:"queue"`
+
+	// SizeBytes Uncompressed size of the retained messages.
+	//
+	// Example: 194883
+	SizeBytes int64 `json:"sizeBytes"`
+}
+
 // RetentionSums defines model for RetentionSums.
 type RetentionSums struct {
 	// Bytes As sent.
@@ -3197,7 +4188,8 @@ type SeekPartitionResponse struct {
 	ConsumerGroup string `json:"consumerGroup"`
 
 	// PartitionName Example: customer-17
-	PartitionName string `json:"partitionName"`
+	PartitionName string       `json:"partitionName"`
+	Preview       *SeekPreview `json:"preview,omitempty"`
 
 	// QueueName Example: orders
 	QueueName string `json:"queueName"`
@@ -3209,8 +4201,38 @@ type SeekPartitionResponse struct {
 	Updated         bool       `json:"updated"`
 }
 
+// SeekPreview defines model for SeekPreview.
+type SeekPreview struct {
+	// LeasesEnded Example: 1
+	LeasesEnded int64 `json:"leasesEnded"`
+
+	// Partitions Partitions in which the group's position would change.
+	//
+	// Example: 2
+	Partitions int64 `json:"partitions"`
+
+	// Repeated Messages behind the group's position that would become pending.
+	//
+	// Example: 0
+	Repeated int64 `json:"repeated"`
+
+	// Skipped Pending messages that would not be delivered.
+	//
+	// Example: 310
+	Skipped int64 `json:"skipped"`
+}
+
 // SeekRequest defines model for SeekRequest.
 type SeekRequest struct {
+	// DryRun Changes nothing and returns a preview.
+	DryRun *bool `json:"dryRun,omitempty"`
+
+	// ExpectedOffset For one partition: returns 409 unless this is still the group's nextOffset.
+	ExpectedOffset *int64 `json:"expectedOffset,omitempty"`
+
+	// Offset For one partition, instead of toEnd or timestamp: the offset to deliver next, from logStart to headOffset + 1.
+	Offset *int64 `json:"offset,omitempty"`
+
 	// Timestamp Before the first messages stored at or after this time; without a zone it is UTC. Not read with toEnd.
 	//
 	// Example: 2026-07-30T09:00:00Z
@@ -3228,7 +4250,8 @@ type SeekResponse struct {
 	ConsumerGroup string `json:"consumerGroup"`
 
 	// PartitionsUpdated Example: 8
-	PartitionsUpdated int64 `json:"partitionsUpdated"`
+	PartitionsUpdated int64        `json:"partitionsUpdated"`
+	Preview           *SeekPreview `json:"preview,omitempty"`
 
 	// QueueName Example: orders
 	QueueName string `json:"queueName"`
@@ -3267,6 +4290,97 @@ type SharedState struct {
 	MaintenanceMode    bool   `json:"maintenance_mode"`
 	PopMaintenanceMode bool   `json:"pop_maintenance_mode"`
 	Reason             string `json:"reason"`
+}
+
+// SinkList defines model for SinkList.
+type SinkList struct {
+	// Sinks One entry per sink and queue; empty if nothing is archived.
+	Sinks []SinkStatus `json:"sinks"`
+}
+
+// SinkStatus defines model for SinkStatus.
+type SinkStatus struct {
+	// ArchivedUntil The pointer: the sink has processed every earlier message.
+	ArchivedUntil *time.Time `json:"archivedUntil"`
+
+	// Bytes Size of the objects written.
+	Bytes int64 `json:"bytes"`
+
+	// Destination Example: s3://archive/queen
+	Destination *string `json:"destination"`
+
+	// Hold Whether the queue's retentionSinkHold names this sink.
+	Hold bool `json:"hold"`
+
+	// LagSeconds Age of the pointer. Up to the maximum window age is normal.
+	LagSeconds   int64      `json:"lagSeconds"`
+	LastCommitAt *time.Time `json:"lastCommitAt"`
+
+	// LastError The latest failure. It remains after the sink has recovered.
+	LastError   *string    `json:"lastError"`
+	LastErrorAt *time.Time `json:"lastErrorAt"`
+
+	// Owner The server that is working on the queue, or did so last.
+	Owner *string `json:"owner"`
+
+	// Queue Example: orders
+	Queue string `json:"queue"`
+
+	// Records Messages archived.
+	Records int64 `json:"records"`
+
+	// RecordsLost Messages deleted before they were archived.
+	RecordsLost int64 `json:"recordsLost"`
+
+	// SafeTimeHeldBy The open transaction that the sink is waiting for.
+	SafeTimeHeldBy *string `json:"safeTimeHeldBy"`
+
+	// Sink Example: default
+	Sink string `json:"sink"`
+
+	// State ok; failing (it is retried); conflict (it needs an operator); paused; stopped (no server runs it); or missing (the queue does not exist).
+	//
+	// Example: ok
+	State string `json:"state"`
+
+	// Windows Number of the last committed window.
+	Windows int64 `json:"windows"`
+}
+
+// StatsHistory defines model for StatsHistory.
+type StatsHistory struct {
+	// Points Oldest first. A step without a statistics refresh has no point.
+	Points []StatsPoint `json:"points"`
+
+	// StepSeconds Resolution of the points.
+	//
+	// Example: 10
+	StepSeconds int32 `json:"stepSeconds"`
+}
+
+// StatsPoint defines model for StatsPoint.
+type StatsPoint struct {
+	// At Time of the last refresh in the step.
+	At time.Time `json:"at"`
+
+	// ConsumedPerSecond Summed over all groups.
+	//
+	// Example: 40
+	ConsumedPerSecond float64 `json:"consumedPerSecond"`
+
+	// DeadLetters Example: 0
+	DeadLetters int64 `json:"deadLetters"`
+
+	// LagSeconds Age of the oldest pending message.
+	//
+	// Example: 12
+	LagSeconds int64 `json:"lagSeconds"`
+
+	// Pending Example: 310
+	Pending int64 `json:"pending"`
+
+	// PushedPerSecond Example: 41.5
+	PushedPerSecond float64 `json:"pushedPerSecond"`
 }
 
 // StatsSummary defines model for StatsSummary.
@@ -3482,6 +4596,247 @@ type StoredCounts struct {
 	//
 	// Example: 12904
 	Total int64 `json:"total"`
+}
+
+// StoredMessage defines model for StoredMessage.
+type StoredMessage struct {
+	CreatedAt time.Time `json:"createdAt"`
+
+	// Data The payload as pushed.
+	Data json.RawMessage    `json:"data"`
+	ID   openapi_types.UUID `json:"id"`
+
+	// IsEncrypted Whether it is stored encrypted.
+	IsEncrypted bool    `json:"isEncrypted"`
+	Key         *string `json:"key"`
+
+	// Offset Example: 1090
+	Offset int64 `json:"offset"`
+
+	// Partition Example: customer-17
+	Partition   string             `json:"partition"`
+	PartitionID openapi_types.UUID `json:"partitionId"`
+	ProducerSub *string            `json:"producerSub"`
+
+	// Queue Example: orders
+	Queue   string  `json:"queue"`
+	TraceID *string `json:"traceId"`
+
+	// TransactionID Example: order-4711
+	TransactionID string `json:"transactionId"`
+}
+
+// StreamAck defines model for StreamAck.
+type StreamAck struct {
+	// Count With release_lease false and no transactionId, the number of messages to complete.
+	Count   *int32 `json:"count,omitempty"`
+	LeaseID string `json:"leaseId"`
+
+	// Status Default completed. failed releases the lease without moving the cursor or counting a retry.
+	Status *string `json:"status,omitempty"`
+
+	// TransactionID With release_lease false, the last message to complete.
+	TransactionID *string `json:"transactionId,omitempty"`
+}
+
+// StreamAckResult defines model for StreamAckResult.
+type StreamAckResult struct {
+	// Count Messages completed.
+	Count int64 `json:"count"`
+
+	// Dlq Always false.
+	Dlq           bool `json:"dlq"`
+	LeaseReleased bool `json:"lease_released"`
+	Success       bool `json:"success"`
+}
+
+// StreamCycleRequest defines model for StreamCycleRequest.
+type StreamCycleRequest struct {
+	Ack *StreamAck `json:"ack,omitempty"`
+
+	// ConsumerGroup The group that holds the lease.
+	ConsumerGroup *string           `json:"consumer_group,omitempty"`
+	PartitionID   string            `json:"partition_id"`
+	PushItems     *[]StreamPushItem `json:"push_items,omitempty"`
+	QueryID       string            `json:"query_id"`
+
+	// ReleaseLease False completes only part of the batch and keeps the lease for the rest. Default true.
+	ReleaseLease *bool `json:"release_lease,omitempty"`
+
+	// StateOps Applied in order.
+	StateOps *[]StreamStateOp `json:"state_ops,omitempty"`
+}
+
+// StreamCycleResult defines model for StreamCycleResult.
+type StreamCycleResult struct {
+	AckResult *StreamAckResult `json:"ack_result"`
+
+	// Code With error: QN404 for an unknown query, QN409 for a conflict.
+	Code        *string `json:"code,omitempty"`
+	Error       *string `json:"error,omitempty"`
+	PartitionID string  `json:"partition_id"`
+
+	// PushResults One per queue and partition.
+	PushResults []StreamPushResult `json:"push_results"`
+	QueryID     string             `json:"query_id"`
+
+	// QueueName The source queue.
+	QueueName       string `json:"queueName"`
+	StateOpsApplied int64  `json:"state_ops_applied"`
+	Success         bool   `json:"success"`
+}
+
+// StreamPushItem defines model for StreamPushItem.
+type StreamPushItem struct {
+	// Data Used if payload is absent.
+	Data *json.RawMessage `json:"data,omitempty"`
+
+	// Key Compaction key.
+	Key *string `json:"key,omitempty"`
+
+	// MessageID Used as transactionId if that is absent. The server assigns message ids.
+	MessageID *string `json:"messageId,omitempty"`
+
+	// Partition Default if absent.
+	Partition *string `json:"partition,omitempty"`
+
+	// Payload Any JSON. Default {}.
+	Payload *json.RawMessage `json:"payload,omitempty"`
+
+	// Queue An item with an empty name is skipped.
+	Queue string `json:"queue"`
+
+	// TransactionID A duplicate is skipped; the cycle still commits.
+	TransactionID *string `json:"transactionId,omitempty"`
+}
+
+// StreamPushResult defines model for StreamPushResult.
+type StreamPushResult struct {
+	// BaseOffset Offset of the first stored message.
+	BaseOffset *int64 `json:"baseOffset"`
+
+	// Count Messages stored.
+	Count     int64  `json:"count"`
+	Partition string `json:"partition"`
+	Queue     string `json:"queue"`
+
+	// Status queued, or duplicate if all messages were duplicates.
+	Status string `json:"status"`
+}
+
+// StreamQuery defines model for StreamQuery.
+type StreamQuery struct {
+	ConfigHash  string  `json:"config_hash"`
+	Name        string  `json:"name"`
+	QueryID     string  `json:"query_id"`
+	SinkQueue   *string `json:"sink_queue"`
+	SourceQueue string  `json:"source_queue"`
+
+	// StateBytes Stored size of the keys and values.
+	StateBytes int64 `json:"state_bytes"`
+
+	// StateIdleSeconds 0 if state does not expire.
+	StateIdleSeconds int32 `json:"state_idle_seconds"`
+	StateKeys        int64 `json:"state_keys"`
+}
+
+// StreamQueryDeletion defines model for StreamQueryDeletion.
+type StreamQueryDeletion struct {
+	// Deleted False if the query did not exist.
+	Deleted bool `json:"deleted"`
+}
+
+// StreamQueryList defines model for StreamQueryList.
+type StreamQueryList struct {
+	Queries []StreamQuery `json:"queries"`
+}
+
+// StreamQueryRequest defines model for StreamQueryRequest.
+type StreamQueryRequest struct {
+	// ConfigHash Any text that changes when the format of the state does.
+	//
+	// Example: v1
+	ConfigHash string `json:"config_hash"`
+
+	// Name Unique within the tenant.
+	//
+	// Example: revenue
+	Name string `json:"name"`
+
+	// Reset If the name has another config_hash, delete its state instead of failing.
+	Reset *bool `json:"reset,omitempty"`
+
+	// SinkQueue Informational.
+	//
+	// Example: totals
+	SinkQueue *string `json:"sink_queue,omitempty"`
+
+	// SourceQueue Informational.
+	//
+	// Example: orders
+	SourceQueue string `json:"source_queue"`
+
+	// StateIdleSeconds Delete keys that are not written for this long. 0 keeps them. If absent, the setting is unchanged.
+	StateIdleSeconds *int32 `json:"state_idle_seconds,omitempty"`
+}
+
+// StreamRegistration defines model for StreamRegistration.
+type StreamRegistration struct {
+	ConfigHash string `json:"config_hash"`
+
+	// Fresh Whether the name was new.
+	Fresh   bool   `json:"fresh"`
+	Name    string `json:"name"`
+	QueryID string `json:"query_id"`
+
+	// Reset Whether the state was deleted.
+	Reset   bool `json:"reset"`
+	Success bool `json:"success"`
+}
+
+// StreamState defines model for StreamState.
+type StreamState struct {
+	Rows    []StreamStateRow `json:"rows"`
+	Success bool             `json:"success"`
+}
+
+// StreamStateOp defines model for StreamStateOp.
+type StreamStateOp struct {
+	// Key At most 2048 bytes, without NUL.
+	Key string `json:"key"`
+
+	// Type upsert or delete.
+	Type string `json:"type"`
+
+	// Value Any JSON. Default {}.
+	Value json.RawMessage `json:"value,omitempty"`
+}
+
+// StreamStateRequest defines model for StreamStateRequest.
+type StreamStateRequest struct {
+	// KeyPrefix Literal text, not a pattern.
+	KeyPrefix *string `json:"key_prefix,omitempty"`
+
+	// Keys Empty selects all keys.
+	Keys *[]string `json:"keys,omitempty"`
+
+	// PartitionID The partitionId of a source message.
+	//
+	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partition_id"`
+
+	// QueryID Example: 5b0c7a52-9d41-4c1b-9a60-2f1d8f0c5e11
+	QueryID string `json:"query_id"`
+
+	// RipeAtOrBefore Selects values whose member windowEnd is a number no greater than this.
+	RipeAtOrBefore *int64 `json:"ripe_at_or_before,omitempty"`
+}
+
+// StreamStateRow defines model for StreamStateRow.
+type StreamStateRow struct {
+	Key       string          `json:"key"`
+	UpdatedAt time.Time       `json:"updated_at"`
+	Value     json.RawMessage `json:"value"`
 }
 
 // SubscriptionRequest defines model for SubscriptionRequest.
@@ -3738,6 +5093,9 @@ type TraceRefusal struct {
 	// Example: QN400
 	Code string `json:"code"`
 
+	// Detail Key-value and timer routes: the message, because error repeats the code.
+	Detail *string `json:"detail,omitempty"`
+
 	// Error Human-readable error message.
 	//
 	// Example: items[3].queue is longer than 255 characters
@@ -3745,6 +5103,9 @@ type TraceRefusal struct {
 
 	// Invalid The invalid option or argument, if known.
 	Invalid *string `json:"invalid,omitempty"`
+
+	// Reason Key-value, timer and transaction routes: a more specific code.
+	Reason *string `json:"reason,omitempty"`
 
 	// Retryable Whether the same call may succeed later.
 	Retryable bool `json:"retryable"`
@@ -4360,6 +5721,66 @@ type ListDeadLettersParams struct {
 	Offset *int32 `form:"offset,omitempty" json:"offset,omitempty"`
 }
 
+// SearchDeadLettersParams defines parameters for SearchDeadLetters.
+type SearchDeadLettersParams struct {
+	// Queue Only this queue.
+	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
+
+	// ConsumerGroup Only this group.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+
+	// Partition Only this partition.
+	Partition *string `form:"partition,omitempty" json:"partition,omitempty"`
+
+	// TransactionID Only this message.
+	TransactionID *string `form:"transactionId,omitempty" json:"transactionId,omitempty"`
+
+	// Error Only errors that contain this text, case-sensitively.
+	Error *string `form:"error,omitempty" json:"error,omitempty"`
+
+	// Signature Only errors with this signature, as returned by the summary.
+	Signature *string `form:"signature,omitempty" json:"signature,omitempty"`
+
+	// From Only failures at or after this time.
+	From *string `form:"from,omitempty" json:"from,omitempty"`
+
+	// To Only failures before this time.
+	To *string `form:"to,omitempty" json:"to,omitempty"`
+
+	// Limit Page size.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+}
+
+// SummarizeDeadLettersParams defines parameters for SummarizeDeadLetters.
+type SummarizeDeadLettersParams struct {
+	// Queue Only this queue.
+	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
+
+	// ConsumerGroup Only this group.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+
+	// Partition Only this partition.
+	Partition *string `form:"partition,omitempty" json:"partition,omitempty"`
+
+	// TransactionID Only this message.
+	TransactionID *string `form:"transactionId,omitempty" json:"transactionId,omitempty"`
+
+	// Error Only errors that contain this text, case-sensitively.
+	Error *string `form:"error,omitempty" json:"error,omitempty"`
+
+	// Signature Only errors with this signature, as returned by the summary.
+	Signature *string `form:"signature,omitempty" json:"signature,omitempty"`
+
+	// From Only failures at or after this time.
+	From *string `form:"from,omitempty" json:"from,omitempty"`
+
+	// To Only failures before this time.
+	To *string `form:"to,omitempty" json:"to,omitempty"`
+}
+
 // ReplayDeadLetter500JSONResponseBody defines parameters for ReplayDeadLetter.
 type ReplayDeadLetter500JSONResponseBody struct {
 	union json.RawMessage
@@ -4368,6 +5789,15 @@ type ReplayDeadLetter500JSONResponseBody struct {
 // ReplayDeadLetter503JSONResponseBody defines parameters for ReplayDeadLetter.
 type ReplayDeadLetter503JSONResponseBody struct {
 	union json.RawMessage
+}
+
+// RunDoctorParams defines parameters for RunDoctor.
+type RunDoctorParams struct {
+	// Limit Maximum number of findings.
+	Limit *int64 `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// SizeBytes Warn if a queue without limits will reach this size within 30 days.
+	SizeBytes *int64 `form:"sizeBytes,omitempty" json:"sizeBytes,omitempty"`
 }
 
 // ListMessagesParams defines parameters for ListMessages.
@@ -4413,6 +5843,42 @@ type GetLatestParams struct {
 
 	// Key Key of the message, as pushed.
 	Key string `form:"key" json:"key"`
+}
+
+// SearchMessagesParams defines parameters for SearchMessages.
+type SearchMessagesParams struct {
+	// Queue Only this queue.
+	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
+
+	// Partition Only partitions with this name.
+	Partition *string `form:"partition,omitempty" json:"partition,omitempty"`
+
+	// TransactionID Only messages with this transaction id.
+	TransactionID *string `form:"transactionId,omitempty" json:"transactionId,omitempty"`
+
+	// Key Only messages with this key.
+	Key *string `form:"key,omitempty" json:"key,omitempty"`
+
+	// Text Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+	Text *string `form:"text,omitempty" json:"text,omitempty"`
+
+	// From Only messages stored at or after this time.
+	From *string `form:"from,omitempty" json:"from,omitempty"`
+
+	// To Only messages stored before this time.
+	To *string `form:"to,omitempty" json:"to,omitempty"`
+
+	// Offset The first offset to examine, or -1 for all. Requires queue and partition.
+	Offset *int64 `form:"offset,omitempty" json:"offset,omitempty"`
+
+	// Order Which messages of each partition come first: newest or oldest.
+	Order *string `form:"order,omitempty" json:"order,omitempty"`
+
+	// Limit Page size.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
 }
 
 // RetryMessage500JSONResponseBody defines parameters for RetryMessage.
@@ -4559,6 +6025,84 @@ type GetQueueDepthParams struct {
 	Group *string `form:"group,omitempty" json:"group,omitempty"`
 }
 
+// ListPartitionsParams defines parameters for ListPartitions.
+type ListPartitionsParams struct {
+	// ConsumerGroup The group to describe. The default is the slowest group of each partition.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+
+	// Partition Only this partition.
+	Partition *string `form:"partition,omitempty" json:"partition,omitempty"`
+
+	// Prefix Only names that start with this text.
+	Prefix *string `form:"prefix,omitempty" json:"prefix,omitempty"`
+
+	// Sort name, or largest first by lag or age.
+	Sort *string `form:"sort,omitempty" json:"sort,omitempty"`
+
+	// Limit Page size.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+}
+
+// ListPinsParams defines parameters for ListPins.
+type ListPinsParams struct {
+	// Limit Page size.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+}
+
+// ListGroupStatsParams defines parameters for ListGroupStats.
+type ListGroupStatsParams struct {
+	// Queue Only this queue.
+	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
+
+	// ConsumerGroup Only this group.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+
+	// Search Only group or queue names that contain this text, in any case.
+	Search *string `form:"search,omitempty" json:"search,omitempty"`
+
+	// Sort name, or largest first by lag or age.
+	Sort *string `form:"sort,omitempty" json:"sort,omitempty"`
+
+	// Limit Page size.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+}
+
+// GetStatsHistoryParams defines parameters for GetStatsHistory.
+type GetStatsHistoryParams struct {
+	// Queue Only this queue.
+	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
+
+	// Seconds How far to go back.
+	Seconds *int32 `form:"seconds,omitempty" json:"seconds,omitempty"`
+}
+
+// ListQueueStatsParams defines parameters for ListQueueStats.
+type ListQueueStatsParams struct {
+	// Queue Only this queue.
+	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
+
+	// Search Only names that contain this text, in any case.
+	Search *string `form:"search,omitempty" json:"search,omitempty"`
+
+	// Sort name, or largest first by pending, age, deadLetters or bytes.
+	Sort *string `form:"sort,omitempty" json:"sort,omitempty"`
+
+	// Limit Page size.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+}
+
 // GetStatusParams defines parameters for GetStatus.
 type GetStatusParams struct {
 	// From Start of the range; an hour ago by default.
@@ -4658,11 +6202,26 @@ type SeekQueueJSONRequestBody = SeekRequest
 // UpdateSubscriptionJSONRequestBody defines body for UpdateSubscription for application/json ContentType.
 type UpdateSubscriptionJSONRequestBody = SubscriptionRequest
 
+// PurgeDeadLettersJSONRequestBody defines body for PurgeDeadLetters for application/json ContentType.
+type PurgeDeadLettersJSONRequestBody = DeadLetterBatchRequest
+
+// RedriveDeadLettersJSONRequestBody defines body for RedriveDeadLetters for application/json ContentType.
+type RedriveDeadLettersJSONRequestBody = DeadLetterBatchRequest
+
 // ReplayDeadLetterJSONRequestBody defines body for ReplayDeadLetter for application/json ContentType.
 type ReplayDeadLetterJSONRequestBody = ReplayRequest
 
 // FetchJSONRequestBody defines body for Fetch for application/json ContentType.
 type FetchJSONRequestBody = FetchRequest
+
+// ApplyKvJSONRequestBody defines body for ApplyKv for application/json ContentType.
+type ApplyKvJSONRequestBody = KVRequest
+
+// DeleteKvJSONRequestBody defines body for DeleteKv for application/json ContentType.
+type DeleteKvJSONRequestBody = KVDeleteRequest
+
+// PutKvJSONRequestBody defines body for PutKv for application/json ContentType.
+type PutKvJSONRequestBody = KVPutRequest
 
 // ExtendLeaseJSONRequestBody defines body for ExtendLease for application/json ContentType.
 type ExtendLeaseJSONRequestBody = ExtendRequest
@@ -4672,6 +6231,12 @@ type PartitionsChangedJSONRequestBody = ChangedRequest
 
 // PushJSONRequestBody defines body for Push for application/json ContentType.
 type PushJSONRequestBody = PushRequest
+
+// ListKvJSONRequestBody defines body for ListKv for application/json ContentType.
+type ListKvJSONRequestBody = KVListRequest
+
+// SetKvSwitchesJSONRequestBody defines body for SetKvSwitches for application/json ContentType.
+type SetKvSwitchesJSONRequestBody = KVSwitchRequest
 
 // SetMaintenanceJSONRequestBody defines body for SetMaintenance for application/json ContentType.
 type SetMaintenanceJSONRequestBody = Switch
@@ -4684,6 +6249,15 @@ type RecordTraceJSONRequestBody = TraceRequest
 
 // TransactionJSONRequestBody defines body for Transaction for application/json ContentType.
 type TransactionJSONRequestBody = TransactionRequest
+
+// CommitStreamCycleJSONRequestBody defines body for CommitStreamCycle for application/json ContentType.
+type CommitStreamCycleJSONRequestBody = StreamCycleRequest
+
+// RegisterStreamQueryJSONRequestBody defines body for RegisterStreamQuery for application/json ContentType.
+type RegisterStreamQueryJSONRequestBody = StreamQueryRequest
+
+// GetStreamStateJSONRequestBody defines body for GetStreamState for application/json ContentType.
+type GetStreamStateJSONRequestBody = StreamStateRequest
 
 // AsReplayFailure returns the union data inside the ReplayDeadLetter500JSONResponseBody as a ReplayFailure
 func (t ReplayDeadLetter500JSONResponseBody) AsReplayFailure() (ReplayFailure, error) {
@@ -5228,7 +6802,7 @@ type ClientInterface interface {
 	// Corresponds with DELETE /api/v1/consumer-groups/{group}/queues/{queue} (the `DeleteConsumerGroupOnQueue` operationId).
 	DeleteConsumerGroupOnQueue(ctx context.Context, group string, queue string, params *DeleteConsumerGroupOnQueueParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// SeekPartitionWithBody Move a group on one partition, to the end or to a time
+	// SeekPartitionWithBody Move a group on one partition, to the end, a time or an offset
 	//
 	// Without a body, moves the group to the end.
 	//
@@ -5237,7 +6811,7 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/seek (the `SeekPartition` operationId).
 	SeekPartitionWithBody(ctx context.Context, group string, queue string, partition string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// SeekPartition Move a group on one partition, to the end or to a time
+	// SeekPartition Move a group on one partition, to the end, a time or an offset
 	//
 	// Without a body, moves the group to the end.
 	//
@@ -5296,6 +6870,70 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/dlq (the `ListDeadLetters` operationId).
 	ListDeadLetters(ctx context.Context, params *ListDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// PurgeDeadLettersWithBody Delete matching dead letters
+	//
+	// Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/dlq/purge (the `PurgeDeadLetters` operationId).
+	PurgeDeadLettersWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// PurgeDeadLetters Delete matching dead letters
+	//
+	// Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/dlq/purge (the `PurgeDeadLetters` operationId).
+	PurgeDeadLetters(ctx context.Context, body PurgeDeadLettersJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RedriveDeadLettersWithBody Move matching dead letters back to their queues
+	//
+	// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/dlq/redrive (the `RedriveDeadLetters` operationId).
+	RedriveDeadLettersWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RedriveDeadLetters Move matching dead letters back to their queues
+	//
+	// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/dlq/redrive (the `RedriveDeadLetters` operationId).
+	RedriveDeadLetters(ctx context.Context, body RedriveDeadLettersJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SearchDeadLetters Search dead letters, newest first
+	//
+	// The summary, redrive and purge take the same filters.
+	//
+	// Corresponds with GET /api/v1/dlq/search (the `SearchDeadLetters` operationId).
+	SearchDeadLetters(ctx context.Context, params *SearchDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SummarizeDeadLetters Count dead letters by cause
+	//
+	// The total is exact. The causes cover the newest 10000 matches.
+	//
+	// Corresponds with GET /api/v1/dlq/summary (the `SummarizeDeadLetters` operationId).
+	SummarizeDeadLetters(ctx context.Context, params *SummarizeDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// DeleteDeadLetter Delete a dead letter
+	//
+	// Other groups keep their dead letters of the same message.
+	//
+	// Corresponds with DELETE /api/v1/dlq/{id} (the `DeleteDeadLetter` operationId).
+	DeleteDeadLetter(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetDeadLetter Get a dead letter
+	//
+	// Returns the error and the original payload.
+	//
+	// Corresponds with GET /api/v1/dlq/{id} (the `GetDeadLetter` operationId).
+	GetDeadLetter(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// ReplayDeadLetterWithBody Move a dead letter back to its queue
 	//
 	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
@@ -5314,6 +6952,13 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/dlq/{id}/replay (the `ReplayDeadLetter` operationId).
 	ReplayDeadLetter(ctx context.Context, id string, body ReplayDeadLetterJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// RunDoctor Check the installation
+	//
+	// Runs queen.doctor_v1, which changes nothing. It reads every cursor, so do not call it every few seconds.
+	//
+	// Corresponds with GET /api/v1/doctor (the `RunDoctor` operationId).
+	RunDoctor(ctx context.Context, params *RunDoctorParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// FetchWithBody Read messages by offset
 	//
 	// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
@@ -5331,6 +6976,67 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /api/v1/fetch (the `Fetch` operationId).
 	Fetch(ctx context.Context, body FetchJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ApplyKvWithBody Read and write keys
+	//
+	// Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/kv (the `ApplyKv` operationId).
+	ApplyKvWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ApplyKv Read and write keys
+	//
+	// Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/kv (the `ApplyKv` operationId).
+	ApplyKv(ctx context.Context, body ApplyKvJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// DeleteKvWithBody Delete a key
+	//
+	// Returns the deleted value, or applied false if the key is absent or expect does not match.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with DELETE /api/v1/kv/{ns}/{key} (the `DeleteKv` operationId).
+	DeleteKvWithBody(ctx context.Context, ns string, key string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// DeleteKv Delete a key
+	//
+	// Returns the deleted value, or applied false if the key is absent or expect does not match.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with DELETE /api/v1/kv/{ns}/{key} (the `DeleteKv` operationId).
+	DeleteKv(ctx context.Context, ns string, key string, body DeleteKvJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetKv Get the value of a key
+	//
+	// An absent or expired key returns 200 with found false.
+	//
+	// Corresponds with GET /api/v1/kv/{ns}/{key} (the `GetKv` operationId).
+	GetKv(ctx context.Context, ns string, key string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// PutKvWithBody Store the value of a key
+	//
+	// Replaces the value and its expiry. If expect does not match, returns applied false and the current value.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with PUT /api/v1/kv/{ns}/{key} (the `PutKv` operationId).
+	PutKvWithBody(ctx context.Context, ns string, key string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// PutKv Store the value of a key
+	//
+	// Replaces the value and its expiry. If expect does not match, returns applied false and the current value.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with PUT /api/v1/kv/{ns}/{key} (the `PutKv` operationId).
+	PutKv(ctx context.Context, ns string, key string, body PutKvJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ExtendLeaseWithBody Extend a lease
 	//
@@ -5363,6 +7069,13 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /api/v1/messages/latest (the `GetLatest` operationId).
 	GetLatest(ctx context.Context, params *GetLatestParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SearchMessages Search messages by transaction id, key, text or time
+	//
+	// Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
+	//
+	// Corresponds with GET /api/v1/messages/search (the `SearchMessages` operationId).
+	SearchMessages(ctx context.Context, params *SearchMessagesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// DeleteMessage Delete the dead letters of a message
 	//
@@ -5403,6 +7116,13 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/partitions/changed (the `PartitionsChanged` operationId).
 	PartitionsChanged(ctx context.Context, body PartitionsChangedJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// GetMessageState Get a message and its status in every group
+	//
+	// Returns 404 if retention or compaction has deleted the message.
+	//
+	// Corresponds with GET /api/v1/partitions/{partitionId}/messages/{offset} (the `GetMessageState` operationId).
+	GetMessageState(ctx context.Context, partitionID string, offset int64, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// PopDiscovery Pop messages from every queue with a namespace, a task or both
 	//
 	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
@@ -5441,6 +7161,31 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /api/v1/push (the `Push` operationId).
 	Push(ctx context.Context, body PushJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListKvWithBody List the keys of a namespace
+	//
+	// Returns one page, in byte order. A page of large values may have fewer keys than limit.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/resources/kv/list (the `ListKv` operationId).
+	ListKvWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListKv List the keys of a namespace
+	//
+	// Returns one page, in byte order. A page of large values may have fewer keys than limit.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/resources/kv/list (the `ListKv` operationId).
+	ListKv(ctx context.Context, body ListKvJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListKvNamespaces List the key-value namespaces
+	//
+	// Counts the keys of each namespace.
+	//
+	// Corresponds with GET /api/v1/resources/kv/namespaces (the `ListKvNamespaces` operationId).
+	ListKvNamespaces(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ListNamespaces List namespaces
 	//
@@ -5484,6 +7229,34 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/resources/queues/{queue}/depth (the `GetQueueDepth` operationId).
 	GetQueueDepth(ctx context.Context, queue string, params *GetQueueDepthParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// ListQueueOptions List a queue's options with their defaults
+	//
+	// The default is the value that configuring an option as null restores.
+	//
+	// Corresponds with GET /api/v1/resources/queues/{queue}/options (the `ListQueueOptions` operationId).
+	ListQueueOptions(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListPartitions List partitions with a group's position
+	//
+	// The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.
+	//
+	// Corresponds with GET /api/v1/resources/queues/{queue}/partitions (the `ListPartitions` operationId).
+	ListPartitions(ctx context.Context, queue string, params *ListPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListPins List the groups that retention waits for
+	//
+	// completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed every STATS_INTERVAL_MS.
+	//
+	// Corresponds with GET /api/v1/resources/queues/{queue}/pins (the `ListPins` operationId).
+	ListPins(ctx context.Context, queue string, params *ListPinsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetRetentionStatus Get a queue's size and recent deletions
+	//
+	// The counts are current, and read all partitions of the queue.
+	//
+	// Corresponds with GET /api/v1/resources/queues/{queue}/retention (the `GetRetentionStatus` operationId).
+	GetRetentionStatus(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// GetRetentionPreview Preview what retention would delete
 	//
 	// Deletes nothing. To preview a change of options, configure the queue with dryRun.
@@ -5497,6 +7270,34 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /api/v1/resources/tasks (the `ListTasks` operationId).
 	ListTasks(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListSinks List archived queues and their progress
+	//
+	// Covers the sinks of all servers. Only queues of the default tenant are archived.
+	//
+	// Corresponds with GET /api/v1/sinks (the `ListSinks` operationId).
+	ListSinks(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListGroupStats Search and sort consumer groups by their stored lag
+	//
+	// Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
+	//
+	// Corresponds with GET /api/v1/stats/groups (the `ListGroupStats` operationId).
+	ListGroupStats(ctx context.Context, params *ListGroupStatsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetStatsHistory Get recent traffic and backlog
+	//
+	// Includes traffic through SQL. Steps are 10 seconds for up to 20 minutes, one minute for up to two hours, and otherwise 15 minutes. Rates are too low for a step in which idle partitions were deleted.
+	//
+	// Corresponds with GET /api/v1/stats/history (the `GetStatsHistory` operationId).
+	GetStatsHistory(ctx context.Context, params *GetStatsHistoryParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListQueueStats Search and sort queues by their stored counts
+	//
+	// The counts are refreshed every STATS_INTERVAL_MS. A new queue is listed at once.
+	//
+	// Corresponds with GET /api/v1/stats/queues (the `ListQueueStats` operationId).
+	ListQueueStats(ctx context.Context, params *ListQueueStatsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// RefreshStats Refresh queue statistics
 	//
@@ -5539,6 +7340,31 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /api/v1/status/queues/{queue} (the `GetQueueStatus` operationId).
 	GetQueueStatus(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetKvSwitches Get the key-value and timer switches
+	//
+	// Also shows the age of this server's copy of the quotas.
+	//
+	// Corresponds with GET /api/v1/system/kv-timers (the `GetKvSwitches` operationId).
+	GetKvSwitches(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SetKvSwitchesWithBody Enable or disable the key-value store and timers
+	//
+	// A disabled operation returns 503, or 403 in a transaction. Timers can always be read and canceled. The other servers follow within half a second.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/system/kv-timers (the `SetKvSwitches` operationId).
+	SetKvSwitchesWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SetKvSwitches Enable or disable the key-value store and timers
+	//
+	// A disabled operation returns 503, or 403 in a transaction. Timers can always be read and canceled. The other servers follow within half a second.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/system/kv-timers (the `SetKvSwitches` operationId).
+	SetKvSwitches(ctx context.Context, body SetKvSwitchesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// GetMaintenance Maintenance switches and this server's spool
 	//
@@ -5597,6 +7423,13 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/system/shared-state (the `GetSharedState` operationId).
 	GetSharedState(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// ListMaintenanceTasks List the background tasks
+	//
+	// Returns the last run and the next due time of each task.
+	//
+	// Corresponds with GET /api/v1/system/tasks (the `ListMaintenanceTasks` operationId).
+	ListMaintenanceTasks(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// RecordTraceWithBody Record a trace for a message
 	//
 	// Traces outlive their message, its partition and its queue; nothing purges them.
@@ -5654,6 +7487,13 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/transaction (the `Transaction` operationId).
 	Transaction(ctx context.Context, body TransactionJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// GetIdentity Get the caller's subject, roles and tenant
+	//
+	// Every role may call this route.
+	//
+	// Corresponds with GET /api/v1/whoami (the `GetIdentity` operationId).
+	GetIdentity(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// Login Log in with a browser
 	//
 	// Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.
@@ -5677,7 +7517,7 @@ type ClientInterface interface {
 
 	// GetHealth Check the server and its database
 	//
-	// Queries the database. Returns 503 if it is unavailable or read-only.
+	// Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
 	//
 	// Corresponds with GET /health (the `GetHealth` operationId).
 	GetHealth(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -5705,7 +7545,7 @@ type ClientInterface interface {
 
 	// GetReadyz Check readiness
 	//
-	// Returns 503 while the database is unavailable or read-only, and during shutdown.
+	// Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. A read-only server needs no synchronous standby, and returns 503 while its own lags too far.
 	//
 	// Corresponds with GET /readyz (the `GetReadyz` operationId).
 	GetReadyz(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -5723,6 +7563,74 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /status (the `GetServerStatus` operationId).
 	GetServerStatus(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// CommitStreamCycleWithBody Change state, push and acknowledge, all or nothing
+	//
+	// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /streams/v1/cycle (the `CommitStreamCycle` operationId).
+	CommitStreamCycleWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// CommitStreamCycle Change state, push and acknowledge, all or nothing
+	//
+	// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /streams/v1/cycle (the `CommitStreamCycle` operationId).
+	CommitStreamCycle(ctx context.Context, body CommitStreamCycleJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListStreamQueries List stream queries
+	//
+	// Measures the state of each query, which takes time in proportion to its keys.
+	//
+	// Corresponds with GET /streams/v1/queries (the `ListStreamQueries` operationId).
+	ListStreamQueries(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RegisterStreamQueryWithBody Register a stream query
+	//
+	// Returns the same id for the same name. Another config_hash without reset returns 409, with query_id and name. A new name beyond the tenant's quota returns 403, with denied set to true.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /streams/v1/queries (the `RegisterStreamQuery` operationId).
+	RegisterStreamQueryWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RegisterStreamQuery Register a stream query
+	//
+	// Returns the same id for the same name. Another config_hash without reset returns 409, with query_id and name. A new name beyond the tenant's quota returns 403, with denied set to true.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /streams/v1/queries (the `RegisterStreamQuery` operationId).
+	RegisterStreamQuery(ctx context.Context, body RegisterStreamQueryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// DeleteStreamQuery Delete a stream query and its state
+	//
+	// The query's consumer group remains.
+	//
+	// Corresponds with DELETE /streams/v1/queries/{name} (the `DeleteStreamQuery` operationId).
+	DeleteStreamQuery(ctx context.Context, name string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetStreamStateWithBody Read the state of a stream query in one partition
+	//
+	// Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /streams/v1/state/get (the `GetStreamState` operationId).
+	GetStreamStateWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetStreamState Read the state of a stream query in one partition
+	//
+	// Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /streams/v1/state/get (the `GetStreamState` operationId).
+	GetStreamState(ctx context.Context, body GetStreamStateJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 }
 
 // AckWithBody Acknowledge one message
@@ -6094,7 +8002,7 @@ func (c *Client) DeleteConsumerGroupOnQueue(ctx context.Context, group string, q
 	return c.Client.Do(req)
 }
 
-// SeekPartitionWithBody Move a group on one partition, to the end or to a time
+// SeekPartitionWithBody Move a group on one partition, to the end, a time or an offset
 //
 // Without a body, moves the group to the end.
 //
@@ -6113,7 +8021,7 @@ func (c *Client) SeekPartitionWithBody(ctx context.Context, group string, queue 
 	return c.Client.Do(req)
 }
 
-// SeekPartition Move a group on one partition, to the end or to a time
+// SeekPartition Move a group on one partition, to the end, a time or an offset
 //
 // Without a body, moves the group to the end.
 //
@@ -6242,6 +8150,150 @@ func (c *Client) ListDeadLetters(ctx context.Context, params *ListDeadLettersPar
 	return c.Client.Do(req)
 }
 
+// PurgeDeadLettersWithBody Delete matching dead letters
+//
+// Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/dlq/purge (the `PurgeDeadLetters` operationId).
+func (c *Client) PurgeDeadLettersWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewPurgeDeadLettersRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// PurgeDeadLetters Delete matching dead letters
+//
+// Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/dlq/purge (the `PurgeDeadLetters` operationId).
+func (c *Client) PurgeDeadLetters(ctx context.Context, body PurgeDeadLettersJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewPurgeDeadLettersRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RedriveDeadLettersWithBody Move matching dead letters back to their queues
+//
+// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/dlq/redrive (the `RedriveDeadLetters` operationId).
+func (c *Client) RedriveDeadLettersWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRedriveDeadLettersRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RedriveDeadLetters Move matching dead letters back to their queues
+//
+// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/dlq/redrive (the `RedriveDeadLetters` operationId).
+func (c *Client) RedriveDeadLetters(ctx context.Context, body RedriveDeadLettersJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRedriveDeadLettersRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SearchDeadLetters Search dead letters, newest first
+//
+// The summary, redrive and purge take the same filters.
+//
+// Corresponds with GET /api/v1/dlq/search (the `SearchDeadLetters` operationId).
+func (c *Client) SearchDeadLetters(ctx context.Context, params *SearchDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSearchDeadLettersRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SummarizeDeadLetters Count dead letters by cause
+//
+// The total is exact. The causes cover the newest 10000 matches.
+//
+// Corresponds with GET /api/v1/dlq/summary (the `SummarizeDeadLetters` operationId).
+func (c *Client) SummarizeDeadLetters(ctx context.Context, params *SummarizeDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSummarizeDeadLettersRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// DeleteDeadLetter Delete a dead letter
+//
+// Other groups keep their dead letters of the same message.
+//
+// Corresponds with DELETE /api/v1/dlq/{id} (the `DeleteDeadLetter` operationId).
+func (c *Client) DeleteDeadLetter(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewDeleteDeadLetterRequest(c.Server, id)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetDeadLetter Get a dead letter
+//
+// Returns the error and the original payload.
+//
+// Corresponds with GET /api/v1/dlq/{id} (the `GetDeadLetter` operationId).
+func (c *Client) GetDeadLetter(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetDeadLetterRequest(c.Server, id)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // ReplayDeadLetterWithBody Move a dead letter back to its queue
 //
 // In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
@@ -6280,6 +8332,23 @@ func (c *Client) ReplayDeadLetter(ctx context.Context, id string, body ReplayDea
 	return c.Client.Do(req)
 }
 
+// RunDoctor Check the installation
+//
+// Runs queen.doctor_v1, which changes nothing. It reads every cursor, so do not call it every few seconds.
+//
+// Corresponds with GET /api/v1/doctor (the `RunDoctor` operationId).
+func (c *Client) RunDoctor(ctx context.Context, params *RunDoctorParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRunDoctorRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // FetchWithBody Read messages by offset
 //
 // Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
@@ -6308,6 +8377,137 @@ func (c *Client) FetchWithBody(ctx context.Context, contentType string, body io.
 // Corresponds with POST /api/v1/fetch (the `Fetch` operationId).
 func (c *Client) Fetch(ctx context.Context, body FetchJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewFetchRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ApplyKvWithBody Read and write keys
+//
+// Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/kv (the `ApplyKv` operationId).
+func (c *Client) ApplyKvWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewApplyKvRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ApplyKv Read and write keys
+//
+// Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/kv (the `ApplyKv` operationId).
+func (c *Client) ApplyKv(ctx context.Context, body ApplyKvJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewApplyKvRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// DeleteKvWithBody Delete a key
+//
+// Returns the deleted value, or applied false if the key is absent or expect does not match.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with DELETE /api/v1/kv/{ns}/{key} (the `DeleteKv` operationId).
+func (c *Client) DeleteKvWithBody(ctx context.Context, ns string, key string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewDeleteKvRequestWithBody(c.Server, ns, key, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// DeleteKv Delete a key
+//
+// Returns the deleted value, or applied false if the key is absent or expect does not match.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with DELETE /api/v1/kv/{ns}/{key} (the `DeleteKv` operationId).
+func (c *Client) DeleteKv(ctx context.Context, ns string, key string, body DeleteKvJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewDeleteKvRequest(c.Server, ns, key, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetKv Get the value of a key
+//
+// An absent or expired key returns 200 with found false.
+//
+// Corresponds with GET /api/v1/kv/{ns}/{key} (the `GetKv` operationId).
+func (c *Client) GetKv(ctx context.Context, ns string, key string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetKvRequest(c.Server, ns, key)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// PutKvWithBody Store the value of a key
+//
+// Replaces the value and its expiry. If expect does not match, returns applied false and the current value.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with PUT /api/v1/kv/{ns}/{key} (the `PutKv` operationId).
+func (c *Client) PutKvWithBody(ctx context.Context, ns string, key string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewPutKvRequestWithBody(c.Server, ns, key, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// PutKv Store the value of a key
+//
+// Replaces the value and its expiry. If expect does not match, returns applied false and the current value.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with PUT /api/v1/kv/{ns}/{key} (the `PutKv` operationId).
+func (c *Client) PutKv(ctx context.Context, ns string, key string, body PutKvJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewPutKvRequest(c.Server, ns, key, body)
 	if err != nil {
 		return nil, err
 	}
@@ -6380,6 +8580,23 @@ func (c *Client) ListMessages(ctx context.Context, params *ListMessagesParams, r
 // Corresponds with GET /api/v1/messages/latest (the `GetLatest` operationId).
 func (c *Client) GetLatest(ctx context.Context, params *GetLatestParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewGetLatestRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SearchMessages Search messages by transaction id, key, text or time
+//
+// Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
+//
+// Corresponds with GET /api/v1/messages/search (the `SearchMessages` operationId).
+func (c *Client) SearchMessages(ctx context.Context, params *SearchMessagesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSearchMessagesRequest(c.Server, params)
 	if err != nil {
 		return nil, err
 	}
@@ -6479,6 +8696,23 @@ func (c *Client) PartitionsChanged(ctx context.Context, body PartitionsChangedJS
 	return c.Client.Do(req)
 }
 
+// GetMessageState Get a message and its status in every group
+//
+// Returns 404 if retention or compaction has deleted the message.
+//
+// Corresponds with GET /api/v1/partitions/{partitionId}/messages/{offset} (the `GetMessageState` operationId).
+func (c *Client) GetMessageState(ctx context.Context, partitionID string, offset int64, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetMessageStateRequest(c.Server, partitionID, offset)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // PopDiscovery Pop messages from every queue with a namespace, a task or both
 //
 // Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
@@ -6558,6 +8792,61 @@ func (c *Client) PushWithBody(ctx context.Context, contentType string, body io.R
 // Corresponds with POST /api/v1/push (the `Push` operationId).
 func (c *Client) Push(ctx context.Context, body PushJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewPushRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListKvWithBody List the keys of a namespace
+//
+// Returns one page, in byte order. A page of large values may have fewer keys than limit.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/resources/kv/list (the `ListKv` operationId).
+func (c *Client) ListKvWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListKvRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListKv List the keys of a namespace
+//
+// Returns one page, in byte order. A page of large values may have fewer keys than limit.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/resources/kv/list (the `ListKv` operationId).
+func (c *Client) ListKv(ctx context.Context, body ListKvJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListKvRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListKvNamespaces List the key-value namespaces
+//
+// Counts the keys of each namespace.
+//
+// Corresponds with GET /api/v1/resources/kv/namespaces (the `ListKvNamespaces` operationId).
+func (c *Client) ListKvNamespaces(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListKvNamespacesRequest(c.Server)
 	if err != nil {
 		return nil, err
 	}
@@ -6670,6 +8959,74 @@ func (c *Client) GetQueueDepth(ctx context.Context, queue string, params *GetQue
 	return c.Client.Do(req)
 }
 
+// ListQueueOptions List a queue's options with their defaults
+//
+// The default is the value that configuring an option as null restores.
+//
+// Corresponds with GET /api/v1/resources/queues/{queue}/options (the `ListQueueOptions` operationId).
+func (c *Client) ListQueueOptions(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListQueueOptionsRequest(c.Server, queue)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListPartitions List partitions with a group's position
+//
+// The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.
+//
+// Corresponds with GET /api/v1/resources/queues/{queue}/partitions (the `ListPartitions` operationId).
+func (c *Client) ListPartitions(ctx context.Context, queue string, params *ListPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListPartitionsRequest(c.Server, queue, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListPins List the groups that retention waits for
+//
+// completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed every STATS_INTERVAL_MS.
+//
+// Corresponds with GET /api/v1/resources/queues/{queue}/pins (the `ListPins` operationId).
+func (c *Client) ListPins(ctx context.Context, queue string, params *ListPinsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListPinsRequest(c.Server, queue, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetRetentionStatus Get a queue's size and recent deletions
+//
+// The counts are current, and read all partitions of the queue.
+//
+// Corresponds with GET /api/v1/resources/queues/{queue}/retention (the `GetRetentionStatus` operationId).
+func (c *Client) GetRetentionStatus(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetRetentionStatusRequest(c.Server, queue)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // GetRetentionPreview Preview what retention would delete
 //
 // Deletes nothing. To preview a change of options, configure the queue with dryRun.
@@ -6694,6 +9051,74 @@ func (c *Client) GetRetentionPreview(ctx context.Context, queue string, reqEdito
 // Corresponds with GET /api/v1/resources/tasks (the `ListTasks` operationId).
 func (c *Client) ListTasks(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewListTasksRequest(c.Server)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListSinks List archived queues and their progress
+//
+// Covers the sinks of all servers. Only queues of the default tenant are archived.
+//
+// Corresponds with GET /api/v1/sinks (the `ListSinks` operationId).
+func (c *Client) ListSinks(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListSinksRequest(c.Server)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListGroupStats Search and sort consumer groups by their stored lag
+//
+// Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
+//
+// Corresponds with GET /api/v1/stats/groups (the `ListGroupStats` operationId).
+func (c *Client) ListGroupStats(ctx context.Context, params *ListGroupStatsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListGroupStatsRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetStatsHistory Get recent traffic and backlog
+//
+// Includes traffic through SQL. Steps are 10 seconds for up to 20 minutes, one minute for up to two hours, and otherwise 15 minutes. Rates are too low for a step in which idle partitions were deleted.
+//
+// Corresponds with GET /api/v1/stats/history (the `GetStatsHistory` operationId).
+func (c *Client) GetStatsHistory(ctx context.Context, params *GetStatsHistoryParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetStatsHistoryRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListQueueStats Search and sort queues by their stored counts
+//
+// The counts are refreshed every STATS_INTERVAL_MS. A new queue is listed at once.
+//
+// Corresponds with GET /api/v1/stats/queues (the `ListQueueStats` operationId).
+func (c *Client) ListQueueStats(ctx context.Context, params *ListQueueStatsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListQueueStatsRequest(c.Server, params)
 	if err != nil {
 		return nil, err
 	}
@@ -6796,6 +9221,61 @@ func (c *Client) ListQueueStatus(ctx context.Context, params *ListQueueStatusPar
 // Corresponds with GET /api/v1/status/queues/{queue} (the `GetQueueStatus` operationId).
 func (c *Client) GetQueueStatus(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewGetQueueStatusRequest(c.Server, queue)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetKvSwitches Get the key-value and timer switches
+//
+// Also shows the age of this server's copy of the quotas.
+//
+// Corresponds with GET /api/v1/system/kv-timers (the `GetKvSwitches` operationId).
+func (c *Client) GetKvSwitches(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetKvSwitchesRequest(c.Server)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SetKvSwitchesWithBody Enable or disable the key-value store and timers
+//
+// A disabled operation returns 503, or 403 in a transaction. Timers can always be read and canceled. The other servers follow within half a second.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/system/kv-timers (the `SetKvSwitches` operationId).
+func (c *Client) SetKvSwitchesWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSetKvSwitchesRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SetKvSwitches Enable or disable the key-value store and timers
+//
+// A disabled operation returns 503, or 403 in a transaction. Timers can always be read and canceled. The other servers follow within half a second.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/system/kv-timers (the `SetKvSwitches` operationId).
+func (c *Client) SetKvSwitches(ctx context.Context, body SetKvSwitchesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSetKvSwitchesRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -6933,6 +9413,23 @@ func (c *Client) GetSharedState(ctx context.Context, reqEditors ...RequestEditor
 	return c.Client.Do(req)
 }
 
+// ListMaintenanceTasks List the background tasks
+//
+// Returns the last run and the next due time of each task.
+//
+// Corresponds with GET /api/v1/system/tasks (the `ListMaintenanceTasks` operationId).
+func (c *Client) ListMaintenanceTasks(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListMaintenanceTasksRequest(c.Server)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // RecordTraceWithBody Record a trace for a message
 //
 // Traces outlive their message, its partition and its queue; nothing purges them.
@@ -7060,6 +9557,23 @@ func (c *Client) Transaction(ctx context.Context, body TransactionJSONRequestBod
 	return c.Client.Do(req)
 }
 
+// GetIdentity Get the caller's subject, roles and tenant
+//
+// Every role may call this route.
+//
+// Corresponds with GET /api/v1/whoami (the `GetIdentity` operationId).
+func (c *Client) GetIdentity(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetIdentityRequest(c.Server)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // Login Log in with a browser
 //
 // Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.
@@ -7113,7 +9627,7 @@ func (c *Client) GetMe(ctx context.Context, reqEditors ...RequestEditorFn) (*htt
 
 // GetHealth Check the server and its database
 //
-// Queries the database. Returns 503 if it is unavailable or read-only.
+// Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
 //
 // Corresponds with GET /health (the `GetHealth` operationId).
 func (c *Client) GetHealth(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -7181,7 +9695,7 @@ func (c *Client) GetPrometheusMetrics(ctx context.Context, reqEditors ...Request
 
 // GetReadyz Check readiness
 //
-// Returns 503 while the database is unavailable or read-only, and during shutdown.
+// Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. A read-only server needs no synchronous standby, and returns 503 while its own lags too far.
 //
 // Corresponds with GET /readyz (the `GetReadyz` operationId).
 func (c *Client) GetReadyz(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -7220,6 +9734,154 @@ func (c *Client) GetReadyzPush(ctx context.Context, reqEditors ...RequestEditorF
 // Corresponds with GET /status (the `GetServerStatus` operationId).
 func (c *Client) GetServerStatus(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewGetServerStatusRequest(c.Server)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// CommitStreamCycleWithBody Change state, push and acknowledge, all or nothing
+//
+// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /streams/v1/cycle (the `CommitStreamCycle` operationId).
+func (c *Client) CommitStreamCycleWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewCommitStreamCycleRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// CommitStreamCycle Change state, push and acknowledge, all or nothing
+//
+// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /streams/v1/cycle (the `CommitStreamCycle` operationId).
+func (c *Client) CommitStreamCycle(ctx context.Context, body CommitStreamCycleJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewCommitStreamCycleRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListStreamQueries List stream queries
+//
+// Measures the state of each query, which takes time in proportion to its keys.
+//
+// Corresponds with GET /streams/v1/queries (the `ListStreamQueries` operationId).
+func (c *Client) ListStreamQueries(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListStreamQueriesRequest(c.Server)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RegisterStreamQueryWithBody Register a stream query
+//
+// Returns the same id for the same name. Another config_hash without reset returns 409, with query_id and name. A new name beyond the tenant's quota returns 403, with denied set to true.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /streams/v1/queries (the `RegisterStreamQuery` operationId).
+func (c *Client) RegisterStreamQueryWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRegisterStreamQueryRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RegisterStreamQuery Register a stream query
+//
+// Returns the same id for the same name. Another config_hash without reset returns 409, with query_id and name. A new name beyond the tenant's quota returns 403, with denied set to true.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /streams/v1/queries (the `RegisterStreamQuery` operationId).
+func (c *Client) RegisterStreamQuery(ctx context.Context, body RegisterStreamQueryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRegisterStreamQueryRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// DeleteStreamQuery Delete a stream query and its state
+//
+// The query's consumer group remains.
+//
+// Corresponds with DELETE /streams/v1/queries/{name} (the `DeleteStreamQuery` operationId).
+func (c *Client) DeleteStreamQuery(ctx context.Context, name string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewDeleteStreamQueryRequest(c.Server, name)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetStreamStateWithBody Read the state of a stream query in one partition
+//
+// Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /streams/v1/state/get (the `GetStreamState` operationId).
+func (c *Client) GetStreamStateWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetStreamStateRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetStreamState Read the state of a stream query in one partition
+//
+// Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /streams/v1/state/get (the `GetStreamState` operationId).
+func (c *Client) GetStreamState(ctx context.Context, body GetStreamStateJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetStreamStateRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -8725,6 +11387,454 @@ func NewListDeadLettersRequest(server string, params *ListDeadLettersParams) (*h
 	return req, nil
 }
 
+// NewPurgeDeadLettersRequest calls the generic PurgeDeadLetters builder with application/json body
+func NewPurgeDeadLettersRequest(server string, body PurgeDeadLettersJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewPurgeDeadLettersRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewPurgeDeadLettersRequestWithBody constructs an http.Request for the PurgeDeadLetters method, with any body, and a specified content type
+func NewPurgeDeadLettersRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/dlq/purge")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewRedriveDeadLettersRequest calls the generic RedriveDeadLetters builder with application/json body
+func NewRedriveDeadLettersRequest(server string, body RedriveDeadLettersJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewRedriveDeadLettersRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewRedriveDeadLettersRequestWithBody constructs an http.Request for the RedriveDeadLetters method, with any body, and a specified content type
+func NewRedriveDeadLettersRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/dlq/redrive")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewSearchDeadLettersRequest constructs an http.Request for the SearchDeadLetters method
+func NewSearchDeadLettersRequest(server string, params *SearchDeadLettersParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/dlq/search")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Queue != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", *params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Partition != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "partition", *params.Partition, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.TransactionID != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "transactionId", *params.TransactionID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Error != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "error", *params.Error, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Signature != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "signature", *params.Signature, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.From != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "from", *params.From, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.To != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "to", *params.To, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewSummarizeDeadLettersRequest constructs an http.Request for the SummarizeDeadLetters method
+func NewSummarizeDeadLettersRequest(server string, params *SummarizeDeadLettersParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/dlq/summary")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Queue != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", *params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Partition != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "partition", *params.Partition, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.TransactionID != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "transactionId", *params.TransactionID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Error != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "error", *params.Error, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Signature != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "signature", *params.Signature, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.From != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "from", *params.From, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.To != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "to", *params.To, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewDeleteDeadLetterRequest constructs an http.Request for the DeleteDeadLetter method
+func NewDeleteDeadLetterRequest(server string, id string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "id", id, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/dlq/%s", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodDelete, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewGetDeadLetterRequest constructs an http.Request for the GetDeadLetter method
+func NewGetDeadLetterRequest(server string, id string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "id", id, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/dlq/%s", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewReplayDeadLetterRequest calls the generic ReplayDeadLetter builder with application/json body
 func NewReplayDeadLetterRequest(server string, id string, body ReplayDeadLetterJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -8772,6 +11882,72 @@ func NewReplayDeadLetterRequestWithBody(server string, id string, contentType st
 	return req, nil
 }
 
+// NewRunDoctorRequest constructs an http.Request for the RunDoctor method
+func NewRunDoctorRequest(server string, params *RunDoctorParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/doctor")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int64"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.SizeBytes != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "sizeBytes", *params.SizeBytes, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int64"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewFetchRequest calls the generic Fetch builder with application/json body
 func NewFetchRequest(server string, body FetchJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -8803,6 +11979,195 @@ func NewFetchRequestWithBody(server string, contentType string, body io.Reader) 
 	}
 
 	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewApplyKvRequest calls the generic ApplyKv builder with application/json body
+func NewApplyKvRequest(server string, body ApplyKvJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewApplyKvRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewApplyKvRequestWithBody constructs an http.Request for the ApplyKv method, with any body, and a specified content type
+func NewApplyKvRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/kv")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewDeleteKvRequest calls the generic DeleteKv builder with application/json body
+func NewDeleteKvRequest(server string, ns string, key string, body DeleteKvJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewDeleteKvRequestWithBody(server, ns, key, "application/json", bodyReader)
+}
+
+// NewDeleteKvRequestWithBody constructs an http.Request for the DeleteKv method, with any body, and a specified content type
+func NewDeleteKvRequestWithBody(server string, ns string, key string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "ns", ns, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "key", key, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/kv/%s/%s", pathParam0, pathParam1)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodDelete, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewGetKvRequest constructs an http.Request for the GetKv method
+func NewGetKvRequest(server string, ns string, key string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "ns", ns, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "key", key, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/kv/%s/%s", pathParam0, pathParam1)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewPutKvRequest calls the generic PutKv builder with application/json body
+func NewPutKvRequest(server string, ns string, key string, body PutKvJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewPutKvRequestWithBody(server, ns, key, "application/json", bodyReader)
+}
+
+// NewPutKvRequestWithBody constructs an http.Request for the PutKv method, with any body, and a specified content type
+func NewPutKvRequestWithBody(server string, ns string, key string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "ns", ns, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "key", key, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/kv/%s/%s", pathParam0, pathParam1)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPut, queryURL.String(), body)
 	if err != nil {
 		return nil, err
 	}
@@ -9091,6 +12456,180 @@ func NewGetLatestRequest(server string, params *GetLatestParams) (*http.Request,
 	return req, nil
 }
 
+// NewSearchMessagesRequest constructs an http.Request for the SearchMessages method
+func NewSearchMessagesRequest(server string, params *SearchMessagesParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/messages/search")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Queue != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", *params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Partition != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "partition", *params.Partition, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.TransactionID != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "transactionId", *params.TransactionID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Key != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "key", *params.Key, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Text != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "text", *params.Text, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.From != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "from", *params.From, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.To != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "to", *params.To, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Offset != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "offset", *params.Offset, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int64"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Order != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "order", *params.Order, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewDeleteMessageRequest constructs an http.Request for the DeleteMessage method
 func NewDeleteMessageRequest(server string, partitionID string, transactionID string) (*http.Request, error) {
 	var err error
@@ -9250,6 +12789,47 @@ func NewPartitionsChangedRequestWithBody(server string, contentType string, body
 	}
 
 	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewGetMessageStateRequest constructs an http.Request for the GetMessageState method
+func NewGetMessageStateRequest(server string, partitionID string, offset int64) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "partitionId", partitionID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "offset", offset, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "integer", Format: "int64"})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/partitions/%s/messages/%s", pathParam0, pathParam1)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
 
 	return req, nil
 }
@@ -9861,6 +13441,73 @@ func NewPushRequestWithBody(server string, contentType string, body io.Reader) (
 	return req, nil
 }
 
+// NewListKvRequest calls the generic ListKv builder with application/json body
+func NewListKvRequest(server string, body ListKvJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewListKvRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewListKvRequestWithBody constructs an http.Request for the ListKv method, with any body, and a specified content type
+func NewListKvRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/kv/list")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewListKvNamespacesRequest constructs an http.Request for the ListKvNamespaces method
+func NewListKvNamespacesRequest(server string) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/kv/namespaces")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewListNamespacesRequest constructs an http.Request for the ListNamespaces method
 func NewListNamespacesRequest(server string) (*http.Request, error) {
 	var err error
@@ -10098,6 +13745,268 @@ func NewGetQueueDepthRequest(server string, queue string, params *GetQueueDepthP
 	return req, nil
 }
 
+// NewListQueueOptionsRequest constructs an http.Request for the ListQueueOptions method
+func NewListQueueOptionsRequest(server string, queue string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/queues/%s/options", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewListPartitionsRequest constructs an http.Request for the ListPartitions method
+func NewListPartitionsRequest(server string, queue string, params *ListPartitionsParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/queues/%s/partitions", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Partition != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "partition", *params.Partition, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Prefix != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "prefix", *params.Prefix, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Sort != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "sort", *params.Sort, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewListPinsRequest constructs an http.Request for the ListPins method
+func NewListPinsRequest(server string, queue string, params *ListPinsParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/queues/%s/pins", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewGetRetentionStatusRequest constructs an http.Request for the GetRetentionStatus method
+func NewGetRetentionStatusRequest(server string, queue string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/queues/%s/retention", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewGetRetentionPreviewRequest constructs an http.Request for the GetRetentionPreview method
 func NewGetRetentionPreviewRequest(server string, queue string) (*http.Request, error) {
 	var err error
@@ -10149,6 +14058,315 @@ func NewListTasksRequest(server string) (*http.Request, error) {
 	queryURL, err := serverURL.Parse(operationPath)
 	if err != nil {
 		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewListSinksRequest constructs an http.Request for the ListSinks method
+func NewListSinksRequest(server string) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/sinks")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewListGroupStatsRequest constructs an http.Request for the ListGroupStats method
+func NewListGroupStatsRequest(server string, params *ListGroupStatsParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/stats/groups")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Queue != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", *params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Search != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "search", *params.Search, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Sort != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "sort", *params.Sort, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewGetStatsHistoryRequest constructs an http.Request for the GetStatsHistory method
+func NewGetStatsHistoryRequest(server string, params *GetStatsHistoryParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/stats/history")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Queue != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", *params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Seconds != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "seconds", *params.Seconds, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewListQueueStatsRequest constructs an http.Request for the ListQueueStats method
+func NewListQueueStatsRequest(server string, params *ListQueueStatsParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/stats/queues")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Queue != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", *params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Search != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "search", *params.Search, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Sort != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "sort", *params.Sort, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
 	}
 
 	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
@@ -10589,6 +14807,73 @@ func NewGetQueueStatusRequest(server string, queue string) (*http.Request, error
 	return req, nil
 }
 
+// NewGetKvSwitchesRequest constructs an http.Request for the GetKvSwitches method
+func NewGetKvSwitchesRequest(server string) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/system/kv-timers")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewSetKvSwitchesRequest calls the generic SetKvSwitches builder with application/json body
+func NewSetKvSwitchesRequest(server string, body SetKvSwitchesJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewSetKvSwitchesRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewSetKvSwitchesRequestWithBody constructs an http.Request for the SetKvSwitches method, with any body, and a specified content type
+func NewSetKvSwitchesRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/system/kv-timers")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewGetMaintenanceRequest constructs an http.Request for the GetMaintenance method
 func NewGetMaintenanceRequest(server string) (*http.Request, error) {
 	var err error
@@ -10733,6 +15018,33 @@ func NewGetSharedStateRequest(server string) (*http.Request, error) {
 	}
 
 	operationPath := fmt.Sprintf("/api/v1/system/shared-state")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewListMaintenanceTasksRequest constructs an http.Request for the ListMaintenanceTasks method
+func NewListMaintenanceTasksRequest(server string) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/system/tasks")
 	if operationPath[0] == '/' {
 		operationPath = "." + operationPath
 	}
@@ -11010,6 +15322,33 @@ func NewTransactionRequestWithBody(server string, contentType string, body io.Re
 	return req, nil
 }
 
+// NewGetIdentityRequest constructs an http.Request for the GetIdentity method
+func NewGetIdentityRequest(server string) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/whoami")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewLoginRequest constructs an http.Request for the Login method
 func NewLoginRequest(server string) (*http.Request, error) {
 	var err error
@@ -11280,6 +15619,187 @@ func NewGetServerStatusRequest(server string) (*http.Request, error) {
 	return req, nil
 }
 
+// NewCommitStreamCycleRequest calls the generic CommitStreamCycle builder with application/json body
+func NewCommitStreamCycleRequest(server string, body CommitStreamCycleJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewCommitStreamCycleRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewCommitStreamCycleRequestWithBody constructs an http.Request for the CommitStreamCycle method, with any body, and a specified content type
+func NewCommitStreamCycleRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/streams/v1/cycle")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewListStreamQueriesRequest constructs an http.Request for the ListStreamQueries method
+func NewListStreamQueriesRequest(server string) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/streams/v1/queries")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewRegisterStreamQueryRequest calls the generic RegisterStreamQuery builder with application/json body
+func NewRegisterStreamQueryRequest(server string, body RegisterStreamQueryJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewRegisterStreamQueryRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewRegisterStreamQueryRequestWithBody constructs an http.Request for the RegisterStreamQuery method, with any body, and a specified content type
+func NewRegisterStreamQueryRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/streams/v1/queries")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewDeleteStreamQueryRequest constructs an http.Request for the DeleteStreamQuery method
+func NewDeleteStreamQueryRequest(server string, name string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "name", name, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/streams/v1/queries/%s", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodDelete, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewGetStreamStateRequest calls the generic GetStreamState builder with application/json body
+func NewGetStreamStateRequest(server string, body GetStreamStateJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewGetStreamStateRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewGetStreamStateRequestWithBody constructs an http.Request for the GetStreamState method, with any body, and a specified content type
+func NewGetStreamStateRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/streams/v1/state/get")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 func (c *Client) applyEditors(ctx context.Context, req *http.Request, additionalEditors []RequestEditorFn) error {
 	for _, r := range c.RequestEditors {
 		if err := r(ctx, req); err != nil {
@@ -11513,7 +16033,7 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with DELETE /api/v1/consumer-groups/{group}/queues/{queue} (the `DeleteConsumerGroupOnQueue` operationId).
 	DeleteConsumerGroupOnQueueWithResponse(ctx context.Context, group string, queue string, params *DeleteConsumerGroupOnQueueParams, reqEditors ...RequestEditorFn) (*DeleteConsumerGroupOnQueueReply, error)
 
-	// SeekPartitionWithBodyWithResponse Move a group on one partition, to the end or to a time
+	// SeekPartitionWithBodyWithResponse Move a group on one partition, to the end, a time or an offset
 	//
 	// Without a body, moves the group to the end.
 	//
@@ -11522,7 +16042,7 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/seek (the `SeekPartition` operationId).
 	SeekPartitionWithBodyWithResponse(ctx context.Context, group string, queue string, partition string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SeekPartitionReply, error)
 
-	// SeekPartitionWithResponse Move a group on one partition, to the end or to a time
+	// SeekPartitionWithResponse Move a group on one partition, to the end, a time or an offset
 	//
 	// Without a body, moves the group to the end.
 	//
@@ -11585,6 +16105,78 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/dlq (the `ListDeadLetters` operationId).
 	ListDeadLettersWithResponse(ctx context.Context, params *ListDeadLettersParams, reqEditors ...RequestEditorFn) (*ListDeadLettersReply, error)
 
+	// PurgeDeadLettersWithBodyWithResponse Delete matching dead letters
+	//
+	// Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/dlq/purge (the `PurgeDeadLetters` operationId).
+	PurgeDeadLettersWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*PurgeDeadLettersReply, error)
+
+	// PurgeDeadLettersWithResponse Delete matching dead letters
+	//
+	// Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/dlq/purge (the `PurgeDeadLetters` operationId).
+	PurgeDeadLettersWithResponse(ctx context.Context, body PurgeDeadLettersJSONRequestBody, reqEditors ...RequestEditorFn) (*PurgeDeadLettersReply, error)
+
+	// RedriveDeadLettersWithBodyWithResponse Move matching dead letters back to their queues
+	//
+	// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/dlq/redrive (the `RedriveDeadLetters` operationId).
+	RedriveDeadLettersWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RedriveDeadLettersReply, error)
+
+	// RedriveDeadLettersWithResponse Move matching dead letters back to their queues
+	//
+	// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/dlq/redrive (the `RedriveDeadLetters` operationId).
+	RedriveDeadLettersWithResponse(ctx context.Context, body RedriveDeadLettersJSONRequestBody, reqEditors ...RequestEditorFn) (*RedriveDeadLettersReply, error)
+
+	// SearchDeadLettersWithResponse Search dead letters, newest first
+	//
+	// The summary, redrive and purge take the same filters.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/dlq/search (the `SearchDeadLetters` operationId).
+	SearchDeadLettersWithResponse(ctx context.Context, params *SearchDeadLettersParams, reqEditors ...RequestEditorFn) (*SearchDeadLettersReply, error)
+
+	// SummarizeDeadLettersWithResponse Count dead letters by cause
+	//
+	// The total is exact. The causes cover the newest 10000 matches.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/dlq/summary (the `SummarizeDeadLetters` operationId).
+	SummarizeDeadLettersWithResponse(ctx context.Context, params *SummarizeDeadLettersParams, reqEditors ...RequestEditorFn) (*SummarizeDeadLettersReply, error)
+
+	// DeleteDeadLetterWithResponse Delete a dead letter
+	//
+	// Other groups keep their dead letters of the same message.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with DELETE /api/v1/dlq/{id} (the `DeleteDeadLetter` operationId).
+	DeleteDeadLetterWithResponse(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*DeleteDeadLetterReply, error)
+
+	// GetDeadLetterWithResponse Get a dead letter
+	//
+	// Returns the error and the original payload.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/dlq/{id} (the `GetDeadLetter` operationId).
+	GetDeadLetterWithResponse(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*GetDeadLetterReply, error)
+
 	// ReplayDeadLetterWithBodyWithResponse Move a dead letter back to its queue
 	//
 	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
@@ -11603,6 +16195,15 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/dlq/{id}/replay (the `ReplayDeadLetter` operationId).
 	ReplayDeadLetterWithResponse(ctx context.Context, id string, body ReplayDeadLetterJSONRequestBody, reqEditors ...RequestEditorFn) (*ReplayDeadLetterReply, error)
 
+	// RunDoctorWithResponse Check the installation
+	//
+	// Runs queen.doctor_v1, which changes nothing. It reads every cursor, so do not call it every few seconds.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/doctor (the `RunDoctor` operationId).
+	RunDoctorWithResponse(ctx context.Context, params *RunDoctorParams, reqEditors ...RequestEditorFn) (*RunDoctorReply, error)
+
 	// FetchWithBodyWithResponse Read messages by offset
 	//
 	// Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
@@ -11620,6 +16221,69 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /api/v1/fetch (the `Fetch` operationId).
 	FetchWithResponse(ctx context.Context, body FetchJSONRequestBody, reqEditors ...RequestEditorFn) (*FetchReply, error)
+
+	// ApplyKvWithBodyWithResponse Read and write keys
+	//
+	// Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/kv (the `ApplyKv` operationId).
+	ApplyKvWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ApplyKvReply, error)
+
+	// ApplyKvWithResponse Read and write keys
+	//
+	// Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/kv (the `ApplyKv` operationId).
+	ApplyKvWithResponse(ctx context.Context, body ApplyKvJSONRequestBody, reqEditors ...RequestEditorFn) (*ApplyKvReply, error)
+
+	// DeleteKvWithBodyWithResponse Delete a key
+	//
+	// Returns the deleted value, or applied false if the key is absent or expect does not match.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with DELETE /api/v1/kv/{ns}/{key} (the `DeleteKv` operationId).
+	DeleteKvWithBodyWithResponse(ctx context.Context, ns string, key string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*DeleteKvReply, error)
+
+	// DeleteKvWithResponse Delete a key
+	//
+	// Returns the deleted value, or applied false if the key is absent or expect does not match.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with DELETE /api/v1/kv/{ns}/{key} (the `DeleteKv` operationId).
+	DeleteKvWithResponse(ctx context.Context, ns string, key string, body DeleteKvJSONRequestBody, reqEditors ...RequestEditorFn) (*DeleteKvReply, error)
+
+	// GetKvWithResponse Get the value of a key
+	//
+	// An absent or expired key returns 200 with found false.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/kv/{ns}/{key} (the `GetKv` operationId).
+	GetKvWithResponse(ctx context.Context, ns string, key string, reqEditors ...RequestEditorFn) (*GetKvReply, error)
+
+	// PutKvWithBodyWithResponse Store the value of a key
+	//
+	// Replaces the value and its expiry. If expect does not match, returns applied false and the current value.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with PUT /api/v1/kv/{ns}/{key} (the `PutKv` operationId).
+	PutKvWithBodyWithResponse(ctx context.Context, ns string, key string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*PutKvReply, error)
+
+	// PutKvWithResponse Store the value of a key
+	//
+	// Replaces the value and its expiry. If expect does not match, returns applied false and the current value.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with PUT /api/v1/kv/{ns}/{key} (the `PutKv` operationId).
+	PutKvWithResponse(ctx context.Context, ns string, key string, body PutKvJSONRequestBody, reqEditors ...RequestEditorFn) (*PutKvReply, error)
 
 	// ExtendLeaseWithBodyWithResponse Extend a lease
 	//
@@ -11656,6 +16320,15 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /api/v1/messages/latest (the `GetLatest` operationId).
 	GetLatestWithResponse(ctx context.Context, params *GetLatestParams, reqEditors ...RequestEditorFn) (*GetLatestReply, error)
+
+	// SearchMessagesWithResponse Search messages by transaction id, key, text or time
+	//
+	// Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/messages/search (the `SearchMessages` operationId).
+	SearchMessagesWithResponse(ctx context.Context, params *SearchMessagesParams, reqEditors ...RequestEditorFn) (*SearchMessagesReply, error)
 
 	// DeleteMessageWithResponse Delete the dead letters of a message
 	//
@@ -11702,6 +16375,15 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/partitions/changed (the `PartitionsChanged` operationId).
 	PartitionsChangedWithResponse(ctx context.Context, body PartitionsChangedJSONRequestBody, reqEditors ...RequestEditorFn) (*PartitionsChangedReply, error)
 
+	// GetMessageStateWithResponse Get a message and its status in every group
+	//
+	// Returns 404 if retention or compaction has deleted the message.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/partitions/{partitionId}/messages/{offset} (the `GetMessageState` operationId).
+	GetMessageStateWithResponse(ctx context.Context, partitionID string, offset int64, reqEditors ...RequestEditorFn) (*GetMessageStateReply, error)
+
 	// PopDiscoveryWithResponse Pop messages from every queue with a namespace, a task or both
 	//
 	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
@@ -11746,6 +16428,33 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /api/v1/push (the `Push` operationId).
 	PushWithResponse(ctx context.Context, body PushJSONRequestBody, reqEditors ...RequestEditorFn) (*PushReply, error)
+
+	// ListKvWithBodyWithResponse List the keys of a namespace
+	//
+	// Returns one page, in byte order. A page of large values may have fewer keys than limit.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/resources/kv/list (the `ListKv` operationId).
+	ListKvWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ListKvReply, error)
+
+	// ListKvWithResponse List the keys of a namespace
+	//
+	// Returns one page, in byte order. A page of large values may have fewer keys than limit.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/resources/kv/list (the `ListKv` operationId).
+	ListKvWithResponse(ctx context.Context, body ListKvJSONRequestBody, reqEditors ...RequestEditorFn) (*ListKvReply, error)
+
+	// ListKvNamespacesWithResponse List the key-value namespaces
+	//
+	// Counts the keys of each namespace.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/resources/kv/namespaces (the `ListKvNamespaces` operationId).
+	ListKvNamespacesWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListKvNamespacesReply, error)
 
 	// ListNamespacesWithResponse List namespaces
 	//
@@ -11801,6 +16510,42 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/resources/queues/{queue}/depth (the `GetQueueDepth` operationId).
 	GetQueueDepthWithResponse(ctx context.Context, queue string, params *GetQueueDepthParams, reqEditors ...RequestEditorFn) (*GetQueueDepthReply, error)
 
+	// ListQueueOptionsWithResponse List a queue's options with their defaults
+	//
+	// The default is the value that configuring an option as null restores.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/resources/queues/{queue}/options (the `ListQueueOptions` operationId).
+	ListQueueOptionsWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*ListQueueOptionsReply, error)
+
+	// ListPartitionsWithResponse List partitions with a group's position
+	//
+	// The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/resources/queues/{queue}/partitions (the `ListPartitions` operationId).
+	ListPartitionsWithResponse(ctx context.Context, queue string, params *ListPartitionsParams, reqEditors ...RequestEditorFn) (*ListPartitionsReply, error)
+
+	// ListPinsWithResponse List the groups that retention waits for
+	//
+	// completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed every STATS_INTERVAL_MS.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/resources/queues/{queue}/pins (the `ListPins` operationId).
+	ListPinsWithResponse(ctx context.Context, queue string, params *ListPinsParams, reqEditors ...RequestEditorFn) (*ListPinsReply, error)
+
+	// GetRetentionStatusWithResponse Get a queue's size and recent deletions
+	//
+	// The counts are current, and read all partitions of the queue.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/resources/queues/{queue}/retention (the `GetRetentionStatus` operationId).
+	GetRetentionStatusWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*GetRetentionStatusReply, error)
+
 	// GetRetentionPreviewWithResponse Preview what retention would delete
 	//
 	// Deletes nothing. To preview a change of options, configure the queue with dryRun.
@@ -11818,6 +16563,42 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /api/v1/resources/tasks (the `ListTasks` operationId).
 	ListTasksWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListTasksReply, error)
+
+	// ListSinksWithResponse List archived queues and their progress
+	//
+	// Covers the sinks of all servers. Only queues of the default tenant are archived.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/sinks (the `ListSinks` operationId).
+	ListSinksWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListSinksReply, error)
+
+	// ListGroupStatsWithResponse Search and sort consumer groups by their stored lag
+	//
+	// Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/stats/groups (the `ListGroupStats` operationId).
+	ListGroupStatsWithResponse(ctx context.Context, params *ListGroupStatsParams, reqEditors ...RequestEditorFn) (*ListGroupStatsReply, error)
+
+	// GetStatsHistoryWithResponse Get recent traffic and backlog
+	//
+	// Includes traffic through SQL. Steps are 10 seconds for up to 20 minutes, one minute for up to two hours, and otherwise 15 minutes. Rates are too low for a step in which idle partitions were deleted.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/stats/history (the `GetStatsHistory` operationId).
+	GetStatsHistoryWithResponse(ctx context.Context, params *GetStatsHistoryParams, reqEditors ...RequestEditorFn) (*GetStatsHistoryReply, error)
+
+	// ListQueueStatsWithResponse Search and sort queues by their stored counts
+	//
+	// The counts are refreshed every STATS_INTERVAL_MS. A new queue is listed at once.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/stats/queues (the `ListQueueStats` operationId).
+	ListQueueStatsWithResponse(ctx context.Context, params *ListQueueStatsParams, reqEditors ...RequestEditorFn) (*ListQueueStatsReply, error)
 
 	// RefreshStatsWithResponse Refresh queue statistics
 	//
@@ -11872,6 +16653,33 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /api/v1/status/queues/{queue} (the `GetQueueStatus` operationId).
 	GetQueueStatusWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*GetQueueStatusReply, error)
+
+	// GetKvSwitchesWithResponse Get the key-value and timer switches
+	//
+	// Also shows the age of this server's copy of the quotas.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/system/kv-timers (the `GetKvSwitches` operationId).
+	GetKvSwitchesWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetKvSwitchesReply, error)
+
+	// SetKvSwitchesWithBodyWithResponse Enable or disable the key-value store and timers
+	//
+	// A disabled operation returns 503, or 403 in a transaction. Timers can always be read and canceled. The other servers follow within half a second.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/system/kv-timers (the `SetKvSwitches` operationId).
+	SetKvSwitchesWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SetKvSwitchesReply, error)
+
+	// SetKvSwitchesWithResponse Enable or disable the key-value store and timers
+	//
+	// A disabled operation returns 503, or 403 in a transaction. Timers can always be read and canceled. The other servers follow within half a second.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/system/kv-timers (the `SetKvSwitches` operationId).
+	SetKvSwitchesWithResponse(ctx context.Context, body SetKvSwitchesJSONRequestBody, reqEditors ...RequestEditorFn) (*SetKvSwitchesReply, error)
 
 	// GetMaintenanceWithResponse Maintenance switches and this server's spool
 	//
@@ -11936,6 +16744,15 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/system/shared-state (the `GetSharedState` operationId).
 	GetSharedStateWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetSharedStateReply, error)
 
+	// ListMaintenanceTasksWithResponse List the background tasks
+	//
+	// Returns the last run and the next due time of each task.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/system/tasks (the `ListMaintenanceTasks` operationId).
+	ListMaintenanceTasksWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListMaintenanceTasksReply, error)
+
 	// RecordTraceWithBodyWithResponse Record a trace for a message
 	//
 	// Traces outlive their message, its partition and its queue; nothing purges them.
@@ -11999,6 +16816,15 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/transaction (the `Transaction` operationId).
 	TransactionWithResponse(ctx context.Context, body TransactionJSONRequestBody, reqEditors ...RequestEditorFn) (*TransactionReply, error)
 
+	// GetIdentityWithResponse Get the caller's subject, roles and tenant
+	//
+	// Every role may call this route.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/whoami (the `GetIdentity` operationId).
+	GetIdentityWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetIdentityReply, error)
+
 	// LoginWithResponse Log in with a browser
 	//
 	// Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.
@@ -12028,7 +16854,7 @@ type ClientWithResponsesInterface interface {
 
 	// GetHealthWithResponse Check the server and its database
 	//
-	// Queries the database. Returns 503 if it is unavailable or read-only.
+	// Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -12064,7 +16890,7 @@ type ClientWithResponsesInterface interface {
 
 	// GetReadyzWithResponse Check readiness
 	//
-	// Returns 503 while the database is unavailable or read-only, and during shutdown.
+	// Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. A read-only server needs no synchronous standby, and returns 503 while its own lags too far.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -12088,6 +16914,78 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /status (the `GetServerStatus` operationId).
 	GetServerStatusWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetServerStatusReply, error)
+
+	// CommitStreamCycleWithBodyWithResponse Change state, push and acknowledge, all or nothing
+	//
+	// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /streams/v1/cycle (the `CommitStreamCycle` operationId).
+	CommitStreamCycleWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*CommitStreamCycleReply, error)
+
+	// CommitStreamCycleWithResponse Change state, push and acknowledge, all or nothing
+	//
+	// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /streams/v1/cycle (the `CommitStreamCycle` operationId).
+	CommitStreamCycleWithResponse(ctx context.Context, body CommitStreamCycleJSONRequestBody, reqEditors ...RequestEditorFn) (*CommitStreamCycleReply, error)
+
+	// ListStreamQueriesWithResponse List stream queries
+	//
+	// Measures the state of each query, which takes time in proportion to its keys.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /streams/v1/queries (the `ListStreamQueries` operationId).
+	ListStreamQueriesWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListStreamQueriesReply, error)
+
+	// RegisterStreamQueryWithBodyWithResponse Register a stream query
+	//
+	// Returns the same id for the same name. Another config_hash without reset returns 409, with query_id and name. A new name beyond the tenant's quota returns 403, with denied set to true.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /streams/v1/queries (the `RegisterStreamQuery` operationId).
+	RegisterStreamQueryWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RegisterStreamQueryReply, error)
+
+	// RegisterStreamQueryWithResponse Register a stream query
+	//
+	// Returns the same id for the same name. Another config_hash without reset returns 409, with query_id and name. A new name beyond the tenant's quota returns 403, with denied set to true.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /streams/v1/queries (the `RegisterStreamQuery` operationId).
+	RegisterStreamQueryWithResponse(ctx context.Context, body RegisterStreamQueryJSONRequestBody, reqEditors ...RequestEditorFn) (*RegisterStreamQueryReply, error)
+
+	// DeleteStreamQueryWithResponse Delete a stream query and its state
+	//
+	// The query's consumer group remains.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with DELETE /streams/v1/queries/{name} (the `DeleteStreamQuery` operationId).
+	DeleteStreamQueryWithResponse(ctx context.Context, name string, reqEditors ...RequestEditorFn) (*DeleteStreamQueryReply, error)
+
+	// GetStreamStateWithBodyWithResponse Read the state of a stream query in one partition
+	//
+	// Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /streams/v1/state/get (the `GetStreamState` operationId).
+	GetStreamStateWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*GetStreamStateReply, error)
+
+	// GetStreamStateWithResponse Read the state of a stream query in one partition
+	//
+	// Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /streams/v1/state/get (the `GetStreamState` operationId).
+	GetStreamStateWithResponse(ctx context.Context, body GetStreamStateJSONRequestBody, reqEditors ...RequestEditorFn) (*GetStreamStateReply, error)
 }
 
 // AckReply429Headers the declared response headers of an HTTP 429 response for Ack
@@ -13903,6 +18801,8 @@ type SeekPartitionReply struct {
 	JSON404 *Error
 	// JSON408 the response for an HTTP 408 `application/json` response
 	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
 	// JSON413 the response for an HTTP 413 `application/json` response
 	JSON413 *Error
 	// JSON429 the response for an HTTP 429 `application/json` response
@@ -13945,6 +18845,11 @@ func (r SeekPartitionReply) GetJSON404() *Error {
 // GetJSON408 returns the response for an HTTP 408 `application/json` response
 func (r SeekPartitionReply) GetJSON408() *Error {
 	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r SeekPartitionReply) GetJSON409() *Error {
+	return r.JSON409
 }
 
 // GetJSON413 returns the response for an HTTP 413 `application/json` response
@@ -14419,6 +19324,630 @@ func (r ListDeadLettersReply) ContentType() string {
 	return ""
 }
 
+// PurgeDeadLettersReply429Headers the declared response headers of an HTTP 429 response for PurgeDeadLetters
+type PurgeDeadLettersReply429Headers struct {
+	RetryAfter *int
+}
+
+// PurgeDeadLettersReply503Headers the declared response headers of an HTTP 503 response for PurgeDeadLetters
+type PurgeDeadLettersReply503Headers struct {
+	RetryAfter *int
+}
+
+type PurgeDeadLettersReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *PurgeResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *PurgeDeadLettersReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *PurgeDeadLettersReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r PurgeDeadLettersReply) GetJSON200() *PurgeResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r PurgeDeadLettersReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r PurgeDeadLettersReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r PurgeDeadLettersReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r PurgeDeadLettersReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r PurgeDeadLettersReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r PurgeDeadLettersReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r PurgeDeadLettersReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r PurgeDeadLettersReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r PurgeDeadLettersReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r PurgeDeadLettersReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r PurgeDeadLettersReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r PurgeDeadLettersReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// RedriveDeadLettersReply429Headers the declared response headers of an HTTP 429 response for RedriveDeadLetters
+type RedriveDeadLettersReply429Headers struct {
+	RetryAfter *int
+}
+
+// RedriveDeadLettersReply503Headers the declared response headers of an HTTP 503 response for RedriveDeadLetters
+type RedriveDeadLettersReply503Headers struct {
+	RetryAfter *int
+}
+
+type RedriveDeadLettersReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *RedriveResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *RedriveDeadLettersReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *RedriveDeadLettersReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r RedriveDeadLettersReply) GetJSON200() *RedriveResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r RedriveDeadLettersReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r RedriveDeadLettersReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r RedriveDeadLettersReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r RedriveDeadLettersReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r RedriveDeadLettersReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r RedriveDeadLettersReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r RedriveDeadLettersReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r RedriveDeadLettersReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r RedriveDeadLettersReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r RedriveDeadLettersReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r RedriveDeadLettersReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r RedriveDeadLettersReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// SearchDeadLettersReply429Headers the declared response headers of an HTTP 429 response for SearchDeadLetters
+type SearchDeadLettersReply429Headers struct {
+	RetryAfter *int
+}
+
+// SearchDeadLettersReply503Headers the declared response headers of an HTTP 503 response for SearchDeadLetters
+type SearchDeadLettersReply503Headers struct {
+	RetryAfter *int
+}
+
+type SearchDeadLettersReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *DeadLetterPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *SearchDeadLettersReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *SearchDeadLettersReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r SearchDeadLettersReply) GetJSON200() *DeadLetterPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r SearchDeadLettersReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r SearchDeadLettersReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r SearchDeadLettersReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r SearchDeadLettersReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r SearchDeadLettersReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r SearchDeadLettersReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r SearchDeadLettersReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r SearchDeadLettersReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r SearchDeadLettersReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r SearchDeadLettersReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// SummarizeDeadLettersReply429Headers the declared response headers of an HTTP 429 response for SummarizeDeadLetters
+type SummarizeDeadLettersReply429Headers struct {
+	RetryAfter *int
+}
+
+// SummarizeDeadLettersReply503Headers the declared response headers of an HTTP 503 response for SummarizeDeadLetters
+type SummarizeDeadLettersReply503Headers struct {
+	RetryAfter *int
+}
+
+type SummarizeDeadLettersReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *DeadLetterSummary
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *SummarizeDeadLettersReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *SummarizeDeadLettersReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r SummarizeDeadLettersReply) GetJSON200() *DeadLetterSummary {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r SummarizeDeadLettersReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r SummarizeDeadLettersReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r SummarizeDeadLettersReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r SummarizeDeadLettersReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r SummarizeDeadLettersReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r SummarizeDeadLettersReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r SummarizeDeadLettersReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r SummarizeDeadLettersReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r SummarizeDeadLettersReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r SummarizeDeadLettersReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// DeleteDeadLetterReply429Headers the declared response headers of an HTTP 429 response for DeleteDeadLetter
+type DeleteDeadLetterReply429Headers struct {
+	RetryAfter *int
+}
+
+// DeleteDeadLetterReply503Headers the declared response headers of an HTTP 503 response for DeleteDeadLetter
+type DeleteDeadLetterReply503Headers struct {
+	RetryAfter *int
+}
+
+type DeleteDeadLetterReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *PurgeResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *DeleteDeadLetterReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *DeleteDeadLetterReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r DeleteDeadLetterReply) GetJSON200() *PurgeResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r DeleteDeadLetterReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r DeleteDeadLetterReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r DeleteDeadLetterReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r DeleteDeadLetterReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r DeleteDeadLetterReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r DeleteDeadLetterReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r DeleteDeadLetterReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r DeleteDeadLetterReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r DeleteDeadLetterReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r DeleteDeadLetterReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r DeleteDeadLetterReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// GetDeadLetterReply429Headers the declared response headers of an HTTP 429 response for GetDeadLetter
+type GetDeadLetterReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetDeadLetterReply503Headers the declared response headers of an HTTP 503 response for GetDeadLetter
+type GetDeadLetterReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetDeadLetterReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *DeadLetter
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetDeadLetterReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetDeadLetterReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetDeadLetterReply) GetJSON200() *DeadLetter {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetDeadLetterReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetDeadLetterReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetDeadLetterReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r GetDeadLetterReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetDeadLetterReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetDeadLetterReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetDeadLetterReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetDeadLetterReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetDeadLetterReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetDeadLetterReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetDeadLetterReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // ReplayDeadLetterReply429Headers the declared response headers of an HTTP 429 response for ReplayDeadLetter
 type ReplayDeadLetterReply429Headers struct {
 	RetryAfter *int
@@ -14537,6 +20066,103 @@ func (r ReplayDeadLetterReply) ContentType() string {
 	return ""
 }
 
+// RunDoctorReply429Headers the declared response headers of an HTTP 429 response for RunDoctor
+type RunDoctorReply429Headers struct {
+	RetryAfter *int
+}
+
+// RunDoctorReply503Headers the declared response headers of an HTTP 503 response for RunDoctor
+type RunDoctorReply503Headers struct {
+	RetryAfter *int
+}
+
+type RunDoctorReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *DoctorReport
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *RunDoctorReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *RunDoctorReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r RunDoctorReply) GetJSON200() *DoctorReport {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r RunDoctorReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r RunDoctorReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r RunDoctorReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r RunDoctorReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r RunDoctorReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r RunDoctorReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r RunDoctorReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r RunDoctorReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r RunDoctorReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r RunDoctorReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // FetchReply429Headers the declared response headers of an HTTP 429 response for Fetch
 type FetchReply429Headers struct {
 	RetryAfter *int
@@ -14642,6 +20268,443 @@ func (r FetchReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r FetchReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ApplyKvReply429Headers the declared response headers of an HTTP 429 response for ApplyKv
+type ApplyKvReply429Headers struct {
+	RetryAfter *int
+}
+
+// ApplyKvReply503Headers the declared response headers of an HTTP 503 response for ApplyKv
+type ApplyKvReply503Headers struct {
+	RetryAfter *int
+}
+
+type ApplyKvReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *KVResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ApplyKvReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ApplyKvReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ApplyKvReply) GetJSON200() *KVResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ApplyKvReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ApplyKvReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ApplyKvReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r ApplyKvReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r ApplyKvReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ApplyKvReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ApplyKvReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ApplyKvReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ApplyKvReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ApplyKvReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ApplyKvReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ApplyKvReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// DeleteKvReply429Headers the declared response headers of an HTTP 429 response for DeleteKv
+type DeleteKvReply429Headers struct {
+	RetryAfter *int
+}
+
+// DeleteKvReply503Headers the declared response headers of an HTTP 503 response for DeleteKv
+type DeleteKvReply503Headers struct {
+	RetryAfter *int
+}
+
+type DeleteKvReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *KVResult
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *DeleteKvReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *DeleteKvReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r DeleteKvReply) GetJSON200() *KVResult {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r DeleteKvReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r DeleteKvReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r DeleteKvReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r DeleteKvReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r DeleteKvReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r DeleteKvReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r DeleteKvReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r DeleteKvReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r DeleteKvReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r DeleteKvReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r DeleteKvReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r DeleteKvReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// GetKvReply200Headers the declared response headers of an HTTP 200 response for GetKv
+type GetKvReply200Headers struct {
+	ETag *string
+}
+
+// GetKvReply429Headers the declared response headers of an HTTP 429 response for GetKv
+type GetKvReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetKvReply503Headers the declared response headers of an HTTP 503 response for GetKv
+type GetKvReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetKvReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *KVResult
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers200 the parsed response headers for an HTTP 200 response
+	Headers200 *GetKvReply200Headers
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetKvReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetKvReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetKvReply) GetJSON200() *KVResult {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetKvReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetKvReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetKvReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetKvReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetKvReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetKvReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetKvReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetKvReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetKvReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetKvReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// PutKvReply429Headers the declared response headers of an HTTP 429 response for PutKv
+type PutKvReply429Headers struct {
+	RetryAfter *int
+}
+
+// PutKvReply503Headers the declared response headers of an HTTP 503 response for PutKv
+type PutKvReply503Headers struct {
+	RetryAfter *int
+}
+
+type PutKvReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *KVResult
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *PutKvReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *PutKvReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r PutKvReply) GetJSON200() *KVResult {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r PutKvReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r PutKvReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r PutKvReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r PutKvReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r PutKvReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r PutKvReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r PutKvReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r PutKvReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r PutKvReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r PutKvReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r PutKvReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r PutKvReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -14961,6 +21024,110 @@ func (r GetLatestReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r GetLatestReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// SearchMessagesReply429Headers the declared response headers of an HTTP 429 response for SearchMessages
+type SearchMessagesReply429Headers struct {
+	RetryAfter *int
+}
+
+// SearchMessagesReply503Headers the declared response headers of an HTTP 503 response for SearchMessages
+type SearchMessagesReply503Headers struct {
+	RetryAfter *int
+}
+
+type SearchMessagesReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *MessageSearchPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *SearchMessagesReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *SearchMessagesReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r SearchMessagesReply) GetJSON200() *MessageSearchPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r SearchMessagesReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r SearchMessagesReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r SearchMessagesReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r SearchMessagesReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r SearchMessagesReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r SearchMessagesReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r SearchMessagesReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r SearchMessagesReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r SearchMessagesReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r SearchMessagesReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r SearchMessagesReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -15404,6 +21571,110 @@ func (r PartitionsChangedReply) ContentType() string {
 	return ""
 }
 
+// GetMessageStateReply429Headers the declared response headers of an HTTP 429 response for GetMessageState
+type GetMessageStateReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetMessageStateReply503Headers the declared response headers of an HTTP 503 response for GetMessageState
+type GetMessageStateReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetMessageStateReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *MessageState
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetMessageStateReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetMessageStateReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetMessageStateReply) GetJSON200() *MessageState {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetMessageStateReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetMessageStateReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetMessageStateReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r GetMessageStateReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetMessageStateReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetMessageStateReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetMessageStateReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetMessageStateReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetMessageStateReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetMessageStateReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetMessageStateReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // PopDiscoveryReply429Headers the declared response headers of an HTTP 429 response for PopDiscovery
 type PopDiscoveryReply429Headers struct {
 	RetryAfter *int
@@ -15807,6 +22078,214 @@ func (r PushReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r PushReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListKvReply429Headers the declared response headers of an HTTP 429 response for ListKv
+type ListKvReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListKvReply503Headers the declared response headers of an HTTP 503 response for ListKv
+type ListKvReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListKvReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *KVPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListKvReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListKvReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListKvReply) GetJSON200() *KVPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListKvReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListKvReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListKvReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r ListKvReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r ListKvReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListKvReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListKvReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListKvReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListKvReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListKvReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListKvReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListKvReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListKvNamespacesReply429Headers the declared response headers of an HTTP 429 response for ListKvNamespaces
+type ListKvNamespacesReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListKvNamespacesReply503Headers the declared response headers of an HTTP 503 response for ListKvNamespaces
+type ListKvNamespacesReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListKvNamespacesReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *KVNamespaceList
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListKvNamespacesReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListKvNamespacesReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListKvNamespacesReply) GetJSON200() *KVNamespaceList {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListKvNamespacesReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListKvNamespacesReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListKvNamespacesReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListKvNamespacesReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListKvNamespacesReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListKvNamespacesReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListKvNamespacesReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListKvNamespacesReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListKvNamespacesReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListKvNamespacesReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -16409,6 +22888,422 @@ func (r GetQueueDepthReply) ContentType() string {
 	return ""
 }
 
+// ListQueueOptionsReply429Headers the declared response headers of an HTTP 429 response for ListQueueOptions
+type ListQueueOptionsReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListQueueOptionsReply503Headers the declared response headers of an HTTP 503 response for ListQueueOptions
+type ListQueueOptionsReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListQueueOptionsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *QueueOptionList
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListQueueOptionsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListQueueOptionsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListQueueOptionsReply) GetJSON200() *QueueOptionList {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListQueueOptionsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListQueueOptionsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListQueueOptionsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ListQueueOptionsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListQueueOptionsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListQueueOptionsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListQueueOptionsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListQueueOptionsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListQueueOptionsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListQueueOptionsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListQueueOptionsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListPartitionsReply429Headers the declared response headers of an HTTP 429 response for ListPartitions
+type ListPartitionsReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListPartitionsReply503Headers the declared response headers of an HTTP 503 response for ListPartitions
+type ListPartitionsReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListPartitionsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *PartitionPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListPartitionsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListPartitionsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListPartitionsReply) GetJSON200() *PartitionPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListPartitionsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListPartitionsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListPartitionsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ListPartitionsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListPartitionsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListPartitionsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListPartitionsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListPartitionsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListPartitionsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListPartitionsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListPartitionsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListPinsReply429Headers the declared response headers of an HTTP 429 response for ListPins
+type ListPinsReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListPinsReply503Headers the declared response headers of an HTTP 503 response for ListPins
+type ListPinsReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListPinsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *PinPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListPinsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListPinsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListPinsReply) GetJSON200() *PinPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListPinsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListPinsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListPinsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ListPinsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListPinsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListPinsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListPinsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListPinsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListPinsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListPinsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListPinsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// GetRetentionStatusReply429Headers the declared response headers of an HTTP 429 response for GetRetentionStatus
+type GetRetentionStatusReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetRetentionStatusReply503Headers the declared response headers of an HTTP 503 response for GetRetentionStatus
+type GetRetentionStatusReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetRetentionStatusReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *RetentionStatus
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetRetentionStatusReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetRetentionStatusReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetRetentionStatusReply) GetJSON200() *RetentionStatus {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetRetentionStatusReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetRetentionStatusReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetRetentionStatusReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r GetRetentionStatusReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetRetentionStatusReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetRetentionStatusReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetRetentionStatusReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetRetentionStatusReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetRetentionStatusReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetRetentionStatusReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetRetentionStatusReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // GetRetentionPreviewReply429Headers the declared response headers of an HTTP 429 response for GetRetentionPreview
 type GetRetentionPreviewReply429Headers struct {
 	RetryAfter *int
@@ -16604,6 +23499,401 @@ func (r ListTasksReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r ListTasksReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListSinksReply429Headers the declared response headers of an HTTP 429 response for ListSinks
+type ListSinksReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListSinksReply503Headers the declared response headers of an HTTP 503 response for ListSinks
+type ListSinksReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListSinksReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *SinkList
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListSinksReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListSinksReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListSinksReply) GetJSON200() *SinkList {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListSinksReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListSinksReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListSinksReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListSinksReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListSinksReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListSinksReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListSinksReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListSinksReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListSinksReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListSinksReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListGroupStatsReply429Headers the declared response headers of an HTTP 429 response for ListGroupStats
+type ListGroupStatsReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListGroupStatsReply503Headers the declared response headers of an HTTP 503 response for ListGroupStats
+type ListGroupStatsReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListGroupStatsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *GroupStatsPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListGroupStatsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListGroupStatsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListGroupStatsReply) GetJSON200() *GroupStatsPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListGroupStatsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListGroupStatsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListGroupStatsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListGroupStatsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListGroupStatsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListGroupStatsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListGroupStatsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListGroupStatsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListGroupStatsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListGroupStatsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// GetStatsHistoryReply429Headers the declared response headers of an HTTP 429 response for GetStatsHistory
+type GetStatsHistoryReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetStatsHistoryReply503Headers the declared response headers of an HTTP 503 response for GetStatsHistory
+type GetStatsHistoryReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetStatsHistoryReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *StatsHistory
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetStatsHistoryReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetStatsHistoryReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetStatsHistoryReply) GetJSON200() *StatsHistory {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetStatsHistoryReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetStatsHistoryReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetStatsHistoryReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r GetStatsHistoryReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetStatsHistoryReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetStatsHistoryReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetStatsHistoryReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetStatsHistoryReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetStatsHistoryReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetStatsHistoryReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetStatsHistoryReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListQueueStatsReply429Headers the declared response headers of an HTTP 429 response for ListQueueStats
+type ListQueueStatsReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListQueueStatsReply503Headers the declared response headers of an HTTP 503 response for ListQueueStats
+type ListQueueStatsReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListQueueStatsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *QueueStatsPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListQueueStatsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListQueueStatsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListQueueStatsReply) GetJSON200() *QueueStatsPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListQueueStatsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListQueueStatsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListQueueStatsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListQueueStatsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListQueueStatsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListQueueStatsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListQueueStatsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListQueueStatsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListQueueStatsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListQueueStatsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -17185,6 +24475,214 @@ func (r GetQueueStatusReply) ContentType() string {
 	return ""
 }
 
+// GetKvSwitchesReply429Headers the declared response headers of an HTTP 429 response for GetKvSwitches
+type GetKvSwitchesReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetKvSwitchesReply503Headers the declared response headers of an HTTP 503 response for GetKvSwitches
+type GetKvSwitchesReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetKvSwitchesReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *KVSwitches
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetKvSwitchesReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetKvSwitchesReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetKvSwitchesReply) GetJSON200() *KVSwitches {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetKvSwitchesReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetKvSwitchesReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetKvSwitchesReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetKvSwitchesReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetKvSwitchesReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetKvSwitchesReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetKvSwitchesReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetKvSwitchesReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetKvSwitchesReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetKvSwitchesReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// SetKvSwitchesReply429Headers the declared response headers of an HTTP 429 response for SetKvSwitches
+type SetKvSwitchesReply429Headers struct {
+	RetryAfter *int
+}
+
+// SetKvSwitchesReply503Headers the declared response headers of an HTTP 503 response for SetKvSwitches
+type SetKvSwitchesReply503Headers struct {
+	RetryAfter *int
+}
+
+type SetKvSwitchesReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *KVSwitches
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *SetKvSwitchesReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *SetKvSwitchesReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r SetKvSwitchesReply) GetJSON200() *KVSwitches {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r SetKvSwitchesReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r SetKvSwitchesReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r SetKvSwitchesReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r SetKvSwitchesReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r SetKvSwitchesReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r SetKvSwitchesReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r SetKvSwitchesReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r SetKvSwitchesReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r SetKvSwitchesReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r SetKvSwitchesReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r SetKvSwitchesReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r SetKvSwitchesReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // GetMaintenanceReply429Headers the declared response headers of an HTTP 429 response for GetMaintenance
 type GetMaintenanceReply429Headers struct {
 	RetryAfter *int
@@ -17692,6 +25190,103 @@ func (r GetSharedStateReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r GetSharedStateReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListMaintenanceTasksReply429Headers the declared response headers of an HTTP 429 response for ListMaintenanceTasks
+type ListMaintenanceTasksReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListMaintenanceTasksReply503Headers the declared response headers of an HTTP 503 response for ListMaintenanceTasks
+type ListMaintenanceTasksReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListMaintenanceTasksReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *MaintenanceTaskList
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListMaintenanceTasksReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListMaintenanceTasksReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListMaintenanceTasksReply) GetJSON200() *MaintenanceTaskList {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListMaintenanceTasksReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListMaintenanceTasksReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListMaintenanceTasksReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListMaintenanceTasksReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListMaintenanceTasksReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListMaintenanceTasksReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListMaintenanceTasksReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListMaintenanceTasksReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListMaintenanceTasksReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListMaintenanceTasksReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -18212,6 +25807,103 @@ func (r TransactionReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r TransactionReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// GetIdentityReply429Headers the declared response headers of an HTTP 429 response for GetIdentity
+type GetIdentityReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetIdentityReply503Headers the declared response headers of an HTTP 503 response for GetIdentity
+type GetIdentityReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetIdentityReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *Identity
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetIdentityReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetIdentityReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetIdentityReply) GetJSON200() *Identity {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetIdentityReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetIdentityReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetIdentityReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetIdentityReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetIdentityReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetIdentityReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetIdentityReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetIdentityReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetIdentityReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetIdentityReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -18747,6 +26439,554 @@ func (r GetServerStatusReply) ContentType() string {
 	return ""
 }
 
+// CommitStreamCycleReply429Headers the declared response headers of an HTTP 429 response for CommitStreamCycle
+type CommitStreamCycleReply429Headers struct {
+	RetryAfter *int
+}
+
+// CommitStreamCycleReply503Headers the declared response headers of an HTTP 503 response for CommitStreamCycle
+type CommitStreamCycleReply503Headers struct {
+	RetryAfter *int
+}
+
+type CommitStreamCycleReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *StreamCycleResult
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *CommitStreamCycleReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *CommitStreamCycleReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r CommitStreamCycleReply) GetJSON200() *StreamCycleResult {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r CommitStreamCycleReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r CommitStreamCycleReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r CommitStreamCycleReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r CommitStreamCycleReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r CommitStreamCycleReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r CommitStreamCycleReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r CommitStreamCycleReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r CommitStreamCycleReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r CommitStreamCycleReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r CommitStreamCycleReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r CommitStreamCycleReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r CommitStreamCycleReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r CommitStreamCycleReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListStreamQueriesReply429Headers the declared response headers of an HTTP 429 response for ListStreamQueries
+type ListStreamQueriesReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListStreamQueriesReply503Headers the declared response headers of an HTTP 503 response for ListStreamQueries
+type ListStreamQueriesReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListStreamQueriesReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *StreamQueryList
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListStreamQueriesReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListStreamQueriesReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListStreamQueriesReply) GetJSON200() *StreamQueryList {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListStreamQueriesReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListStreamQueriesReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListStreamQueriesReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListStreamQueriesReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListStreamQueriesReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListStreamQueriesReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListStreamQueriesReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListStreamQueriesReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListStreamQueriesReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListStreamQueriesReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// RegisterStreamQueryReply429Headers the declared response headers of an HTTP 429 response for RegisterStreamQuery
+type RegisterStreamQueryReply429Headers struct {
+	RetryAfter *int
+}
+
+// RegisterStreamQueryReply503Headers the declared response headers of an HTTP 503 response for RegisterStreamQuery
+type RegisterStreamQueryReply503Headers struct {
+	RetryAfter *int
+}
+
+type RegisterStreamQueryReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *StreamRegistration
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *RegisterStreamQueryReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *RegisterStreamQueryReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r RegisterStreamQueryReply) GetJSON200() *StreamRegistration {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r RegisterStreamQueryReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r RegisterStreamQueryReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r RegisterStreamQueryReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r RegisterStreamQueryReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r RegisterStreamQueryReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r RegisterStreamQueryReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r RegisterStreamQueryReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r RegisterStreamQueryReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r RegisterStreamQueryReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r RegisterStreamQueryReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r RegisterStreamQueryReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r RegisterStreamQueryReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r RegisterStreamQueryReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// DeleteStreamQueryReply429Headers the declared response headers of an HTTP 429 response for DeleteStreamQuery
+type DeleteStreamQueryReply429Headers struct {
+	RetryAfter *int
+}
+
+// DeleteStreamQueryReply503Headers the declared response headers of an HTTP 503 response for DeleteStreamQuery
+type DeleteStreamQueryReply503Headers struct {
+	RetryAfter *int
+}
+
+type DeleteStreamQueryReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *StreamQueryDeletion
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *DeleteStreamQueryReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *DeleteStreamQueryReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r DeleteStreamQueryReply) GetJSON200() *StreamQueryDeletion {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r DeleteStreamQueryReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r DeleteStreamQueryReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r DeleteStreamQueryReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r DeleteStreamQueryReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r DeleteStreamQueryReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r DeleteStreamQueryReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r DeleteStreamQueryReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r DeleteStreamQueryReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r DeleteStreamQueryReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r DeleteStreamQueryReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// GetStreamStateReply429Headers the declared response headers of an HTTP 429 response for GetStreamState
+type GetStreamStateReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetStreamStateReply503Headers the declared response headers of an HTTP 503 response for GetStreamState
+type GetStreamStateReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetStreamStateReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *StreamState
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetStreamStateReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetStreamStateReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetStreamStateReply) GetJSON200() *StreamState {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetStreamStateReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetStreamStateReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetStreamStateReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r GetStreamStateReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r GetStreamStateReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r GetStreamStateReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetStreamStateReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetStreamStateReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetStreamStateReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetStreamStateReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetStreamStateReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetStreamStateReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetStreamStateReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // AckWithBodyWithResponse Acknowledge one message
 //
 // Returns 200 with a result for each acknowledgment. The request is safe to retry.
@@ -19062,7 +27302,7 @@ func (c *ClientWithResponses) DeleteConsumerGroupOnQueueWithResponse(ctx context
 	return ParseDeleteConsumerGroupOnQueueReply(rsp)
 }
 
-// SeekPartitionWithBodyWithResponse Move a group on one partition, to the end or to a time
+// SeekPartitionWithBodyWithResponse Move a group on one partition, to the end, a time or an offset
 //
 // Without a body, moves the group to the end.
 //
@@ -19077,7 +27317,7 @@ func (c *ClientWithResponses) SeekPartitionWithBodyWithResponse(ctx context.Cont
 	return ParseSeekPartitionReply(rsp)
 }
 
-// SeekPartitionWithResponse Move a group on one partition, to the end or to a time
+// SeekPartitionWithResponse Move a group on one partition, to the end, a time or an offset
 //
 // Without a body, moves the group to the end.
 //
@@ -19182,6 +27422,126 @@ func (c *ClientWithResponses) ListDeadLettersWithResponse(ctx context.Context, p
 	return ParseListDeadLettersReply(rsp)
 }
 
+// PurgeDeadLettersWithBodyWithResponse Delete matching dead letters
+//
+// Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/dlq/purge (the `PurgeDeadLetters` operationId).
+func (c *ClientWithResponses) PurgeDeadLettersWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*PurgeDeadLettersReply, error) {
+	rsp, err := c.PurgeDeadLettersWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParsePurgeDeadLettersReply(rsp)
+}
+
+// PurgeDeadLettersWithResponse Delete matching dead letters
+//
+// Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/dlq/purge (the `PurgeDeadLetters` operationId).
+func (c *ClientWithResponses) PurgeDeadLettersWithResponse(ctx context.Context, body PurgeDeadLettersJSONRequestBody, reqEditors ...RequestEditorFn) (*PurgeDeadLettersReply, error) {
+	rsp, err := c.PurgeDeadLetters(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParsePurgeDeadLettersReply(rsp)
+}
+
+// RedriveDeadLettersWithBodyWithResponse Move matching dead letters back to their queues
+//
+// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/dlq/redrive (the `RedriveDeadLetters` operationId).
+func (c *ClientWithResponses) RedriveDeadLettersWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RedriveDeadLettersReply, error) {
+	rsp, err := c.RedriveDeadLettersWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRedriveDeadLettersReply(rsp)
+}
+
+// RedriveDeadLettersWithResponse Move matching dead letters back to their queues
+//
+// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/dlq/redrive (the `RedriveDeadLetters` operationId).
+func (c *ClientWithResponses) RedriveDeadLettersWithResponse(ctx context.Context, body RedriveDeadLettersJSONRequestBody, reqEditors ...RequestEditorFn) (*RedriveDeadLettersReply, error) {
+	rsp, err := c.RedriveDeadLetters(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRedriveDeadLettersReply(rsp)
+}
+
+// SearchDeadLettersWithResponse Search dead letters, newest first
+//
+// The summary, redrive and purge take the same filters.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/dlq/search (the `SearchDeadLetters` operationId).
+func (c *ClientWithResponses) SearchDeadLettersWithResponse(ctx context.Context, params *SearchDeadLettersParams, reqEditors ...RequestEditorFn) (*SearchDeadLettersReply, error) {
+	rsp, err := c.SearchDeadLetters(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSearchDeadLettersReply(rsp)
+}
+
+// SummarizeDeadLettersWithResponse Count dead letters by cause
+//
+// The total is exact. The causes cover the newest 10000 matches.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/dlq/summary (the `SummarizeDeadLetters` operationId).
+func (c *ClientWithResponses) SummarizeDeadLettersWithResponse(ctx context.Context, params *SummarizeDeadLettersParams, reqEditors ...RequestEditorFn) (*SummarizeDeadLettersReply, error) {
+	rsp, err := c.SummarizeDeadLetters(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSummarizeDeadLettersReply(rsp)
+}
+
+// DeleteDeadLetterWithResponse Delete a dead letter
+//
+// Other groups keep their dead letters of the same message.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with DELETE /api/v1/dlq/{id} (the `DeleteDeadLetter` operationId).
+func (c *ClientWithResponses) DeleteDeadLetterWithResponse(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*DeleteDeadLetterReply, error) {
+	rsp, err := c.DeleteDeadLetter(ctx, id, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseDeleteDeadLetterReply(rsp)
+}
+
+// GetDeadLetterWithResponse Get a dead letter
+//
+// Returns the error and the original payload.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/dlq/{id} (the `GetDeadLetter` operationId).
+func (c *ClientWithResponses) GetDeadLetterWithResponse(ctx context.Context, id string, reqEditors ...RequestEditorFn) (*GetDeadLetterReply, error) {
+	rsp, err := c.GetDeadLetter(ctx, id, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetDeadLetterReply(rsp)
+}
+
 // ReplayDeadLetterWithBodyWithResponse Move a dead letter back to its queue
 //
 // In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
@@ -19212,6 +27572,21 @@ func (c *ClientWithResponses) ReplayDeadLetterWithResponse(ctx context.Context, 
 	return ParseReplayDeadLetterReply(rsp)
 }
 
+// RunDoctorWithResponse Check the installation
+//
+// Runs queen.doctor_v1, which changes nothing. It reads every cursor, so do not call it every few seconds.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/doctor (the `RunDoctor` operationId).
+func (c *ClientWithResponses) RunDoctorWithResponse(ctx context.Context, params *RunDoctorParams, reqEditors ...RequestEditorFn) (*RunDoctorReply, error) {
+	rsp, err := c.RunDoctor(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRunDoctorReply(rsp)
+}
+
 // FetchWithBodyWithResponse Read messages by offset
 //
 // Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
@@ -19240,6 +27615,111 @@ func (c *ClientWithResponses) FetchWithResponse(ctx context.Context, body FetchJ
 		return nil, err
 	}
 	return ParseFetchReply(rsp)
+}
+
+// ApplyKvWithBodyWithResponse Read and write keys
+//
+// Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/kv (the `ApplyKv` operationId).
+func (c *ClientWithResponses) ApplyKvWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ApplyKvReply, error) {
+	rsp, err := c.ApplyKvWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseApplyKvReply(rsp)
+}
+
+// ApplyKvWithResponse Read and write keys
+//
+// Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/kv (the `ApplyKv` operationId).
+func (c *ClientWithResponses) ApplyKvWithResponse(ctx context.Context, body ApplyKvJSONRequestBody, reqEditors ...RequestEditorFn) (*ApplyKvReply, error) {
+	rsp, err := c.ApplyKv(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseApplyKvReply(rsp)
+}
+
+// DeleteKvWithBodyWithResponse Delete a key
+//
+// Returns the deleted value, or applied false if the key is absent or expect does not match.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with DELETE /api/v1/kv/{ns}/{key} (the `DeleteKv` operationId).
+func (c *ClientWithResponses) DeleteKvWithBodyWithResponse(ctx context.Context, ns string, key string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*DeleteKvReply, error) {
+	rsp, err := c.DeleteKvWithBody(ctx, ns, key, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseDeleteKvReply(rsp)
+}
+
+// DeleteKvWithResponse Delete a key
+//
+// Returns the deleted value, or applied false if the key is absent or expect does not match.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with DELETE /api/v1/kv/{ns}/{key} (the `DeleteKv` operationId).
+func (c *ClientWithResponses) DeleteKvWithResponse(ctx context.Context, ns string, key string, body DeleteKvJSONRequestBody, reqEditors ...RequestEditorFn) (*DeleteKvReply, error) {
+	rsp, err := c.DeleteKv(ctx, ns, key, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseDeleteKvReply(rsp)
+}
+
+// GetKvWithResponse Get the value of a key
+//
+// An absent or expired key returns 200 with found false.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/kv/{ns}/{key} (the `GetKv` operationId).
+func (c *ClientWithResponses) GetKvWithResponse(ctx context.Context, ns string, key string, reqEditors ...RequestEditorFn) (*GetKvReply, error) {
+	rsp, err := c.GetKv(ctx, ns, key, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetKvReply(rsp)
+}
+
+// PutKvWithBodyWithResponse Store the value of a key
+//
+// Replaces the value and its expiry. If expect does not match, returns applied false and the current value.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with PUT /api/v1/kv/{ns}/{key} (the `PutKv` operationId).
+func (c *ClientWithResponses) PutKvWithBodyWithResponse(ctx context.Context, ns string, key string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*PutKvReply, error) {
+	rsp, err := c.PutKvWithBody(ctx, ns, key, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParsePutKvReply(rsp)
+}
+
+// PutKvWithResponse Store the value of a key
+//
+// Replaces the value and its expiry. If expect does not match, returns applied false and the current value.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with PUT /api/v1/kv/{ns}/{key} (the `PutKv` operationId).
+func (c *ClientWithResponses) PutKvWithResponse(ctx context.Context, ns string, key string, body PutKvJSONRequestBody, reqEditors ...RequestEditorFn) (*PutKvReply, error) {
+	rsp, err := c.PutKv(ctx, ns, key, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParsePutKvReply(rsp)
 }
 
 // ExtendLeaseWithBodyWithResponse Extend a lease
@@ -19300,6 +27780,21 @@ func (c *ClientWithResponses) GetLatestWithResponse(ctx context.Context, params 
 		return nil, err
 	}
 	return ParseGetLatestReply(rsp)
+}
+
+// SearchMessagesWithResponse Search messages by transaction id, key, text or time
+//
+// Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/messages/search (the `SearchMessages` operationId).
+func (c *ClientWithResponses) SearchMessagesWithResponse(ctx context.Context, params *SearchMessagesParams, reqEditors ...RequestEditorFn) (*SearchMessagesReply, error) {
+	rsp, err := c.SearchMessages(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSearchMessagesReply(rsp)
 }
 
 // DeleteMessageWithResponse Delete the dead letters of a message
@@ -19377,6 +27872,21 @@ func (c *ClientWithResponses) PartitionsChangedWithResponse(ctx context.Context,
 	return ParsePartitionsChangedReply(rsp)
 }
 
+// GetMessageStateWithResponse Get a message and its status in every group
+//
+// Returns 404 if retention or compaction has deleted the message.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/partitions/{partitionId}/messages/{offset} (the `GetMessageState` operationId).
+func (c *ClientWithResponses) GetMessageStateWithResponse(ctx context.Context, partitionID string, offset int64, reqEditors ...RequestEditorFn) (*GetMessageStateReply, error) {
+	rsp, err := c.GetMessageState(ctx, partitionID, offset, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetMessageStateReply(rsp)
+}
+
 // PopDiscoveryWithResponse Pop messages from every queue with a namespace, a task or both
 //
 // Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
@@ -19450,6 +27960,51 @@ func (c *ClientWithResponses) PushWithResponse(ctx context.Context, body PushJSO
 		return nil, err
 	}
 	return ParsePushReply(rsp)
+}
+
+// ListKvWithBodyWithResponse List the keys of a namespace
+//
+// Returns one page, in byte order. A page of large values may have fewer keys than limit.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/resources/kv/list (the `ListKv` operationId).
+func (c *ClientWithResponses) ListKvWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ListKvReply, error) {
+	rsp, err := c.ListKvWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListKvReply(rsp)
+}
+
+// ListKvWithResponse List the keys of a namespace
+//
+// Returns one page, in byte order. A page of large values may have fewer keys than limit.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/resources/kv/list (the `ListKv` operationId).
+func (c *ClientWithResponses) ListKvWithResponse(ctx context.Context, body ListKvJSONRequestBody, reqEditors ...RequestEditorFn) (*ListKvReply, error) {
+	rsp, err := c.ListKv(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListKvReply(rsp)
+}
+
+// ListKvNamespacesWithResponse List the key-value namespaces
+//
+// Counts the keys of each namespace.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/resources/kv/namespaces (the `ListKvNamespaces` operationId).
+func (c *ClientWithResponses) ListKvNamespacesWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListKvNamespacesReply, error) {
+	rsp, err := c.ListKvNamespaces(ctx, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListKvNamespacesReply(rsp)
 }
 
 // ListNamespacesWithResponse List namespaces
@@ -19542,6 +28097,66 @@ func (c *ClientWithResponses) GetQueueDepthWithResponse(ctx context.Context, que
 	return ParseGetQueueDepthReply(rsp)
 }
 
+// ListQueueOptionsWithResponse List a queue's options with their defaults
+//
+// The default is the value that configuring an option as null restores.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/resources/queues/{queue}/options (the `ListQueueOptions` operationId).
+func (c *ClientWithResponses) ListQueueOptionsWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*ListQueueOptionsReply, error) {
+	rsp, err := c.ListQueueOptions(ctx, queue, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListQueueOptionsReply(rsp)
+}
+
+// ListPartitionsWithResponse List partitions with a group's position
+//
+// The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/resources/queues/{queue}/partitions (the `ListPartitions` operationId).
+func (c *ClientWithResponses) ListPartitionsWithResponse(ctx context.Context, queue string, params *ListPartitionsParams, reqEditors ...RequestEditorFn) (*ListPartitionsReply, error) {
+	rsp, err := c.ListPartitions(ctx, queue, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListPartitionsReply(rsp)
+}
+
+// ListPinsWithResponse List the groups that retention waits for
+//
+// completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed every STATS_INTERVAL_MS.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/resources/queues/{queue}/pins (the `ListPins` operationId).
+func (c *ClientWithResponses) ListPinsWithResponse(ctx context.Context, queue string, params *ListPinsParams, reqEditors ...RequestEditorFn) (*ListPinsReply, error) {
+	rsp, err := c.ListPins(ctx, queue, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListPinsReply(rsp)
+}
+
+// GetRetentionStatusWithResponse Get a queue's size and recent deletions
+//
+// The counts are current, and read all partitions of the queue.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/resources/queues/{queue}/retention (the `GetRetentionStatus` operationId).
+func (c *ClientWithResponses) GetRetentionStatusWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*GetRetentionStatusReply, error) {
+	rsp, err := c.GetRetentionStatus(ctx, queue, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetRetentionStatusReply(rsp)
+}
+
 // GetRetentionPreviewWithResponse Preview what retention would delete
 //
 // Deletes nothing. To preview a change of options, configure the queue with dryRun.
@@ -19570,6 +28185,66 @@ func (c *ClientWithResponses) ListTasksWithResponse(ctx context.Context, reqEdit
 		return nil, err
 	}
 	return ParseListTasksReply(rsp)
+}
+
+// ListSinksWithResponse List archived queues and their progress
+//
+// Covers the sinks of all servers. Only queues of the default tenant are archived.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/sinks (the `ListSinks` operationId).
+func (c *ClientWithResponses) ListSinksWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListSinksReply, error) {
+	rsp, err := c.ListSinks(ctx, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListSinksReply(rsp)
+}
+
+// ListGroupStatsWithResponse Search and sort consumer groups by their stored lag
+//
+// Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/stats/groups (the `ListGroupStats` operationId).
+func (c *ClientWithResponses) ListGroupStatsWithResponse(ctx context.Context, params *ListGroupStatsParams, reqEditors ...RequestEditorFn) (*ListGroupStatsReply, error) {
+	rsp, err := c.ListGroupStats(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListGroupStatsReply(rsp)
+}
+
+// GetStatsHistoryWithResponse Get recent traffic and backlog
+//
+// Includes traffic through SQL. Steps are 10 seconds for up to 20 minutes, one minute for up to two hours, and otherwise 15 minutes. Rates are too low for a step in which idle partitions were deleted.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/stats/history (the `GetStatsHistory` operationId).
+func (c *ClientWithResponses) GetStatsHistoryWithResponse(ctx context.Context, params *GetStatsHistoryParams, reqEditors ...RequestEditorFn) (*GetStatsHistoryReply, error) {
+	rsp, err := c.GetStatsHistory(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetStatsHistoryReply(rsp)
+}
+
+// ListQueueStatsWithResponse Search and sort queues by their stored counts
+//
+// The counts are refreshed every STATS_INTERVAL_MS. A new queue is listed at once.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/stats/queues (the `ListQueueStats` operationId).
+func (c *ClientWithResponses) ListQueueStatsWithResponse(ctx context.Context, params *ListQueueStatsParams, reqEditors ...RequestEditorFn) (*ListQueueStatsReply, error) {
+	rsp, err := c.ListQueueStats(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListQueueStatsReply(rsp)
 }
 
 // RefreshStatsWithResponse Refresh queue statistics
@@ -19660,6 +28335,51 @@ func (c *ClientWithResponses) GetQueueStatusWithResponse(ctx context.Context, qu
 		return nil, err
 	}
 	return ParseGetQueueStatusReply(rsp)
+}
+
+// GetKvSwitchesWithResponse Get the key-value and timer switches
+//
+// Also shows the age of this server's copy of the quotas.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/system/kv-timers (the `GetKvSwitches` operationId).
+func (c *ClientWithResponses) GetKvSwitchesWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetKvSwitchesReply, error) {
+	rsp, err := c.GetKvSwitches(ctx, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetKvSwitchesReply(rsp)
+}
+
+// SetKvSwitchesWithBodyWithResponse Enable or disable the key-value store and timers
+//
+// A disabled operation returns 503, or 403 in a transaction. Timers can always be read and canceled. The other servers follow within half a second.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/system/kv-timers (the `SetKvSwitches` operationId).
+func (c *ClientWithResponses) SetKvSwitchesWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SetKvSwitchesReply, error) {
+	rsp, err := c.SetKvSwitchesWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSetKvSwitchesReply(rsp)
+}
+
+// SetKvSwitchesWithResponse Enable or disable the key-value store and timers
+//
+// A disabled operation returns 503, or 403 in a transaction. Timers can always be read and canceled. The other servers follow within half a second.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/system/kv-timers (the `SetKvSwitches` operationId).
+func (c *ClientWithResponses) SetKvSwitchesWithResponse(ctx context.Context, body SetKvSwitchesJSONRequestBody, reqEditors ...RequestEditorFn) (*SetKvSwitchesReply, error) {
+	rsp, err := c.SetKvSwitches(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSetKvSwitchesReply(rsp)
 }
 
 // GetMaintenanceWithResponse Maintenance switches and this server's spool
@@ -19767,6 +28487,21 @@ func (c *ClientWithResponses) GetSharedStateWithResponse(ctx context.Context, re
 	return ParseGetSharedStateReply(rsp)
 }
 
+// ListMaintenanceTasksWithResponse List the background tasks
+//
+// Returns the last run and the next due time of each task.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/system/tasks (the `ListMaintenanceTasks` operationId).
+func (c *ClientWithResponses) ListMaintenanceTasksWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListMaintenanceTasksReply, error) {
+	rsp, err := c.ListMaintenanceTasks(ctx, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListMaintenanceTasksReply(rsp)
+}
+
 // RecordTraceWithBodyWithResponse Record a trace for a message
 //
 // Traces outlive their message, its partition and its queue; nothing purges them.
@@ -19872,6 +28607,21 @@ func (c *ClientWithResponses) TransactionWithResponse(ctx context.Context, body 
 	return ParseTransactionReply(rsp)
 }
 
+// GetIdentityWithResponse Get the caller's subject, roles and tenant
+//
+// Every role may call this route.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/whoami (the `GetIdentity` operationId).
+func (c *ClientWithResponses) GetIdentityWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetIdentityReply, error) {
+	rsp, err := c.GetIdentity(ctx, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetIdentityReply(rsp)
+}
+
 // LoginWithResponse Log in with a browser
 //
 // Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.
@@ -19919,7 +28669,7 @@ func (c *ClientWithResponses) GetMeWithResponse(ctx context.Context, reqEditors 
 
 // GetHealthWithResponse Check the server and its database
 //
-// Queries the database. Returns 503 if it is unavailable or read-only.
+// Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -19979,7 +28729,7 @@ func (c *ClientWithResponses) GetPrometheusMetricsWithResponse(ctx context.Conte
 
 // GetReadyzWithResponse Check readiness
 //
-// Returns 503 while the database is unavailable or read-only, and during shutdown.
+// Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. A read-only server needs no synchronous standby, and returns 503 while its own lags too far.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -20020,6 +28770,126 @@ func (c *ClientWithResponses) GetServerStatusWithResponse(ctx context.Context, r
 		return nil, err
 	}
 	return ParseGetServerStatusReply(rsp)
+}
+
+// CommitStreamCycleWithBodyWithResponse Change state, push and acknowledge, all or nothing
+//
+// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /streams/v1/cycle (the `CommitStreamCycle` operationId).
+func (c *ClientWithResponses) CommitStreamCycleWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*CommitStreamCycleReply, error) {
+	rsp, err := c.CommitStreamCycleWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseCommitStreamCycleReply(rsp)
+}
+
+// CommitStreamCycleWithResponse Change state, push and acknowledge, all or nothing
+//
+// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /streams/v1/cycle (the `CommitStreamCycle` operationId).
+func (c *ClientWithResponses) CommitStreamCycleWithResponse(ctx context.Context, body CommitStreamCycleJSONRequestBody, reqEditors ...RequestEditorFn) (*CommitStreamCycleReply, error) {
+	rsp, err := c.CommitStreamCycle(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseCommitStreamCycleReply(rsp)
+}
+
+// ListStreamQueriesWithResponse List stream queries
+//
+// Measures the state of each query, which takes time in proportion to its keys.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /streams/v1/queries (the `ListStreamQueries` operationId).
+func (c *ClientWithResponses) ListStreamQueriesWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListStreamQueriesReply, error) {
+	rsp, err := c.ListStreamQueries(ctx, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListStreamQueriesReply(rsp)
+}
+
+// RegisterStreamQueryWithBodyWithResponse Register a stream query
+//
+// Returns the same id for the same name. Another config_hash without reset returns 409, with query_id and name. A new name beyond the tenant's quota returns 403, with denied set to true.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /streams/v1/queries (the `RegisterStreamQuery` operationId).
+func (c *ClientWithResponses) RegisterStreamQueryWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RegisterStreamQueryReply, error) {
+	rsp, err := c.RegisterStreamQueryWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRegisterStreamQueryReply(rsp)
+}
+
+// RegisterStreamQueryWithResponse Register a stream query
+//
+// Returns the same id for the same name. Another config_hash without reset returns 409, with query_id and name. A new name beyond the tenant's quota returns 403, with denied set to true.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /streams/v1/queries (the `RegisterStreamQuery` operationId).
+func (c *ClientWithResponses) RegisterStreamQueryWithResponse(ctx context.Context, body RegisterStreamQueryJSONRequestBody, reqEditors ...RequestEditorFn) (*RegisterStreamQueryReply, error) {
+	rsp, err := c.RegisterStreamQuery(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRegisterStreamQueryReply(rsp)
+}
+
+// DeleteStreamQueryWithResponse Delete a stream query and its state
+//
+// The query's consumer group remains.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with DELETE /streams/v1/queries/{name} (the `DeleteStreamQuery` operationId).
+func (c *ClientWithResponses) DeleteStreamQueryWithResponse(ctx context.Context, name string, reqEditors ...RequestEditorFn) (*DeleteStreamQueryReply, error) {
+	rsp, err := c.DeleteStreamQuery(ctx, name, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseDeleteStreamQueryReply(rsp)
+}
+
+// GetStreamStateWithBodyWithResponse Read the state of a stream query in one partition
+//
+// Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /streams/v1/state/get (the `GetStreamState` operationId).
+func (c *ClientWithResponses) GetStreamStateWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*GetStreamStateReply, error) {
+	rsp, err := c.GetStreamStateWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetStreamStateReply(rsp)
+}
+
+// GetStreamStateWithResponse Read the state of a stream query in one partition
+//
+// Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /streams/v1/state/get (the `GetStreamState` operationId).
+func (c *ClientWithResponses) GetStreamStateWithResponse(ctx context.Context, body GetStreamStateJSONRequestBody, reqEditors ...RequestEditorFn) (*GetStreamStateReply, error) {
+	rsp, err := c.GetStreamState(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetStreamStateReply(rsp)
 }
 
 // ParseAckReply parses an HTTP response from a AckWithResponse call
@@ -21758,6 +30628,13 @@ func ParseSeekPartitionReply(rsp *http.Response) (*SeekPartitionReply, error) {
 		}
 		response.JSON408 = &dest
 
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
 		var dest Error
 		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
@@ -22213,6 +31090,594 @@ func ParseListDeadLettersReply(rsp *http.Response) (*ListDeadLettersReply, error
 	return response, nil
 }
 
+// ParsePurgeDeadLettersReply parses an HTTP response from a PurgeDeadLettersWithResponse call
+func ParsePurgeDeadLettersReply(rsp *http.Response) (*PurgeDeadLettersReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &PurgeDeadLettersReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest PurgeResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers PurgeDeadLettersReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers PurgeDeadLettersReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseRedriveDeadLettersReply parses an HTTP response from a RedriveDeadLettersWithResponse call
+func ParseRedriveDeadLettersReply(rsp *http.Response) (*RedriveDeadLettersReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &RedriveDeadLettersReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest RedriveResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers RedriveDeadLettersReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers RedriveDeadLettersReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseSearchDeadLettersReply parses an HTTP response from a SearchDeadLettersWithResponse call
+func ParseSearchDeadLettersReply(rsp *http.Response) (*SearchDeadLettersReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &SearchDeadLettersReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest DeadLetterPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers SearchDeadLettersReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers SearchDeadLettersReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseSummarizeDeadLettersReply parses an HTTP response from a SummarizeDeadLettersWithResponse call
+func ParseSummarizeDeadLettersReply(rsp *http.Response) (*SummarizeDeadLettersReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &SummarizeDeadLettersReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest DeadLetterSummary
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers SummarizeDeadLettersReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers SummarizeDeadLettersReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseDeleteDeadLetterReply parses an HTTP response from a DeleteDeadLetterWithResponse call
+func ParseDeleteDeadLetterReply(rsp *http.Response) (*DeleteDeadLetterReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &DeleteDeadLetterReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest PurgeResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers DeleteDeadLetterReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers DeleteDeadLetterReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseGetDeadLetterReply parses an HTTP response from a GetDeadLetterWithResponse call
+func ParseGetDeadLetterReply(rsp *http.Response) (*GetDeadLetterReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetDeadLetterReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest DeadLetter
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetDeadLetterReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetDeadLetterReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseReplayDeadLetterReply parses an HTTP response from a ReplayDeadLetterWithResponse call
 func ParseReplayDeadLetterReply(rsp *http.Response) (*ReplayDeadLetterReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -22325,6 +31790,97 @@ func ParseReplayDeadLetterReply(rsp *http.Response) (*ReplayDeadLetterReply, err
 	return response, nil
 }
 
+// ParseRunDoctorReply parses an HTTP response from a RunDoctorWithResponse call
+func ParseRunDoctorReply(rsp *http.Response) (*RunDoctorReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &RunDoctorReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest DoctorReport
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers RunDoctorReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers RunDoctorReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseFetchReply parses an HTTP response from a FetchWithResponse call
 func ParseFetchReply(rsp *http.Response) (*FetchReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -22417,6 +31973,422 @@ func ParseFetchReply(rsp *http.Response) (*FetchReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers FetchReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseApplyKvReply parses an HTTP response from a ApplyKvWithResponse call
+func ParseApplyKvReply(rsp *http.Response) (*ApplyKvReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ApplyKvReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest KVResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ApplyKvReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ApplyKvReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseDeleteKvReply parses an HTTP response from a DeleteKvWithResponse call
+func ParseDeleteKvReply(rsp *http.Response) (*DeleteKvReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &DeleteKvReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest KVResult
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers DeleteKvReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers DeleteKvReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseGetKvReply parses an HTTP response from a GetKvWithResponse call
+func ParseGetKvReply(rsp *http.Response) (*GetKvReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetKvReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest KVResult
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 200:
+		var headers GetKvReply200Headers
+		if values := rsp.Header.Values("ETag"); len(values) > 0 {
+			var value string
+			if err := runtime.BindStyledParameterWithOptions("simple", "ETag", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.ETag = &value
+		}
+		response.Headers200 = &headers
+	case rsp.StatusCode == 429:
+		var headers GetKvReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetKvReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParsePutKvReply parses an HTTP response from a PutKvWithResponse call
+func ParsePutKvReply(rsp *http.Response) (*PutKvReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &PutKvReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest KVResult
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers PutKvReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers PutKvReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
@@ -22718,6 +32690,104 @@ func ParseGetLatestReply(rsp *http.Response) (*GetLatestReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers GetLatestReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseSearchMessagesReply parses an HTTP response from a SearchMessagesWithResponse call
+func ParseSearchMessagesReply(rsp *http.Response) (*SearchMessagesReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &SearchMessagesReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest MessageSearchPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers SearchMessagesReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers SearchMessagesReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
@@ -23144,6 +33214,104 @@ func ParsePartitionsChangedReply(rsp *http.Response) (*PartitionsChangedReply, e
 	return response, nil
 }
 
+// ParseGetMessageStateReply parses an HTTP response from a GetMessageStateWithResponse call
+func ParseGetMessageStateReply(rsp *http.Response) (*GetMessageStateReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetMessageStateReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest MessageState
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetMessageStateReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetMessageStateReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParsePopDiscoveryReply parses an HTTP response from a PopDiscoveryWithResponse call
 func ParsePopDiscoveryReply(rsp *http.Response) (*PopDiscoveryReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -23525,6 +33693,202 @@ func ParsePushReply(rsp *http.Response) (*PushReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers PushReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListKvReply parses an HTTP response from a ListKvWithResponse call
+func ParseListKvReply(rsp *http.Response) (*ListKvReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListKvReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest KVPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListKvReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListKvReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListKvNamespacesReply parses an HTTP response from a ListKvNamespacesWithResponse call
+func ParseListKvNamespacesReply(rsp *http.Response) (*ListKvNamespacesReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListKvNamespacesReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest KVNamespaceList
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListKvNamespacesReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListKvNamespacesReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
@@ -24098,6 +34462,398 @@ func ParseGetQueueDepthReply(rsp *http.Response) (*GetQueueDepthReply, error) {
 	return response, nil
 }
 
+// ParseListQueueOptionsReply parses an HTTP response from a ListQueueOptionsWithResponse call
+func ParseListQueueOptionsReply(rsp *http.Response) (*ListQueueOptionsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListQueueOptionsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest QueueOptionList
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListQueueOptionsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListQueueOptionsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListPartitionsReply parses an HTTP response from a ListPartitionsWithResponse call
+func ParseListPartitionsReply(rsp *http.Response) (*ListPartitionsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListPartitionsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest PartitionPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListPartitionsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListPartitionsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListPinsReply parses an HTTP response from a ListPinsWithResponse call
+func ParseListPinsReply(rsp *http.Response) (*ListPinsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListPinsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest PinPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListPinsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListPinsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseGetRetentionStatusReply parses an HTTP response from a GetRetentionStatusWithResponse call
+func ParseGetRetentionStatusReply(rsp *http.Response) (*GetRetentionStatusReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetRetentionStatusReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest RetentionStatus
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetRetentionStatusReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetRetentionStatusReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseGetRetentionPreviewReply parses an HTTP response from a GetRetentionPreviewWithResponse call
 func ParseGetRetentionPreviewReply(rsp *http.Response) (*GetRetentionPreviewReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -24274,6 +35030,377 @@ func ParseListTasksReply(rsp *http.Response) (*ListTasksReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers ListTasksReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListSinksReply parses an HTTP response from a ListSinksWithResponse call
+func ParseListSinksReply(rsp *http.Response) (*ListSinksReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListSinksReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest SinkList
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListSinksReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListSinksReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListGroupStatsReply parses an HTTP response from a ListGroupStatsWithResponse call
+func ParseListGroupStatsReply(rsp *http.Response) (*ListGroupStatsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListGroupStatsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest GroupStatsPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListGroupStatsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListGroupStatsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseGetStatsHistoryReply parses an HTTP response from a GetStatsHistoryWithResponse call
+func ParseGetStatsHistoryReply(rsp *http.Response) (*GetStatsHistoryReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetStatsHistoryReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest StatsHistory
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetStatsHistoryReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetStatsHistoryReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListQueueStatsReply parses an HTTP response from a ListQueueStatsWithResponse call
+func ParseListQueueStatsReply(rsp *http.Response) (*ListQueueStatsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListQueueStatsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest QueueStatsPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListQueueStatsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListQueueStatsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
@@ -24826,6 +35953,202 @@ func ParseGetQueueStatusReply(rsp *http.Response) (*GetQueueStatusReply, error) 
 	return response, nil
 }
 
+// ParseGetKvSwitchesReply parses an HTTP response from a GetKvSwitchesWithResponse call
+func ParseGetKvSwitchesReply(rsp *http.Response) (*GetKvSwitchesReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetKvSwitchesReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest KVSwitches
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetKvSwitchesReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetKvSwitchesReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseSetKvSwitchesReply parses an HTTP response from a SetKvSwitchesWithResponse call
+func ParseSetKvSwitchesReply(rsp *http.Response) (*SetKvSwitchesReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &SetKvSwitchesReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest KVSwitches
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers SetKvSwitchesReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers SetKvSwitchesReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseGetMaintenanceReply parses an HTTP response from a GetMaintenanceWithResponse call
 func ParseGetMaintenanceReply(rsp *http.Response) (*GetMaintenanceReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -25296,6 +36619,97 @@ func ParseGetSharedStateReply(rsp *http.Response) (*GetSharedStateReply, error) 
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers GetSharedStateReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListMaintenanceTasksReply parses an HTTP response from a ListMaintenanceTasksWithResponse call
+func ParseListMaintenanceTasksReply(rsp *http.Response) (*ListMaintenanceTasksReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListMaintenanceTasksReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest MaintenanceTaskList
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListMaintenanceTasksReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListMaintenanceTasksReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
@@ -25799,6 +37213,97 @@ func ParseTransactionReply(rsp *http.Response) (*TransactionReply, error) {
 	return response, nil
 }
 
+// ParseGetIdentityReply parses an HTTP response from a GetIdentityWithResponse call
+func ParseGetIdentityReply(rsp *http.Response) (*GetIdentityReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetIdentityReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest Identity
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetIdentityReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetIdentityReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseLoginReply parses an HTTP response from a LoginWithResponse call
 func ParseLoginReply(rsp *http.Response) (*LoginReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -26177,6 +37682,524 @@ func ParseGetServerStatusReply(rsp *http.Response) (*GetServerStatusReply, error
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers GetServerStatusReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseCommitStreamCycleReply parses an HTTP response from a CommitStreamCycleWithResponse call
+func ParseCommitStreamCycleReply(rsp *http.Response) (*CommitStreamCycleReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &CommitStreamCycleReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest StreamCycleResult
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers CommitStreamCycleReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers CommitStreamCycleReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListStreamQueriesReply parses an HTTP response from a ListStreamQueriesWithResponse call
+func ParseListStreamQueriesReply(rsp *http.Response) (*ListStreamQueriesReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListStreamQueriesReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest StreamQueryList
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListStreamQueriesReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListStreamQueriesReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseRegisterStreamQueryReply parses an HTTP response from a RegisterStreamQueryWithResponse call
+func ParseRegisterStreamQueryReply(rsp *http.Response) (*RegisterStreamQueryReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &RegisterStreamQueryReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest StreamRegistration
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers RegisterStreamQueryReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers RegisterStreamQueryReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseDeleteStreamQueryReply parses an HTTP response from a DeleteStreamQueryWithResponse call
+func ParseDeleteStreamQueryReply(rsp *http.Response) (*DeleteStreamQueryReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &DeleteStreamQueryReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest StreamQueryDeletion
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers DeleteStreamQueryReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers DeleteStreamQueryReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseGetStreamStateReply parses an HTTP response from a GetStreamStateWithResponse call
+func ParseGetStreamStateReply(rsp *http.Response) (*GetStreamStateReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetStreamStateReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest StreamState
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetStreamStateReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetStreamStateReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -2,7 +2,7 @@
 
 import { client } from './client.gen.js';
 import type { Client, ClientMeta, Options as Options2, RequestResult, TDataShape } from './client/index.js';
-import type { AckBatchData, AckBatchErrors, AckBatchResponses, AckData, AckErrors, AckResponses, ConfigureQueueData, ConfigureQueueErrors, ConfigureQueueResponses, DeleteConsumerGroupData, DeleteConsumerGroupErrors, DeleteConsumerGroupOnQueueData, DeleteConsumerGroupOnQueueErrors, DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupResponses, DeleteDeadLettersData, DeleteDeadLettersErrors, DeleteDeadLettersResponses, DeleteMessageData, DeleteMessageErrors, DeleteMessageResponses, DeleteQueueData, DeleteQueueErrors, DeleteQueueResponses, ExtendLeaseData, ExtendLeaseErrors, ExtendLeaseResponses, FetchData, FetchErrors, FetchResponses, GetBuffersData, GetBuffersErrors, GetBuffersResponses, GetConsumerGroupData, GetConsumerGroupErrors, GetConsumerGroupResponses, GetDeadLetterSignaturesData, GetDeadLetterSignaturesErrors, GetDeadLetterSignaturesResponses, GetHealthData, GetHealthErrors, GetHealthResponses, GetLatestData, GetLatestErrors, GetLatestResponses, GetLivezData, GetLivezErrors, GetLivezResponses, GetMaintenanceData, GetMaintenanceErrors, GetMaintenanceResponses, GetMeData, GetMeErrors, GetMeResponses, GetMessageData, GetMessageErrors, GetMessageResponses, GetMessageSeriesData, GetMessageSeriesErrors, GetMessageSeriesResponses, GetMetricsData, GetMetricsErrors, GetMetricsResponses, GetOverviewData, GetOverviewErrors, GetOverviewResponses, GetPartitionLivenessData, GetPartitionLivenessErrors, GetPartitionLivenessResponses, GetPopMaintenanceData, GetPopMaintenanceErrors, GetPopMaintenanceResponses, GetPostgresStatsData, GetPostgresStatsErrors, GetPostgresStatsResponses, GetPrometheusMetricsData, GetPrometheusMetricsErrors, GetPrometheusMetricsResponses, GetQueueData, GetQueueDepthData, GetQueueDepthErrors, GetQueueDepthResponses, GetQueueErrors, GetQueueLagData, GetQueueLagErrors, GetQueueLagResponses, GetQueueOpsData, GetQueueOpsErrors, GetQueueOpsResponses, GetQueueParkedReplicasData, GetQueueParkedReplicasErrors, GetQueueParkedReplicasResponses, GetQueueResponses, GetQueueStatusData, GetQueueStatusErrors, GetQueueStatusResponses, GetReadyzData, GetReadyzErrors, GetReadyzPushData, GetReadyzPushErrors, GetReadyzPushResponses, GetReadyzResponses, GetRetentionPreviewData, GetRetentionPreviewErrors, GetRetentionPreviewResponses, GetRetentionSeriesData, GetRetentionSeriesErrors, GetRetentionSeriesResponses, GetServerStatusData, GetServerStatusErrors, GetServerStatusResponses, GetSharedStateData, GetSharedStateErrors, GetSharedStateResponses, GetStatusData, GetStatusErrors, GetStatusResponses, GetSystemMetricsData, GetSystemMetricsErrors, GetSystemMetricsResponses, GetWorkerMetricsData, GetWorkerMetricsErrors, GetWorkerMetricsResponses, GetWorkloadData, GetWorkloadErrors, GetWorkloadResponses, ListConsumerGroupsData, ListConsumerGroupsErrors, ListConsumerGroupsResponses, ListDeadLettersData, ListDeadLettersErrors, ListDeadLettersResponses, ListLaggingPartitionsData, ListLaggingPartitionsErrors, ListLaggingPartitionsResponses, ListMessagesData, ListMessagesErrors, ListMessagesResponses, ListNamespacesData, ListNamespacesErrors, ListNamespacesResponses, ListQueuesData, ListQueuesErrors, ListQueuesResponses, ListQueueStatusData, ListQueueStatusErrors, ListQueueStatusResponses, ListTasksData, ListTasksErrors, ListTasksResponses, ListTraceNamesData, ListTraceNamesErrors, ListTraceNamesResponses, ListTracesByNameData, ListTracesByNameErrors, ListTracesByNameResponses, ListTracesData, ListTracesErrors, ListTracesResponses, LoginData, LoginResponses, LogoutData, LogoutResponses, PartitionsChangedData, PartitionsChangedErrors, PartitionsChangedResponses, PopDiscoveryData, PopDiscoveryErrors, PopDiscoveryResponses, PopPartitionData, PopPartitionErrors, PopPartitionResponses, PopQueueData, PopQueueErrors, PopQueueResponses, PushData, PushErrors, PushResponses, RecordTraceData, RecordTraceErrors, RecordTraceResponses, RefreshStatsData, RefreshStatsErrors, RefreshStatsResponses, ReplayDeadLetterData, ReplayDeadLetterErrors, ReplayDeadLetterResponses, RetryMessageData, RetryMessageErrors, RetryMessageResponses, SeekPartitionData, SeekPartitionErrors, SeekPartitionResponses, SeekQueueData, SeekQueueErrors, SeekQueueResponses, SetMaintenanceData, SetMaintenanceErrors, SetMaintenanceResponses, SetPopMaintenanceData, SetPopMaintenanceErrors, SetPopMaintenanceResponses, TransactionData, TransactionErrors, TransactionResponses, UpdateSubscriptionData, UpdateSubscriptionErrors, UpdateSubscriptionResponses } from './types.gen.js';
+import type { AckBatchData, AckBatchErrors, AckBatchResponses, AckData, AckErrors, AckResponses, ApplyKvData, ApplyKvErrors, ApplyKvResponses, CommitStreamCycleData, CommitStreamCycleErrors, CommitStreamCycleResponses, ConfigureQueueData, ConfigureQueueErrors, ConfigureQueueResponses, DeleteConsumerGroupData, DeleteConsumerGroupErrors, DeleteConsumerGroupOnQueueData, DeleteConsumerGroupOnQueueErrors, DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupResponses, DeleteDeadLetterData, DeleteDeadLetterErrors, DeleteDeadLetterResponses, DeleteDeadLettersData, DeleteDeadLettersErrors, DeleteDeadLettersResponses, DeleteKvData, DeleteKvErrors, DeleteKvResponses, DeleteMessageData, DeleteMessageErrors, DeleteMessageResponses, DeleteQueueData, DeleteQueueErrors, DeleteQueueResponses, DeleteStreamQueryData, DeleteStreamQueryErrors, DeleteStreamQueryResponses, ExtendLeaseData, ExtendLeaseErrors, ExtendLeaseResponses, FetchData, FetchErrors, FetchResponses, GetBuffersData, GetBuffersErrors, GetBuffersResponses, GetConsumerGroupData, GetConsumerGroupErrors, GetConsumerGroupResponses, GetDeadLetterData, GetDeadLetterErrors, GetDeadLetterResponses, GetDeadLetterSignaturesData, GetDeadLetterSignaturesErrors, GetDeadLetterSignaturesResponses, GetHealthData, GetHealthErrors, GetHealthResponses, GetIdentityData, GetIdentityErrors, GetIdentityResponses, GetKvData, GetKvErrors, GetKvResponses, GetKvSwitchesData, GetKvSwitchesErrors, GetKvSwitchesResponses, GetLatestData, GetLatestErrors, GetLatestResponses, GetLivezData, GetLivezErrors, GetLivezResponses, GetMaintenanceData, GetMaintenanceErrors, GetMaintenanceResponses, GetMeData, GetMeErrors, GetMeResponses, GetMessageData, GetMessageErrors, GetMessageResponses, GetMessageSeriesData, GetMessageSeriesErrors, GetMessageSeriesResponses, GetMessageStateData, GetMessageStateErrors, GetMessageStateResponses, GetMetricsData, GetMetricsErrors, GetMetricsResponses, GetOverviewData, GetOverviewErrors, GetOverviewResponses, GetPartitionLivenessData, GetPartitionLivenessErrors, GetPartitionLivenessResponses, GetPopMaintenanceData, GetPopMaintenanceErrors, GetPopMaintenanceResponses, GetPostgresStatsData, GetPostgresStatsErrors, GetPostgresStatsResponses, GetPrometheusMetricsData, GetPrometheusMetricsErrors, GetPrometheusMetricsResponses, GetQueueData, GetQueueDepthData, GetQueueDepthErrors, GetQueueDepthResponses, GetQueueErrors, GetQueueLagData, GetQueueLagErrors, GetQueueLagResponses, GetQueueOpsData, GetQueueOpsErrors, GetQueueOpsResponses, GetQueueParkedReplicasData, GetQueueParkedReplicasErrors, GetQueueParkedReplicasResponses, GetQueueResponses, GetQueueStatusData, GetQueueStatusErrors, GetQueueStatusResponses, GetReadyzData, GetReadyzErrors, GetReadyzPushData, GetReadyzPushErrors, GetReadyzPushResponses, GetReadyzResponses, GetRetentionPreviewData, GetRetentionPreviewErrors, GetRetentionPreviewResponses, GetRetentionSeriesData, GetRetentionSeriesErrors, GetRetentionSeriesResponses, GetRetentionStatusData, GetRetentionStatusErrors, GetRetentionStatusResponses, GetServerStatusData, GetServerStatusErrors, GetServerStatusResponses, GetSharedStateData, GetSharedStateErrors, GetSharedStateResponses, GetStatsHistoryData, GetStatsHistoryErrors, GetStatsHistoryResponses, GetStatusData, GetStatusErrors, GetStatusResponses, GetStreamStateData, GetStreamStateErrors, GetStreamStateResponses, GetSystemMetricsData, GetSystemMetricsErrors, GetSystemMetricsResponses, GetWorkerMetricsData, GetWorkerMetricsErrors, GetWorkerMetricsResponses, GetWorkloadData, GetWorkloadErrors, GetWorkloadResponses, ListConsumerGroupsData, ListConsumerGroupsErrors, ListConsumerGroupsResponses, ListDeadLettersData, ListDeadLettersErrors, ListDeadLettersResponses, ListGroupStatsData, ListGroupStatsErrors, ListGroupStatsResponses, ListKvData, ListKvErrors, ListKvNamespacesData, ListKvNamespacesErrors, ListKvNamespacesResponses, ListKvResponses, ListLaggingPartitionsData, ListLaggingPartitionsErrors, ListLaggingPartitionsResponses, ListMaintenanceTasksData, ListMaintenanceTasksErrors, ListMaintenanceTasksResponses, ListMessagesData, ListMessagesErrors, ListMessagesResponses, ListNamespacesData, ListNamespacesErrors, ListNamespacesResponses, ListPartitionsData, ListPartitionsErrors, ListPartitionsResponses, ListPinsData, ListPinsErrors, ListPinsResponses, ListQueueOptionsData, ListQueueOptionsErrors, ListQueueOptionsResponses, ListQueuesData, ListQueuesErrors, ListQueuesResponses, ListQueueStatsData, ListQueueStatsErrors, ListQueueStatsResponses, ListQueueStatusData, ListQueueStatusErrors, ListQueueStatusResponses, ListSinksData, ListSinksErrors, ListSinksResponses, ListStreamQueriesData, ListStreamQueriesErrors, ListStreamQueriesResponses, ListTasksData, ListTasksErrors, ListTasksResponses, ListTraceNamesData, ListTraceNamesErrors, ListTraceNamesResponses, ListTracesByNameData, ListTracesByNameErrors, ListTracesByNameResponses, ListTracesData, ListTracesErrors, ListTracesResponses, LoginData, LoginResponses, LogoutData, LogoutResponses, PartitionsChangedData, PartitionsChangedErrors, PartitionsChangedResponses, PopDiscoveryData, PopDiscoveryErrors, PopDiscoveryResponses, PopPartitionData, PopPartitionErrors, PopPartitionResponses, PopQueueData, PopQueueErrors, PopQueueResponses, PurgeDeadLettersData, PurgeDeadLettersErrors, PurgeDeadLettersResponses, PushData, PushErrors, PushResponses, PutKvData, PutKvErrors, PutKvResponses, RecordTraceData, RecordTraceErrors, RecordTraceResponses, RedriveDeadLettersData, RedriveDeadLettersErrors, RedriveDeadLettersResponses, RefreshStatsData, RefreshStatsErrors, RefreshStatsResponses, RegisterStreamQueryData, RegisterStreamQueryErrors, RegisterStreamQueryResponses, ReplayDeadLetterData, ReplayDeadLetterErrors, ReplayDeadLetterResponses, RetryMessageData, RetryMessageErrors, RetryMessageResponses, RunDoctorData, RunDoctorErrors, RunDoctorResponses, SearchDeadLettersData, SearchDeadLettersErrors, SearchDeadLettersResponses, SearchMessagesData, SearchMessagesErrors, SearchMessagesResponses, SeekPartitionData, SeekPartitionErrors, SeekPartitionResponses, SeekQueueData, SeekQueueErrors, SeekQueueResponses, SetKvSwitchesData, SetKvSwitchesErrors, SetKvSwitchesResponses, SetMaintenanceData, SetMaintenanceErrors, SetMaintenanceResponses, SetPopMaintenanceData, SetPopMaintenanceErrors, SetPopMaintenanceResponses, SummarizeDeadLettersData, SummarizeDeadLettersErrors, SummarizeDeadLettersResponses, TransactionData, TransactionErrors, TransactionResponses, UpdateSubscriptionData, UpdateSubscriptionErrors, UpdateSubscriptionResponses } from './types.gen.js';
 
 export type Options<TData extends TDataShape = TDataShape, ThrowOnError extends boolean = boolean, TResponse = unknown> = Options2<TData, ThrowOnError, TResponse> & {
     /**
@@ -229,7 +229,7 @@ export const deleteConsumerGroupOnQueue = <ThrowOnError extends boolean = false>
 });
 
 /**
- * Move a group on one partition, to the end or to a time
+ * Move a group on one partition, to the end, a time or an offset
  *
  * Without a body, moves the group to the end.
  */
@@ -296,6 +296,80 @@ export const listDeadLetters = <ThrowOnError extends boolean = false>(options?: 
 });
 
 /**
+ * Delete matching dead letters
+ *
+ * Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+ */
+export const purgeDeadLetters = <ThrowOnError extends boolean = false>(options: Options<PurgeDeadLettersData, ThrowOnError>): RequestResult<PurgeDeadLettersResponses, PurgeDeadLettersErrors, ThrowOnError> => (options.client ?? client).post<PurgeDeadLettersResponses, PurgeDeadLettersErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/dlq/purge',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Move matching dead letters back to their queues
+ *
+ * Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+ */
+export const redriveDeadLetters = <ThrowOnError extends boolean = false>(options: Options<RedriveDeadLettersData, ThrowOnError>): RequestResult<RedriveDeadLettersResponses, RedriveDeadLettersErrors, ThrowOnError> => (options.client ?? client).post<RedriveDeadLettersResponses, RedriveDeadLettersErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/dlq/redrive',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Search dead letters, newest first
+ *
+ * The summary, redrive and purge take the same filters.
+ */
+export const searchDeadLetters = <ThrowOnError extends boolean = false>(options?: Options<SearchDeadLettersData, ThrowOnError>): RequestResult<SearchDeadLettersResponses, SearchDeadLettersErrors, ThrowOnError> => (options?.client ?? client).get<SearchDeadLettersResponses, SearchDeadLettersErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/dlq/search',
+    ...options
+});
+
+/**
+ * Count dead letters by cause
+ *
+ * The total is exact. The causes cover the newest 10000 matches.
+ */
+export const summarizeDeadLetters = <ThrowOnError extends boolean = false>(options?: Options<SummarizeDeadLettersData, ThrowOnError>): RequestResult<SummarizeDeadLettersResponses, SummarizeDeadLettersErrors, ThrowOnError> => (options?.client ?? client).get<SummarizeDeadLettersResponses, SummarizeDeadLettersErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/dlq/summary',
+    ...options
+});
+
+/**
+ * Delete a dead letter
+ *
+ * Other groups keep their dead letters of the same message.
+ */
+export const deleteDeadLetter = <ThrowOnError extends boolean = false>(options: Options<DeleteDeadLetterData, ThrowOnError>): RequestResult<DeleteDeadLetterResponses, DeleteDeadLetterErrors, ThrowOnError> => (options.client ?? client).delete<DeleteDeadLetterResponses, DeleteDeadLetterErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/dlq/{id}',
+    ...options
+});
+
+/**
+ * Get a dead letter
+ *
+ * Returns the error and the original payload.
+ */
+export const getDeadLetter = <ThrowOnError extends boolean = false>(options: Options<GetDeadLetterData, ThrowOnError>): RequestResult<GetDeadLetterResponses, GetDeadLetterErrors, ThrowOnError> => (options.client ?? client).get<GetDeadLetterResponses, GetDeadLetterErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/dlq/{id}',
+    ...options
+});
+
+/**
  * Move a dead letter back to its queue
  *
  * In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
@@ -311,6 +385,17 @@ export const replayDeadLetter = <ThrowOnError extends boolean = false>(options: 
 });
 
 /**
+ * Check the installation
+ *
+ * Runs queen.doctor_v1, which changes nothing. It reads every cursor, so do not call it every few seconds.
+ */
+export const runDoctor = <ThrowOnError extends boolean = false>(options?: Options<RunDoctorData, ThrowOnError>): RequestResult<RunDoctorResponses, RunDoctorErrors, ThrowOnError> => (options?.client ?? client).get<RunDoctorResponses, RunDoctorErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/doctor',
+    ...options
+});
+
+/**
  * Read messages by offset
  *
  * Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.
@@ -318,6 +403,62 @@ export const replayDeadLetter = <ThrowOnError extends boolean = false>(options: 
 export const fetch_ = <ThrowOnError extends boolean = false>(options: Options<FetchData, ThrowOnError>): RequestResult<FetchResponses, FetchErrors, ThrowOnError> => (options.client ?? client).post<FetchResponses, FetchErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
     url: '/api/v1/fetch',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Read and write keys
+ *
+ * Executes the operations in one transaction. A write whose condition fails returns applied false. If it is required, nothing is written and the response has ok false instead of results.
+ */
+export const applyKv = <ThrowOnError extends boolean = false>(options: Options<ApplyKvData, ThrowOnError>): RequestResult<ApplyKvResponses, ApplyKvErrors, ThrowOnError> => (options.client ?? client).post<ApplyKvResponses, ApplyKvErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/kv',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Delete a key
+ *
+ * Returns the deleted value, or applied false if the key is absent or expect does not match.
+ */
+export const deleteKv = <ThrowOnError extends boolean = false>(options: Options<DeleteKvData, ThrowOnError>): RequestResult<DeleteKvResponses, DeleteKvErrors, ThrowOnError> => (options.client ?? client).delete<DeleteKvResponses, DeleteKvErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/kv/{ns}/{key}',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Get the value of a key
+ *
+ * An absent or expired key returns 200 with found false.
+ */
+export const getKv = <ThrowOnError extends boolean = false>(options: Options<GetKvData, ThrowOnError>): RequestResult<GetKvResponses, GetKvErrors, ThrowOnError> => (options.client ?? client).get<GetKvResponses, GetKvErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/kv/{ns}/{key}',
+    ...options
+});
+
+/**
+ * Store the value of a key
+ *
+ * Replaces the value and its expiry. If expect does not match, returns applied false and the current value.
+ */
+export const putKv = <ThrowOnError extends boolean = false>(options: Options<PutKvData, ThrowOnError>): RequestResult<PutKvResponses, PutKvErrors, ThrowOnError> => (options.client ?? client).put<PutKvResponses, PutKvErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/kv/{ns}/{key}',
     ...options,
     headers: {
         'Content-Type': 'application/json',
@@ -359,6 +500,17 @@ export const listMessages = <ThrowOnError extends boolean = false>(options?: Opt
 export const getLatest = <ThrowOnError extends boolean = false>(options: Options<GetLatestData, ThrowOnError>): RequestResult<GetLatestResponses, GetLatestErrors, ThrowOnError> => (options.client ?? client).get<GetLatestResponses, GetLatestErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
     url: '/api/v1/messages/latest',
+    ...options
+});
+
+/**
+ * Search messages by transaction id, key, text or time
+ *
+ * Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
+ */
+export const searchMessages = <ThrowOnError extends boolean = false>(options?: Options<SearchMessagesData, ThrowOnError>): RequestResult<SearchMessagesResponses, SearchMessagesErrors, ThrowOnError> => (options?.client ?? client).get<SearchMessagesResponses, SearchMessagesErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/messages/search',
     ...options
 });
 
@@ -411,6 +563,17 @@ export const partitionsChanged = <ThrowOnError extends boolean = false>(options:
 });
 
 /**
+ * Get a message and its status in every group
+ *
+ * Returns 404 if retention or compaction has deleted the message.
+ */
+export const getMessageState = <ThrowOnError extends boolean = false>(options: Options<GetMessageStateData, ThrowOnError>): RequestResult<GetMessageStateResponses, GetMessageStateErrors, ThrowOnError> => (options.client ?? client).get<GetMessageStateResponses, GetMessageStateErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/partitions/{partitionId}/messages/{offset}',
+    ...options
+});
+
+/**
  * Pop messages from every queue with a namespace, a task or both
  *
  * Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
@@ -456,6 +619,32 @@ export const push = <ThrowOnError extends boolean = false>(options: Options<Push
         'Content-Type': 'application/json',
         ...options.headers
     }
+});
+
+/**
+ * List the keys of a namespace
+ *
+ * Returns one page, in byte order. A page of large values may have fewer keys than limit.
+ */
+export const listKv = <ThrowOnError extends boolean = false>(options: Options<ListKvData, ThrowOnError>): RequestResult<ListKvResponses, ListKvErrors, ThrowOnError> => (options.client ?? client).post<ListKvResponses, ListKvErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/resources/kv/list',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * List the key-value namespaces
+ *
+ * Counts the keys of each namespace.
+ */
+export const listKvNamespaces = <ThrowOnError extends boolean = false>(options?: Options<ListKvNamespacesData, ThrowOnError>): RequestResult<ListKvNamespacesResponses, ListKvNamespacesErrors, ThrowOnError> => (options?.client ?? client).get<ListKvNamespacesResponses, ListKvNamespacesErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/resources/kv/namespaces',
+    ...options
 });
 
 /**
@@ -525,6 +714,50 @@ export const getQueueDepth = <ThrowOnError extends boolean = false>(options: Opt
 });
 
 /**
+ * List a queue's options with their defaults
+ *
+ * The default is the value that configuring an option as null restores.
+ */
+export const listQueueOptions = <ThrowOnError extends boolean = false>(options: Options<ListQueueOptionsData, ThrowOnError>): RequestResult<ListQueueOptionsResponses, ListQueueOptionsErrors, ThrowOnError> => (options.client ?? client).get<ListQueueOptionsResponses, ListQueueOptionsErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/resources/queues/{queue}/options',
+    ...options
+});
+
+/**
+ * List partitions with a group's position
+ *
+ * The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.
+ */
+export const listPartitions = <ThrowOnError extends boolean = false>(options: Options<ListPartitionsData, ThrowOnError>): RequestResult<ListPartitionsResponses, ListPartitionsErrors, ThrowOnError> => (options.client ?? client).get<ListPartitionsResponses, ListPartitionsErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/resources/queues/{queue}/partitions',
+    ...options
+});
+
+/**
+ * List the groups that retention waits for
+ *
+ * completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed every STATS_INTERVAL_MS.
+ */
+export const listPins = <ThrowOnError extends boolean = false>(options: Options<ListPinsData, ThrowOnError>): RequestResult<ListPinsResponses, ListPinsErrors, ThrowOnError> => (options.client ?? client).get<ListPinsResponses, ListPinsErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/resources/queues/{queue}/pins',
+    ...options
+});
+
+/**
+ * Get a queue's size and recent deletions
+ *
+ * The counts are current, and read all partitions of the queue.
+ */
+export const getRetentionStatus = <ThrowOnError extends boolean = false>(options: Options<GetRetentionStatusData, ThrowOnError>): RequestResult<GetRetentionStatusResponses, GetRetentionStatusErrors, ThrowOnError> => (options.client ?? client).get<GetRetentionStatusResponses, GetRetentionStatusErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/resources/queues/{queue}/retention',
+    ...options
+});
+
+/**
  * Preview what retention would delete
  *
  * Deletes nothing. To preview a change of options, configure the queue with dryRun.
@@ -543,6 +776,50 @@ export const getRetentionPreview = <ThrowOnError extends boolean = false>(option
 export const listTasks = <ThrowOnError extends boolean = false>(options?: Options<ListTasksData, ThrowOnError>): RequestResult<ListTasksResponses, ListTasksErrors, ThrowOnError> => (options?.client ?? client).get<ListTasksResponses, ListTasksErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
     url: '/api/v1/resources/tasks',
+    ...options
+});
+
+/**
+ * List archived queues and their progress
+ *
+ * Covers the sinks of all servers. Only queues of the default tenant are archived.
+ */
+export const listSinks = <ThrowOnError extends boolean = false>(options?: Options<ListSinksData, ThrowOnError>): RequestResult<ListSinksResponses, ListSinksErrors, ThrowOnError> => (options?.client ?? client).get<ListSinksResponses, ListSinksErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/sinks',
+    ...options
+});
+
+/**
+ * Search and sort consumer groups by their stored lag
+ *
+ * Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
+ */
+export const listGroupStats = <ThrowOnError extends boolean = false>(options?: Options<ListGroupStatsData, ThrowOnError>): RequestResult<ListGroupStatsResponses, ListGroupStatsErrors, ThrowOnError> => (options?.client ?? client).get<ListGroupStatsResponses, ListGroupStatsErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/stats/groups',
+    ...options
+});
+
+/**
+ * Get recent traffic and backlog
+ *
+ * Includes traffic through SQL. Steps are 10 seconds for up to 20 minutes, one minute for up to two hours, and otherwise 15 minutes. Rates are too low for a step in which idle partitions were deleted.
+ */
+export const getStatsHistory = <ThrowOnError extends boolean = false>(options?: Options<GetStatsHistoryData, ThrowOnError>): RequestResult<GetStatsHistoryResponses, GetStatsHistoryErrors, ThrowOnError> => (options?.client ?? client).get<GetStatsHistoryResponses, GetStatsHistoryErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/stats/history',
+    ...options
+});
+
+/**
+ * Search and sort queues by their stored counts
+ *
+ * The counts are refreshed every STATS_INTERVAL_MS. A new queue is listed at once.
+ */
+export const listQueueStats = <ThrowOnError extends boolean = false>(options?: Options<ListQueueStatsData, ThrowOnError>): RequestResult<ListQueueStatsResponses, ListQueueStatsErrors, ThrowOnError> => (options?.client ?? client).get<ListQueueStatsResponses, ListQueueStatsErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/stats/queues',
     ...options
 });
 
@@ -613,6 +890,32 @@ export const getQueueStatus = <ThrowOnError extends boolean = false>(options: Op
 });
 
 /**
+ * Get the key-value and timer switches
+ *
+ * Also shows the age of this server's copy of the quotas.
+ */
+export const getKvSwitches = <ThrowOnError extends boolean = false>(options?: Options<GetKvSwitchesData, ThrowOnError>): RequestResult<GetKvSwitchesResponses, GetKvSwitchesErrors, ThrowOnError> => (options?.client ?? client).get<GetKvSwitchesResponses, GetKvSwitchesErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/system/kv-timers',
+    ...options
+});
+
+/**
+ * Enable or disable the key-value store and timers
+ *
+ * A disabled operation returns 503, or 403 in a transaction. Timers can always be read and canceled. The other servers follow within half a second.
+ */
+export const setKvSwitches = <ThrowOnError extends boolean = false>(options: Options<SetKvSwitchesData, ThrowOnError>): RequestResult<SetKvSwitchesResponses, SetKvSwitchesErrors, ThrowOnError> => (options.client ?? client).post<SetKvSwitchesResponses, SetKvSwitchesErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/system/kv-timers',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
  * Maintenance switches and this server's spool
  *
  * Reads the switches from the database; while it is away, as this server saw them last.
@@ -672,6 +975,17 @@ export const setPopMaintenance = <ThrowOnError extends boolean = false>(options:
 export const getSharedState = <ThrowOnError extends boolean = false>(options?: Options<GetSharedStateData, ThrowOnError>): RequestResult<GetSharedStateResponses, GetSharedStateErrors, ThrowOnError> => (options?.client ?? client).get<GetSharedStateResponses, GetSharedStateErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
     url: '/api/v1/system/shared-state',
+    ...options
+});
+
+/**
+ * List the background tasks
+ *
+ * Returns the last run and the next due time of each task.
+ */
+export const listMaintenanceTasks = <ThrowOnError extends boolean = false>(options?: Options<ListMaintenanceTasksData, ThrowOnError>): RequestResult<ListMaintenanceTasksResponses, ListMaintenanceTasksErrors, ThrowOnError> => (options?.client ?? client).get<ListMaintenanceTasksResponses, ListMaintenanceTasksErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/system/tasks',
     ...options
 });
 
@@ -739,6 +1053,17 @@ export const transaction = <ThrowOnError extends boolean = false>(options: Optio
 });
 
 /**
+ * Get the caller's subject, roles and tenant
+ *
+ * Every role may call this route.
+ */
+export const getIdentity = <ThrowOnError extends boolean = false>(options?: Options<GetIdentityData, ThrowOnError>): RequestResult<GetIdentityResponses, GetIdentityErrors, ThrowOnError> => (options?.client ?? client).get<GetIdentityResponses, GetIdentityErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/whoami',
+    ...options
+});
+
+/**
  * Log in with a browser
  *
  * Redirects to / if authentication is disabled. Otherwise returns a page that explains how to send a token.
@@ -762,7 +1087,7 @@ export const getMe = <ThrowOnError extends boolean = false>(options?: Options<Ge
 /**
  * Check the server and its database
  *
- * Queries the database. Returns 503 if it is unavailable or read-only.
+ * Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
  */
 export const getHealth = <ThrowOnError extends boolean = false>(options?: Options<GetHealthData, ThrowOnError>): RequestResult<GetHealthResponses, GetHealthErrors, ThrowOnError> => (options?.client ?? client).get<GetHealthResponses, GetHealthErrors, ThrowOnError>({ url: '/health', ...options });
 
@@ -790,7 +1115,7 @@ export const getPrometheusMetrics = <ThrowOnError extends boolean = false>(optio
 /**
  * Check readiness
  *
- * Returns 503 while the database is unavailable or read-only, and during shutdown.
+ * Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. A read-only server needs no synchronous standby, and returns 503 while its own lags too far.
  */
 export const getReadyz = <ThrowOnError extends boolean = false>(options?: Options<GetReadyzData, ThrowOnError>): RequestResult<GetReadyzResponses, GetReadyzErrors, ThrowOnError> => (options?.client ?? client).get<GetReadyzResponses, GetReadyzErrors, ThrowOnError>({ url: '/readyz', ...options });
 
@@ -810,4 +1135,71 @@ export const getServerStatus = <ThrowOnError extends boolean = false>(options?: 
     security: [{ scheme: 'bearer', type: 'http' }],
     url: '/status',
     ...options
+});
+
+/**
+ * Change state, push and acknowledge, all or nothing
+ *
+ * A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+ */
+export const commitStreamCycle = <ThrowOnError extends boolean = false>(options: Options<CommitStreamCycleData, ThrowOnError>): RequestResult<CommitStreamCycleResponses, CommitStreamCycleErrors, ThrowOnError> => (options.client ?? client).post<CommitStreamCycleResponses, CommitStreamCycleErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/streams/v1/cycle',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * List stream queries
+ *
+ * Measures the state of each query, which takes time in proportion to its keys.
+ */
+export const listStreamQueries = <ThrowOnError extends boolean = false>(options?: Options<ListStreamQueriesData, ThrowOnError>): RequestResult<ListStreamQueriesResponses, ListStreamQueriesErrors, ThrowOnError> => (options?.client ?? client).get<ListStreamQueriesResponses, ListStreamQueriesErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/streams/v1/queries',
+    ...options
+});
+
+/**
+ * Register a stream query
+ *
+ * Returns the same id for the same name. Another config_hash without reset returns 409, with query_id and name. A new name beyond the tenant's quota returns 403, with denied set to true.
+ */
+export const registerStreamQuery = <ThrowOnError extends boolean = false>(options: Options<RegisterStreamQueryData, ThrowOnError>): RequestResult<RegisterStreamQueryResponses, RegisterStreamQueryErrors, ThrowOnError> => (options.client ?? client).post<RegisterStreamQueryResponses, RegisterStreamQueryErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/streams/v1/queries',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Delete a stream query and its state
+ *
+ * The query's consumer group remains.
+ */
+export const deleteStreamQuery = <ThrowOnError extends boolean = false>(options: Options<DeleteStreamQueryData, ThrowOnError>): RequestResult<DeleteStreamQueryResponses, DeleteStreamQueryErrors, ThrowOnError> => (options.client ?? client).delete<DeleteStreamQueryResponses, DeleteStreamQueryErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/streams/v1/queries/{name}',
+    ...options
+});
+
+/**
+ * Read the state of a stream query in one partition
+ *
+ * Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.
+ */
+export const getStreamState = <ThrowOnError extends boolean = false>(options: Options<GetStreamStateData, ThrowOnError>): RequestResult<GetStreamStateResponses, GetStreamStateErrors, ThrowOnError> => (options.client ?? client).post<GetStreamStateResponses, GetStreamStateErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/streams/v1/state/get',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
 });

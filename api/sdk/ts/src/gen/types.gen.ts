@@ -188,9 +188,9 @@ export type BusStatus = {
 
 export type ChangedEntry = {
     /**
-     * The queue does not exist, or after is not valid for this queue and mode.
+     * The queue does not exist, or after is not valid for this queue and mode. A standby reports a queue that it has not received as REPLICA_LAG.
      */
-    error?: 'UNKNOWN_TOPIC_OR_PARTITION' | 'BAD_CURSOR';
+    error?: 'UNKNOWN_TOPIC_OR_PARTITION' | 'BAD_CURSOR' | 'REPLICA_LAG';
     /**
      * Pass as after to get the next page; null on the last page. Absent with an error.
      */
@@ -255,6 +255,10 @@ export type ChangedResponse = {
      * What holds safeTime back, when it is more than five seconds old.
      */
     safeTimeHeldBy?: string;
+    /**
+     * The PostgreSQL timeline. If it changes, a failover may have reused offsets. Absent if unknown.
+     */
+    timeline?: number;
 };
 
 export type ConfigureOptions = {
@@ -555,6 +559,10 @@ export type DeadLetter = {
      * Whether it is stored encrypted; absent when not.
      */
     isEncrypted?: boolean;
+    /**
+     * Offset of the original message. Absent from GET /api/v1/dlq.
+     */
+    offset?: number;
     partition: string;
     partitionId: string;
     /**
@@ -569,6 +577,67 @@ export type DeadLetter = {
     transactionId: string;
 };
 
+export type DeadLetterBatchRequest = {
+    /**
+     * The value of next from the previous step.
+     */
+    after?: string;
+    /**
+     * Must be true if no queue is given.
+     */
+    all?: boolean;
+    /**
+     * Only this group.
+     */
+    consumerGroup?: string;
+    /**
+     * Only errors that contain this text, case-sensitively.
+     */
+    error?: string;
+    /**
+     * Only failures at or after this time.
+     */
+    from?: string;
+    /**
+     * Dead letters in this step. The default is 100.
+     */
+    limit?: number;
+    /**
+     * Only this partition.
+     */
+    partition?: string;
+    /**
+     * Only this queue.
+     */
+    queue?: string;
+    /**
+     * Only errors with this signature, as returned by the summary.
+     */
+    signature?: string;
+    /**
+     * Only failures before this time.
+     */
+    to?: string;
+    /**
+     * Only this message.
+     */
+    transactionId?: string;
+};
+
+export type DeadLetterCause = {
+    count: number;
+    firstFailedAt: string;
+    lastFailedAt: string;
+    /**
+     * The first five affected queues by name.
+     */
+    queues: Array<string>;
+    /**
+     * The error with ids, dates and numbers replaced, or <none>.
+     */
+    signature: string;
+};
+
 export type DeadLetterList = {
     messages: Array<DeadLetter>;
     pagination: Pagination;
@@ -576,6 +645,14 @@ export type DeadLetterList = {
      * Length of this page.
      */
     total: number;
+};
+
+export type DeadLetterPage = {
+    messages: Array<DeadLetter>;
+    /**
+     * Pass as after to get the next page. Absent on the last page.
+     */
+    next?: string;
 };
 
 export type DeadLetterSignatures = {
@@ -598,6 +675,25 @@ export type DeadLetterSignatures = {
      * The eight most frequent.
      */
     signatures: Array<ErrorSignature>;
+};
+
+export type DeadLetterSummary = {
+    /**
+     * Time of the count. Pass it as to, so that a redrive or purge leaves later failures alone.
+     */
+    at: string;
+    /**
+     * The 50 most frequent, most frequent first.
+     */
+    causes: Array<DeadLetterCause>;
+    /**
+     * How many of them, newest first, were grouped into causes; at most 10000.
+     */
+    sampled: number;
+    /**
+     * All matching dead letters.
+     */
+    total: number;
 };
 
 export type DeleteDeadLettersResponse = {
@@ -648,11 +744,40 @@ export type DeliveredLag = {
     queueName: string;
 };
 
+export type DoctorFinding = {
+    check: string;
+    finding: string;
+    /**
+     * What is affected.
+     */
+    object: string;
+    severity: 'error' | 'warning' | 'note';
+    /**
+     * SQL that fixes it, one statement per line.
+     */
+    statement: string | null;
+};
+
+export type DoctorReport = {
+    /**
+     * Most severe first.
+     */
+    findings: Array<DoctorFinding>;
+    /**
+     * All findings, including those beyond the limit.
+     */
+    total: number;
+};
+
 export type Error = {
     /**
      * Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
      */
     code: string;
+    /**
+     * Key-value and timer routes: the message, because error repeats the code.
+     */
+    detail?: string;
     /**
      * Human-readable error message.
      */
@@ -661,6 +786,10 @@ export type Error = {
      * The invalid option or argument, if known.
      */
     invalid?: string;
+    /**
+     * Key-value, timer and transaction routes: a more specific code.
+     */
+    reason?: string;
     /**
      * Whether the same call may succeed later.
      */
@@ -751,13 +880,17 @@ export type FetchRequest = {
 
 export type FetchResponse = {
     entries: Array<FetchedEntry>;
+    /**
+     * The PostgreSQL timeline. If it changes, a failover may have reused offsets. Absent if unknown.
+     */
+    timeline?: number;
 };
 
 export type FetchedEntry = {
     /**
-     * No such queue, or an offset below logStartOffset or above highWatermark. A partition that nobody pushed to is an empty log.
+     * No such queue, or an offset below logStartOffset or above highWatermark. A partition that nobody pushed to is an empty log. A standby reports a queue or offset that it has not received as REPLICA_LAG.
      */
-    error?: 'UNKNOWN_TOPIC_OR_PARTITION' | 'OFFSET_OUT_OF_RANGE';
+    error?: 'UNKNOWN_TOPIC_OR_PARTITION' | 'OFFSET_OUT_OF_RANGE' | 'REPLICA_LAG';
     /**
      * The offset that the next message gets. To read from there is valid, and empty for now.
      */
@@ -799,14 +932,408 @@ export type GroupCount = {
     n: number;
 };
 
+export type GroupDelivery = {
+    consumerGroup: string;
+    deadLetterId: string | null;
+    /**
+     * How often the message has been delivered, if it is the group's next message; otherwise 0.
+     */
+    deliveries: number;
+    /**
+     * The dead letter's error.
+     */
+    errorMessage: string | null;
+    /**
+     * Set while the status is processing.
+     */
+    leaseExpiresAt: string | null;
+    /**
+     * Offset of the group's next message in the partition.
+     */
+    nextOffset: number;
+    /**
+     * completed means that the group is past the message, by an ack, a seek or its subscription.
+     */
+    status: 'pending' | 'processing' | 'completed' | 'dead_letter';
+};
+
+export type GroupStats = {
+    /**
+     * Between the last two refreshes, over HTTP and SQL.
+     */
+    consumedPerSecond: number;
+    /**
+     * __QUEUE_MODE__ for consumers without a group.
+     */
+    consumerGroup: string;
+    /**
+     * Time of the counts. If null, the group has not been counted yet and they are 0.
+     */
+    countedAt: string | null;
+    /**
+     * Messages that the group has not consumed.
+     */
+    lag: number;
+    laggingPartitions: number;
+    lastActiveAt: string | null;
+    /**
+     * Partitions under an active lease.
+     */
+    leases: number;
+    /**
+     * When the oldest of them was stored.
+     */
+    oldestPendingAt: string | null;
+    /**
+     * Partitions in which the group has a cursor.
+     */
+    partitions: number;
+    queue: string;
+    /**
+     * Partitions whose next message has been delivered five times or more.
+     */
+    stuckPartitions: number;
+    /**
+     * all, new or timestamp; null for a group that never popped from the whole queue.
+     */
+    subscriptionMode: string | null;
+};
+
+export type GroupStatsPage = {
+    groups: Array<GroupStats>;
+    /**
+     * Pass as after to get the next page. Absent on the last page.
+     */
+    next?: string;
+    /**
+     * Matching groups on all pages.
+     */
+    total: number;
+};
+
 export type Health = {
     /**
-     * connected means that the database responds and accepts writes.
+     * connected means that the database responds and, unless readOnly is set, accepts writes.
      */
     database: 'connected' | 'disconnected';
     engine: string;
+    /**
+     * The server was started with --read-only and rejects writes.
+     */
+    readOnly?: boolean;
     status: 'healthy' | 'unhealthy';
     version: string;
+};
+
+export type Identity = {
+    /**
+     * The access levels of the routes that these roles may call.
+     */
+    accessLevels: Array<string>;
+    /**
+     * Whether the server requires a token.
+     */
+    authRequired: boolean;
+    /**
+     * admin, read-write, read-only or write-only. Without authentication, admin.
+     */
+    roles: Array<string>;
+    /**
+     * Whether the caller may use routes that cover all tenants.
+     */
+    serverWide: boolean;
+    /**
+     * The token's subject or the API key's name.
+     */
+    subject: string | null;
+    tenant: string;
+};
+
+export type KvDeleteRequest = {
+    /**
+     * The version that the key must have.
+     */
+    expect?: number;
+};
+
+export type KvEntry = {
+    /**
+     * Whether the key has expired and awaits deletion.
+     */
+    expired?: boolean;
+    /**
+     * Null for never.
+     */
+    expiresAt: string | null;
+    key: string;
+    updatedAt: string;
+    /**
+     * Omitted with keysOnly.
+     */
+    value?: unknown;
+    version: number;
+};
+
+export type KvListRequest = {
+    /**
+     * nextAfter of the previous page.
+     */
+    after?: string;
+    /**
+     * Include expired keys that have not been deleted yet.
+     */
+    includeExpired?: boolean;
+    /**
+     * Omit the values.
+     */
+    keysOnly?: boolean;
+    /**
+     * Keys per page; 100 by default, at most 1000.
+     */
+    limit?: number;
+    namespace: string;
+    /**
+     * A literal prefix.
+     */
+    prefix?: string;
+};
+
+export type KvNamespace = {
+    /**
+     * Includes expired keys that have not been deleted yet.
+     */
+    keys: number;
+    namespace: string;
+};
+
+export type KvNamespaceList = {
+    namespaces: Array<KvNamespace>;
+};
+
+export type KvOperation = {
+    /**
+     * getPrefix: nextAfter of the previous page.
+     */
+    after?: string;
+    /**
+     * incr: the number to add.
+     */
+    delta?: number;
+    /**
+     * put, delete: the version that the key must have, or 0 if it must be absent.
+     */
+    expect?: number;
+    /**
+     * The key never expires.
+     */
+    forever?: boolean;
+    /**
+     * Required, except for getMany and getPrefix.
+     */
+    key?: string;
+    /**
+     * getMany: the keys to read.
+     */
+    keys?: Array<string>;
+    /**
+     * getPrefix: omit the values.
+     */
+    keysOnly?: boolean;
+    /**
+     * getPrefix: keys per page; 100 by default, at most 1000.
+     */
+    limit?: number;
+    /**
+     * incr: the largest allowed result.
+     */
+    max?: number;
+    /**
+     * incr: the smallest allowed result.
+     */
+    min?: number;
+    /**
+     * Namespace: 1 to 64 lower-case letters, digits, dots, underscores or hyphens.
+     */
+    ns: string;
+    op: 'get' | 'getMany' | 'getPrefix' | 'put' | 'putIfAbsent' | 'delete' | 'incr';
+    /**
+     * getPrefix: a literal, non-empty prefix.
+     */
+    prefix?: string;
+    /**
+     * Roll back the whole call if this write is not applied.
+     */
+    required?: boolean;
+    /**
+     * put, putIfAbsent, incr: time to live. Give either this or forever.
+     */
+    ttlSeconds?: number;
+    /**
+     * put, putIfAbsent: any JSON value.
+     */
+    value?: unknown;
+};
+
+export type KvPage = {
+    /**
+     * Size of the returned values.
+     */
+    bytes: number;
+    /**
+     * Pass as after for the next page.
+     */
+    nextAfter: string | null;
+    rows: Array<KvEntry>;
+    /**
+     * Whether there is another page.
+     */
+    truncated: boolean;
+};
+
+export type KvPutRequest = {
+    /**
+     * The version that the key must have, or 0 if it must be absent.
+     */
+    expect?: number;
+    /**
+     * The key never expires.
+     */
+    forever?: boolean;
+    /**
+     * Time to live. Give either this or forever.
+     */
+    ttlSeconds?: number;
+    /**
+     * Any JSON value.
+     */
+    value: unknown;
+};
+
+export type KvRequest = {
+    /**
+     * Executed in one transaction. A key may be written only once.
+     */
+    operations: Array<KvOperation>;
+};
+
+export type KvResponse = {
+    /**
+     * Index of that operation.
+     */
+    failedIndex?: number;
+    /**
+     * Why it was not applied.
+     */
+    kvReason?: string;
+    /**
+     * Present and false if a required operation was not applied. Nothing was written.
+     */
+    ok?: boolean;
+    /**
+     * kv_precondition.
+     */
+    reason?: string;
+    /**
+     * One per operation, in request order.
+     */
+    results?: Array<KvResult>;
+    /**
+     * Current value of its key.
+     */
+    value?: unknown;
+    /**
+     * Current version of its key; 0 if absent.
+     */
+    version?: number;
+};
+
+export type KvResult = {
+    /**
+     * Whether a write took effect.
+     */
+    applied?: boolean;
+    /**
+     * get: null for never.
+     */
+    expiresAt?: string | null;
+    /**
+     * get: whether the key exists.
+     */
+    found?: boolean;
+    /**
+     * Position of the operation in the request.
+     */
+    index: number;
+    key?: string;
+    /**
+     * getMany: the absent keys, in request order.
+     */
+    missing?: Array<string>;
+    /**
+     * getPrefix: pass as after for the next page.
+     */
+    nextAfter?: string | null;
+    op: string;
+    /**
+     * Why not: exists, absent, version, limit or type.
+     */
+    reason?: string;
+    /**
+     * getMany, getPrefix: in byte order of keys.
+     */
+    rows?: Array<KvEntry>;
+    /**
+     * Whether more rows exist than were returned.
+     */
+    truncated?: boolean;
+    updatedAt?: string;
+    /**
+     * The current value, or the one that was deleted.
+     */
+    value?: unknown;
+    /**
+     * Changes with every write; 0 if absent. Compare only for equality.
+     */
+    version?: number;
+};
+
+export type KvSwitchRequest = {
+    /**
+     * Allow key-value reads and writes.
+     */
+    kv?: boolean;
+    /**
+     * Fire timers that are due.
+     */
+    timersFire?: boolean;
+    /**
+     * Allow scheduling timers.
+     */
+    timersSchedule?: boolean;
+};
+
+export type KvSwitches = {
+    kvEnabled: boolean;
+    /**
+     * Time since this server read them.
+     */
+    quotaAgeMs: number;
+    /**
+     * Whether any tenant is close to a limit.
+     */
+    quotaHot: boolean;
+    /**
+     * Tenants that have a quota or measured usage.
+     */
+    quotaTenants: number;
+    timersFireEnabled: boolean;
+    timersScheduleEnabled: boolean;
+};
+
+export type KeptDeadLetter = {
+    error: string;
+    id: string;
+    result: 'duplicate' | 'failed' | 'busy';
 };
 
 export type LabelMessages = {
@@ -904,6 +1431,36 @@ export type MaintenanceStatus = {
      * Whether pops are paused on all servers.
      */
     popMaintenanceMode: boolean;
+};
+
+export type MaintenanceTask = {
+    enabled: boolean;
+    /**
+     * The server that holds the task's lease.
+     */
+    holder: string | null;
+    lastDurationMs: number | null;
+    /**
+     * End of the last successful run.
+     */
+    lastEndAt: string | null;
+    lastStartAt: string | null;
+    nextDueAt: string | null;
+    /**
+     * 0 if the task is not due, is running or is disabled.
+     */
+    overdueSeconds: number;
+    periodSeconds: number;
+    running: boolean;
+    /**
+     * Successful runs.
+     */
+    runs: number;
+    task: string;
+};
+
+export type MaintenanceTaskList = {
+    tasks: Array<MaintenanceTask>;
 };
 
 export type Me = {
@@ -1025,6 +1582,18 @@ export type MessagePoint = {
     timestamp: string;
 };
 
+export type MessageSearchPage = {
+    messages: Array<StoredMessage>;
+    /**
+     * Pass as after to continue, even if this page is empty. Absent when the search is complete.
+     */
+    next?: string;
+    /**
+     * Partitions examined by this request.
+     */
+    scannedPartitions: number;
+};
+
 export type MessageSeries = {
     dataPoints: Array<MessagePoint>;
     from: string;
@@ -1032,11 +1601,23 @@ export type MessageSeries = {
     to: string;
 };
 
+export type MessageState = {
+    /**
+     * By name.
+     */
+    groups: Array<GroupDelivery>;
+    message: StoredMessage;
+};
+
 export type MissingDeadLetter = {
     /**
      * Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
      */
     code: string;
+    /**
+     * Key-value and timer routes: the message, because error repeats the code.
+     */
+    detail?: string;
     dlqId: string;
     /**
      * Human-readable error message.
@@ -1047,6 +1628,10 @@ export type MissingDeadLetter = {
      */
     invalid?: string;
     message: string;
+    /**
+     * Key-value, timer and transaction routes: a more specific code.
+     */
+    reason?: string;
     result: 'gone';
     /**
      * Whether the same call may succeed later.
@@ -1061,6 +1646,10 @@ export type MissingMessage = {
      */
     code: string;
     /**
+     * Key-value and timer routes: the message, because error repeats the code.
+     */
+    detail?: string;
+    /**
      * Human-readable error message.
      */
     error: string;
@@ -1070,6 +1659,10 @@ export type MissingMessage = {
     invalid?: string;
     message: string;
     partitionId: string;
+    /**
+     * Key-value, timer and transaction routes: a more specific code.
+     */
+    reason?: string;
     /**
      * Whether the same call may succeed later.
      */
@@ -1231,6 +1824,72 @@ export type PartitionLiveness = {
     rows: Array<QueueLiveness>;
 };
 
+export type PartitionPage = {
+    /**
+     * Pass as after to get the next page. Absent on the last page.
+     */
+    next?: string;
+    partitions: Array<PartitionState>;
+};
+
+export type PartitionState = {
+    /**
+     * The group that the remaining fields describe: the requested or the slowest one. Null if no group has read the partition.
+     */
+    consumerGroup: string | null;
+    /**
+     * Dead letters of the requested group, or of all groups.
+     */
+    deadLetters: number;
+    /**
+     * How often the next message has been delivered.
+     */
+    deliveries: number;
+    /**
+     * Failed acks that count toward retryLimit.
+     */
+    failures: number;
+    /**
+     * Last assigned offset; -1 before the first push.
+     */
+    headOffset: number;
+    id: string;
+    /**
+     * Messages that the group has not consumed.
+     */
+    lag: number;
+    lastPushAt: string | null;
+    /**
+     * Null without an active lease.
+     */
+    leaseExpiresAt: string | null;
+    /**
+     * First retained offset.
+     */
+    logStart: number;
+    /**
+     * Retained messages, consumed or not.
+     */
+    messages: number;
+    name: string;
+    /**
+     * Offset of the group's next message; headOffset + 1 if there is none.
+     */
+    nextOffset: number;
+    /**
+     * When the next message was stored.
+     */
+    oldestPendingAt: string | null;
+    /**
+     * End of the current retry back-off.
+     */
+    retryAt: string | null;
+    /**
+     * Uncompressed size of the retained messages.
+     */
+    sizeBytes: number;
+};
+
 export type PartitionStatus = {
     createdAt: string;
     cursor: ConsumedCursor;
@@ -1253,6 +1912,36 @@ export type PartitionStatus = {
      * The same as messages.
      */
     stats: QueueCounts;
+};
+
+export type Pin = {
+    consumerGroup: string;
+    countedAt: string;
+    /**
+     * Whether it delays deletion: completedRetentionSeconds is in effect, and groupIdleSeconds does not exclude the group.
+     */
+    holdsBack: boolean;
+    lastActiveAt: string | null;
+    /**
+     * Messages that it has not consumed in them.
+     */
+    messages: number;
+    /**
+     * Partitions in which its cursor is behind.
+     */
+    partitions: number;
+    /**
+     * When the oldest of them was stored.
+     */
+    pinnedSince: string | null;
+};
+
+export type PinPage = {
+    /**
+     * Pass as after to get the next page. Absent on the last page.
+     */
+    next?: string;
+    pins: Array<Pin>;
 };
 
 export type PoolMetrics = {
@@ -1376,13 +2065,17 @@ export type PostgresStats = {
         [key: string]: unknown;
     }>;
     /**
+     * Size of the stream state table with its indexes.
+     */
+    streamStateBytes?: number;
+    /**
      * The 20 tables that read most.
      */
     tableCache: Array<{
         [key: string]: unknown;
     }>;
     /**
-     * The 20 largest tables of schema queen.
+     * The 20 largest tables of Regent.
      */
     tableSizes: Array<{
         [key: string]: unknown;
@@ -1391,6 +2084,10 @@ export type PostgresStats = {
 };
 
 export type Probe = {
+    /**
+     * Why the status is unavailable.
+     */
+    reason?: string;
     status: 'ok' | 'ready' | 'unavailable' | 'stopping';
 };
 
@@ -1421,6 +2118,14 @@ export type ProcessorShares = {
      * Always 0.
      */
     user: number;
+};
+
+export type PurgeResponse = {
+    deleted: number;
+    /**
+     * Pass as after to continue. Absent when the purge is complete.
+     */
+    next?: string;
 };
 
 export type PushItem = {
@@ -1669,6 +2374,27 @@ export type QueueOpsPoint = {
     pushRequests: number;
     queueName: string;
     transactions: number;
+};
+
+export type QueueOption = {
+    /**
+     * The valid values, in words.
+     */
+    accepts: string;
+    default: unknown;
+    description: string;
+    /**
+     * False if the option is only stored.
+     */
+    enforced: boolean;
+    name: string;
+    type: 'number' | 'boolean' | 'string';
+    value: unknown;
+};
+
+export type QueueOptionList = {
+    options: Array<QueueOption>;
+    queue: string;
 };
 
 export type QueueOptions = {
@@ -1943,6 +2669,65 @@ export type QueueSettings = {
     windowBuffer: number;
 };
 
+export type QueueStats = {
+    cleanupPolicy: string;
+    /**
+     * Summed over all groups.
+     */
+    consumedPerSecond: number;
+    /**
+     * Time of the counts. If null, the queue has not been counted yet and they are 0.
+     */
+    countedAt: string | null;
+    createdAt: string;
+    deadLetters: number;
+    groups: number;
+    /**
+     * Retained messages, consumed or not.
+     */
+    messages: number;
+    name: string;
+    namespace: string;
+    /**
+     * When the oldest pending message was stored.
+     */
+    oldestPendingAt: string | null;
+    partitions: number;
+    /**
+     * Messages pending for the slowest group, including those being processed.
+     */
+    pending: number;
+    /**
+     * Messages under an active lease.
+     */
+    processing: number;
+    /**
+     * Between the last two refreshes, over HTTP and SQL.
+     */
+    pushedPerSecond: number;
+    /**
+     * Compressed size of the payloads; null until it is measured.
+     */
+    retainedBytes: number | null;
+    /**
+     * The group with the largest lag; null if none lags.
+     */
+    slowestGroup: string | null;
+    task: string;
+};
+
+export type QueueStatsPage = {
+    /**
+     * Pass as after to get the next page. Absent on the last page.
+     */
+    next?: string;
+    queues: Array<QueueStats>;
+    /**
+     * Matching queues on all pages.
+     */
+    total: number;
+};
+
 export type QueueStatus = {
     /**
      * By name.
@@ -2001,6 +2786,10 @@ export type QueueSummary = {
      */
     retainedBytes: number;
     segments: QueueSegments;
+    /**
+     * Seconds since pending and processing were counted; -1 if they have not been.
+     */
+    statsAge?: number;
     task: string;
 };
 
@@ -2019,11 +2808,43 @@ export type QueueTotalsList = {
     total: number;
 };
 
+export type RedriveResponse = {
+    /**
+     * Kept, because another session held a lock. Another redrive can move them.
+     */
+    busy: number;
+    /**
+     * Kept, because the partition already has the transactionId.
+     */
+    duplicate: number;
+    /**
+     * Kept, because the payload cannot be pushed.
+     */
+    failed: number;
+    /**
+     * Replayed or deleted concurrently.
+     */
+    gone: number;
+    kept: Array<KeptDeadLetter>;
+    /**
+     * Appended to their partitions and deleted.
+     */
+    moved: number;
+    /**
+     * Pass as after to continue. Absent when the redrive is complete.
+     */
+    next?: string;
+};
+
 export type ReplayFailure = {
     /**
      * Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
      */
     code: string;
+    /**
+     * Key-value and timer routes: the message, because error repeats the code.
+     */
+    detail?: string;
     dlqId?: string;
     /**
      * false if nothing changed; null if the outcome is unknown.
@@ -2037,6 +2858,10 @@ export type ReplayFailure = {
      * The invalid option or argument, if known.
      */
     invalid?: string;
+    /**
+     * Key-value, timer and transaction routes: a more specific code.
+     */
+    reason?: string;
     result?: 'failed' | 'maintenance';
     /**
      * Whether the same call may succeed later.
@@ -2333,6 +3158,34 @@ export type RetentionSeries = {
     totals: RetentionDeleted;
 };
 
+export type RetentionStatus = {
+    /**
+     * Whether any rule deletes messages.
+     */
+    active: boolean;
+    deletedBytesLastDay: number;
+    /**
+     * Messages deleted in the last 24 hours.
+     */
+    deletedLastDay: number;
+    /**
+     * Why no rule is active.
+     */
+    inactiveBecause: string | null;
+    lastDeletedAt: string | null;
+    messages: number;
+    oldestMessageAt: string | null;
+    /**
+     * By how much the oldest message exceeds retentionSeconds.
+     */
+    overdueSeconds: number;
+    queue: string;
+    /**
+     * Uncompressed size of the retained messages.
+     */
+    sizeBytes: number;
+};
+
 export type RetentionSums = {
     /**
      * As sent.
@@ -2355,6 +3208,10 @@ export type RetryCount = {
 export type SeekPartitionResponse = {
     consumerGroup: string;
     partitionName: string;
+    /**
+     * With dryRun: what the seek would do.
+     */
+    preview?: SeekPreview;
     queueName: string;
     seekToEnd: boolean;
     success: boolean;
@@ -2362,7 +3219,35 @@ export type SeekPartitionResponse = {
     updated: boolean;
 };
 
+export type SeekPreview = {
+    leasesEnded: number;
+    /**
+     * Partitions in which the group's position would change.
+     */
+    partitions: number;
+    /**
+     * Messages behind the group's position that would become pending.
+     */
+    repeated: number;
+    /**
+     * Pending messages that would not be delivered.
+     */
+    skipped: number;
+};
+
 export type SeekRequest = {
+    /**
+     * Changes nothing and returns a preview.
+     */
+    dryRun?: boolean | null;
+    /**
+     * For one partition: returns 409 unless this is still the group's nextOffset.
+     */
+    expectedOffset?: number | null;
+    /**
+     * For one partition, instead of toEnd or timestamp: the offset to deliver next, from logStart to headOffset + 1.
+     */
+    offset?: number | null;
     /**
      * Before the first messages stored at or after this time; without a zone it is UTC. Not read with toEnd.
      */
@@ -2376,6 +3261,10 @@ export type SeekRequest = {
 export type SeekResponse = {
     consumerGroup: string;
     partitionsUpdated: number;
+    /**
+     * With dryRun: what the seek would do.
+     */
+    preview?: SeekPreview;
     queueName: string;
     seekToEnd: boolean;
     success: boolean;
@@ -2406,6 +3295,94 @@ export type SharedState = {
     maintenance_mode: boolean;
     pop_maintenance_mode: boolean;
     reason: string;
+};
+
+export type SinkList = {
+    /**
+     * One entry per sink and queue; empty if nothing is archived.
+     */
+    sinks: Array<SinkStatus>;
+};
+
+export type SinkStatus = {
+    /**
+     * The pointer: the sink has processed every earlier message.
+     */
+    archivedUntil: string | null;
+    /**
+     * Size of the objects written.
+     */
+    bytes: number;
+    destination: string | null;
+    /**
+     * Whether the queue's retentionSinkHold names this sink.
+     */
+    hold: boolean;
+    /**
+     * Age of the pointer. Up to the maximum window age is normal.
+     */
+    lagSeconds: number;
+    lastCommitAt: string | null;
+    /**
+     * The latest failure. It remains after the sink has recovered.
+     */
+    lastError: string | null;
+    lastErrorAt: string | null;
+    /**
+     * The server that is working on the queue, or did so last.
+     */
+    owner: string | null;
+    queue: string;
+    /**
+     * Messages archived.
+     */
+    records: number;
+    /**
+     * Messages deleted before they were archived.
+     */
+    recordsLost: number;
+    /**
+     * The open transaction that the sink is waiting for.
+     */
+    safeTimeHeldBy: string | null;
+    sink: string;
+    /**
+     * ok; failing (it is retried); conflict (it needs an operator); paused; stopped (no server runs it); or missing (the queue does not exist).
+     */
+    state: string;
+    /**
+     * Number of the last committed window.
+     */
+    windows: number;
+};
+
+export type StatsHistory = {
+    /**
+     * Oldest first. A step without a statistics refresh has no point.
+     */
+    points: Array<StatsPoint>;
+    /**
+     * Resolution of the points.
+     */
+    stepSeconds: number;
+};
+
+export type StatsPoint = {
+    /**
+     * Time of the last refresh in the step.
+     */
+    at: string;
+    /**
+     * Summed over all groups.
+     */
+    consumedPerSecond: number;
+    deadLetters: number;
+    /**
+     * Age of the oldest pending message.
+     */
+    lagSeconds: number;
+    pending: number;
+    pushedPerSecond: number;
 };
 
 export type StatsSummary = {
@@ -2571,6 +3548,263 @@ export type StoredCounts = {
      * Messages kept, consumed or not.
      */
     total: number;
+};
+
+export type StoredMessage = {
+    createdAt: string;
+    /**
+     * The payload as pushed.
+     */
+    data: unknown;
+    id: string;
+    /**
+     * Whether it is stored encrypted.
+     */
+    isEncrypted: boolean;
+    key: string | null;
+    offset: number;
+    partition: string;
+    partitionId: string;
+    producerSub: string | null;
+    queue: string;
+    traceId: string | null;
+    transactionId: string;
+};
+
+export type StreamAck = {
+    /**
+     * With release_lease false and no transactionId, the number of messages to complete.
+     */
+    count?: number;
+    leaseId: string;
+    /**
+     * Default completed. failed releases the lease without moving the cursor or counting a retry.
+     */
+    status?: string;
+    /**
+     * With release_lease false, the last message to complete.
+     */
+    transactionId?: string;
+};
+
+export type StreamAckResult = {
+    /**
+     * Messages completed.
+     */
+    count: number;
+    /**
+     * Always false.
+     */
+    dlq: boolean;
+    lease_released: boolean;
+    success: boolean;
+} | null;
+
+export type StreamCycleRequest = {
+    /**
+     * Without it, no lease is needed and the cursor stays.
+     */
+    ack?: StreamAck;
+    /**
+     * The group that holds the lease.
+     */
+    consumer_group?: string;
+    partition_id: string;
+    push_items?: Array<StreamPushItem>;
+    query_id: string;
+    /**
+     * False completes only part of the batch and keeps the lease for the rest. Default true.
+     */
+    release_lease?: boolean;
+    /**
+     * Applied in order.
+     */
+    state_ops?: Array<StreamStateOp>;
+};
+
+export type StreamCycleResult = {
+    ack_result: StreamAckResult;
+    /**
+     * With error: QN404 for an unknown query, QN409 for a conflict.
+     */
+    code?: string;
+    error?: string;
+    partition_id: string;
+    /**
+     * One per queue and partition.
+     */
+    push_results: Array<StreamPushResult>;
+    query_id: string;
+    /**
+     * The source queue.
+     */
+    queueName: string;
+    state_ops_applied: number;
+    success: boolean;
+};
+
+export type StreamPushItem = {
+    /**
+     * Used if payload is absent.
+     */
+    data?: unknown;
+    /**
+     * Compaction key.
+     */
+    key?: string;
+    /**
+     * Used as transactionId if that is absent. The server assigns message ids.
+     */
+    messageId?: string;
+    /**
+     * Default if absent.
+     */
+    partition?: string;
+    /**
+     * Any JSON. Default {}.
+     */
+    payload?: unknown;
+    /**
+     * An item with an empty name is skipped.
+     */
+    queue: string;
+    /**
+     * A duplicate is skipped; the cycle still commits.
+     */
+    transactionId?: string;
+};
+
+export type StreamPushResult = {
+    /**
+     * Offset of the first stored message.
+     */
+    baseOffset: number | null;
+    /**
+     * Messages stored.
+     */
+    count: number;
+    partition: string;
+    queue: string;
+    /**
+     * queued, or duplicate if all messages were duplicates.
+     */
+    status: string;
+};
+
+export type StreamQuery = {
+    config_hash: string;
+    name: string;
+    query_id: string;
+    sink_queue: string | null;
+    source_queue: string;
+    /**
+     * Stored size of the keys and values.
+     */
+    state_bytes: number;
+    /**
+     * 0 if state does not expire.
+     */
+    state_idle_seconds: number;
+    state_keys: number;
+};
+
+export type StreamQueryDeletion = {
+    /**
+     * False if the query did not exist.
+     */
+    deleted: boolean;
+};
+
+export type StreamQueryList = {
+    queries: Array<StreamQuery>;
+};
+
+export type StreamQueryRequest = {
+    /**
+     * Any text that changes when the format of the state does.
+     */
+    config_hash: string;
+    /**
+     * Unique within the tenant.
+     */
+    name: string;
+    /**
+     * If the name has another config_hash, delete its state instead of failing.
+     */
+    reset?: boolean;
+    /**
+     * Informational.
+     */
+    sink_queue?: string;
+    /**
+     * Informational.
+     */
+    source_queue: string;
+    /**
+     * Delete keys that are not written for this long. 0 keeps them. If absent, the setting is unchanged.
+     */
+    state_idle_seconds?: number;
+};
+
+export type StreamRegistration = {
+    config_hash: string;
+    /**
+     * Whether the name was new.
+     */
+    fresh: boolean;
+    name: string;
+    query_id: string;
+    /**
+     * Whether the state was deleted.
+     */
+    reset: boolean;
+    success: boolean;
+};
+
+export type StreamState = {
+    rows: Array<StreamStateRow>;
+    success: boolean;
+};
+
+export type StreamStateOp = {
+    /**
+     * At most 2048 bytes, without NUL.
+     */
+    key: string;
+    /**
+     * upsert or delete.
+     */
+    type: string;
+    /**
+     * Any JSON. Default {}.
+     */
+    value?: unknown;
+};
+
+export type StreamStateRequest = {
+    /**
+     * Literal text, not a pattern.
+     */
+    key_prefix?: string;
+    /**
+     * Empty selects all keys.
+     */
+    keys?: Array<string>;
+    /**
+     * The partitionId of a source message.
+     */
+    partition_id: string;
+    query_id: string;
+    /**
+     * Selects values whose member windowEnd is a number no greater than this.
+     */
+    ripe_at_or_before?: number;
+};
+
+export type StreamStateRow = {
+    key: string;
+    updated_at: string;
+    value: unknown;
 };
 
 export type SubscriptionRequest = {
@@ -2760,6 +3994,10 @@ export type TraceRefusal = {
      */
     code: string;
     /**
+     * Key-value and timer routes: the message, because error repeats the code.
+     */
+    detail?: string;
+    /**
      * Human-readable error message.
      */
     error: string;
@@ -2767,6 +4005,10 @@ export type TraceRefusal = {
      * The invalid option or argument, if known.
      */
     invalid?: string;
+    /**
+     * Key-value, timer and transaction routes: a more specific code.
+     */
+    reason?: string;
     /**
      * Whether the same call may succeed later.
      */
@@ -4256,6 +5498,10 @@ export type SeekPartitionErrors = {
      */
     408: Error;
     /**
+     * Conflict
+     */
+    409: Error;
+    /**
      * Request Entity Too Large
      */
     413: Error;
@@ -4530,6 +5776,390 @@ export type ListDeadLettersResponses = {
 
 export type ListDeadLettersResponse = ListDeadLettersResponses[keyof ListDeadLettersResponses];
 
+export type PurgeDeadLettersData = {
+    /**
+     * The filter and position.
+     */
+    body: DeadLetterBatchRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/dlq/purge';
+};
+
+export type PurgeDeadLettersErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type PurgeDeadLettersError = PurgeDeadLettersErrors[keyof PurgeDeadLettersErrors];
+
+export type PurgeDeadLettersResponses = {
+    /**
+     * OK
+     */
+    200: PurgeResponse;
+};
+
+export type PurgeDeadLettersResponse = PurgeDeadLettersResponses[keyof PurgeDeadLettersResponses];
+
+export type RedriveDeadLettersData = {
+    /**
+     * The filter and position.
+     */
+    body: DeadLetterBatchRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/dlq/redrive';
+};
+
+export type RedriveDeadLettersErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type RedriveDeadLettersError = RedriveDeadLettersErrors[keyof RedriveDeadLettersErrors];
+
+export type RedriveDeadLettersResponses = {
+    /**
+     * OK
+     */
+    200: RedriveResponse;
+};
+
+export type RedriveDeadLettersResponse = RedriveDeadLettersResponses[keyof RedriveDeadLettersResponses];
+
+export type SearchDeadLettersData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Only this queue.
+         */
+        queue?: string;
+        /**
+         * Only this group.
+         */
+        consumerGroup?: string;
+        /**
+         * Only this partition.
+         */
+        partition?: string;
+        /**
+         * Only this message.
+         */
+        transactionId?: string;
+        /**
+         * Only errors that contain this text, case-sensitively.
+         */
+        error?: string;
+        /**
+         * Only errors with this signature, as returned by the summary.
+         */
+        signature?: string;
+        /**
+         * Only failures at or after this time.
+         */
+        from?: string;
+        /**
+         * Only failures before this time.
+         */
+        to?: string;
+        /**
+         * Page size.
+         */
+        limit?: number;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/dlq/search';
+};
+
+export type SearchDeadLettersErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type SearchDeadLettersError = SearchDeadLettersErrors[keyof SearchDeadLettersErrors];
+
+export type SearchDeadLettersResponses = {
+    /**
+     * A page of dead letters.
+     */
+    200: DeadLetterPage;
+};
+
+export type SearchDeadLettersResponse = SearchDeadLettersResponses[keyof SearchDeadLettersResponses];
+
+export type SummarizeDeadLettersData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Only this queue.
+         */
+        queue?: string;
+        /**
+         * Only this group.
+         */
+        consumerGroup?: string;
+        /**
+         * Only this partition.
+         */
+        partition?: string;
+        /**
+         * Only this message.
+         */
+        transactionId?: string;
+        /**
+         * Only errors that contain this text, case-sensitively.
+         */
+        error?: string;
+        /**
+         * Only errors with this signature, as returned by the summary.
+         */
+        signature?: string;
+        /**
+         * Only failures at or after this time.
+         */
+        from?: string;
+        /**
+         * Only failures before this time.
+         */
+        to?: string;
+    };
+    url: '/api/v1/dlq/summary';
+};
+
+export type SummarizeDeadLettersErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type SummarizeDeadLettersError = SummarizeDeadLettersErrors[keyof SummarizeDeadLettersErrors];
+
+export type SummarizeDeadLettersResponses = {
+    /**
+     * The counts.
+     */
+    200: DeadLetterSummary;
+};
+
+export type SummarizeDeadLettersResponse = SummarizeDeadLettersResponses[keyof SummarizeDeadLettersResponses];
+
+export type DeleteDeadLetterData = {
+    body?: never;
+    path: {
+        /**
+         * Id of the dead letter.
+         */
+        id: string;
+    };
+    query?: never;
+    url: '/api/v1/dlq/{id}';
+};
+
+export type DeleteDeadLetterErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type DeleteDeadLetterError = DeleteDeadLetterErrors[keyof DeleteDeadLetterErrors];
+
+export type DeleteDeadLetterResponses = {
+    /**
+     * OK
+     */
+    200: PurgeResponse;
+};
+
+export type DeleteDeadLetterResponse = DeleteDeadLetterResponses[keyof DeleteDeadLetterResponses];
+
+export type GetDeadLetterData = {
+    body?: never;
+    path: {
+        /**
+         * Id of the dead letter.
+         */
+        id: string;
+    };
+    query?: never;
+    url: '/api/v1/dlq/{id}';
+};
+
+export type GetDeadLetterErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetDeadLetterError = GetDeadLetterErrors[keyof GetDeadLetterErrors];
+
+export type GetDeadLetterResponses = {
+    /**
+     * The dead letter.
+     */
+    200: DeadLetter;
+};
+
+export type GetDeadLetterResponse = GetDeadLetterResponses[keyof GetDeadLetterResponses];
+
 export type ReplayDeadLetterData = {
     /**
      * Where to, when not where it came from.
@@ -4595,6 +6225,60 @@ export type ReplayDeadLetterResponses = {
 
 export type ReplayDeadLetterResponse = ReplayDeadLetterResponses[keyof ReplayDeadLetterResponses];
 
+export type RunDoctorData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Maximum number of findings.
+         */
+        limit?: number;
+        /**
+         * Warn if a queue without limits will reach this size within 30 days.
+         */
+        sizeBytes?: number;
+    };
+    url: '/api/v1/doctor';
+};
+
+export type RunDoctorErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type RunDoctorError = RunDoctorErrors[keyof RunDoctorErrors];
+
+export type RunDoctorResponses = {
+    /**
+     * OK
+     */
+    200: DoctorReport;
+};
+
+export type RunDoctorResponse = RunDoctorResponses[keyof RunDoctorResponses];
+
 export type FetchData = {
     /**
      * Where to read.
@@ -4650,6 +6334,246 @@ export type FetchResponses = {
 };
 
 export type FetchResponse2 = FetchResponses[keyof FetchResponses];
+
+export type ApplyKvData = {
+    /**
+     * The operations.
+     */
+    body: KvRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/kv';
+};
+
+export type ApplyKvErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ApplyKvError = ApplyKvErrors[keyof ApplyKvErrors];
+
+export type ApplyKvResponses = {
+    /**
+     * The results.
+     */
+    200: KvResponse;
+};
+
+export type ApplyKvResponse = ApplyKvResponses[keyof ApplyKvResponses];
+
+export type DeleteKvData = {
+    /**
+     * The condition.
+     */
+    body?: KvDeleteRequest;
+    path: {
+        /**
+         * Namespace of the key.
+         */
+        ns: string;
+        /**
+         * The key. Slashes in it need not be escaped.
+         */
+        key: string;
+    };
+    query?: never;
+    url: '/api/v1/kv/{ns}/{key}';
+};
+
+export type DeleteKvErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type DeleteKvError = DeleteKvErrors[keyof DeleteKvErrors];
+
+export type DeleteKvResponses = {
+    /**
+     * The result.
+     */
+    200: KvResult;
+};
+
+export type DeleteKvResponse = DeleteKvResponses[keyof DeleteKvResponses];
+
+export type GetKvData = {
+    body?: never;
+    path: {
+        /**
+         * Namespace of the key.
+         */
+        ns: string;
+        /**
+         * The key. Slashes in it need not be escaped.
+         */
+        key: string;
+    };
+    query?: never;
+    url: '/api/v1/kv/{ns}/{key}';
+};
+
+export type GetKvErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetKvError = GetKvErrors[keyof GetKvErrors];
+
+export type GetKvResponses = {
+    /**
+     * The value.
+     */
+    200: KvResult;
+};
+
+export type GetKvResponse = GetKvResponses[keyof GetKvResponses];
+
+export type PutKvData = {
+    /**
+     * The value.
+     */
+    body: KvPutRequest;
+    path: {
+        /**
+         * Namespace of the key.
+         */
+        ns: string;
+        /**
+         * The key. Slashes in it need not be escaped.
+         */
+        key: string;
+    };
+    query?: never;
+    url: '/api/v1/kv/{ns}/{key}';
+};
+
+export type PutKvErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type PutKvError = PutKvErrors[keyof PutKvErrors];
+
+export type PutKvResponses = {
+    /**
+     * The result.
+     */
+    200: KvResult;
+};
+
+export type PutKvResponse = PutKvResponses[keyof PutKvResponses];
 
 export type ExtendLeaseData = {
     /**
@@ -4863,6 +6787,100 @@ export type GetLatestResponses = {
 };
 
 export type GetLatestResponse = GetLatestResponses[keyof GetLatestResponses];
+
+export type SearchMessagesData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Only this queue.
+         */
+        queue?: string;
+        /**
+         * Only partitions with this name.
+         */
+        partition?: string;
+        /**
+         * Only messages with this transaction id.
+         */
+        transactionId?: string;
+        /**
+         * Only messages with this key.
+         */
+        key?: string;
+        /**
+         * Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+         */
+        text?: string;
+        /**
+         * Only messages stored at or after this time.
+         */
+        from?: string;
+        /**
+         * Only messages stored before this time.
+         */
+        to?: string;
+        /**
+         * The first offset to examine, or -1 for all. Requires queue and partition.
+         */
+        offset?: number;
+        /**
+         * Which messages of each partition come first: newest or oldest.
+         */
+        order?: string;
+        /**
+         * Page size.
+         */
+        limit?: number;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/messages/search';
+};
+
+export type SearchMessagesErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type SearchMessagesError = SearchMessagesErrors[keyof SearchMessagesErrors];
+
+export type SearchMessagesResponses = {
+    /**
+     * The matches of this step.
+     */
+    200: MessageSearchPage;
+};
+
+export type SearchMessagesResponse = SearchMessagesResponses[keyof SearchMessagesResponses];
 
 export type DeleteMessageData = {
     body?: never;
@@ -5101,6 +7119,64 @@ export type PartitionsChangedResponses = {
 };
 
 export type PartitionsChangedResponse = PartitionsChangedResponses[keyof PartitionsChangedResponses];
+
+export type GetMessageStateData = {
+    body?: never;
+    path: {
+        /**
+         * Id of the partition.
+         */
+        partitionId: string;
+        /**
+         * Offset of the message.
+         */
+        offset: number;
+    };
+    query?: never;
+    url: '/api/v1/partitions/{partitionId}/messages/{offset}';
+};
+
+export type GetMessageStateErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetMessageStateError = GetMessageStateErrors[keyof GetMessageStateErrors];
+
+export type GetMessageStateResponses = {
+    /**
+     * The message.
+     */
+    200: MessageState;
+};
+
+export type GetMessageStateResponse = GetMessageStateResponses[keyof GetMessageStateResponses];
 
 export type PopDiscoveryData = {
     body?: never;
@@ -5466,6 +7542,107 @@ export type PushResponses = {
 
 export type PushResponse = PushResponses[keyof PushResponses];
 
+export type ListKvData = {
+    /**
+     * The keys to list.
+     */
+    body: KvListRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/resources/kv/list';
+};
+
+export type ListKvErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListKvError = ListKvErrors[keyof ListKvErrors];
+
+export type ListKvResponses = {
+    /**
+     * The page.
+     */
+    200: KvPage;
+};
+
+export type ListKvResponse = ListKvResponses[keyof ListKvResponses];
+
+export type ListKvNamespacesData = {
+    body?: never;
+    path?: never;
+    query?: never;
+    url: '/api/v1/resources/kv/namespaces';
+};
+
+export type ListKvNamespacesErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListKvNamespacesError = ListKvNamespacesErrors[keyof ListKvNamespacesErrors];
+
+export type ListKvNamespacesResponses = {
+    /**
+     * The namespaces.
+     */
+    200: KvNamespaceList;
+};
+
+export type ListKvNamespacesResponse = ListKvNamespacesResponses[keyof ListKvNamespacesResponses];
+
 export type ListNamespacesData = {
     body?: never;
     path?: never;
@@ -5769,6 +7946,256 @@ export type GetQueueDepthResponses = {
 
 export type GetQueueDepthResponse = GetQueueDepthResponses[keyof GetQueueDepthResponses];
 
+export type ListQueueOptionsData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: never;
+    url: '/api/v1/resources/queues/{queue}/options';
+};
+
+export type ListQueueOptionsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListQueueOptionsError = ListQueueOptionsErrors[keyof ListQueueOptionsErrors];
+
+export type ListQueueOptionsResponses = {
+    /**
+     * OK
+     */
+    200: QueueOptionList;
+};
+
+export type ListQueueOptionsResponse = ListQueueOptionsResponses[keyof ListQueueOptionsResponses];
+
+export type ListPartitionsData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: {
+        /**
+         * The group to describe. The default is the slowest group of each partition.
+         */
+        consumerGroup?: string;
+        /**
+         * Only this partition.
+         */
+        partition?: string;
+        /**
+         * Only names that start with this text.
+         */
+        prefix?: string;
+        /**
+         * name, or largest first by lag or age.
+         */
+        sort?: string;
+        /**
+         * Page size.
+         */
+        limit?: number;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/resources/queues/{queue}/partitions';
+};
+
+export type ListPartitionsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListPartitionsError = ListPartitionsErrors[keyof ListPartitionsErrors];
+
+export type ListPartitionsResponses = {
+    /**
+     * A page of partitions.
+     */
+    200: PartitionPage;
+};
+
+export type ListPartitionsResponse = ListPartitionsResponses[keyof ListPartitionsResponses];
+
+export type ListPinsData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: {
+        /**
+         * Page size.
+         */
+        limit?: number;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/resources/queues/{queue}/pins';
+};
+
+export type ListPinsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListPinsError = ListPinsErrors[keyof ListPinsErrors];
+
+export type ListPinsResponses = {
+    /**
+     * A page of groups.
+     */
+    200: PinPage;
+};
+
+export type ListPinsResponse = ListPinsResponses[keyof ListPinsResponses];
+
+export type GetRetentionStatusData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: never;
+    url: '/api/v1/resources/queues/{queue}/retention';
+};
+
+export type GetRetentionStatusErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetRetentionStatusError = GetRetentionStatusErrors[keyof GetRetentionStatusErrors];
+
+export type GetRetentionStatusResponses = {
+    /**
+     * OK
+     */
+    200: RetentionStatus;
+};
+
+export type GetRetentionStatusResponse = GetRetentionStatusResponses[keyof GetRetentionStatusResponses];
+
 export type GetRetentionPreviewData = {
     body?: never;
     path: {
@@ -5867,6 +8294,245 @@ export type ListTasksResponses = {
 };
 
 export type ListTasksResponse = ListTasksResponses[keyof ListTasksResponses];
+
+export type ListSinksData = {
+    body?: never;
+    path?: never;
+    query?: never;
+    url: '/api/v1/sinks';
+};
+
+export type ListSinksErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListSinksError = ListSinksErrors[keyof ListSinksErrors];
+
+export type ListSinksResponses = {
+    /**
+     * The sinks.
+     */
+    200: SinkList;
+};
+
+export type ListSinksResponse = ListSinksResponses[keyof ListSinksResponses];
+
+export type ListGroupStatsData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Only this queue.
+         */
+        queue?: string;
+        /**
+         * Only this group.
+         */
+        consumerGroup?: string;
+        /**
+         * Only group or queue names that contain this text, in any case.
+         */
+        search?: string;
+        /**
+         * name, or largest first by lag or age.
+         */
+        sort?: string;
+        /**
+         * Page size.
+         */
+        limit?: number;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/stats/groups';
+};
+
+export type ListGroupStatsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListGroupStatsError = ListGroupStatsErrors[keyof ListGroupStatsErrors];
+
+export type ListGroupStatsResponses = {
+    /**
+     * A page of groups.
+     */
+    200: GroupStatsPage;
+};
+
+export type ListGroupStatsResponse = ListGroupStatsResponses[keyof ListGroupStatsResponses];
+
+export type GetStatsHistoryData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Only this queue.
+         */
+        queue?: string;
+        /**
+         * How far to go back.
+         */
+        seconds?: number;
+    };
+    url: '/api/v1/stats/history';
+};
+
+export type GetStatsHistoryErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetStatsHistoryError = GetStatsHistoryErrors[keyof GetStatsHistoryErrors];
+
+export type GetStatsHistoryResponses = {
+    /**
+     * The series.
+     */
+    200: StatsHistory;
+};
+
+export type GetStatsHistoryResponse = GetStatsHistoryResponses[keyof GetStatsHistoryResponses];
+
+export type ListQueueStatsData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Only this queue.
+         */
+        queue?: string;
+        /**
+         * Only names that contain this text, in any case.
+         */
+        search?: string;
+        /**
+         * name, or largest first by pending, age, deadLetters or bytes.
+         */
+        sort?: string;
+        /**
+         * Page size.
+         */
+        limit?: number;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/stats/queues';
+};
+
+export type ListQueueStatsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListQueueStatsError = ListQueueStatsErrors[keyof ListQueueStatsErrors];
+
+export type ListQueueStatsResponses = {
+    /**
+     * A page of queues.
+     */
+    200: QueueStatsPage;
+};
+
+export type ListQueueStatsResponse = ListQueueStatsResponses[keyof ListQueueStatsResponses];
 
 export type RefreshStatsData = {
     body?: never;
@@ -6214,6 +8880,107 @@ export type GetQueueStatusResponses = {
 
 export type GetQueueStatusResponse = GetQueueStatusResponses[keyof GetQueueStatusResponses];
 
+export type GetKvSwitchesData = {
+    body?: never;
+    path?: never;
+    query?: never;
+    url: '/api/v1/system/kv-timers';
+};
+
+export type GetKvSwitchesErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetKvSwitchesError = GetKvSwitchesErrors[keyof GetKvSwitchesErrors];
+
+export type GetKvSwitchesResponses = {
+    /**
+     * The switches.
+     */
+    200: KvSwitches;
+};
+
+export type GetKvSwitchesResponse = GetKvSwitchesResponses[keyof GetKvSwitchesResponses];
+
+export type SetKvSwitchesData = {
+    /**
+     * The switches to change.
+     */
+    body: KvSwitchRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/system/kv-timers';
+};
+
+export type SetKvSwitchesErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type SetKvSwitchesError = SetKvSwitchesErrors[keyof SetKvSwitchesErrors];
+
+export type SetKvSwitchesResponses = {
+    /**
+     * The switches.
+     */
+    200: KvSwitches;
+};
+
+export type SetKvSwitchesResponse = SetKvSwitchesResponses[keyof SetKvSwitchesResponses];
+
 export type GetMaintenanceData = {
     body?: never;
     path?: never;
@@ -6460,6 +9227,51 @@ export type GetSharedStateResponses = {
 };
 
 export type GetSharedStateResponse = GetSharedStateResponses[keyof GetSharedStateResponses];
+
+export type ListMaintenanceTasksData = {
+    body?: never;
+    path?: never;
+    query?: never;
+    url: '/api/v1/system/tasks';
+};
+
+export type ListMaintenanceTasksErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListMaintenanceTasksError = ListMaintenanceTasksErrors[keyof ListMaintenanceTasksErrors];
+
+export type ListMaintenanceTasksResponses = {
+    /**
+     * OK
+     */
+    200: MaintenanceTaskList;
+};
+
+export type ListMaintenanceTasksResponse = ListMaintenanceTasksResponses[keyof ListMaintenanceTasksResponses];
 
 export type RecordTraceData = {
     /**
@@ -6744,6 +9556,51 @@ export type TransactionResponses = {
 
 export type TransactionResponse2 = TransactionResponses[keyof TransactionResponses];
 
+export type GetIdentityData = {
+    body?: never;
+    path?: never;
+    query?: never;
+    url: '/api/v1/whoami';
+};
+
+export type GetIdentityErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetIdentityError = GetIdentityErrors[keyof GetIdentityErrors];
+
+export type GetIdentityResponses = {
+    /**
+     * OK
+     */
+    200: Identity;
+};
+
+export type GetIdentityResponse = GetIdentityResponses[keyof GetIdentityResponses];
+
 export type LoginData = {
     body?: never;
     path?: never;
@@ -7007,3 +9864,278 @@ export type GetServerStatusResponses = {
 };
 
 export type GetServerStatusResponse = GetServerStatusResponses[keyof GetServerStatusResponses];
+
+export type CommitStreamCycleData = {
+    /**
+     * The changes.
+     */
+    body: StreamCycleRequest;
+    path?: never;
+    query?: never;
+    url: '/streams/v1/cycle';
+};
+
+export type CommitStreamCycleErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type CommitStreamCycleError = CommitStreamCycleErrors[keyof CommitStreamCycleErrors];
+
+export type CommitStreamCycleResponses = {
+    /**
+     * What was committed, or why nothing was.
+     */
+    200: StreamCycleResult;
+};
+
+export type CommitStreamCycleResponse = CommitStreamCycleResponses[keyof CommitStreamCycleResponses];
+
+export type ListStreamQueriesData = {
+    body?: never;
+    path?: never;
+    query?: never;
+    url: '/streams/v1/queries';
+};
+
+export type ListStreamQueriesErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListStreamQueriesError = ListStreamQueriesErrors[keyof ListStreamQueriesErrors];
+
+export type ListStreamQueriesResponses = {
+    /**
+     * The queries by name.
+     */
+    200: StreamQueryList;
+};
+
+export type ListStreamQueriesResponse = ListStreamQueriesResponses[keyof ListStreamQueriesResponses];
+
+export type RegisterStreamQueryData = {
+    /**
+     * The query.
+     */
+    body: StreamQueryRequest;
+    path?: never;
+    query?: never;
+    url: '/streams/v1/queries';
+};
+
+export type RegisterStreamQueryErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type RegisterStreamQueryError = RegisterStreamQueryErrors[keyof RegisterStreamQueryErrors];
+
+export type RegisterStreamQueryResponses = {
+    /**
+     * The query is registered.
+     */
+    200: StreamRegistration;
+};
+
+export type RegisterStreamQueryResponse = RegisterStreamQueryResponses[keyof RegisterStreamQueryResponses];
+
+export type DeleteStreamQueryData = {
+    body?: never;
+    path: {
+        /**
+         * Percent-encoded.
+         */
+        name: string;
+    };
+    query?: never;
+    url: '/streams/v1/queries/{name}';
+};
+
+export type DeleteStreamQueryErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type DeleteStreamQueryError = DeleteStreamQueryErrors[keyof DeleteStreamQueryErrors];
+
+export type DeleteStreamQueryResponses = {
+    /**
+     * Whether the query existed.
+     */
+    200: StreamQueryDeletion;
+};
+
+export type DeleteStreamQueryResponse = DeleteStreamQueryResponses[keyof DeleteStreamQueryResponses];
+
+export type GetStreamStateData = {
+    /**
+     * The keys to read.
+     */
+    body: StreamStateRequest;
+    path?: never;
+    query?: never;
+    url: '/streams/v1/state/get';
+};
+
+export type GetStreamStateErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetStreamStateError = GetStreamStateErrors[keyof GetStreamStateErrors];
+
+export type GetStreamStateResponses = {
+    /**
+     * The keys in byte order.
+     */
+    200: StreamState;
+};
+
+export type GetStreamStateResponse = GetStreamStateResponses[keyof GetStreamStateResponses];

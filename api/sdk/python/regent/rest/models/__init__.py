@@ -30,13 +30,20 @@ from .consumer_group_state import ConsumerGroupState
 from .consumer_group_storage import ConsumerGroupStorage
 from .day_count import DayCount
 from .dead_letter import DeadLetter
+from .dead_letter_batch_request import DeadLetterBatchRequest
+from .dead_letter_cause import DeadLetterCause
 from .dead_letter_list import DeadLetterList
+from .dead_letter_page import DeadLetterPage
 from .dead_letter_signatures import DeadLetterSignatures
+from .dead_letter_summary import DeadLetterSummary
 from .delete_dead_letters_response import DeleteDeadLettersResponse
 from .delete_group_response import DeleteGroupResponse
 from .delete_message_response import DeleteMessageResponse
 from .delete_queue_response import DeleteQueueResponse
 from .delivered_lag import DeliveredLag
+from .doctor_finding import DoctorFinding
+from .doctor_finding_severity import DoctorFindingSeverity
+from .doctor_report import DoctorReport
 from .error import Error
 from .error_signature import ErrorSignature
 from .extend_request import ExtendRequest
@@ -50,9 +57,30 @@ from .fetched_entry_error import FetchedEntryError
 from .fetched_record import FetchedRecord
 from .get_consumer_group_response_200 import GetConsumerGroupResponse200
 from .group_count import GroupCount
+from .group_delivery import GroupDelivery
+from .group_delivery_status import GroupDeliveryStatus
+from .group_stats import GroupStats
+from .group_stats_page import GroupStatsPage
 from .health import Health
 from .health_database import HealthDatabase
 from .health_status import HealthStatus
+from .identity import Identity
+from .kept_dead_letter import KeptDeadLetter
+from .kept_dead_letter_result import KeptDeadLetterResult
+from .kv_delete_request import KVDeleteRequest
+from .kv_entry import KVEntry
+from .kv_list_request import KVListRequest
+from .kv_namespace import KVNamespace
+from .kv_namespace_list import KVNamespaceList
+from .kv_operation import KVOperation
+from .kv_operation_op import KVOperationOp
+from .kv_page import KVPage
+from .kv_put_request import KVPutRequest
+from .kv_request import KVRequest
+from .kv_response import KVResponse
+from .kv_result import KVResult
+from .kv_switch_request import KVSwitchRequest
+from .kv_switches import KVSwitches
 from .label_messages import LabelMessages
 from .lag_numbers import LagNumbers
 from .lagging_partition import LaggingPartition
@@ -61,6 +89,8 @@ from .leaf import Leaf
 from .letter_error import LetterError
 from .logged_out import LoggedOut
 from .maintenance_status import MaintenanceStatus
+from .maintenance_task import MaintenanceTask
+from .maintenance_task_list import MaintenanceTaskList
 from .me import Me
 from .memory_metrics import MemoryMetrics
 from .message_consumer import MessageConsumer
@@ -70,8 +100,10 @@ from .message_list import MessageList
 from .message_mode import MessageMode
 from .message_mode_type import MessageModeType
 from .message_point import MessagePoint
+from .message_search_page import MessageSearchPage
 from .message_series import MessageSeries
 from .message_series_interval import MessageSeriesInterval
+from .message_state import MessageState
 from .missing_dead_letter import MissingDeadLetter
 from .missing_dead_letter_result import MissingDeadLetterResult
 from .missing_message import MissingMessage
@@ -89,7 +121,11 @@ from .parked_point import ParkedPoint
 from .parked_replicas import ParkedReplicas
 from .partition_depth import PartitionDepth
 from .partition_liveness import PartitionLiveness
+from .partition_page import PartitionPage
+from .partition_state import PartitionState
 from .partition_status import PartitionStatus
+from .pin import Pin
+from .pin_page import PinPage
 from .pool_metrics import PoolMetrics
 from .pop_response import PopResponse
 from .pop_switch import PopSwitch
@@ -111,6 +147,7 @@ from .probe import Probe
 from .probe_status import ProbeStatus
 from .process_metrics import ProcessMetrics
 from .processor_shares import ProcessorShares
+from .purge_response import PurgeResponse
 from .push_item import PushItem
 from .push_request import PushRequest
 from .push_result import PushResult
@@ -125,10 +162,15 @@ from .queue_list import QueueList
 from .queue_liveness import QueueLiveness
 from .queue_ops import QueueOps
 from .queue_ops_point import QueueOpsPoint
+from .queue_option import QueueOption
+from .queue_option_list import QueueOptionList
+from .queue_option_type import QueueOptionType
 from .queue_options import QueueOptions
 from .queue_partition import QueuePartition
 from .queue_segments import QueueSegments
 from .queue_settings import QueueSettings
+from .queue_stats import QueueStats
+from .queue_stats_page import QueueStatsPage
 from .queue_status import QueueStatus
 from .queue_status_config import QueueStatusConfig
 from .queue_status_item import QueueStatusItem
@@ -136,6 +178,7 @@ from .queue_status_list import QueueStatusList
 from .queue_status_totals_doc import QueueStatusTotalsDoc
 from .queue_summary import QueueSummary
 from .queue_totals_list import QueueTotalsList
+from .redrive_response import RedriveResponse
 from .replay_failure import ReplayFailure
 from .replay_failure_result import ReplayFailureResult
 from .replay_request import ReplayRequest
@@ -160,15 +203,21 @@ from .retention_rule_done import RetentionRuleDone
 from .retention_rule_sum import RetentionRuleSum
 from .retention_rules import RetentionRules
 from .retention_series import RetentionSeries
+from .retention_status import RetentionStatus
 from .retention_sums import RetentionSums
 from .retry_count import RetryCount
 from .seek_partition_response import SeekPartitionResponse
+from .seek_preview import SeekPreview
 from .seek_request import SeekRequest
 from .seek_response import SeekResponse
 from .segment_place import SegmentPlace
 from .server_status import ServerStatus
 from .server_status_status import ServerStatusStatus
 from .shared_state import SharedState
+from .sink_list import SinkList
+from .sink_status import SinkStatus
+from .stats_history import StatsHistory
+from .stats_point import StatsPoint
 from .stats_summary import StatsSummary
 from .stats_summary_engine import StatsSummaryEngine
 from .stats_summary_namespaces_struct import StatsSummaryNamespacesStruct
@@ -181,6 +230,22 @@ from .status_letters import StatusLetters
 from .status_messages import StatusMessages
 from .status_worker import StatusWorker
 from .stored_counts import StoredCounts
+from .stored_message import StoredMessage
+from .stream_ack import StreamAck
+from .stream_ack_result_type_0 import StreamAckResultType0
+from .stream_cycle_request import StreamCycleRequest
+from .stream_cycle_result import StreamCycleResult
+from .stream_push_item import StreamPushItem
+from .stream_push_result import StreamPushResult
+from .stream_query import StreamQuery
+from .stream_query_deletion import StreamQueryDeletion
+from .stream_query_list import StreamQueryList
+from .stream_query_request import StreamQueryRequest
+from .stream_registration import StreamRegistration
+from .stream_state import StreamState
+from .stream_state_op import StreamStateOp
+from .stream_state_request import StreamStateRequest
+from .stream_state_row import StreamStateRow
 from .subscription_request import SubscriptionRequest
 from .subscription_response import SubscriptionResponse
 from .switch import Switch
@@ -254,13 +319,20 @@ __all__ = (
     "ConsumerGroupStorage",
     "DayCount",
     "DeadLetter",
+    "DeadLetterBatchRequest",
+    "DeadLetterCause",
     "DeadLetterList",
+    "DeadLetterPage",
     "DeadLetterSignatures",
+    "DeadLetterSummary",
     "DeleteDeadLettersResponse",
     "DeleteGroupResponse",
     "DeleteMessageResponse",
     "DeleteQueueResponse",
     "DeliveredLag",
+    "DoctorFinding",
+    "DoctorFindingSeverity",
+    "DoctorReport",
     "Error",
     "ErrorSignature",
     "ExtendRequest",
@@ -274,9 +346,30 @@ __all__ = (
     "FetchResponse",
     "GetConsumerGroupResponse200",
     "GroupCount",
+    "GroupDelivery",
+    "GroupDeliveryStatus",
+    "GroupStats",
+    "GroupStatsPage",
     "Health",
     "HealthDatabase",
     "HealthStatus",
+    "Identity",
+    "KeptDeadLetter",
+    "KeptDeadLetterResult",
+    "KVDeleteRequest",
+    "KVEntry",
+    "KVListRequest",
+    "KVNamespace",
+    "KVNamespaceList",
+    "KVOperation",
+    "KVOperationOp",
+    "KVPage",
+    "KVPutRequest",
+    "KVRequest",
+    "KVResponse",
+    "KVResult",
+    "KVSwitches",
+    "KVSwitchRequest",
     "LabelMessages",
     "LaggingPartition",
     "LagNumbers",
@@ -285,6 +378,8 @@ __all__ = (
     "LetterError",
     "LoggedOut",
     "MaintenanceStatus",
+    "MaintenanceTask",
+    "MaintenanceTaskList",
     "Me",
     "MemoryMetrics",
     "MessageConsumer",
@@ -294,8 +389,10 @@ __all__ = (
     "MessageMode",
     "MessageModeType",
     "MessagePoint",
+    "MessageSearchPage",
     "MessageSeries",
     "MessageSeriesInterval",
+    "MessageState",
     "MissingDeadLetter",
     "MissingDeadLetterResult",
     "MissingMessage",
@@ -313,7 +410,11 @@ __all__ = (
     "ParkedReplicas",
     "PartitionDepth",
     "PartitionLiveness",
+    "PartitionPage",
+    "PartitionState",
     "PartitionStatus",
+    "Pin",
+    "PinPage",
     "PoolMetrics",
     "PoppedMessage",
     "PopResponse",
@@ -335,6 +436,7 @@ __all__ = (
     "ProbeStatus",
     "ProcessMetrics",
     "ProcessorShares",
+    "PurgeResponse",
     "PushItem",
     "PushRequest",
     "PushResult",
@@ -349,10 +451,15 @@ __all__ = (
     "QueueLiveness",
     "QueueOps",
     "QueueOpsPoint",
+    "QueueOption",
+    "QueueOptionList",
     "QueueOptions",
+    "QueueOptionType",
     "QueuePartition",
     "QueueSegments",
     "QueueSettings",
+    "QueueStats",
+    "QueueStatsPage",
     "QueueStatus",
     "QueueStatusConfig",
     "QueueStatusItem",
@@ -360,6 +467,7 @@ __all__ = (
     "QueueStatusTotalsDoc",
     "QueueSummary",
     "QueueTotalsList",
+    "RedriveResponse",
     "ReplayedAs",
     "ReplayedAsStatus",
     "ReplayFailure",
@@ -384,15 +492,21 @@ __all__ = (
     "RetentionRules",
     "RetentionRuleSum",
     "RetentionSeries",
+    "RetentionStatus",
     "RetentionSums",
     "RetryCount",
     "SeekPartitionResponse",
+    "SeekPreview",
     "SeekRequest",
     "SeekResponse",
     "SegmentPlace",
     "ServerStatus",
     "ServerStatusStatus",
     "SharedState",
+    "SinkList",
+    "SinkStatus",
+    "StatsHistory",
+    "StatsPoint",
     "StatsSummary",
     "StatsSummaryEngine",
     "StatsSummaryNamespacesStruct",
@@ -405,6 +519,22 @@ __all__ = (
     "StatusMessages",
     "StatusWorker",
     "StoredCounts",
+    "StoredMessage",
+    "StreamAck",
+    "StreamAckResultType0",
+    "StreamCycleRequest",
+    "StreamCycleResult",
+    "StreamPushItem",
+    "StreamPushResult",
+    "StreamQuery",
+    "StreamQueryDeletion",
+    "StreamQueryList",
+    "StreamQueryRequest",
+    "StreamRegistration",
+    "StreamState",
+    "StreamStateOp",
+    "StreamStateRequest",
+    "StreamStateRow",
     "SubscriptionRequest",
     "SubscriptionResponse",
     "Switch",

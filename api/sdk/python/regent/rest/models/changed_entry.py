@@ -21,7 +21,8 @@ class ChangedEntry:
     """
     Attributes:
         queue (str):
-        error (ChangedEntryError | Unset): The queue does not exist, or after is not valid for this queue and mode.
+        error (ChangedEntryError | Unset): The queue does not exist, or after is not valid for this queue and mode. A
+            standby reports a queue that it has not received as REPLICA_LAG.
         next_ (None | str | Unset): Pass as after to get the next page; null on the last page. Absent with an error.
         partitions (list[ChangedPartition] | Unset): Absent with an error.
     """

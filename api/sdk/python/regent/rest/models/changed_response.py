@@ -26,12 +26,15 @@ class ChangedResponse:
         safe_time_degraded (bool): Some transactions are prepared or hidden by privileges, so safeTime is a time
             recorded before any of them began to write.
         safe_time_held_by (str | Unset): What holds safeTime back, when it is more than five seconds old.
+        timeline (int | Unset): The PostgreSQL timeline. If it changes, a failover may have reused offsets. Absent if
+            unknown.
     """
 
     entries: list[ChangedEntry]
     safe_time: datetime.datetime
     safe_time_degraded: bool
     safe_time_held_by: str | Unset = UNSET
+    timeline: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -46,6 +49,8 @@ class ChangedResponse:
 
         safe_time_held_by = self.safe_time_held_by
 
+        timeline = self.timeline
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -57,6 +62,8 @@ class ChangedResponse:
         )
         if safe_time_held_by is not UNSET:
             field_dict["safeTimeHeldBy"] = safe_time_held_by
+        if timeline is not UNSET:
+            field_dict["timeline"] = timeline
 
         return field_dict
 
@@ -78,11 +85,14 @@ class ChangedResponse:
 
         safe_time_held_by = d.pop("safeTimeHeldBy", UNSET)
 
+        timeline = d.pop("timeline", UNSET)
+
         changed_response = cls(
             entries=entries,
             safe_time=safe_time,
             safe_time_degraded=safe_time_degraded,
             safe_time_held_by=safe_time_held_by,
+            timeline=timeline,
         )
 
         changed_response.additional_properties = d

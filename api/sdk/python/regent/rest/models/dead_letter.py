@@ -30,6 +30,7 @@ class DeadLetter:
         retry_count (int): Failed attempts before the message became a dead letter.
         transaction_id (str):
         is_encrypted (bool | Unset): Whether it is stored encrypted; absent when not.
+        offset (int | Unset): Offset of the original message. Absent from GET /api/v1/dlq.
     """
 
     consumer_group: str
@@ -45,6 +46,7 @@ class DeadLetter:
     retry_count: int
     transaction_id: str
     is_encrypted: bool | Unset = UNSET
+    offset: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -76,6 +78,8 @@ class DeadLetter:
 
         is_encrypted = self.is_encrypted
 
+        offset = self.offset
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -96,6 +100,8 @@ class DeadLetter:
         )
         if is_encrypted is not UNSET:
             field_dict["isEncrypted"] = is_encrypted
+        if offset is not UNSET:
+            field_dict["offset"] = offset
 
         return field_dict
 
@@ -138,6 +144,8 @@ class DeadLetter:
 
         is_encrypted = d.pop("isEncrypted", UNSET)
 
+        offset = d.pop("offset", UNSET)
+
         dead_letter = cls(
             consumer_group=consumer_group,
             created_at=created_at,
@@ -152,6 +160,7 @@ class DeadLetter:
             retry_count=retry_count,
             transaction_id=transaction_id,
             is_encrypted=is_encrypted,
+            offset=offset,
         )
 
         dead_letter.additional_properties = d

@@ -18,13 +18,17 @@ class Error:
         code (str): Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
         error (str): Human-readable error message.
         retryable (bool): Whether the same call may succeed later.
+        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         invalid (str | Unset): The invalid option or argument, if known.
+        reason (str | Unset): Key-value, timer and transaction routes: a more specific code.
     """
 
     code: str
     error: str
     retryable: bool
+    detail: str | Unset = UNSET
     invalid: str | Unset = UNSET
+    reason: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -34,7 +38,11 @@ class Error:
 
         retryable = self.retryable
 
+        detail = self.detail
+
         invalid = self.invalid
+
+        reason = self.reason
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -45,8 +53,12 @@ class Error:
                 "retryable": retryable,
             }
         )
+        if detail is not UNSET:
+            field_dict["detail"] = detail
         if invalid is not UNSET:
             field_dict["invalid"] = invalid
+        if reason is not UNSET:
+            field_dict["reason"] = reason
 
         return field_dict
 
@@ -59,13 +71,19 @@ class Error:
 
         retryable = d.pop("retryable")
 
+        detail = d.pop("detail", UNSET)
+
         invalid = d.pop("invalid", UNSET)
+
+        reason = d.pop("reason", UNSET)
 
         error = cls(
             code=code,
             error=error,
             retryable=retryable,
+            detail=detail,
             invalid=invalid,
+            reason=reason,
         )
 
         error.additional_properties = d

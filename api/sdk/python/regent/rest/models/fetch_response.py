@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 if TYPE_CHECKING:
     from ..models.fetched_entry import FetchedEntry
 
@@ -18,9 +20,12 @@ class FetchResponse:
     """
     Attributes:
         entries (list[FetchedEntry]):
+        timeline (int | Unset): The PostgreSQL timeline. If it changes, a failover may have reused offsets. Absent if
+            unknown.
     """
 
     entries: list[FetchedEntry]
+    timeline: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -29,6 +34,8 @@ class FetchResponse:
             entries_item = entries_item_data.to_dict()
             entries.append(entries_item)
 
+        timeline = self.timeline
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -36,6 +43,8 @@ class FetchResponse:
                 "entries": entries,
             }
         )
+        if timeline is not UNSET:
+            field_dict["timeline"] = timeline
 
         return field_dict
 
@@ -51,8 +60,11 @@ class FetchResponse:
 
             entries.append(entries_item)
 
+        timeline = d.pop("timeline", UNSET)
+
         fetch_response = cls(
             entries=entries,
+            timeline=timeline,
         )
 
         fetch_response.additional_properties = d

@@ -26,7 +26,8 @@ class FetchedEntry:
         queue (str):
         records (list[FetchedRecord]): At most 10000 records in offset order. Continue after the last one.
         error (FetchedEntryError | Unset): No such queue, or an offset below logStartOffset or above highWatermark. A
-            partition that nobody pushed to is an empty log.
+            partition that nobody pushed to is an empty log. A standby reports a queue or offset that it has not received as
+            REPLICA_LAG.
     """
 
     high_watermark: int

@@ -8,6 +8,7 @@ from attrs import field as _attrs_field
 
 from ..models.health_database import HealthDatabase
 from ..models.health_status import HealthStatus
+from ..types import UNSET, Unset
 
 T = TypeVar("T", bound="Health")
 
@@ -16,16 +17,19 @@ T = TypeVar("T", bound="Health")
 class Health:
     """
     Attributes:
-        database (HealthDatabase): connected means that the database responds and accepts writes.
+        database (HealthDatabase): connected means that the database responds and, unless readOnly is set, accepts
+            writes.
         engine (str):
         status (HealthStatus):
         version (str):
+        read_only (bool | Unset): The server was started with --read-only and rejects writes.
     """
 
     database: HealthDatabase
     engine: str
     status: HealthStatus
     version: str
+    read_only: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -37,6 +41,8 @@ class Health:
 
         version = self.version
 
+        read_only = self.read_only
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -47,6 +53,8 @@ class Health:
                 "version": version,
             }
         )
+        if read_only is not UNSET:
+            field_dict["readOnly"] = read_only
 
         return field_dict
 
@@ -61,11 +69,14 @@ class Health:
 
         version = d.pop("version")
 
+        read_only = d.pop("readOnly", UNSET)
+
         health = cls(
             database=database,
             engine=engine,
             status=status,
             version=version,
+            read_only=read_only,
         )
 
         health.additional_properties = d

@@ -23,7 +23,9 @@ class MissingDeadLetter:
         result (MissingDeadLetterResult):
         retryable (bool): Whether the same call may succeed later.
         success (bool):
+        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         invalid (str | Unset): The invalid option or argument, if known.
+        reason (str | Unset): Key-value, timer and transaction routes: a more specific code.
     """
 
     code: str
@@ -33,7 +35,9 @@ class MissingDeadLetter:
     result: MissingDeadLetterResult
     retryable: bool
     success: bool
+    detail: str | Unset = UNSET
     invalid: str | Unset = UNSET
+    reason: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -51,7 +55,11 @@ class MissingDeadLetter:
 
         success = self.success
 
+        detail = self.detail
+
         invalid = self.invalid
+
+        reason = self.reason
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -66,8 +74,12 @@ class MissingDeadLetter:
                 "success": success,
             }
         )
+        if detail is not UNSET:
+            field_dict["detail"] = detail
         if invalid is not UNSET:
             field_dict["invalid"] = invalid
+        if reason is not UNSET:
+            field_dict["reason"] = reason
 
         return field_dict
 
@@ -88,7 +100,11 @@ class MissingDeadLetter:
 
         success = d.pop("success")
 
+        detail = d.pop("detail", UNSET)
+
         invalid = d.pop("invalid", UNSET)
+
+        reason = d.pop("reason", UNSET)
 
         missing_dead_letter = cls(
             code=code,
@@ -98,7 +114,9 @@ class MissingDeadLetter:
             result=result,
             retryable=retryable,
             success=success,
+            detail=detail,
             invalid=invalid,
+            reason=reason,
         )
 
         missing_dead_letter.additional_properties = d

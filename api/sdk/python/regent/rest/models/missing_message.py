@@ -22,7 +22,9 @@ class MissingMessage:
         retryable (bool): Whether the same call may succeed later.
         success (bool):
         transaction_id (str):
+        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         invalid (str | Unset): The invalid option or argument, if known.
+        reason (str | Unset): Key-value, timer and transaction routes: a more specific code.
     """
 
     code: str
@@ -32,7 +34,9 @@ class MissingMessage:
     retryable: bool
     success: bool
     transaction_id: str
+    detail: str | Unset = UNSET
     invalid: str | Unset = UNSET
+    reason: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -50,7 +54,11 @@ class MissingMessage:
 
         transaction_id = self.transaction_id
 
+        detail = self.detail
+
         invalid = self.invalid
+
+        reason = self.reason
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -65,8 +73,12 @@ class MissingMessage:
                 "transactionId": transaction_id,
             }
         )
+        if detail is not UNSET:
+            field_dict["detail"] = detail
         if invalid is not UNSET:
             field_dict["invalid"] = invalid
+        if reason is not UNSET:
+            field_dict["reason"] = reason
 
         return field_dict
 
@@ -87,7 +99,11 @@ class MissingMessage:
 
         transaction_id = d.pop("transactionId")
 
+        detail = d.pop("detail", UNSET)
+
         invalid = d.pop("invalid", UNSET)
+
+        reason = d.pop("reason", UNSET)
 
         missing_message = cls(
             code=code,
@@ -97,7 +113,9 @@ class MissingMessage:
             retryable=retryable,
             success=success,
             transaction_id=transaction_id,
+            detail=detail,
             invalid=invalid,
+            reason=reason,
         )
 
         missing_message.additional_properties = d

@@ -7,6 +7,8 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 if TYPE_CHECKING:
     from ..models.postgres_stats_active_queries_item import (
         PostgresStatsActiveQueriesItem,
@@ -45,8 +47,9 @@ class PostgresStats:
         hot_updates (list[PostgresStatsHotUpdatesItem]):
         index_cache (list[PostgresStatsIndexCacheItem]):
         table_cache (list[PostgresStatsTableCacheItem]): The 20 tables that read most.
-        table_sizes (list[PostgresStatsTableSizesItem]): The 20 largest tables of schema queen.
+        table_sizes (list[PostgresStatsTableSizesItem]): The 20 largest tables of Regent.
         timestamp (datetime.datetime):
+        stream_state_bytes (int | Unset): Size of the stream state table with its indexes.
     """
 
     active_queries: list[PostgresStatsActiveQueriesItem]
@@ -62,6 +65,7 @@ class PostgresStats:
     table_cache: list[PostgresStatsTableCacheItem]
     table_sizes: list[PostgresStatsTableSizesItem]
     timestamp: datetime.datetime
+    stream_state_bytes: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -112,6 +116,8 @@ class PostgresStats:
 
         timestamp = self.timestamp.isoformat()
 
+        stream_state_bytes = self.stream_state_bytes
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -131,6 +137,8 @@ class PostgresStats:
                 "timestamp": timestamp,
             }
         )
+        if stream_state_bytes is not UNSET:
+            field_dict["streamStateBytes"] = stream_state_bytes
 
         return field_dict
 
@@ -249,6 +257,8 @@ class PostgresStats:
 
         timestamp = datetime.datetime.fromisoformat(d.pop("timestamp"))
 
+        stream_state_bytes = d.pop("streamStateBytes", UNSET)
+
         postgres_stats = cls(
             active_queries=active_queries,
             autovacuum_status=autovacuum_status,
@@ -263,6 +273,7 @@ class PostgresStats:
             table_cache=table_cache,
             table_sizes=table_sizes,
             timestamp=timestamp,
+            stream_state_bytes=stream_state_bytes,
         )
 
         postgres_stats.additional_properties = d

@@ -7,6 +7,7 @@ from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..models.probe_status import ProbeStatus
+from ..types import UNSET, Unset
 
 T = TypeVar("T", bound="Probe")
 
@@ -16,13 +17,17 @@ class Probe:
     """
     Attributes:
         status (ProbeStatus):
+        reason (str | Unset): Why the status is unavailable.
     """
 
     status: ProbeStatus
+    reason: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
         status = self.status.value
+
+        reason = self.reason
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -31,6 +36,8 @@ class Probe:
                 "status": status,
             }
         )
+        if reason is not UNSET:
+            field_dict["reason"] = reason
 
         return field_dict
 
@@ -39,8 +46,11 @@ class Probe:
         d = dict(src_dict)
         status = ProbeStatus(d.pop("status"))
 
+        reason = d.pop("reason", UNSET)
+
         probe = cls(
             status=status,
+            reason=reason,
         )
 
         probe.additional_properties = d

@@ -8,6 +8,8 @@ from uuid import UUID
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 if TYPE_CHECKING:
     from ..models.queue_segments import QueueSegments
     from ..models.queue_totals_list import QueueTotalsList
@@ -29,6 +31,7 @@ class QueueSummary:
         retained_bytes (int): Compressed bytes of the payloads kept, as last measured.
         segments (QueueSegments):
         task (str):
+        stats_age (int | Unset): Seconds since pending and processing were counted; -1 if they have not been.
     """
 
     created_at: datetime.datetime
@@ -40,6 +43,7 @@ class QueueSummary:
     retained_bytes: int
     segments: QueueSegments
     task: str
+    stats_age: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -61,6 +65,8 @@ class QueueSummary:
 
         task = self.task
 
+        stats_age = self.stats_age
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -76,6 +82,8 @@ class QueueSummary:
                 "task": task,
             }
         )
+        if stats_age is not UNSET:
+            field_dict["statsAge"] = stats_age
 
         return field_dict
 
@@ -103,6 +111,8 @@ class QueueSummary:
 
         task = d.pop("task")
 
+        stats_age = d.pop("statsAge", UNSET)
+
         queue_summary = cls(
             created_at=created_at,
             id=id,
@@ -113,6 +123,7 @@ class QueueSummary:
             retained_bytes=retained_bytes,
             segments=segments,
             task=task,
+            stats_age=stats_age,
         )
 
         queue_summary.additional_properties = d

@@ -22,8 +22,10 @@ class ReplayFailure:
         error (str): Human-readable error message.
         retryable (bool): Whether the same call may succeed later.
         success (bool):
+        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         dlq_id (UUID | Unset):
         invalid (str | Unset): The invalid option or argument, if known.
+        reason (str | Unset): Key-value, timer and transaction routes: a more specific code.
         result (ReplayFailureResult | Unset):
     """
 
@@ -32,8 +34,10 @@ class ReplayFailure:
     error: str
     retryable: bool
     success: bool
+    detail: str | Unset = UNSET
     dlq_id: UUID | Unset = UNSET
     invalid: str | Unset = UNSET
+    reason: str | Unset = UNSET
     result: ReplayFailureResult | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
@@ -49,11 +53,15 @@ class ReplayFailure:
 
         success = self.success
 
+        detail = self.detail
+
         dlq_id: str | Unset = UNSET
         if not isinstance(self.dlq_id, Unset):
             dlq_id = str(self.dlq_id)
 
         invalid = self.invalid
+
+        reason = self.reason
 
         result: str | Unset = UNSET
         if not isinstance(self.result, Unset):
@@ -70,10 +78,14 @@ class ReplayFailure:
                 "success": success,
             }
         )
+        if detail is not UNSET:
+            field_dict["detail"] = detail
         if dlq_id is not UNSET:
             field_dict["dlqId"] = dlq_id
         if invalid is not UNSET:
             field_dict["invalid"] = invalid
+        if reason is not UNSET:
+            field_dict["reason"] = reason
         if result is not UNSET:
             field_dict["result"] = result
 
@@ -97,6 +109,8 @@ class ReplayFailure:
 
         success = d.pop("success")
 
+        detail = d.pop("detail", UNSET)
+
         _dlq_id = d.pop("dlqId", UNSET)
         dlq_id: UUID | Unset
         if isinstance(_dlq_id, Unset):
@@ -105,6 +119,8 @@ class ReplayFailure:
             dlq_id = UUID(_dlq_id)
 
         invalid = d.pop("invalid", UNSET)
+
+        reason = d.pop("reason", UNSET)
 
         _result = d.pop("result", UNSET)
         result: ReplayFailureResult | Unset
@@ -119,8 +135,10 @@ class ReplayFailure:
             error=error,
             retryable=retryable,
             success=success,
+            detail=detail,
             dlq_id=dlq_id,
             invalid=invalid,
+            reason=reason,
             result=result,
         )
 

@@ -2,10 +2,16 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
+
+from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.seek_preview import SeekPreview
+
 
 T = TypeVar("T", bound="SeekPartitionResponse")
 
@@ -21,6 +27,7 @@ class SeekPartitionResponse:
         success (bool):
         target_timestamp (datetime.datetime | None):
         updated (bool):
+        preview (SeekPreview | Unset):
     """
 
     consumer_group: str
@@ -30,6 +37,7 @@ class SeekPartitionResponse:
     success: bool
     target_timestamp: datetime.datetime | None
     updated: bool
+    preview: SeekPreview | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -51,6 +59,10 @@ class SeekPartitionResponse:
 
         updated = self.updated
 
+        preview: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.preview, Unset):
+            preview = self.preview.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -64,11 +76,15 @@ class SeekPartitionResponse:
                 "updated": updated,
             }
         )
+        if preview is not UNSET:
+            field_dict["preview"] = preview
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.seek_preview import SeekPreview  # noqa: PLC0415
+
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")
 
@@ -97,6 +113,13 @@ class SeekPartitionResponse:
 
         updated = d.pop("updated")
 
+        _preview = d.pop("preview", UNSET)
+        preview: SeekPreview | Unset
+        if isinstance(_preview, Unset):
+            preview = UNSET
+        else:
+            preview = SeekPreview.from_dict(_preview)
+
         seek_partition_response = cls(
             consumer_group=consumer_group,
             partition_name=partition_name,
@@ -105,6 +128,7 @@ class SeekPartitionResponse:
             success=success,
             target_timestamp=target_timestamp,
             updated=updated,
+            preview=preview,
         )
 
         seek_partition_response.additional_properties = d

@@ -15,16 +15,42 @@ T = TypeVar("T", bound="SeekRequest")
 class SeekRequest:
     """
     Attributes:
+        dry_run (bool | None | Unset): Changes nothing and returns a preview.
+        expected_offset (int | None | Unset): For one partition: returns 409 unless this is still the group's
+            nextOffset.
+        offset (int | None | Unset): For one partition, instead of toEnd or timestamp: the offset to deliver next, from
+            logStart to headOffset + 1.
         timestamp (None | str | Unset): Before the first messages stored at or after this time; without a zone it is
             UTC. Not read with toEnd.
         to_end (bool | None | Unset): Move past the last message.
     """
 
+    dry_run: bool | None | Unset = UNSET
+    expected_offset: int | None | Unset = UNSET
+    offset: int | None | Unset = UNSET
     timestamp: None | str | Unset = UNSET
     to_end: bool | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
+        dry_run: bool | None | Unset
+        if isinstance(self.dry_run, Unset):
+            dry_run = UNSET
+        else:
+            dry_run = self.dry_run
+
+        expected_offset: int | None | Unset
+        if isinstance(self.expected_offset, Unset):
+            expected_offset = UNSET
+        else:
+            expected_offset = self.expected_offset
+
+        offset: int | None | Unset
+        if isinstance(self.offset, Unset):
+            offset = UNSET
+        else:
+            offset = self.offset
+
         timestamp: None | str | Unset
         if isinstance(self.timestamp, Unset):
             timestamp = UNSET
@@ -40,6 +66,12 @@ class SeekRequest:
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
+        if dry_run is not UNSET:
+            field_dict["dryRun"] = dry_run
+        if expected_offset is not UNSET:
+            field_dict["expectedOffset"] = expected_offset
+        if offset is not UNSET:
+            field_dict["offset"] = offset
         if timestamp is not UNSET:
             field_dict["timestamp"] = timestamp
         if to_end is not UNSET:
@@ -50,6 +82,33 @@ class SeekRequest:
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
         d = dict(src_dict)
+
+        def _parse_dry_run(data: object) -> bool | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(bool | None | Unset, data)
+
+        dry_run = _parse_dry_run(d.pop("dryRun", UNSET))
+
+        def _parse_expected_offset(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        expected_offset = _parse_expected_offset(d.pop("expectedOffset", UNSET))
+
+        def _parse_offset(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        offset = _parse_offset(d.pop("offset", UNSET))
 
         def _parse_timestamp(data: object) -> None | str | Unset:
             if data is None:
@@ -70,6 +129,9 @@ class SeekRequest:
         to_end = _parse_to_end(d.pop("toEnd", UNSET))
 
         seek_request = cls(
+            dry_run=dry_run,
+            expected_offset=expected_offset,
+            offset=offset,
             timestamp=timestamp,
             to_end=to_end,
         )

@@ -2,10 +2,16 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
+
+from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.seek_preview import SeekPreview
+
 
 T = TypeVar("T", bound="SeekResponse")
 
@@ -20,6 +26,7 @@ class SeekResponse:
         seek_to_end (bool):
         success (bool):
         target_timestamp (datetime.datetime | None):
+        preview (SeekPreview | Unset):
     """
 
     consumer_group: str
@@ -28,6 +35,7 @@ class SeekResponse:
     seek_to_end: bool
     success: bool
     target_timestamp: datetime.datetime | None
+    preview: SeekPreview | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -47,6 +55,10 @@ class SeekResponse:
         else:
             target_timestamp = self.target_timestamp
 
+        preview: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.preview, Unset):
+            preview = self.preview.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -59,11 +71,15 @@ class SeekResponse:
                 "targetTimestamp": target_timestamp,
             }
         )
+        if preview is not UNSET:
+            field_dict["preview"] = preview
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.seek_preview import SeekPreview  # noqa: PLC0415
+
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")
 
@@ -90,6 +106,13 @@ class SeekResponse:
 
         target_timestamp = _parse_target_timestamp(d.pop("targetTimestamp"))
 
+        _preview = d.pop("preview", UNSET)
+        preview: SeekPreview | Unset
+        if isinstance(_preview, Unset):
+            preview = UNSET
+        else:
+            preview = SeekPreview.from_dict(_preview)
+
         seek_response = cls(
             consumer_group=consumer_group,
             partitions_updated=partitions_updated,
@@ -97,6 +120,7 @@ class SeekResponse:
             seek_to_end=seek_to_end,
             success=success,
             target_timestamp=target_timestamp,
+            preview=preview,
         )
 
         seek_response.additional_properties = d

@@ -19,14 +19,18 @@ class TraceRefusal:
         error (str): Human-readable error message.
         retryable (bool): Whether the same call may succeed later.
         success (bool):
+        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         invalid (str | Unset): The invalid option or argument, if known.
+        reason (str | Unset): Key-value, timer and transaction routes: a more specific code.
     """
 
     code: str
     error: str
     retryable: bool
     success: bool
+    detail: str | Unset = UNSET
     invalid: str | Unset = UNSET
+    reason: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -38,7 +42,11 @@ class TraceRefusal:
 
         success = self.success
 
+        detail = self.detail
+
         invalid = self.invalid
+
+        reason = self.reason
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -50,8 +58,12 @@ class TraceRefusal:
                 "success": success,
             }
         )
+        if detail is not UNSET:
+            field_dict["detail"] = detail
         if invalid is not UNSET:
             field_dict["invalid"] = invalid
+        if reason is not UNSET:
+            field_dict["reason"] = reason
 
         return field_dict
 
@@ -66,14 +78,20 @@ class TraceRefusal:
 
         success = d.pop("success")
 
+        detail = d.pop("detail", UNSET)
+
         invalid = d.pop("invalid", UNSET)
+
+        reason = d.pop("reason", UNSET)
 
         trace_refusal = cls(
             code=code,
             error=error,
             retryable=retryable,
             success=success,
+            detail=detail,
             invalid=invalid,
+            reason=reason,
         )
 
         trace_refusal.additional_properties = d

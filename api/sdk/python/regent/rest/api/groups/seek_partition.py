@@ -72,6 +72,11 @@ def _parse_response(
 
         return response_408
 
+    if response.status_code == 409:
+        response_409 = Error.from_dict(response.json())
+
+        return response_409
+
     if response.status_code == 413:
         response_413 = Error.from_dict(response.json())
 
@@ -117,7 +122,7 @@ def sync_detailed(
     client: AuthenticatedClient,
     body: SeekRequest | Unset = UNSET,
 ) -> Response[Error | SeekPartitionResponse]:
-    """Move a group on one partition, to the end or to a time
+    """Move a group on one partition, to the end, a time or an offset
 
      Without a body, moves the group to the end.
 
@@ -157,7 +162,7 @@ def sync(
     client: AuthenticatedClient,
     body: SeekRequest | Unset = UNSET,
 ) -> Error | SeekPartitionResponse | None:
-    """Move a group on one partition, to the end or to a time
+    """Move a group on one partition, to the end, a time or an offset
 
      Without a body, moves the group to the end.
 
@@ -192,7 +197,7 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     body: SeekRequest | Unset = UNSET,
 ) -> Response[Error | SeekPartitionResponse]:
-    """Move a group on one partition, to the end or to a time
+    """Move a group on one partition, to the end, a time or an offset
 
      Without a body, moves the group to the end.
 
@@ -230,7 +235,7 @@ async def asyncio(
     client: AuthenticatedClient,
     body: SeekRequest | Unset = UNSET,
 ) -> Error | SeekPartitionResponse | None:
-    """Move a group on one partition, to the end or to a time
+    """Move a group on one partition, to the end, a time or an offset
 
      Without a body, moves the group to the end.
 

@@ -60,7 +60,7 @@ def sync_detailed(
 ) -> Response[Error | Health]:
     """Check the server and its database
 
-     Queries the database. Returns 503 if it is unavailable or read-only.
+     Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -85,7 +85,7 @@ def sync(
 ) -> Error | Health | None:
     """Check the server and its database
 
-     Queries the database. Returns 503 if it is unavailable or read-only.
+     Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -106,7 +106,7 @@ async def asyncio_detailed(
 ) -> Response[Error | Health]:
     """Check the server and its database
 
-     Queries the database. Returns 503 if it is unavailable or read-only.
+     Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -129,7 +129,7 @@ async def asyncio(
 ) -> Error | Health | None:
     """Check the server and its database
 
-     Queries the database. Returns 503 if it is unavailable or read-only.
+     Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

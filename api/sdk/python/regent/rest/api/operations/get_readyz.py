@@ -60,7 +60,8 @@ def sync_detailed(
 ) -> Response[Error | Probe]:
     """Check readiness
 
-     Returns 503 while the database is unavailable or read-only, and during shutdown.
+     Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. A read-
+    only server needs no synchronous standby, and returns 503 while its own lags too far.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -85,7 +86,8 @@ def sync(
 ) -> Error | Probe | None:
     """Check readiness
 
-     Returns 503 while the database is unavailable or read-only, and during shutdown.
+     Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. A read-
+    only server needs no synchronous standby, and returns 503 while its own lags too far.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -106,7 +108,8 @@ async def asyncio_detailed(
 ) -> Response[Error | Probe]:
     """Check readiness
 
-     Returns 503 while the database is unavailable or read-only, and during shutdown.
+     Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. A read-
+    only server needs no synchronous standby, and returns 503 while its own lags too far.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -129,7 +132,8 @@ async def asyncio(
 ) -> Error | Probe | None:
     """Check readiness
 
-     Returns 503 while the database is unavailable or read-only, and during shutdown.
+     Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. A read-
+    only server needs no synchronous standby, and returns 503 while its own lags too far.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

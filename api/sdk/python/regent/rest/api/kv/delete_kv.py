@@ -1,0 +1,240 @@
+from http import HTTPStatus
+from typing import Any
+from urllib.parse import quote
+
+import httpx
+
+from ... import errors
+from ...client import AuthenticatedClient, Client
+from ...models.error import Error
+from ...models.kv_delete_request import KVDeleteRequest
+from ...models.kv_result import KVResult
+from ...types import UNSET, Response, Unset
+
+
+def _get_kwargs(
+    ns: str,
+    key: str,
+    *,
+    body: KVDeleteRequest | Unset = UNSET,
+) -> dict[str, Any]:
+    headers: dict[str, Any] = {}
+
+    _kwargs: dict[str, Any] = {
+        "method": "delete",
+        "url": "/api/v1/kv/{ns}/{key}".format(
+            ns=quote(str(ns), safe=""),
+            key=quote(str(key), safe=""),
+        ),
+    }
+
+    if not isinstance(body, Unset):
+        _kwargs["json"] = body.to_dict()
+
+    headers["Content-Type"] = "application/json"
+
+    _kwargs["headers"] = headers
+    return _kwargs
+
+
+def _parse_response(
+    *, client: AuthenticatedClient | Client, response: httpx.Response
+) -> Error | KVResult | None:
+    if response.status_code == 200:
+        response_200 = KVResult.from_dict(response.json())
+
+        return response_200
+
+    if response.status_code == 400:
+        response_400 = Error.from_dict(response.json())
+
+        return response_400
+
+    if response.status_code == 401:
+        response_401 = Error.from_dict(response.json())
+
+        return response_401
+
+    if response.status_code == 403:
+        response_403 = Error.from_dict(response.json())
+
+        return response_403
+
+    if response.status_code == 408:
+        response_408 = Error.from_dict(response.json())
+
+        return response_408
+
+    if response.status_code == 413:
+        response_413 = Error.from_dict(response.json())
+
+        return response_413
+
+    if response.status_code == 429:
+        response_429 = Error.from_dict(response.json())
+
+        return response_429
+
+    if response.status_code == 500:
+        response_500 = Error.from_dict(response.json())
+
+        return response_500
+
+    if response.status_code == 503:
+        response_503 = Error.from_dict(response.json())
+
+        return response_503
+
+    if client.raise_on_unexpected_status:
+        raise errors.UnexpectedStatus(response.status_code, response.content)
+    else:
+        return None
+
+
+def _build_response(
+    *, client: AuthenticatedClient | Client, response: httpx.Response
+) -> Response[Error | KVResult]:
+    return Response(
+        status_code=HTTPStatus(response.status_code),
+        content=response.content,
+        headers=response.headers,
+        parsed=_parse_response(client=client, response=response),
+    )
+
+
+def sync_detailed(
+    ns: str,
+    key: str,
+    *,
+    client: AuthenticatedClient,
+    body: KVDeleteRequest | Unset = UNSET,
+) -> Response[Error | KVResult]:
+    """Delete a key
+
+     Returns the deleted value, or applied false if the key is absent or expect does not match.
+
+    Args:
+        ns (str): Namespace of the key.
+        key (str): The key. Slashes in it need not be escaped.
+        body (KVDeleteRequest | Unset):
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        Response[Error | KVResult]
+    """
+
+    kwargs = _get_kwargs(
+        ns=ns,
+        key=key,
+        body=body,
+    )
+
+    response = client.get_httpx_client().request(
+        **kwargs,
+    )
+
+    return _build_response(client=client, response=response)
+
+
+def sync(
+    ns: str,
+    key: str,
+    *,
+    client: AuthenticatedClient,
+    body: KVDeleteRequest | Unset = UNSET,
+) -> Error | KVResult | None:
+    """Delete a key
+
+     Returns the deleted value, or applied false if the key is absent or expect does not match.
+
+    Args:
+        ns (str): Namespace of the key.
+        key (str): The key. Slashes in it need not be escaped.
+        body (KVDeleteRequest | Unset):
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        Error | KVResult
+    """
+
+    return sync_detailed(
+        ns=ns,
+        key=key,
+        client=client,
+        body=body,
+    ).parsed
+
+
+async def asyncio_detailed(
+    ns: str,
+    key: str,
+    *,
+    client: AuthenticatedClient,
+    body: KVDeleteRequest | Unset = UNSET,
+) -> Response[Error | KVResult]:
+    """Delete a key
+
+     Returns the deleted value, or applied false if the key is absent or expect does not match.
+
+    Args:
+        ns (str): Namespace of the key.
+        key (str): The key. Slashes in it need not be escaped.
+        body (KVDeleteRequest | Unset):
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        Response[Error | KVResult]
+    """
+
+    kwargs = _get_kwargs(
+        ns=ns,
+        key=key,
+        body=body,
+    )
+
+    response = await client.get_async_httpx_client().request(**kwargs)
+
+    return _build_response(client=client, response=response)
+
+
+async def asyncio(
+    ns: str,
+    key: str,
+    *,
+    client: AuthenticatedClient,
+    body: KVDeleteRequest | Unset = UNSET,
+) -> Error | KVResult | None:
+    """Delete a key
+
+     Returns the deleted value, or applied false if the key is absent or expect does not match.
+
+    Args:
+        ns (str): Namespace of the key.
+        key (str): The key. Slashes in it need not be escaped.
+        body (KVDeleteRequest | Unset):
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        Error | KVResult
+    """
+
+    return (
+        await asyncio_detailed(
+            ns=ns,
+            key=key,
+            client=client,
+            body=body,
+        )
+    ).parsed

@@ -1,0 +1,221 @@
+from http import HTTPStatus
+from typing import Any
+
+import httpx
+
+from ... import errors
+from ...client import AuthenticatedClient, Client
+from ...models.doctor_report import DoctorReport
+from ...models.error import Error
+from ...types import UNSET, Response, Unset
+
+
+def _get_kwargs(
+    *,
+    limit: int | Unset = 100,
+    size_bytes: int | Unset = 107374182400,
+) -> dict[str, Any]:
+    params: dict[str, Any] = {}
+
+    params["limit"] = limit
+
+    params["sizeBytes"] = size_bytes
+
+    params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
+
+    _kwargs: dict[str, Any] = {
+        "method": "get",
+        "url": "/api/v1/doctor",
+        "params": params,
+    }
+
+    return _kwargs
+
+
+def _parse_response(
+    *, client: AuthenticatedClient | Client, response: httpx.Response
+) -> DoctorReport | Error | None:
+    if response.status_code == 200:
+        response_200 = DoctorReport.from_dict(response.json())
+
+        return response_200
+
+    if response.status_code == 400:
+        response_400 = Error.from_dict(response.json())
+
+        return response_400
+
+    if response.status_code == 401:
+        response_401 = Error.from_dict(response.json())
+
+        return response_401
+
+    if response.status_code == 403:
+        response_403 = Error.from_dict(response.json())
+
+        return response_403
+
+    if response.status_code == 429:
+        response_429 = Error.from_dict(response.json())
+
+        return response_429
+
+    if response.status_code == 500:
+        response_500 = Error.from_dict(response.json())
+
+        return response_500
+
+    if response.status_code == 503:
+        response_503 = Error.from_dict(response.json())
+
+        return response_503
+
+    if client.raise_on_unexpected_status:
+        raise errors.UnexpectedStatus(response.status_code, response.content)
+    else:
+        return None
+
+
+def _build_response(
+    *, client: AuthenticatedClient | Client, response: httpx.Response
+) -> Response[DoctorReport | Error]:
+    return Response(
+        status_code=HTTPStatus(response.status_code),
+        content=response.content,
+        headers=response.headers,
+        parsed=_parse_response(client=client, response=response),
+    )
+
+
+def sync_detailed(
+    *,
+    client: AuthenticatedClient,
+    limit: int | Unset = 100,
+    size_bytes: int | Unset = 107374182400,
+) -> Response[DoctorReport | Error]:
+    """Check the installation
+
+     Runs queen.doctor_v1, which changes nothing. It reads every cursor, so do not call it every few
+    seconds.
+
+    Args:
+        limit (int | Unset): Maximum number of findings. Default: 100.
+        size_bytes (int | Unset): Warn if a queue without limits will reach this size within 30
+            days. Default: 107374182400.
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        Response[DoctorReport | Error]
+    """
+
+    kwargs = _get_kwargs(
+        limit=limit,
+        size_bytes=size_bytes,
+    )
+
+    response = client.get_httpx_client().request(
+        **kwargs,
+    )
+
+    return _build_response(client=client, response=response)
+
+
+def sync(
+    *,
+    client: AuthenticatedClient,
+    limit: int | Unset = 100,
+    size_bytes: int | Unset = 107374182400,
+) -> DoctorReport | Error | None:
+    """Check the installation
+
+     Runs queen.doctor_v1, which changes nothing. It reads every cursor, so do not call it every few
+    seconds.
+
+    Args:
+        limit (int | Unset): Maximum number of findings. Default: 100.
+        size_bytes (int | Unset): Warn if a queue without limits will reach this size within 30
+            days. Default: 107374182400.
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        DoctorReport | Error
+    """
+
+    return sync_detailed(
+        client=client,
+        limit=limit,
+        size_bytes=size_bytes,
+    ).parsed
+
+
+async def asyncio_detailed(
+    *,
+    client: AuthenticatedClient,
+    limit: int | Unset = 100,
+    size_bytes: int | Unset = 107374182400,
+) -> Response[DoctorReport | Error]:
+    """Check the installation
+
+     Runs queen.doctor_v1, which changes nothing. It reads every cursor, so do not call it every few
+    seconds.
+
+    Args:
+        limit (int | Unset): Maximum number of findings. Default: 100.
+        size_bytes (int | Unset): Warn if a queue without limits will reach this size within 30
+            days. Default: 107374182400.
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        Response[DoctorReport | Error]
+    """
+
+    kwargs = _get_kwargs(
+        limit=limit,
+        size_bytes=size_bytes,
+    )
+
+    response = await client.get_async_httpx_client().request(**kwargs)
+
+    return _build_response(client=client, response=response)
+
+
+async def asyncio(
+    *,
+    client: AuthenticatedClient,
+    limit: int | Unset = 100,
+    size_bytes: int | Unset = 107374182400,
+) -> DoctorReport | Error | None:
+    """Check the installation
+
+     Runs queen.doctor_v1, which changes nothing. It reads every cursor, so do not call it every few
+    seconds.
+
+    Args:
+        limit (int | Unset): Maximum number of findings. Default: 100.
+        size_bytes (int | Unset): Warn if a queue without limits will reach this size within 30
+            days. Default: 107374182400.
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        DoctorReport | Error
+    """
+
+    return (
+        await asyncio_detailed(
+            client=client,
+            limit=limit,
+            size_bytes=size_bytes,
+        )
+    ).parsed

@@ -1,0 +1,154 @@
+from __future__ import annotations
+
+import datetime
+from collections.abc import Mapping
+from typing import Any, TypeVar, cast
+from uuid import UUID
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+from ..models.group_delivery_status import GroupDeliveryStatus
+
+T = TypeVar("T", bound="GroupDelivery")
+
+
+@_attrs_define
+class GroupDelivery:
+    """
+    Attributes:
+        consumer_group (str):
+        dead_letter_id (None | UUID):
+        deliveries (int): How often the message has been delivered, if it is the group's next message; otherwise 0.
+        error_message (None | str): The dead letter's error.
+        lease_expires_at (datetime.datetime | None): Set while the status is processing.
+        next_offset (int): Offset of the group's next message in the partition.
+        status (GroupDeliveryStatus): completed means that the group is past the message, by an ack, a seek or its
+            subscription.
+    """
+
+    consumer_group: str
+    dead_letter_id: None | UUID
+    deliveries: int
+    error_message: None | str
+    lease_expires_at: datetime.datetime | None
+    next_offset: int
+    status: GroupDeliveryStatus
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        consumer_group = self.consumer_group
+
+        dead_letter_id: None | str
+        if isinstance(self.dead_letter_id, UUID):
+            dead_letter_id = str(self.dead_letter_id)
+        else:
+            dead_letter_id = self.dead_letter_id
+
+        deliveries = self.deliveries
+
+        error_message: None | str
+        error_message = self.error_message
+
+        lease_expires_at: None | str
+        if isinstance(self.lease_expires_at, datetime.datetime):
+            lease_expires_at = self.lease_expires_at.isoformat()
+        else:
+            lease_expires_at = self.lease_expires_at
+
+        next_offset = self.next_offset
+
+        status = self.status.value
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "consumerGroup": consumer_group,
+                "deadLetterId": dead_letter_id,
+                "deliveries": deliveries,
+                "errorMessage": error_message,
+                "leaseExpiresAt": lease_expires_at,
+                "nextOffset": next_offset,
+                "status": status,
+            }
+        )
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        d = dict(src_dict)
+        consumer_group = d.pop("consumerGroup")
+
+        def _parse_dead_letter_id(data: object) -> None | UUID:
+            if data is None:
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                dead_letter_id_type_0 = UUID(data)
+
+                return dead_letter_id_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(None | UUID, data)
+
+        dead_letter_id = _parse_dead_letter_id(d.pop("deadLetterId"))
+
+        deliveries = d.pop("deliveries")
+
+        def _parse_error_message(data: object) -> None | str:
+            if data is None:
+                return data
+            return cast(None | str, data)
+
+        error_message = _parse_error_message(d.pop("errorMessage"))
+
+        def _parse_lease_expires_at(data: object) -> datetime.datetime | None:
+            if data is None:
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                lease_expires_at_type_0 = datetime.datetime.fromisoformat(data)
+
+                return lease_expires_at_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(datetime.datetime | None, data)
+
+        lease_expires_at = _parse_lease_expires_at(d.pop("leaseExpiresAt"))
+
+        next_offset = d.pop("nextOffset")
+
+        status = GroupDeliveryStatus(d.pop("status"))
+
+        group_delivery = cls(
+            consumer_group=consumer_group,
+            dead_letter_id=dead_letter_id,
+            deliveries=deliveries,
+            error_message=error_message,
+            lease_expires_at=lease_expires_at,
+            next_offset=next_offset,
+            status=status,
+        )
+
+        group_delivery.additional_properties = d
+        return group_delivery
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties

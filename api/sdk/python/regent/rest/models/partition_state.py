@@ -1,0 +1,259 @@
+from __future__ import annotations
+
+import datetime
+from collections.abc import Mapping
+from typing import Any, TypeVar, cast
+from uuid import UUID
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+T = TypeVar("T", bound="PartitionState")
+
+
+@_attrs_define
+class PartitionState:
+    """
+    Attributes:
+        consumer_group (None | str): The group that the remaining fields describe: the requested or the slowest one.
+            Null if no group has read the partition.
+        dead_letters (int): Dead letters of the requested group, or of all groups.
+        deliveries (int): How often the next message has been delivered.
+        failures (int): Failed acks that count toward retryLimit.
+        head_offset (int): Last assigned offset; -1 before the first push.
+        id (UUID):
+        lag (int): Messages that the group has not consumed.
+        last_push_at (datetime.datetime | None):
+        lease_expires_at (datetime.datetime | None): Null without an active lease.
+        log_start (int): First retained offset.
+        messages (int): Retained messages, consumed or not.
+        name (str):
+        next_offset (int): Offset of the group's next message; headOffset + 1 if there is none.
+        oldest_pending_at (datetime.datetime | None): When the next message was stored.
+        retry_at (datetime.datetime | None): End of the current retry back-off.
+        size_bytes (int): Uncompressed size of the retained messages.
+    """
+
+    consumer_group: None | str
+    dead_letters: int
+    deliveries: int
+    failures: int
+    head_offset: int
+    id: UUID
+    lag: int
+    last_push_at: datetime.datetime | None
+    lease_expires_at: datetime.datetime | None
+    log_start: int
+    messages: int
+    name: str
+    next_offset: int
+    oldest_pending_at: datetime.datetime | None
+    retry_at: datetime.datetime | None
+    size_bytes: int
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        consumer_group: None | str
+        consumer_group = self.consumer_group
+
+        dead_letters = self.dead_letters
+
+        deliveries = self.deliveries
+
+        failures = self.failures
+
+        head_offset = self.head_offset
+
+        id = str(self.id)
+
+        lag = self.lag
+
+        last_push_at: None | str
+        if isinstance(self.last_push_at, datetime.datetime):
+            last_push_at = self.last_push_at.isoformat()
+        else:
+            last_push_at = self.last_push_at
+
+        lease_expires_at: None | str
+        if isinstance(self.lease_expires_at, datetime.datetime):
+            lease_expires_at = self.lease_expires_at.isoformat()
+        else:
+            lease_expires_at = self.lease_expires_at
+
+        log_start = self.log_start
+
+        messages = self.messages
+
+        name = self.name
+
+        next_offset = self.next_offset
+
+        oldest_pending_at: None | str
+        if isinstance(self.oldest_pending_at, datetime.datetime):
+            oldest_pending_at = self.oldest_pending_at.isoformat()
+        else:
+            oldest_pending_at = self.oldest_pending_at
+
+        retry_at: None | str
+        if isinstance(self.retry_at, datetime.datetime):
+            retry_at = self.retry_at.isoformat()
+        else:
+            retry_at = self.retry_at
+
+        size_bytes = self.size_bytes
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "consumerGroup": consumer_group,
+                "deadLetters": dead_letters,
+                "deliveries": deliveries,
+                "failures": failures,
+                "headOffset": head_offset,
+                "id": id,
+                "lag": lag,
+                "lastPushAt": last_push_at,
+                "leaseExpiresAt": lease_expires_at,
+                "logStart": log_start,
+                "messages": messages,
+                "name": name,
+                "nextOffset": next_offset,
+                "oldestPendingAt": oldest_pending_at,
+                "retryAt": retry_at,
+                "sizeBytes": size_bytes,
+            }
+        )
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        d = dict(src_dict)
+
+        def _parse_consumer_group(data: object) -> None | str:
+            if data is None:
+                return data
+            return cast(None | str, data)
+
+        consumer_group = _parse_consumer_group(d.pop("consumerGroup"))
+
+        dead_letters = d.pop("deadLetters")
+
+        deliveries = d.pop("deliveries")
+
+        failures = d.pop("failures")
+
+        head_offset = d.pop("headOffset")
+
+        id = UUID(d.pop("id"))
+
+        lag = d.pop("lag")
+
+        def _parse_last_push_at(data: object) -> datetime.datetime | None:
+            if data is None:
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                last_push_at_type_0 = datetime.datetime.fromisoformat(data)
+
+                return last_push_at_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(datetime.datetime | None, data)
+
+        last_push_at = _parse_last_push_at(d.pop("lastPushAt"))
+
+        def _parse_lease_expires_at(data: object) -> datetime.datetime | None:
+            if data is None:
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                lease_expires_at_type_0 = datetime.datetime.fromisoformat(data)
+
+                return lease_expires_at_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(datetime.datetime | None, data)
+
+        lease_expires_at = _parse_lease_expires_at(d.pop("leaseExpiresAt"))
+
+        log_start = d.pop("logStart")
+
+        messages = d.pop("messages")
+
+        name = d.pop("name")
+
+        next_offset = d.pop("nextOffset")
+
+        def _parse_oldest_pending_at(data: object) -> datetime.datetime | None:
+            if data is None:
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                oldest_pending_at_type_0 = datetime.datetime.fromisoformat(data)
+
+                return oldest_pending_at_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(datetime.datetime | None, data)
+
+        oldest_pending_at = _parse_oldest_pending_at(d.pop("oldestPendingAt"))
+
+        def _parse_retry_at(data: object) -> datetime.datetime | None:
+            if data is None:
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                retry_at_type_0 = datetime.datetime.fromisoformat(data)
+
+                return retry_at_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(datetime.datetime | None, data)
+
+        retry_at = _parse_retry_at(d.pop("retryAt"))
+
+        size_bytes = d.pop("sizeBytes")
+
+        partition_state = cls(
+            consumer_group=consumer_group,
+            dead_letters=dead_letters,
+            deliveries=deliveries,
+            failures=failures,
+            head_offset=head_offset,
+            id=id,
+            lag=lag,
+            last_push_at=last_push_at,
+            lease_expires_at=lease_expires_at,
+            log_start=log_start,
+            messages=messages,
+            name=name,
+            next_offset=next_offset,
+            oldest_pending_at=oldest_pending_at,
+            retry_at=retry_at,
+            size_bytes=size_bytes,
+        )
+
+        partition_state.additional_properties = d
+        return partition_state
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties

@@ -1,0 +1,126 @@
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.kept_dead_letter import KeptDeadLetter
+
+
+T = TypeVar("T", bound="RedriveResponse")
+
+
+@_attrs_define
+class RedriveResponse:
+    """
+    Attributes:
+        busy (int): Kept, because another session held a lock. Another redrive can move them.
+        duplicate (int): Kept, because the partition already has the transactionId.
+        failed (int): Kept, because the payload cannot be pushed.
+        gone (int): Replayed or deleted concurrently.
+        kept (list[KeptDeadLetter]):
+        moved (int): Appended to their partitions and deleted.
+        next_ (str | Unset): Pass as after to continue. Absent when the redrive is complete.
+    """
+
+    busy: int
+    duplicate: int
+    failed: int
+    gone: int
+    kept: list[KeptDeadLetter]
+    moved: int
+    next_: str | Unset = UNSET
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        busy = self.busy
+
+        duplicate = self.duplicate
+
+        failed = self.failed
+
+        gone = self.gone
+
+        kept = []
+        for kept_item_data in self.kept:
+            kept_item = kept_item_data.to_dict()
+            kept.append(kept_item)
+
+        moved = self.moved
+
+        next_ = self.next_
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "busy": busy,
+                "duplicate": duplicate,
+                "failed": failed,
+                "gone": gone,
+                "kept": kept,
+                "moved": moved,
+            }
+        )
+        if next_ is not UNSET:
+            field_dict["next"] = next_
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.kept_dead_letter import KeptDeadLetter  # noqa: PLC0415
+
+        d = dict(src_dict)
+        busy = d.pop("busy")
+
+        duplicate = d.pop("duplicate")
+
+        failed = d.pop("failed")
+
+        gone = d.pop("gone")
+
+        kept = []
+        _kept = d.pop("kept")
+        for kept_item_data in _kept:
+            kept_item = KeptDeadLetter.from_dict(kept_item_data)
+
+            kept.append(kept_item)
+
+        moved = d.pop("moved")
+
+        next_ = d.pop("next", UNSET)
+
+        redrive_response = cls(
+            busy=busy,
+            duplicate=duplicate,
+            failed=failed,
+            gone=gone,
+            kept=kept,
+            moved=moved,
+            next_=next_,
+        )
+
+        redrive_response.additional_properties = d
+        return redrive_response
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties
