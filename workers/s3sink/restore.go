@@ -91,7 +91,6 @@ func (r *restore) run(ctx context.Context) (err error) {
 			return err
 		}
 		r.done += o.Records
-		r.archive.report(r.index, r.done)
 	}
 	return nil
 }

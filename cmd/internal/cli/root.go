@@ -67,7 +67,7 @@ authorized, 4 nothing to do, 5 check failed.`,
 	root.AddCommand(
 		newDevCmd(), newServeCmd(), newMigrateCmd(),
 		newPushCmd(), newPopCmd(), newAckCmd(), newTailCmd(), newQueueCmd(), newGroupCmd(), newMessageCmd(), newDLQCmd(), newKeyCmd(), newContextCmd(),
-		newTopCmd(), newDoctorCmd(), newVerifyCmd(),
+		newTopCmd(), newDoctorCmd(), newVerifyCmd(), newSinkCmd(),
 		bench.NewCommand(), newOpenAPICmd(), newVersionCmd(),
 	)
 	useSharedParsers(root)

@@ -31,6 +31,8 @@ type Client interface {
 	Configure(ctx context.Context, req ConfigureRequest) (json.RawMessage, error)
 	RetentionPreview(ctx context.Context, name string) (json.RawMessage, error)
 	DeleteQueue(ctx context.Context, name string) (json.RawMessage, error)
+	// Sinks returns the progress of each archived queue.
+	Sinks(ctx context.Context) (json.RawMessage, error)
 	// Groups lists consumer groups, with one entry per queue.
 	Groups(ctx context.Context) (json.RawMessage, error)
 	// Group returns a group's cursors by queue.

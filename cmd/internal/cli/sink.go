@@ -1,0 +1,176 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/api/wire"
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/workers/s3sink"
+)
+
+func newSinkCmd() *cobra.Command {
+	return parentCmd("sink", "Inspect, verify and restore the archive", newSinkStatusCmd(), newSinkVerifyCmd(), newSinkRestoreCmd())
+}
+
+func newSinkStatusCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	cmd := &cobra.Command{
+		Use:   "status",
+		Short: "Show how far each queue is archived",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			var list wire.SinkList
+			text, err := c.Sinks(cmd.Context())
+			if err == nil {
+				err = client.Decode(text, &list)
+			}
+			if err != nil {
+				return fmt.Errorf("list sinks: %w", err)
+			}
+			var items []any
+			for _, s := range list.Sinks {
+				items = append(items, s)
+			}
+			return format.PrintList(cmd, list, items, func() term.Table { return sinkTable(list.Sinks) })
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	return cmd
+}
+
+func sinkTable(sinks []wire.SinkStatus) term.Table {
+	if len(sinks) == 0 {
+		return term.Lines("No queue is archived. Start a server with QUEEN_S3_QUEUES and a bucket or REGENT_SINK_DIR.")
+	}
+	t := term.Table{Header: []string{"SINK", "QUEUE", "STATE", "ARCHIVED UNTIL", "LAG", "MESSAGES", "SIZE", "LOST", "OWNER", "PROBLEM"}}
+	for _, s := range sinks {
+		owner, problem := "-", "-"
+		if s.Owner != nil {
+			owner = *s.Owner
+		}
+		switch {
+		case s.State == "missing":
+			problem = "the queue does not exist"
+		case s.LastError != nil && (s.State == "failing" || s.State == "conflict"):
+			problem = *s.LastError
+		case s.SafeTimeHeldBy != nil:
+			problem = "waiting for " + *s.SafeTimeHeldBy
+		}
+		t.Rows = append(t.Rows, []string{s.Sink, s.Queue, s.State, formatTime(s.ArchivedUntil), (time.Duration(s.LagSeconds) * time.Second).String(),
+			humanize.Comma(s.Records), term.FormatSize(s.Bytes), humanize.Comma(s.RecordsLost), owner, problem})
+	}
+	return t
+}
+
+const archiveHelp = `The archive is found through the server's variables (QUEEN_S3_* or
+REGENT_SINK_DIR), or in the folder given by --dir.`
+
+// archiveFlags select an archive and a time range.
+type archiveFlags struct {
+	dir, since, until string
+	format            term.Format
+}
+
+func (f *archiveFlags) addFlags(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.dir, "dir", "", "folder that contains the archive's prefix, such as a copy of the bucket")
+	cmd.Flags().StringVar(&f.since, "since", "", "only messages stored at or after this time")
+	cmd.Flags().StringVar(&f.until, "until", "", "only messages stored before this time")
+	f.format.AddFlag(cmd)
+}
+
+// with calls read with the archive and shows its progress.
+func (f *archiveFlags) with(cmd *cobra.Command, read func(*s3sink.Archive, s3sink.Filter) error) (err error) {
+	var filter s3sink.Filter
+	if filter.Since, err = timeOf("since", f.since, time.Now()); err != nil {
+		return err
+	}
+	if filter.Until, err = timeOf("until", f.until, time.Now()); err != nil {
+		return err
+	}
+	if filter.Since != nil && filter.Until != nil && !filter.Since.Before(*filter.Until) {
+		return errors.New("--since must be before --until")
+	}
+	destination, err := s3sink.DestinationFromEnv(os.Getenv, f.dir)
+	if err != nil && f.dir == "" {
+		return fmt.Errorf("%w (--dir reads a folder instead)", err)
+	} else if err != nil {
+		return err
+	}
+	archive, err := s3sink.OpenArchive(destination)
+	if err != nil {
+		return err
+	}
+	defer archive.Close()
+	progress := newArchiveProgress(cmd.ErrOrStderr())
+	defer progress.clear()
+	archive.Progress = progress.update
+	if err = read(archive, filter); errors.Is(err, s3sink.ErrDenied) {
+		return term.WithCode(term.ExitAuth, err)
+	}
+	return err
+}
+
+func newSinkVerifyCmd() *cobra.Command {
+	var flags archiveFlags
+	cmd := &cobra.Command{
+		Use:   "verify [QUEUE]",
+		Short: "Check archived objects against their manifests",
+		Long: `Verify reads the objects of one queue, or of all queues, and exits with 5 if any
+is missing, damaged or not listed in a manifest. It also reports messages that
+were deleted before they were archived. It needs no database.
+
+` + archiveHelp,
+		Example: `  regent sink verify orders --dir archive`,
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var results []s3sink.Verification
+			err := flags.with(cmd, func(archive *s3sink.Archive, filter s3sink.Filter) (err error) {
+				results, err = archive.Verify(cmd.Context(), append(args, "")[0], filter)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			var items []any
+			var lines []string
+			for _, v := range results {
+				items = append(items, v)
+				lines = append(lines, fmt.Sprintf("%s: verified %s in %s (%s); the archive ends at %s", v.Queue,
+					term.Count(v.Records, "message"), term.Count(v.Objects, "object"), term.FormatSize(v.Bytes), formatTime(v.End)))
+				lines = append(lines, archiveProblemLines(v.Problems)...)
+				if !v.Intact() {
+					err = term.WithCode(term.ExitCheck, errors.New("the archive has missing, damaged or stray objects"))
+				}
+			}
+			return errors.Join(flags.format.PrintList(cmd, results, items, func() term.Table { return term.Lines(lines...) }), err)
+		},
+	}
+	flags.addFlags(cmd)
+	return cmd
+}
+
+func archiveProblemLines(problems []s3sink.Problem) (lines []string) {
+	const limit = 20
+	for i, p := range problems {
+		if i == limit {
+			return append(lines, fmt.Sprintf("and %d more; -o json lists all", len(problems)-limit))
+		}
+		lines = append(lines, p.String())
+	}
+	return lines
+}

@@ -1,0 +1,67 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/cmd/internal/term"
+)
+
+func TestSinkCommands(t *testing.T) {
+	t.Parallel()
+	dsn, _ := ownDatabase(t, "archived")
+	dir := t.TempDir()
+	serve := clitest.Program(t, "serve", "--migrate", "--port", "0", "--dsn", dsn)
+	serve.Env = append(serve.Env, "REGENT_SINK_DIR="+dir, "QUEEN_S3_QUEUES=orders,typo", "QUEEN_S3_MAX_WINDOW_MS=1",
+		"QUEEN_S3_DISCOVERY_INTERVAL_MS=100", "QUEEN_S3_COMPRESSION=none", "QUEEN_ENCRYPTION_KEY="+strings.Repeat("ab", 32))
+	server := clitest.LaunchCmd(t, serve)
+	defer server.Signal(t, os.Interrupt)
+	expect := func(code int, pattern, line string) {
+		t.Helper()
+		args := strings.Fields(line)
+		for i := range args {
+			args[i] = strings.NewReplacer("URL", server.URL, "DSN", dsn, "DIR", dir).Replace(args[i])
+		}
+		got := clitest.Call(t, `{"total":42.50}`, args...)
+		require.Equal(t, code, got.Code, "%s: %s", line, got.Err)
+		require.Regexp(t, pattern, got.Out+got.Err, line)
+	}
+	expect(0, "orders", "queue configure orders --set encryptionEnabled=true --url URL")
+	expect(0, "queued", "push orders --url URL")
+	require.Eventually(t, func() bool {
+		return strings.Contains(clitest.Call(t, "", "sink", "status", "-o", "ndjson", "--url", server.URL).Out, `"records":1`)
+	}, 2*time.Minute, 100*time.Millisecond)
+	expect(0, `default +orders +ok .*\ndefault +typo +missing`, "sink status -o table --dsn DSN")
+	expect(0, "orders: verified 1 message in 1 object", "sink verify -o table --dir DIR")
+	expect(term.ExitUser, "no archive of queue typo", "sink verify typo --dir DIR")
+
+	const restore = "sink restore orders -o table --dir DIR --dsn DSN "
+	expect(0, "would restore 1 message", restore+"--to copy --dry-run")
+	expect(0, "restored 1 message", restore+"--to copy")
+	expect(0, "restored 0 messages.*earlier run", restore+"--to copy")
+	expect(0, `"total":42\.50`, "pop copy --url URL")
+	expect(term.ExitUser, "is not empty.*--append", restore+"--to orders")
+	expect(term.ExitUser, "--to is empty", restore+"--to=")
+	expect(term.ExitUser, "--since must be before --until", restore+"--to other --since 2020-01-02 --until 2020-01-01")
+	expect(term.ExitNothing, "no archived message", restore+"--to other --until 2020-01-01")
+
+	objects, _ := filepath.Glob(filepath.Join(dir, "queen/queue=orders/*/*/*"))
+	text, err := os.ReadFile(objects[0])
+	require.NoError(t, err)
+	require.Contains(t, string(text), `"payload":{"encrypted":`)
+	require.NoError(t, os.Truncate(objects[0], 10))
+	expect(term.ExitCheck, "damaged: queen/queue=orders/", "sink verify -o table --dir DIR")
+	expect(term.ExitCheck, "--allow-gaps", restore+"--to other")
+
+	invalid := clitest.Program(t, "serve", "--port", "0", "--dsn", dsn)
+	invalid.Env = append(serve.Env, "QUEEN_S3_FORMAT=csv")
+	out, err := invalid.CombinedOutput()
+	require.EqualError(t, err, "exit status 1")
+	require.Contains(t, string(out), "QUEEN_S3_FORMAT must be jsonl or parquet")
+}

@@ -1,0 +1,37 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+
+	"regent.local/regent/db"
+)
+
+// Sinks implements Client.
+func (c *HTTP) Sinks(ctx context.Context) (json.RawMessage, error) {
+	return c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListSinks(ctx) })
+}
+
+// Sinks implements Client.
+func (c *SQL) Sinks(ctx context.Context) (json.RawMessage, error) {
+	return document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListSinks(ctx, OwnTenant()) })
+}
+
+// RestorePositions is the query of that name, with retries.
+func (c *SQL) RestorePositions(ctx context.Context, args db.RestorePositionsParams) (positions []int64, err error) {
+	err = c.write(ctx, RetryIdempotent, func() (err error) {
+		positions, err = c.Queries.RestorePositions(ctx, args)
+		return err
+	})
+	return positions, err
+}
+
+// Restore is the query of that name, with retries.
+func (c *SQL) Restore(ctx context.Context, batch db.RestoreParams) (position int64, err error) {
+	err = c.write(ctx, RetryIdempotent, func() (err error) {
+		position, err = c.Queries.Restore(ctx, batch)
+		return err
+	})
+	return position, err
+}
