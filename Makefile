@@ -20,7 +20,7 @@ MATRIX  := 16 17 18
 export GOFLAGS += -trimpath
 
 .DEFAULT_GOAL := help
-.PHONY: help run build install dist test test-race test-compat test-cluster test-dist test-packages test-browser test-long test-model test-matrix generate sdk verify lint bench extension
+.PHONY: help run build install dist test test-race test-compat test-cluster test-dist test-packages test-sink test-browser test-long test-model test-matrix generate sdk verify lint bench extension
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -61,12 +61,15 @@ test-dist: ## Check make install and this platform's archive outside the checkou
 test-packages: ## Install the three clients into empty projects and run their examples (needs npm and python3)
 	.tools/test-packages
 
+test-sink: ## Test the archive against a real S3 server and DuckDB (needs python3)
+	GO='$(GO)' .tools/test-sink
+
 test-browser: build ## Test the web console in Chromium (needs npm; installs Chromium on Debian)
 	.tools/test-browser
 
 test-long: ## Run all tests at full size, including soaks and latency checks
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 2h -count=1 -p 1 ./...
-	REGENT_TEST_LONG=1 $(MAKE) test-cluster
+	REGENT_TEST_LONG=1 $(MAKE) test-cluster test-sink
 
 test-model: ## Run only the model tests at full size
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 40m -count=1 -run TestModel ./db
@@ -98,6 +101,7 @@ verify: ## Check that generated files and module files are current; changes noth
 	$(GO) mod tidy -diff
 	$(GO) -C .tools mod tidy -diff
 	$(GO) -C .tools/compat mod tidy -diff
+	$(GO) -C .tools/s3 mod tidy -diff
 	@for m in $(MODULES); do echo "$(GO) -C $$m mod tidy -diff"; $(GO) -C "$$m" mod tidy -diff || exit 1; done
 
 lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the function rules, ruff, mypy, eslint, tsc and spectral
