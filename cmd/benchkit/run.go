@@ -17,7 +17,8 @@ type Kind int
 
 // Push: producers alone. Take: consumers alone, on a preloaded queue. EndToEnd:
 // both at once. Probe: consumers alone, on what the target has set up. Comparison: the
-// sides of a Comparer. Disturbed: producers while a Disturber works.
+// sides of a Comparer. Disturbed: producers while a Disturber works. Backlog:
+// producers first, then a Drainer.
 const (
 	Push Kind = iota
 	Take
@@ -25,6 +26,7 @@ const (
 	Probe
 	Comparison
 	Disturbed
+	Backlog
 )
 
 // Setup makes the target in the empty database at dsn.
@@ -73,6 +75,8 @@ func RunOn(ctx context.Context, o Options, kind Kind, target Target, m *meter) (
 	switch kind {
 	case Comparison:
 		return result, c.compare(ctx, result)
+	case Backlog:
+		return result, c.backlog(ctx, result)
 	case Disturbed:
 		return result, c.disturbed(ctx, result)
 	}

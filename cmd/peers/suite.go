@@ -92,7 +92,7 @@ func (s *suite) run(ctx context.Context) (err error) {
 	begin := time.Now()
 	var lines []line
 	defer func() { s.report(lines, time.Since(begin)) }() // an interrupted run keeps its finished rows
-	for _, g := range slices.Concat(everydayGroups, kvGroups, groups) {
+	for _, g := range slices.Concat(everydayGroups, archiveGroups, kvGroups, groups) {
 		if len(s.topics) > 0 && !slices.Contains(s.topics, cmp.Or(g.topic, messagesTopic)) {
 			continue
 		}

@@ -19,6 +19,7 @@ import (
 var benchOps = map[string]benchkit.Kind{
 	"push": benchkit.Push, "push-grouped": benchkit.Push, "rest-push": benchkit.Push,
 	"take": benchkit.Take, "e2e": benchkit.EndToEnd, "rest-e2e": benchkit.EndToEnd,
+	"archive-jsonl": benchkit.Backlog, "archive-parquet": benchkit.Backlog,
 	"pop-sparse": benchkit.Probe, "rest-rss": benchkit.Push, "rest-cpu": benchkit.Push,
 	"sweep": benchkit.Comparison, "cycle": benchkit.Comparison, "compact": benchkit.Comparison, "refresh": benchkit.Comparison, "scrape": benchkit.Comparison,
 	"push-sweep": benchkit.Disturbed, "push-compact": benchkit.Disturbed,
@@ -29,6 +30,7 @@ var benchUnits = map[string]string{"sweep": "segment", "cycle": "cycle", "compac
 
 // benchSetups make the targets that are not those of every operation.
 var benchSetups = map[string]benchkit.Setup{
+	"archive-jsonl": newArchiveTarget, "archive-parquet": newArchiveTarget,
 	"pop-sparse": newSparseTarget, "rest-rss": newServedTarget, "rest-cpu": newServedTarget,
 	"sweep": newSweepTarget, "cycle": newCycleTarget, "compact": newCompactTarget, "refresh": newRefreshTarget, "scrape": newScrapeTarget,
 	"push-sweep": newSweepTarget, "push-compact": newCompactTarget,
@@ -42,6 +44,7 @@ var benchDefaults = map[string]map[string]string{
 	"rest-cpu":   {"producers": "64", "batch": "100"},
 	"sweep":      {"size": "100000"}, "push-sweep": {"size": "1000000"},
 	"compact": {"size": "400000"}, "push-compact": {"size": "1000000"},
+	"archive-jsonl": {"size": "1000000"}, "archive-parquet": {"size": "1000000"},
 	"cycle": {"size": "100000"}, "refresh": {"size": "100000"}, "scrape": {"size": "10000"},
 }
 
@@ -69,6 +72,7 @@ and PostgreSQL's WAL, storage and CPU time per message.
   push-sweep    push before, during and after a sweep
   compact       compaction of --size messages, half of them obsolete
   push-compact  push before, during and after a compaction
+  archive-*     push --size messages, then archive them as jsonl or parquet
   cycle         a retention run over --size partitions with nothing to delete
   refresh       a statistics refresh of --size partitions with one group
   scrape        GET /metrics/prometheus with --size queues
