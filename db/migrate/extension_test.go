@@ -270,6 +270,7 @@ func testDumpExtension(t *testing.T, o *extensionServer, b testDB, newer source)
 	}
 	execSQL(t, b.conn, `INSERT INTO queen.numbers (note) VALUES ('a'), ('b')`)
 	promised := scalar[string](t, b.conn, `SELECT message_id::text FROM queen.schedule_v1('later', '1', '2020-01-01')`)
+	execSQL(t, b.conn, `SELECT queen.kv_put_v1('app', 'old', '1', 3600), queen.set_kv_quota_v1(p_max_rows => 10)`)
 	copied, migrated := o.database(t, "restored"), o.database(t, "restored_up")
 	require.NoError(t, up(t.Context(), migrated.dsn, nil, newer))
 	name := filepath.Join(t.TempDir(), "dump")
@@ -290,6 +291,7 @@ func testDumpExtension(t *testing.T, o *extensionServer, b testDB, newer source)
 	}
 	for _, db := range []testDB{b, copied, migrated} {
 		require.Equal(t, int64(3), scalar[int64](t, db.conn, `INSERT INTO queen.numbers (note) VALUES ('c') RETURNING id`))
+		require.True(t, scalar[bool](t, db.conn, `SELECT n.version > o.version FROM queen.kv_put_v1('app', 'new', '1') n, queen.kv_get_v1('app', 'old') o`))
 		require.Equal(t, int64(4), scalar[int64](t, db.conn, `SELECT "offset" FROM queen.pop_v1('orders', 1, 'billing', 'p1')`))
 		execSQL(t, db.conn, `SELECT queen.log_fire_timers_step_v1()`)
 		require.Equal(t, promised, scalar[string](t, db.conn, `SELECT id::text FROM queen.pop_v1('later')`))

@@ -21,6 +21,10 @@ CREATE TEMP TABLE leased AS SELECT * FROM queen.pop_v1('orders', 3, 'billing', '
 
 SELECT count(*) FROM generate_series(1, 6) i, LATERAL queen.push_v1('rates', to_json(i), p_key => 'k' || i % 2);
 
+CREATE TEMP TABLE stored_keys AS
+SELECT * FROM queen.kv_put_v1('app', 'count', '41.50', 3600)
+UNION ALL SELECT * FROM queen.kv_put_v1('app', repeat('é', 1024), 'null');
+
 CREATE FUNCTION pg_temp.snapshot() RETURNS SETOF text LANGUAGE sql AS $$
     SELECT (q.name, p.id, p.name, m."offset", m.id, m.transaction_id, m.key, m.payload, m.created_at)::text
     FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id, LATERAL queen.read_v1(q.name, p.name) m
@@ -28,4 +32,6 @@ CREATE FUNCTION pg_temp.snapshot() RETURNS SETOF text LANGUAGE sql AS $$
     SELECT (partition_id, consumer_group, committed, batch_end, lease_expires_at)::text FROM queen.log_consumers
     UNION ALL
     SELECT (id, consumer_group, transaction_id, payload, error)::text FROM queen.log_dlq
+    UNION ALL
+    SELECT g::text FROM stored_keys s, LATERAL queen.kv_get_v1(s.namespace, s.key) g
 $$;

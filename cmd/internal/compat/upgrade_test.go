@@ -78,6 +78,7 @@ func testUpgrade(t *testing.T, in *installation, upgrade func()) {
 	require.Equal(t, []string{`{"card": "4111"}`, `"spooled"`}, in.pop("vault"))
 	require.Equal(t, []string{"1.50", "2"}, in.pop("late"))
 	in.resumeFilePush(current)
+	require.Contains(t, in.run(current, "", "kv", "delete", "app", strings.Repeat("é", 1024), "--yes"), `"applied": true`)
 
 	in.useCLI(released, "by-http")
 	in.useCLI(released, "by-sql", "--dsn", in.dsn)
