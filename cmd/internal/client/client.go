@@ -21,6 +21,7 @@ import (
 // Client is the set of operations that commands use. Both implementations return the HTTP API's
 // types.
 type Client interface {
+	KVStore
 	// Push stores items in order and returns one result per item.
 	Push(ctx context.Context, items []PushItem) ([]PushResult, error)
 	// Pop claims messages; none is not an error.

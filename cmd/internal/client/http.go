@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -67,13 +68,14 @@ type StatusError struct {
 	code       string // for example QN400
 	text       string
 	result     string // of a replay that was rejected
+	reason     string // of a key-value or timer error
 	retryAfter time.Duration
 }
 
 // Error returns a stored function's message unchanged, as over SQL. Other errors include the
 // status.
 func (e *StatusError) Error() string {
-	if e.Status < 500 && strings.HasPrefix(e.code, "QN4") {
+	if e.Status < 500 && (strings.HasPrefix(e.code, "QN4") || e.reason != "") {
 		return e.text
 	}
 	return fmt.Sprintf("server returned %d: %s", e.Status, e.text)
@@ -90,10 +92,10 @@ func (e *StatusError) ExitCode() int {
 	return term.ExitUser
 }
 
-// retry: 503 and 429 promise that nothing was committed.
+// retry: 503 and 429 promise that nothing was committed, unless the reason says otherwise.
 func (e *StatusError) retry() (later, unsent bool) {
 	refused := e.Status == http.StatusServiceUnavailable || e.Status == http.StatusTooManyRequests
-	return refused, refused
+	return refused, refused && e.reason != "kv_outcome_unknown"
 }
 
 func (e *StatusError) retryAfterHint() time.Duration { return e.retryAfter }
@@ -188,9 +190,11 @@ func NewStatusError(status int, retryAfter string, body []byte) *StatusError {
 		Error  string `json:"error"`
 		Code   string `json:"code"`
 		Result string `json:"result"`
+		Reason string `json:"reason"`
+		Detail string `json:"detail"`
 	}
 	if json.Unmarshal(body, &output) == nil && output.Error != "" {
-		e.text, e.code, e.result = output.Error, output.Code, output.Result
+		e.text, e.code, e.result, e.reason = cmp.Or(output.Detail, output.Error), output.Code, output.Result, output.Reason
 	} else if text := term.OneLine(strings.TrimSpace(string(body)), 200); text != "" {
 		e.text = text
 	}
