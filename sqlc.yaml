@@ -64,6 +64,7 @@ sql:
           queen_ack_row: AckRow
           queen_transaction_row: TransactionRow
           queen_lease_row: LeaseRow
+          queen_transaction_result_row: TransactionResultRow
           queen_timer_row: TimerRow
           queen_timer_result_row: TimerResultRow
           queen_timer_fire_row: TimerFireRow

@@ -122,6 +122,13 @@ groups:
         annotations:
           summary: Messages of {{ $labels.queue }} were deleted before they were archived.
           action: regent doctor names the options that allow this; regent sink verify lists the offsets.
+      - alert: RegentTimersLate
+        expr: max(queen_timers_oldest_late_seconds) > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Timers are more than a minute overdue.
+          action: regent doctor names the queues. Check the timersFire switch and long transactions.
       - alert: RegentTaskLate
         expr: max by (task) (queen_task_overdue_seconds) > 300
         for: 5m

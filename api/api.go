@@ -108,6 +108,9 @@ func (s *Server) DrainSpool(ctx context.Context) (worked int, done bool, err err
 	return s.producer.DrainSpool(ctx)
 }
 
+// TimersFired counts the results of a step of workers.Timers and wakes the pops that wait for its messages.
+func (s *Server) TimersFired(rows []db.TimerFireRow) { s.producer.TimersFired(rows) }
+
 // TakeMetrics returns what the server counted since the previous flush. Until MetricsStored is
 // called, it returns the same flush with again set, so that a retry counts once. Calls must not overlap.
 func (s *Server) TakeMetrics() (flush db.FlushMetricsParams, again bool) { return s.collector.Take() }

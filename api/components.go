@@ -78,7 +78,11 @@ func (s *Server) buildMessagePath() {
 	s.producer = produce.New(produce.Config{
 		AcquireTimeout: c.AcquireTimeout, ReplayBatch: c.BufferBatch,
 		BehindPooler: c.ExecMode != "cache_statement", AckRequireLease: c.AckRequireLease,
+		Timers: produce.TimerLimits{
+			MaxOperations: c.TimerMaxOps, MaxPayloadBytes: c.TimerMaxPayloadBytes, MaxTotalBytes: c.MaxBodyBytes, Horizon: c.TimerHorizon,
+		},
 	}, produce.Deps{
+		KV: s.kv, Quota: s.quota,
 		Pool: s.pool, Batch: batching, Keyring: s.keyring, Spool: s.spool, Pause: s.pause, Waiters: s.waiters,
 		Notifier: s.notifier, Counters: s.counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping,
 	})
@@ -108,7 +112,7 @@ func (s *Server) buildHandler() (err error) {
 		KV: s.kv, Quota: s.quota,
 		Pool: s.pool, Auth: s.auth, Producer: s.producer, Consumer: s.consumer, Keyring: s.keyring, Spool: s.spool,
 		Pause: s.pause, Waiters: s.waiters, Notifier: s.notifier, Collector: s.collector, Exporter: s.exporter,
-		Budget: s.budget, Log: s.log, Stopping: s.stopping,
+		Budget: s.budget, Counters: s.counters, Log: s.log, Stopping: s.stopping,
 	})
 	return err
 }

@@ -85,6 +85,12 @@ type Config struct {
 	PartitionCleanupDays int           // PARTITION_CLEANUP_DAYS: days without use after which an empty partition is deleted
 	MetricsRetentionDays int           // METRICS_RETENTION_DAYS: days after which metrics and the audit of deletions are removed
 
+	Sweeper              bool          // QUEEN_SWEEPER: fire timers, delete expired keys and measure usage on this server
+	TimerEvery           time.Duration // REGENT_TIMERS_INTERVAL_MS: time between two checks for due timers
+	TimerHorizon         time.Duration // QUEEN_TIMERS_MAX_HORIZON_S: longest delay of a timer; 0 is no limit
+	TimerMaxOps          int           // QUEEN_TIMERS_MAX_OPS_PER_CALL: timer operations per request
+	TimerMaxPayloadBytes int           // QUEEN_TIMERS_MAX_PAYLOAD_BYTES: size of a timer's decoded payload
+
 	CompactEvery  time.Duration // REGENT_COMPACTION_INTERVAL_MS: time between two runs of the compaction loop
 	MetricsFlush  time.Duration // METRICS_FLUSH_MS: pause between flushes of the counters, a second at least
 	MetricsLimit  int           // REGENT_METRICS_LAG_SERIES: most lag series that /metrics/prometheus shows
@@ -121,6 +127,7 @@ func DefaultConfig() Config {
 		BufferMaxBytes: 1 << 30, BufferFlush: 100 * time.Millisecond, BufferBatch: 100, BufferEvents: 10_000,
 		RetentionEvery: 5 * time.Second, RetentionBatch: 1000, RetentionParallelism: 1, RetentionWalk: 24 * time.Hour,
 		PartitionCleanup: true, PartitionCleanupDays: 30, MetricsRetentionDays: 90,
+		Sweeper: true, TimerEvery: 100 * time.Millisecond, TimerHorizon: 90 * 24 * time.Hour, TimerMaxOps: 256, TimerMaxPayloadBytes: 1 << 20,
 		CompactEvery: 15 * time.Second, KV: defaultKV(),
 		MetricsFlush: time.Minute, MetricsLimit: 1000,
 		StatsEvery: 10 * time.Second, RetainedEvery: 10 * time.Minute,

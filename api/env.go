@@ -63,6 +63,7 @@ func ConfigFromEnv(lookup func(string) (string, bool)) (Config, error) {
 	env.millis("RETAINED_BYTES_INTERVAL_MS", &cfg.RetainedEvery, 1000)
 	env.number("REGENT_FLUSHERS", &cfg.Flushers, 1)
 	env.listen(&cfg)
+	readTimers(&env, &cfg)
 	env.text("REGENT_TLS_CERT", &cfg.TLSCert)
 	env.text("REGENT_TLS_KEY", &cfg.TLSKey)
 	env.text("REGENT_CONSOLE", &cfg.Console)
@@ -80,6 +81,14 @@ func ConfigFromEnv(lookup func(string) (string, bool)) (Config, error) {
 	cfg.DatabaseURL = env.database()
 	cfg.Ignored = env.ignored
 	return cfg, errors.Join(append(env.errs, cfg.check())...)
+}
+
+func readTimers(env *environment, c *Config) {
+	env.boolean("QUEEN_SWEEPER", &c.Sweeper)
+	env.millis("REGENT_TIMERS_INTERVAL_MS", &c.TimerEvery, 1)
+	env.seconds("QUEEN_TIMERS_MAX_HORIZON_S", &c.TimerHorizon, 0)
+	env.number("QUEEN_TIMERS_MAX_OPS_PER_CALL", &c.TimerMaxOps, 1)
+	env.number("QUEEN_TIMERS_MAX_PAYLOAD_BYTES", &c.TimerMaxPayloadBytes, 1)
 }
 
 func readJWT(env *environment, c *JWTConfig) {

@@ -7472,6 +7472,261 @@ components:
         - from
         - to
       type: object
+    Timer:
+      properties:
+        attempts:
+          description: Failed attempts to fire the timer.
+          format: int32
+          type: integer
+        claimed:
+          description: "Always false: a timer fires in one database transaction."
+          type: boolean
+        createdAt:
+          format: date-time
+          type: string
+        deliverAt:
+          format: date-time
+          type: string
+        encrypted:
+          description: The stored payload is encrypted.
+          type: boolean
+        lastError:
+          type:
+            - string
+            - "null"
+        messageId:
+          description: The id that the message will have.
+          format: uuid
+          type: string
+        partition:
+          type: string
+        payloadZstd:
+          description: "Always false: payloads are decompressed when they are scheduled."
+          type: boolean
+        producerSub:
+          description: The authenticated subject that scheduled the timer.
+          type:
+            - string
+            - "null"
+        queue:
+          type: string
+        timerKey:
+          type: string
+        txn:
+          description: The transactionId that the message will have.
+          type: string
+        updatedAt:
+          description: When the timer was last scheduled.
+          format: date-time
+          type: string
+      required:
+        - queue
+        - timerKey
+        - partition
+        - deliverAt
+        - txn
+        - messageId
+        - payloadZstd
+        - encrypted
+        - producerSub
+        - attempts
+        - lastError
+        - claimed
+        - createdAt
+        - updatedAt
+      type: object
+    TimerList:
+      properties:
+        count:
+          description: The only member with mode=count.
+          format: int64
+          type: integer
+        nextAfter:
+          description: The value of after for the next page.
+          type:
+            - string
+            - "null"
+        rows:
+          items:
+            $ref: "#/components/schemas/Timer"
+          type: array
+        truncated:
+          description: More timers follow.
+          type: boolean
+      type: object
+    TimerLookup:
+      properties:
+        attempts:
+          description: Failed attempts to fire the timer.
+          format: int32
+          type: integer
+        claimed:
+          description: "Always false: a timer fires in one database transaction."
+          type: boolean
+        createdAt:
+          format: date-time
+          type: string
+        deliverAt:
+          format: date-time
+          type: string
+        encrypted:
+          description: The stored payload is encrypted.
+          type: boolean
+        found:
+          description: If false, no other member is present.
+          type: boolean
+        lastError:
+          type:
+            - string
+            - "null"
+        messageId:
+          description: The id that the message will have.
+          format: uuid
+          type: string
+        partition:
+          type: string
+        payload:
+          description: The stored JSON text in base64. It is not decrypted.
+          type: string
+        payloadZstd:
+          description: "Always false: payloads are decompressed when they are scheduled."
+          type: boolean
+        producerSub:
+          description: The authenticated subject that scheduled the timer.
+          type:
+            - string
+            - "null"
+        queue:
+          type: string
+        timerKey:
+          type: string
+        txn:
+          description: The transactionId that the message will have.
+          type: string
+        updatedAt:
+          description: When the timer was last scheduled.
+          format: date-time
+          type: string
+      required:
+        - found
+      type: object
+    TimerOperation:
+      properties:
+        delayMs:
+          description: Required to schedule. Milliseconds from the database's current time; zero or less is due immediately.
+          examples:
+            - 60000
+          format: double
+          type: number
+        encrypted:
+          description: Records that the caller encrypted the payload. Not allowed for an encrypted queue.
+          type: boolean
+        op:
+          description: schedule and reschedule both create the timer or replace it.
+          enum:
+            - schedule
+            - reschedule
+            - cancel
+          examples:
+            - schedule
+          type: string
+        partition:
+          description: Defaults to Default.
+          maxLength: 255
+          minLength: 1
+          type:
+            - string
+            - "null"
+        payload:
+          description: Required to schedule. JSON text in padded standard base64.
+          examples:
+            - eyJjYXJ0IjoxN30=
+          type: string
+        payloadZstd:
+          description: The JSON text was compressed with Zstandard before base64.
+          type: boolean
+        queue:
+          description: Created with defaults when the timer fires.
+          examples:
+            - reminders
+          maxLength: 255
+          minLength: 1
+          type: string
+        timerKey:
+          description: Identifies the timer within its queue.
+          examples:
+            - cart-17
+          maxLength: 1024
+          minLength: 1
+          type: string
+        txn:
+          description: The transactionId of the message; defaults to its id. A cancel does not compare it.
+          maxLength: 65535
+          minLength: 1
+          type:
+            - string
+            - "null"
+      required:
+        - op
+        - queue
+        - timerKey
+      type: object
+    TimerResult:
+      properties:
+        deliverAt:
+          description: The message is not pushed before this time.
+          format: date-time
+          type: string
+        messageId:
+          description: The id that the message will have.
+          format: uuid
+          type: string
+        ok:
+          description: False if the status is absent.
+          type: boolean
+        queue:
+          type: string
+        status:
+          description: A timer that has already fired is absent.
+          enum:
+            - scheduled
+            - rescheduled
+            - cancelled
+            - absent
+          type: string
+        timerKey:
+          type: string
+        txn:
+          description: The timer's transaction id; for an absent timer, the one in the request.
+          type:
+            - string
+            - "null"
+      required:
+        - ok
+        - status
+        - queue
+        - timerKey
+        - txn
+      type: object
+    TimersRequest:
+      properties:
+        operations:
+          description: At most 256 by default (QUEEN_TIMERS_MAX_OPS_PER_CALL), and one per timer.
+          items:
+            $ref: "#/components/schemas/TimerOperation"
+          type: array
+      required:
+        - operations
+      type: object
+    TimersResponse:
+      properties:
+        results:
+          items:
+            $ref: "#/components/schemas/TimerResult"
+          type: array
+      required:
+        - results
+      type: object
     Trace:
       properties:
         consumer_group:
@@ -7758,16 +8013,29 @@ components:
       type: object
     TransactionRequest:
       properties:
+        kv:
+          description: At most 64 key-value operations on 256 keys, without getPrefix. They run first.
+          items:
+            $ref: "#/components/schemas/KVOperation"
+          type:
+            - array
+            - "null"
         operations:
-          description: Pushes and acknowledgments for any queues, partitions and groups. At most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS).
+          description: May be empty if there are kv or timers operations. Pushes and acknowledgments for any queues, partitions and groups. At most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS).
           items:
             $ref: "#/components/schemas/TransactionOperation"
-          minItems: 1
           type: array
         requiredLeases:
           description: Leases under which the acknowledged messages were delivered.
           items:
             type: string
+          type:
+            - array
+            - "null"
+        timers:
+          description: Timers to schedule or cancel.
+          items:
+            $ref: "#/components/schemas/TimerOperation"
           type:
             - array
             - "null"
@@ -7779,16 +8047,27 @@ components:
         error:
           description: The reason as text. Begins with QDUP when a pushed transactionId already exists, with QTXN when an acknowledgment cannot be applied.
           type: string
+        failedIndex:
+          description: "kv_precondition: the index that the result of the required operation would have had."
+          format: int64
+          type: integer
+        kvReason:
+          description: "kv_precondition: why it was not applied."
+          type: string
+        ok:
+          description: "kv_precondition: false."
+          type: boolean
         reason:
           description: Why the transaction was rolled back.
           enum:
             - duplicate
             - ack_rejected
+            - kv_precondition
             - payload_too_large
             - db_error
           type: string
         results:
-          description: One result per message and acknowledgment, in request order. Empty after a rollback.
+          description: One result per message and acknowledgment, in request order, then per kv operation, then per timer operation. Empty after a rollback.
           items:
             $ref: "#/components/schemas/TransactionResult"
           type: array
@@ -7799,6 +8078,12 @@ components:
           description: Identifies this request.
           format: uuid
           type: string
+        value:
+          description: "kv_precondition: the current value of its key."
+        version:
+          description: "kv_precondition: the current version of its key; 0 if absent."
+          format: int64
+          type: integer
       required:
         - transactionId
         - success
@@ -7806,6 +8091,13 @@ components:
       type: object
     TransactionResult:
       properties:
+        applied:
+          description: "kv: whether the write took effect."
+          type: boolean
+        deliverAt:
+          description: "timer: when it is due."
+          format: date-time
+          type: string
         dlq:
           description: "ack: the message is a dead letter now."
           type: boolean
@@ -7817,26 +8109,91 @@ components:
           type:
             - string
             - "null"
+        expiresAt:
+          description: "kv: the expiry, or null."
+          format: date-time
+          type:
+            - string
+            - "null"
+        found:
+          description: "kv: whether the key exists."
+          type: boolean
         index:
           format: int64
           type: integer
+        key:
+          description: "kv: the key."
+          type: string
         messageId:
-          description: "push: id of the message."
+          description: "push, timer: id of the message."
           format: uuid
+          type: string
+        missing:
+          description: "kv: the keys that it did not find."
+          items:
+            type: string
+          type: array
+        ok:
+          description: "timer: false if the status is absent."
+          type: boolean
+        op:
+          description: "kv: the operation. The other kv members are those of KVResult."
+          type: string
+        opIndex:
+          description: "kv, timer: position in the operation's own array."
+          format: int64
+          type: integer
+        queue:
+          description: "timer: its queue."
           type: string
         queueName:
           description: "push: its queue."
           type: string
+        reason:
+          description: "kv: why it did not."
+          type: string
+        rows:
+          description: "kv: the keys that getMany found."
+          items:
+            $ref: "#/components/schemas/KVEntry"
+          type: array
+        status:
+          description: "timer: scheduled, rescheduled, cancelled or absent."
+          type: string
         success:
           description: False only for an ack with a status other than completed for an already completed message, which has no effect.
           type: boolean
-        transactionId:
+        timerKey:
+          description: "timer: its key."
           type: string
+        transactionId:
+          description: Empty for kv and timer.
+          type: string
+        truncated:
+          description: "kv: whether it omitted rows."
+          type: boolean
+        txn:
+          description: "timer: the transactionId of its message."
+          type:
+            - string
+            - "null"
         type:
           enum:
             - push
             - ack
+            - kv
+            - timer
           type: string
+        updatedAt:
+          description: "kv: the time of the last write."
+          format: date-time
+          type: string
+        value:
+          description: "kv: the value."
+        version:
+          description: "kv: the version."
+          format: int64
+          type: integer
       required:
         - index
         - type
@@ -18870,6 +19227,505 @@ paths:
       tags:
         - operations
       x-access-level: admin
+  /api/v1/timers:
+    post:
+      description: Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+      operationId: apply-timers
+      requestBody:
+        content:
+          application/json:
+            example:
+              operations:
+                - delayMs: 60000
+                  op: schedule
+                  payload: eyJjYXJ0IjoxN30=
+                  queue: reminders
+                  timerKey: cart-17
+            schema:
+              $ref: "#/components/schemas/TimersRequest"
+        description: The operations. A bare array is also accepted.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                results:
+                  - ok: true
+                    status: scheduled
+                    queue: reminders
+                    timerKey: cart-17
+                    txn: 019fb23f-6c60-7000-8a51-3c07d2100000
+                    messageId: 019fb23f-6c60-7000-8a51-3c07d2100000
+                    deliverAt: "2026-07-30T09:01:00.000000Z"
+              schema:
+                $ref: "#/components/schemas/TimersResponse"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Schedule and cancel timers
+      tags:
+        - timers
+      x-access-level: write-only
+  /api/v1/timers/{queue}:
+    get:
+      description: Lists pending timers in byte order of their keys, without payloads. The queue need not exist.
+      operationId: list-timers
+      parameters:
+        - description: Name of the queue.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue.
+            examples:
+              - reminders
+            type: string
+        - description: list (the default) or count.
+          explode: false
+          in: query
+          name: mode
+          schema:
+            description: list (the default) or count.
+            examples:
+              - list
+            type: string
+        - description: Selects keys that start with this text. A count requires 1 to 128 bytes.
+          explode: false
+          in: query
+          name: prefix
+          schema:
+            description: Selects keys that start with this text. A count requires 1 to 128 bytes.
+            examples:
+              - cart-
+            type: string
+        - description: The nextAfter of the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The nextAfter of the previous page.
+            examples:
+              - cart-16
+            type: string
+        - description: "Timers per page: 100 by default, at most 1000."
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: "Timers per page: 100 by default, at most 1000."
+            examples:
+              - 100
+            format: int64
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                rows:
+                  - queue: reminders
+                    timerKey: cart-17
+                    partition: Default
+                    deliverAt: "2026-07-30T09:01:00.000000Z"
+                    txn: 019fb23f-6c60-7000-8a51-3c07d2100000
+                    messageId: 019fb23f-6c60-7000-8a51-3c07d2100000
+                    payloadZstd: false
+                    encrypted: false
+                    producerSub: null
+                    attempts: 0
+                    lastError: null
+                    claimed: false
+                    createdAt: "2026-07-30T09:00:00.000000Z"
+                    updatedAt: "2026-07-30T09:00:00.000000Z"
+                truncated: false
+                nextAfter: null
+              schema:
+                $ref: "#/components/schemas/TimerList"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List or count the timers of a queue
+      tags:
+        - timers
+      x-access-level: read-only
+  /api/v1/timers/{queue}/{timerKey}:
+    delete:
+      description: The status cancelled guarantees that the message is not pushed. A timer that has fired is absent. Quotas and switches do not apply.
+      operationId: cancel-timer
+      parameters:
+        - description: Name of the queue.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue.
+            examples:
+              - reminders
+            type: string
+        - description: Key of the timer. Slashes need no escaping.
+          in: path
+          name: timerKey
+          required: true
+          schema:
+            description: Key of the timer. Slashes need no escaping.
+            examples:
+              - cart-17
+            type: string
+        - description: Returned if the timer is absent. It is not a condition.
+          explode: false
+          in: query
+          name: txn
+          schema:
+            description: Returned if the timer is absent. It is not a condition.
+            examples:
+              - reminder-17
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                ok: true
+                status: cancelled
+                queue: reminders
+                timerKey: cart-17
+                txn: 019fb23f-6c60-7000-8a51-3c07d2100000
+              schema:
+                $ref: "#/components/schemas/TimerResult"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Cancel a timer
+      tags:
+        - timers
+      x-access-level: read-write
+    get:
+      description: Returns a pending timer with its payload, or 200 with found false.
+      operationId: get-timer
+      parameters:
+        - description: Name of the queue.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue.
+            examples:
+              - reminders
+            type: string
+        - description: Key of the timer. Slashes need no escaping.
+          in: path
+          name: timerKey
+          required: true
+          schema:
+            description: Key of the timer. Slashes need no escaping.
+            examples:
+              - cart-17
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                found: true
+                queue: reminders
+                timerKey: cart-17
+                partition: Default
+                deliverAt: "2026-07-30T09:01:00.000000Z"
+                txn: 019fb23f-6c60-7000-8a51-3c07d2100000
+                messageId: 019fb23f-6c60-7000-8a51-3c07d2100000
+                payloadZstd: false
+                encrypted: false
+                producerSub: null
+                attempts: 0
+                lastError: null
+                claimed: false
+                createdAt: "2026-07-30T09:00:00.000000Z"
+                updatedAt: "2026-07-30T09:00:00.000000Z"
+                payload: eyJjYXJ0IjoxN30=
+              schema:
+                $ref: "#/components/schemas/TimerLookup"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get a timer
+      tags:
+        - timers
+      x-access-level: read-only
   /api/v1/traces:
     post:
       description: Traces outlive their message, its partition and its queue; nothing purges them.
@@ -19357,7 +20213,7 @@ paths:
       x-access-level: read-only
   /api/v1/transaction:
     post:
-      description: "Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed."
+      description: "Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed."
       operationId: transaction
       requestBody:
         content:
@@ -20555,6 +21411,8 @@ servers:
 tags:
   - description: Push, pop, acknowledge.
     name: messages
+  - description: Schedule messages for later.
+    name: timers
   - description: Configure, list and delete queues.
     name: queues
   - description: Keep state that commits together with acks and pushes.

@@ -131,6 +131,7 @@ var walkBodies = map[string]string{
 	"put-kv":              `{"value":1,"forever":true,"expect":0}`,
 	"delete-kv":           `{}`,
 	"list-kv":             `{"namespace":"{ns}"}`,
+	"apply-timers":        `[{"op":"cancel","queue":"{queue}","timerKey":"{timerKey}"},{"op":"schedule","queue":"{queue}","timerKey":"k","delayMs":1,"payload":"MQ=="}]`,
 	"extend-lease":        `{}`,
 	"configure-queue":     `{"queue":"{queue}","options":{"retryLimit":7}}`,
 	"replay-dead-letter":  `{"queue":"{queue}"}`,

@@ -96,8 +96,7 @@ func TestBadTransactionsAre400(t *testing.T) {
 		`{"operations":[{"queue":"q"}]}`:                                                                "operations[0].type must be push or ack",
 		`{"operations":[{"type":1}]}`:                                                                   "operations[0].type must be a string",
 		`{"operations":[{"type":"push","type":"push"}]}`:                                                "operations[0].type is given twice",
-		`{"operations":[` + good + `],"kv":[{"op":"put"}]}`:                                             "kv is not available",
-		`{"operations":[` + good + `],"timers":[{}]}`:                                                   "timers is not available",
+		`{"operations":[` + good + `],"timers":[{}]}`:                                                   "timers[0].op must be schedule, reschedule or cancel",
 		`{"operations":[` + good + `],"kv":{}}`:                                                         "kv must be an array",
 		`{"operations":[` + good + `],"timers":"x"}`:                                                    "timers must be an array",
 		`{"operations":[` + good + `],"requiredLeases":"x"}`:                                            "requiredLeases must be an array",
@@ -219,7 +218,7 @@ func TestTransactionCutOffMayBeRepeated(t *testing.T) {
 		r, _ := ts.try(context.Background(), "POST", "/api/v1/transaction", body)
 		cut <- r
 	}()
-	const waiting = `FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock' AND query LIKE '%log_transaction_v1%' AND query_start < clock_timestamp() - interval '100 ms'`
+	const waiting = `FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock' AND query LIKE '%log_transaction_v2%' AND query_start < clock_timestamp() - interval '100 ms'`
 	require.Eventually(t, func() bool { return ts.count(`SELECT count(*) `+waiting) == 1 }, 10*time.Second, 10*time.Millisecond)
 	ts.sql(`SELECT pg_terminate_backend(pid) ` + waiting)
 	r := <-cut

@@ -5,6 +5,7 @@
 package db
 
 import (
+	"encoding/json"
 	"time"
 
 	"github.com/google/uuid"
@@ -641,6 +642,24 @@ type TimerRow struct {
 	LastError     *string
 	CreatedAt     time.Time
 	UpdatedAt     time.Time
+}
+
+// A transaction_row, or the result of one timer operation (kind timer), or of all key-value operations (kind kv).
+type TransactionResultRow struct {
+	Kind          string
+	Item          int32
+	Success       bool
+	MessageID     *uuid.UUID
+	Duplicate     bool
+	PartitionID   *uuid.UUID
+	Offset        *int64
+	LeaseReleased bool
+	Dlq           bool
+	Noop          bool
+	TimerStatus   *string
+	TransactionID *string
+	DeliverAt     *time.Time
+	KvResults     json.RawMessage
 }
 
 // The result of one transaction item; item is its position among the pushes or the acks, from 0. A duplicate repeats an earlier item of the call and has its id and offset. An ack is unsuccessful if the cursor had already passed it.

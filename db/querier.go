@@ -374,6 +374,8 @@ type Querier interface {
 	// Transaction applies pushes and acks atomically, grouped as in Push and Ack. LockTimeoutMs 0 keeps the
 	// session's timeout.
 	Transaction(ctx context.Context, arg TransactionParams) ([]TransactionRow, error)
+	// TransactionV2 is Transaction with the operations of ApplyKVWithLimits and ApplyTimers, which may be nil.
+	TransactionV2(ctx context.Context, arg TransactionV2Params) ([]TransactionResultRow, error)
 	// UpdateSubscription sets the time from which a consumer group starts in partitions that it has not read yet.
 	UpdateSubscription(ctx context.Context, arg UpdateSubscriptionParams) ([]byte, error)
 	// UseAPIKey returns the active API key with the given SHA-256 hash, or no row.

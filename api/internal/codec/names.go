@@ -11,6 +11,7 @@ import (
 )
 
 // MemberNames returns the JSON member names of the given structs and of the structs nested in them, sorted.
+// It does not enter a field tagged scanned:"false", whose value another decoder reads.
 func MemberNames(values ...any) []string {
 	names := map[string]bool{}
 	var collect func(reflect.Type)
@@ -22,7 +23,9 @@ func MemberNames(values ...any) []string {
 			for field := range t.Fields() {
 				if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" {
 					names[name] = true
-					collect(field.Type)
+					if field.Tag.Get("scanned") != "false" {
+						collect(field.Type)
+					}
 				} else if field.Anonymous {
 					collect(field.Type)
 				}

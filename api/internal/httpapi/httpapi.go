@@ -60,6 +60,7 @@ type Deps struct {
 	Pause     *pause.Flags
 	Waiters   *longpoll.Registry
 	Notifier  *notify.Notifier
+	Counters  *metrics.Counters
 	Collector *metrics.Collector
 	Exporter  *metrics.Exporter
 	Log       *slog.Logger
@@ -100,6 +101,7 @@ func resources(b *base, d Deps) []resource {
 		&ackHandler{b, d.Consumer},
 		&leaseHandler{b},
 		&transactionHandler{b, d.Producer},
+		&timerHandler{b, d.Producer, d.Counters},
 		&healthHandler{b, d.Producer, d.Stopping},
 		&metricsHandler{d.Collector, d.Exporter},
 		&analyticsHandler{b},
@@ -138,6 +140,7 @@ func newAPI(cfg Config, mux *http.ServeMux) huma.API {
 	config.Servers = []*huma.Server{{URL: "/", Description: "The server that offers this document."}}
 	config.Tags = []*huma.Tag{
 		{Name: "messages", Description: "Push, pop, acknowledge."},
+		{Name: "timers", Description: "Schedule messages for later."},
 		{Name: "queues", Description: "Configure, list and delete queues."},
 		{Name: "streams", Description: "Keep state that commits together with acks and pushes."},
 		{Name: "kv", Description: "Read and write the key-value store."},

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"net/http"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -30,7 +31,7 @@ func (h *transactionHandler) register(api huma.API) {
 	route(api, auth.ReadWrite, h.op(huma.Operation{
 		OperationID: "transaction", Method: http.MethodPost, Path: "/api/v1/transaction", Tags: []string{"messages"},
 		Summary: "Store and acknowledge messages, all or nothing",
-		Description: "Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success " +
+		Description: "Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with success " +
 			"false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A " +
 			"retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.",
 		SkipValidateBody: true,
@@ -56,8 +57,12 @@ func (h *transactionHandler) transaction(ctx context.Context, in *transactionInp
 	if err != nil {
 		return nil, newTransactionError(id, h.fail(ctx, "transaction", err))
 	}
+	err = h.producer.Transact(ctx, t, auth.Tenant(ctx), auth.Subject(ctx))
 	in.warnOf(t.Unknown)
-	if err := h.producer.Transact(ctx, t, auth.Tenant(ctx), auth.Subject(ctx)); err != nil {
+	if failed := t.Precondition(err); failed != nil {
+		return preconditionFailed(id, failed)
+	}
+	if err != nil {
 		return h.rolledBack(ctx, id, t, err)
 	}
 	return &rawReply{ContentType: "application/json", Body: t.Render(id)}, nil
@@ -73,21 +78,34 @@ type transactionError struct {
 }
 
 func newTransactionError(id uuid.UUID, e *wire.Error) *transactionError {
-	reason := "db_error"
+	body, reason := *e, "db_error"
+	if e.Text == e.Code { // an error of the key-value or timer routes
+		body.Text, reason = cmp.Or(e.Detail, e.Text), e.Code
+	}
 	switch e.GetStatus() {
 	case http.StatusBadRequest:
-		reason = "bad_request"
+		reason, body.Code = "bad_request", wire.CodeOf(http.StatusBadRequest)
 	case http.StatusRequestEntityTooLarge:
 		reason = "payload_too_large"
 	}
-	return &transactionError{failure: *e, TransactionID: id.String(), Reason: reason, Results: []string{}}
+	return &transactionError{failure: body, TransactionID: id.String(), Reason: reason, Results: []string{}}
 }
 
-// rolledBack responds to a failed transaction. A rejection that a retry would repeat is a 200 with
-// success false.
+// preconditionFailed responds to a transaction that a required key-value operation rolled back.
+func preconditionFailed(id uuid.UUID, failed *wire.KVPrecondition) (*rawReply, error) {
+	body, err := json.Marshal(wire.TransactionResponse{
+		TransactionID: id.String(), Reason: failed.Reason, Results: []wire.TransactionResult{},
+		Error: "a required key-value operation was not applied: " + failed.KVReason,
+		OK:    &failed.OK, FailedIndex: &failed.FailedIndex, KVReason: failed.KVReason, Version: &failed.Version, Value: failed.Value,
+	})
+	return &rawReply{ContentType: "application/json", Body: body}, err
+}
+
+// rolledBack responds to a failed transaction. If the request was valid and within its limits, a rejection that a retry
+// would repeat is a 200 with success false.
 func (h *transactionHandler) rolledBack(ctx context.Context, id uuid.UUID, t *produce.Transaction, err error) (*rawReply, error) {
 	e := newTransactionError(id, h.fail(ctx, "transaction", err))
-	if !pool.NotCommitted(err) || e.Retryable || e.GetStatus() == http.StatusBadRequest {
+	if !pool.NotCommitted(err) || e.Retryable || e.Reason != "db_error" {
 		return nil, e
 	}
 	reason, where := t.Explain(err)

@@ -94,10 +94,13 @@ type Counters struct {
 	queues   sync.Map     // Key to *QueueCounters
 	known    atomic.Int64 // number of entries in queues
 	calls    [callKinds]callRing
+	timers   timerCounters
 }
 
 // NewCounters returns zeroed counters. Disabled counters ignore updates, to measure what counting costs.
-func NewCounters(disabled bool) *Counters { return &Counters{disabled: disabled} }
+func NewCounters(disabled bool) *Counters {
+	return &Counters{disabled: disabled, timers: newTimerCounters()}
+}
 
 // Add increases a counter by n.
 func (c *Counters) Add(t Counter, n int) {

@@ -58,6 +58,7 @@ func NewExporter(cfg ExporterConfig, collector *Collector, conns *pool.Pool, log
 	x.lag.background, x.activity.background = cfg.Go, cfg.Go
 	x.registerCounters()
 	x.registerCalls()
+	x.registerTimers()
 	x.registerSweeper()
 	x.registerGauges()
 	x.registerAdmission()
@@ -128,6 +129,7 @@ func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
 	var replication db.ReplicationRow
 	var totals db.ClusterMetricsRow
 	var sinks []db.SinkStatusRow
+	var timers db.TimerBacklogRow
 	var tasks []db.MaintenanceStatusRow
 	var expired db.KVBacklogRow
 	err := x.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
@@ -141,6 +143,9 @@ func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
 			return err
 		}
 		if expired, err = q.GetKVBacklog(ctx); err != nil {
+			return err
+		}
+		if timers, err = q.TimerBacklog(ctx); err != nil {
 			return err
 		}
 		totals, err = q.ClusterMetrics(ctx)
@@ -162,6 +167,7 @@ func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
 	writeReplication(e, &replication)
 	writeCluster(e, &totals)
 	writeTasks(e, tasks)
+	writeTimerBacklog(e, timers)
 	writeKVBacklog(e, expired)
 	e.out = append(e.out, recent.text...)
 	recent.writeAges(e)

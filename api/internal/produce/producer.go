@@ -1,4 +1,4 @@
-// Package produce stores messages: batched pushes, transactions and the replay of the spool. It
+// Package produce stores messages: batched pushes, timers, transactions and the replay of the spool. It
 // keeps the order within a partition and never stores a push twice, even if a response is lost.
 package produce
 
@@ -12,11 +12,13 @@ import (
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/kv"
 	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/internal/quota"
 	"regent.local/regent/api/internal/spool"
 )
 
@@ -26,6 +28,7 @@ type Config struct {
 	ReplayBatch     int           // spooled messages per database call
 	BehindPooler    bool          // connections go through a transaction pooler
 	AckRequireLease bool          // acknowledgments in transactions must name their lease
+	Timers          TimerLimits
 }
 
 // Deps holds the components that a Producer uses. Only Spool may be nil.
@@ -33,6 +36,8 @@ type Deps struct {
 	Pool     *pool.Pool
 	Batch    batch.Config
 	Keyring  *encryption.Keyring
+	KV       *kv.Store
+	Quota    *quota.Gate
 	Spool    *spool.Spool
 	Pause    *pause.Flags
 	Waiters  *longpoll.Registry
@@ -48,6 +53,8 @@ type Producer struct {
 	cfg      Config
 	pool     *pool.Pool
 	keyring  *encryption.Keyring
+	kv       *kv.Store
+	quota    *quota.Gate
 	spool    *spool.Spool
 	pause    *pause.Flags
 	waiters  *longpoll.Registry
@@ -70,6 +77,7 @@ func New(cfg Config, deps Deps) *Producer {
 	p := &Producer{
 		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, spool: deps.Spool, pause: deps.Pause, waiters: deps.Waiters,
 		notifier: deps.Notifier, counters: deps.Counters, log: deps.Log, tasks: deps.Tasks, stopping: deps.Stopping,
+		kv: deps.KV, quota: deps.Quota,
 	}
 	p.pushes = batch.NewDispatcher(deps.Batch, batch.Handler[*pushGroup]{
 		Send: p.sendPush, CanJoin: canJoin, Divert: p.divertPushes, Fail: p.failPushes, Finished: p.countPushed,

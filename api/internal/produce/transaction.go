@@ -4,16 +4,18 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/kv"
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
 )
@@ -30,11 +32,20 @@ var errLocked = &pgconn.PgError{Code: "QN409", Message: "a lock was not free in 
 // each message.
 func (p *Producer) Transact(ctx context.Context, t *Transaction, tenant uuid.UUID, subject *string) error {
 	t.tenant, t.producer = tenant, subject
-	rows, err := p.transact(ctx, t)
+	refund, err := p.admitTransaction(ctx, t)
 	if err != nil {
 		return err
 	}
-	if err := t.applyRows(rows); err != nil {
+	rows, err := p.transact(ctx, t)
+	if err == nil {
+		err = t.applyRows(rows)
+	} else if pool.NotCommitted(err) {
+		refund()
+	}
+	if t.kv != nil {
+		p.kv.Count(t.kv, t.kvResults, err)
+	}
+	if err != nil {
 		return err
 	}
 	p.wakeTransaction(t)
@@ -42,63 +53,42 @@ func (p *Producer) Transact(ctx context.Context, t *Transaction, tenant uuid.UUI
 	return nil
 }
 
-// transact makes the call and retries it for each queue whose encryption setting it assumed
-// wrongly.
-func (p *Producer) transact(ctx context.Context, t *Transaction) (rows []db.TransactionRow, err error) {
-	for range 1 + len(t.partitions) {
+func (p *Producer) transact(ctx context.Context, t *Transaction) (rows []db.TransactionResultRow, err error) {
+	var queues []string
+	for _, g := range t.partitions {
+		queues = append(queues, g.queue)
+	}
+	err = p.withEncryptionRetries(t.tenant, append(queues, t.timers.queues()...), func() (encrypted []bool, err error) {
 		args, err := t.arguments(p.keyring)
+		if err == nil {
+			args.Timers, encrypted, err = t.timers.argument(p.keyring, t.tenant, len(queues))
+		}
 		if err != nil {
 			return nil, err
 		}
-		args.RequireLease = p.cfg.AckRequireLease
-		rows, err = p.transactWaiting(ctx, args)
-		list, k := element(dberr.From(err))
-		if list != "p_sealed" || k >= len(t.partitions) {
-			return rows, err
-		}
-		p.keyring.Queues.Correct(ident.QueueKey{Tenant: t.tenant, Queue: t.partitions[k].queue}, args.Sealed[k])
-		if err := p.keyring.RequireKey(); err != nil && !args.Sealed[k] {
-			return nil, err
-		}
-	}
-	return nil, batch.ErrBusy // the encryption settings keep changing
-}
-
-// transactWaiting tries with a short lock timeout, then waits in one of the limited slots for lock
-// waits, so that blocked transactions cannot exhaust the pool.
-func (p *Producer) transactWaiting(ctx context.Context, args db.TransactionParams) ([]db.TransactionRow, error) {
-	args.LockTimeoutMs = int32(shortLockTimeout.Milliseconds())
-	rows, err := p.transactOnce(ctx, args)
-	if !errors.Is(err, errLocked) {
-		return rows, err
-	}
-	if !p.pushes.AcquireWaitSlot() {
-		return nil, batch.ErrBusy
-	}
-	defer p.pushes.ReleaseWaitSlot()
-	args.LockTimeoutMs = 0
-	return p.transactOnce(ctx, args)
-}
-
-func (p *Producer) transactOnce(ctx context.Context, args db.TransactionParams) (rows []db.TransactionRow, err error) {
-	err = p.pool.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) (err error) {
-		rows, err = db.New(conn).Transaction(ctx, args)
-		// Clients take a duplicate as proof of an earlier commit, and repeated acks may write nothing.
-		if err != nil && errors.Is(dberr.From(err), dberr.ErrDuplicate) || err == nil && len(args.Payloads) == 0 {
-			return cmp.Or(p.pool.AwaitReplication(ctx, conn), err)
-		}
-		if err != nil && args.LockTimeoutMs > 0 && dberr.From(err).Code == "55P03" {
-			return errLocked
-		}
-		return err
+		err = p.withLockWait(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
+			args.RequireLease, args.LockTimeoutMs = p.cfg.AckRequireLease, lockTimeoutMs
+			rows, err = db.New(conn).TransactionV2(ctx, args)
+			// Clients take a duplicate or a failed precondition as proof of an earlier commit, and a call without
+			// pushes may write nothing.
+			repeated := err != nil && (errors.Is(dberr.From(err), dberr.ErrDuplicate) || kv.Precondition(err) != nil)
+			if repeated || err == nil && len(args.Payloads) == 0 {
+				return cmp.Or(p.pool.AwaitReplication(ctx, conn), err)
+			}
+			return err
+		})
+		return slices.Concat(args.Sealed, encrypted), t.timers.rejectEncrypted(err, len(queues))
 	})
 	return rows, err
 }
 
 // arguments flattens the operations into arrays and records their positions.
-func (t *Transaction) arguments(keyring *encryption.Keyring) (db.TransactionParams, error) {
+func (t *Transaction) arguments(keyring *encryption.Keyring) (db.TransactionV2Params, error) {
 	nonces, err := randomNonces(len(t.partitions))
-	args := db.TransactionParams{Nonces: nonces, RequiredLeases: t.required, TenantID: t.tenant, ProducerSub: t.producer}
+	args := db.TransactionV2Params{Nonces: nonces, RequiredLeases: t.required, TenantID: t.tenant, ProducerSub: t.producer}
+	if t.kv != nil {
+		args.Kv, args.KvLimits = t.kv.Operations, t.kv.Limits
+	}
 	t.pushes, t.acks = nil, nil
 	for _, g := range t.partitions {
 		encrypted := keyring.ShouldEncrypt(ident.QueueKey{Tenant: t.tenant, Queue: g.queue})

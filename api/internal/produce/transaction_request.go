@@ -25,13 +25,15 @@ type Transaction struct {
 
 	// The index in operations of each push and ack in the call's arguments.
 	pushes, acks []int
+
+	stateOperations
 }
 
 // operation is one message or acknowledgment, with its result.
 type operation struct {
 	id    string // the transaction id; empty for a push without one
 	where string // position in the request, for errors
-	row   db.TransactionRow
+	row   db.TransactionResultRow
 
 	push       *transactionPushes // set for a push
 	payload    string
@@ -65,12 +67,15 @@ type transactionAcks struct {
 func ParseTransaction(body []byte, maxItems int) (*Transaction, error) {
 	s := codec.NewScanner(codec.RepairAckErrors(body))
 	t := &Transaction{maxItems: maxItems, byPartition: map[[2]string]*transactionPushes{}, byGroup: map[cursorKey]*transactionAcks{}}
-	var operations, leases bool
+	var operations, null, leases, kv, timers bool
 	err := s.Document(func(name string) error {
 		switch name {
 		case "operations":
 			if err := s.Once(&operations, name); err != nil {
 				return err
+			}
+			if null = s.Peek() == 'n'; null {
+				return s.Skip()
 			}
 			return s.Array(name, func(int) error { return t.scanOperation(s) })
 		case "requiredLeases":
@@ -78,9 +83,10 @@ func ParseTransaction(body []byte, maxItems int) (*Transaction, error) {
 				return err
 			}
 			return t.scanLeases(s)
-		case "kv", "timers":
-			s.At(name)
-			return requireEmpty(s, name)
+		case "kv":
+			return scanRawArray(s, name, &kv, &t.rawKV)
+		case "timers":
+			return scanRawArray(s, name, &timers, &t.rawTimers)
 		}
 		return s.Skip()
 	})
@@ -88,31 +94,15 @@ func ParseTransaction(body []byte, maxItems int) (*Transaction, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	case t.rawKV != nil || t.rawTimers != nil:
+	case null:
+		return nil, wire.BadField("operations", "must be an array")
 	case !operations:
 		return nil, wire.BadField("operations", "is required")
 	case len(t.operations) == 0:
 		return nil, wire.BadField("operations", "is empty")
 	}
 	return t, nil
-}
-
-// requireEmpty accepts null or an empty array for a member that is not supported.
-func requireEmpty(s *codec.Scanner, name string) error {
-	switch s.Peek() {
-	case 'n':
-		return s.Skip()
-	case '[':
-		filled := false
-		err := s.Array(name, func(int) error { filled = true; return s.Skip() })
-		if err == nil && filled {
-			err = wire.BadField(name, "is not available")
-		}
-		return err
-	}
-	if err := s.Skip(); err != nil {
-		return err
-	}
-	return s.Bad("must be an array")
 }
 
 func (t *Transaction) scanLeases(s *codec.Scanner) error {

@@ -13,12 +13,18 @@ import (
 )
 
 // applyRows stores the result of each operation. A missing result is an error.
-func (t *Transaction) applyRows(rows []db.TransactionRow) error {
+func (t *Transaction) applyRows(rows []db.TransactionResultRow) error {
 	answered := 0
 	for i := range rows {
 		row, items := rows[i], t.pushes
-		if row.Kind == "ack" {
+		switch row.Kind {
+		case "ack":
 			items = t.acks
+		case "kv", "timer":
+			if err := t.applyStateRow(row); err != nil {
+				return err
+			}
+			continue
 		}
 		if row.Item < 0 || int(row.Item) >= len(items) || row.Kind == "push" && row.MessageID == nil {
 			return errBadResults
@@ -60,7 +66,7 @@ func (t *Transaction) Explain(err error) (reason, where string) {
 	case list == "p_ack_transaction_ids":
 		reason, items = "ack_rejected", t.acks
 	}
-	if list != "" && k < len(items) {
+	if reason != "" && list != "" && k < len(items) {
 		where = t.operations[items[k]].where
 	}
 	return reason, where
@@ -76,7 +82,7 @@ func (t *Transaction) Render(id uuid.UUID) []byte {
 		}
 		out = t.operations[i].render(out, i)
 	}
-	return append(out, `]}`...)
+	return append(t.renderState(out), `]}`...)
 }
 
 func (r *operation) render(out []byte, index int) []byte {

@@ -21,7 +21,10 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg
 		Every: cfg.RetentionEvery, BatchSize: cfg.RetentionBatch, Parallelism: cfg.RetentionParallelism, DueCap: cfg.RetentionDueCap,
 		KeepEmpty: !cfg.PartitionCleanup, CleanupDays: max(cfg.PartitionCleanupDays, 1), MetricsDays: cfg.MetricsRetentionDays,
 	}, log))
-	loops = append(loops, kvLoops(q, server, cfg.KV, log)...)
+	if cfg.Sweeper {
+		loops = append(loops, kvLoops(q, server, cfg.KV, log)...)
+		loops = append(loops, observed(server, "fire", workers.Timers(q, cfg.TimerEvery, server.TimersFired, log)))
+	}
 	if cfg.BufferDir != "" {
 		loops = append(loops, &workers.Loop{
 			Name: "spool", Every: cfg.BufferFlush, Jitter: cfg.BufferFlush / 10, Timeout: spoolTimeout, Log: log,

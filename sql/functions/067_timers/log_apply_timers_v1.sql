@@ -1,11 +1,11 @@
 /*
  * Applies timer operations for a server. Each element of p_operations has queue, timer_key, transaction_id and either
- * cancel: true or partition, payload (JSON text in a string, which the caller has validated), delay_ms, encrypted and
- * sealed. sealed tells whether the server encrypted the payload, and must match the queue's setting.
+ * cancel: true or partition, payload (JSON text in a string, which the caller has validated), delay_ms, encrypted, sealed
+ * and grp. sealed tells whether the server encrypted the payload, and must match the queue's setting.
  *
  * Locks:     timer rows in (queue, timer_key) order. p_lock_timeout_ms limits each wait until the transaction ends.
  * Isolation: as schedule_v1.
- * Raises:    QN400; QN409 with detail p_timers[k], k counted from 0, for an encryption mismatch; 55P03.
+ * Raises:    QN400; QN409 with detail p_sealed[grp] for an encryption mismatch, as in log_transaction_v1; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_apply_timers_v1(
     p_operations json,
@@ -39,8 +39,8 @@ BEGIN
         WITH ops AS MATERIALIZED (
             SELECT o.*, nextval('queen.log_timers_id_seq') AS sequence
             FROM ROWS FROM (json_to_recordset(p_operations) AS (queue text, timer_key text, transaction_id text,
-                cancel boolean, partition text, payload text, delay_ms float8, encrypted boolean, sealed boolean))
-                WITH ORDINALITY o
+                cancel boolean, partition text, payload text, delay_ms float8, encrypted boolean, sealed boolean,
+                grp integer)) WITH ORDINALITY o
         )
         SELECT o.*, (SELECT q.encryption_enabled FROM queen._named_queue(r.tenant_id, o.queue) q) IS TRUE AS must_seal
         FROM ops o
@@ -51,7 +51,7 @@ BEGIN
             r_result.transaction_id := coalesce(r_result.transaction_id, r_op.transaction_id);
         ELSIF (r_op.sealed IS TRUE) <> r_op.must_seal THEN
             PERFORM queen._raise('QN409', 'the encryption of the payload does not match the queue',
-                format('p_timers[%s]', r_op.ordinality - 1));
+                format('p_sealed[%s]', r_op.grp));
         ELSE
             r.queue := r_op.queue;
             r.timer_key := r_op.timer_key;

@@ -1,0 +1,119 @@
+package produce
+
+import (
+	"context"
+	"slices"
+
+	jsonv2 "github.com/go-json-experiment/json"
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/internal/quota"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+	"regent.local/regent/db/dberr"
+)
+
+// ApplyTimers schedules and cancels timers, all or nothing. subject becomes the producer of their messages.
+func (p *Producer) ApplyTimers(ctx context.Context, t *Timers, tenant uuid.UUID, subject *string) ([]wire.TimerResult, error) {
+	refund, err := p.admit(ctx, tenant, quota.Call{}, t)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := p.applyTimers(ctx, t, db.ApplyTimersParams{TenantID: tenant, ProducerSub: subject})
+	if err != nil && pool.NotCommitted(err) {
+		refund()
+	}
+	results := make([]wire.TimerResult, len(rows))
+	for i, row := range rows {
+		results[i] = timerResult(row)
+	}
+	return results, err
+}
+
+// admit checks a call and its timers against the switches and the tenant's quota. Call refund if nothing is committed.
+func (p *Producer) admit(ctx context.Context, tenant uuid.UUID, call quota.Call, t *Timers) (refund func(), err error) {
+	schedules, _ := t.Counts()
+	call.Timers = int64(schedules)
+	if refund, err = p.quota.Admit(ctx, tenant, call); err != nil || schedules == 0 {
+		return refund, err
+	}
+	if err = t.checkHorizon(p.quota.Horizon(tenant)); err != nil {
+		refund()
+	}
+	return refund, err
+}
+
+func (p *Producer) applyTimers(ctx context.Context, t *Timers, args db.ApplyTimersParams) (rows []db.TimerResultRow, err error) {
+	err = p.withEncryptionRetries(args.TenantID, t.queues(), func() (encrypted []bool, err error) {
+		if args.Operations, encrypted, err = t.argument(p.keyring, args.TenantID, 0); err != nil {
+			return nil, err
+		}
+		err = p.withLockWait(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
+			args.LockTimeoutMs = lockTimeoutMs
+			rows, err = db.New(conn).ApplyTimers(ctx, args)
+			if schedules, _ := t.Counts(); err == nil && schedules == 0 {
+				return p.pool.AwaitReplication(ctx, conn) // a repeated cancel writes nothing
+			}
+			return err
+		})
+		return encrypted, t.rejectEncrypted(err, 0)
+	})
+	return rows, err
+}
+
+// queues returns the queue of each operation.
+func (t *Timers) queues() (queues []string) {
+	for _, op := range t.operations {
+		queues = append(queues, op.Queue)
+	}
+	return queues
+}
+
+// argument encodes the operations for the database, numbered from firstGroup, and reports whose payloads it encrypted.
+// It returns nil if there are none.
+func (t *Timers) argument(keyring *encryption.Keyring, tenant uuid.UUID, firstGroup int) (text []byte, encrypted []bool, err error) {
+	if len(t.operations) == 0 {
+		return nil, nil, nil
+	}
+	sent := slices.Clone(t.operations)
+	for i := range sent {
+		op := &sent[i]
+		op.Sealed = !op.Cancel && !op.Encrypted && keyring.ShouldEncrypt(ident.QueueKey{Tenant: tenant, Queue: op.Queue})
+		op.Group, op.Payload = firstGroup+i, keyring.For(tenant).Prepare(op.Payload, op.Sealed)
+		encrypted = append(encrypted, op.Sealed)
+	}
+	text, err = jsonv2.Marshal(sent)
+	return text, encrypted, err
+}
+
+// rejectEncrypted returns err, or a 400 error if it shows that a payload marked as encrypted is for an encrypted queue.
+func (t *Timers) rejectEncrypted(err error, firstGroup int) error {
+	list, group := element(dberr.From(err))
+	if i := group - firstGroup; list == "p_sealed" && i >= 0 && i < len(t.operations) && t.operations[i].Encrypted {
+		return BadTimer(t.where(i)+".encrypted", "must not be set for an encrypted queue, whose payloads the server encrypts")
+	}
+	return err
+}
+
+func timerResult(row db.TimerResultRow) wire.TimerResult {
+	result := wire.TimerResult{OK: row.Status != "absent", Status: row.Status, Queue: row.Queue, TimerKey: row.TimerKey, Txn: row.TransactionID}
+	if row.MessageID != nil && row.DeliverAt != nil {
+		result.MessageID, result.DeliverAt = row.MessageID.String(), row.DeliverAt.UTC().Format(codec.TimeLayout)
+	}
+	return result
+}
+
+// TimersFired counts the results of a firing step and wakes the pops that wait for its messages.
+func (p *Producer) TimersFired(rows []db.TimerFireRow) {
+	for _, row := range rows {
+		p.counters.AddFired(row)
+		if row.Result == "fired" {
+			p.wake(ident.QueueKey{Tenant: row.TenantID, Queue: row.Queue}, row.Partition)
+		}
+	}
+}

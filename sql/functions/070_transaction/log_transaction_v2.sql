@@ -1,0 +1,64 @@
+/*
+ * Applies key-value operations, timer operations, pushes and acks, in this order and all or nothing. p_kv and
+ * p_kv_limits are the arguments of log_kv_apply_v1, and p_timers is that of log_apply_timers_v1.
+ *
+ * Locks:     key-value rows, timer rows, then as log_transaction_v1.
+ * Isolation: READ COMMITTED only.
+ * Raises:    as the three functions.
+ */
+CREATE OR REPLACE FUNCTION queen.log_transaction_v2(
+    p_queues text[],
+    p_partitions text[],
+    p_counts integer[],
+    p_payloads text[],
+    p_transaction_ids text[],
+    p_ack_partition_ids uuid[],
+    p_ack_groups text[],
+    p_ack_lease_ids text[],
+    p_ack_counts integer[],
+    p_ack_transaction_ids text[],
+    p_ack_statuses text[],
+    p_ack_errors text[] DEFAULT NULL,
+    p_required_leases text[] DEFAULT NULL,
+    p_require_lease boolean DEFAULT false,
+    p_keys text[] DEFAULT NULL,
+    p_trace_ids text[] DEFAULT NULL,
+    p_nonces bigint[] DEFAULT NULL,
+    p_lock_timeout_ms integer DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL,
+    p_sealed boolean[] DEFAULT NULL,
+    p_producer_sub text DEFAULT NULL,
+    p_kv jsonb DEFAULT NULL,
+    p_kv_limits jsonb DEFAULT NULL,
+    p_timers json DEFAULT NULL
+) RETURNS SETOF queen.transaction_result_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+AS $$
+BEGIN
+    IF p_kv IS NOT NULL THEN
+        PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true) WHERE p_lock_timeout_ms IS NOT NULL;
+        RETURN NEXT ROW('kv', 0, true, NULL, false, NULL, NULL, false, false, false, NULL, NULL, NULL,
+            queen.log_kv_apply_v1(p_kv, p_kv_limits, p_tenant_id))::queen.transaction_result_row;
+    END IF;
+    IF p_timers IS NOT NULL THEN
+        RETURN QUERY
+        SELECT 'timer', t.ordinality::integer - 1, true, t.message_id, false, NULL::uuid, NULL::bigint, false, false,
+               false, t.status, t.transaction_id, t.deliver_at, NULL::jsonb
+        FROM queen.log_apply_timers_v1(p_timers, p_producer_sub, p_lock_timeout_ms, p_tenant_id) WITH ORDINALITY t;
+    END IF;
+    RETURN QUERY
+    SELECT t.*, NULL::text, NULL::text, NULL::timestamptz, NULL::jsonb
+    FROM queen.log_transaction_v1(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_ack_partition_ids,
+        p_ack_groups, p_ack_lease_ids, p_ack_counts, p_ack_transaction_ids, p_ack_statuses, p_ack_errors,
+        p_required_leases, p_require_lease, p_keys, p_trace_ids, p_nonces, p_lock_timeout_ms, p_tenant_id, p_sealed,
+        p_producer_sub) t;
+END $$;
+COMMENT ON FUNCTION queen.log_transaction_v2(text[], text[], integer[], text[], text[], uuid[], text[], text[],
+    integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text, jsonb,
+    jsonb, json) IS
+'Like log_transaction_v1, with key-value and timer operations in the same transaction.';
+REVOKE ALL ON FUNCTION queen.log_transaction_v2(text[], text[], integer[], text[], text[], uuid[], text[], text[],
+    integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text, jsonb,
+    jsonb, json) FROM PUBLIC;
