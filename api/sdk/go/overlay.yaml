@@ -7,5 +7,9 @@ actions:
     update: {x-go-type: json.RawMessage}
   - target: $.components.schemas[*].properties.data
     update: {x-go-type: json.RawMessage}
+  - target: $.components.schemas.TimerOperation.properties.payload # base64
+    update: {x-go-type: string}
+  - target: $.components.schemas.TimerLookup.properties.payload # base64
+    update: {x-go-type: string}
   - target: $.components.schemas['KVOperation','KVPutRequest','KVResponse','KVResult','KVEntry','StreamStateOp','StreamStateRow'].properties.value
     update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}

@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -105,6 +106,22 @@ func TestGeneratedSDKNamesAreKept(t *testing.T) {
 	})
 	requireKept(t, func(r tree) []string {
 		return search(t, r.path("api/sdk/python/regent"), ".py", `(?m)^(?:class|def) ([A-Za-z]\w*)`)
+	})
+}
+
+// The fields of a generated Python model are also the positional arguments of its constructor.
+func TestPythonFieldPositionsAreKept(t *testing.T) {
+	requireKept(t, func(r tree) (items []string) {
+		models, err := filepath.Glob(r.path("api/sdk/python/regent/rest/models/*.py"))
+		require.NoError(t, err)
+		for _, model := range models {
+			for i, field := range search(t, model, ".py", `(?m)^    ([a-z]\w*): `) {
+				if field != "additional_properties" {
+					items = append(items, fmt.Sprintf("%s %d %s", filepath.Base(model), i, field))
+				}
+			}
+		}
+		return items
 	})
 }
 

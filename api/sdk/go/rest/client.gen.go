@@ -546,6 +546,51 @@ func (e StatsSummaryEngine) Valid() bool {
 	}
 }
 
+// Defines values for TimerOperationOp.
+const (
+	Cancel     TimerOperationOp = "cancel"
+	Reschedule TimerOperationOp = "reschedule"
+	Schedule   TimerOperationOp = "schedule"
+)
+
+// Valid indicates whether the value is a known member of the TimerOperationOp enum.
+func (e TimerOperationOp) Valid() bool {
+	switch e {
+	case Cancel:
+		return true
+	case Reschedule:
+		return true
+	case Schedule:
+		return true
+	default:
+		return false
+	}
+}
+
+// Defines values for TimerResultStatus.
+const (
+	Absent      TimerResultStatus = "absent"
+	Cancelled   TimerResultStatus = "cancelled"
+	Rescheduled TimerResultStatus = "rescheduled"
+	Scheduled   TimerResultStatus = "scheduled"
+)
+
+// Valid indicates whether the value is a known member of the TimerResultStatus enum.
+func (e TimerResultStatus) Valid() bool {
+	switch e {
+	case Absent:
+		return true
+	case Cancelled:
+		return true
+	case Rescheduled:
+		return true
+	case Scheduled:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for TransactionOperationType.
 const (
 	TransactionOperationTypeAck  TransactionOperationType = "ack"
@@ -569,6 +614,7 @@ const (
 	TransactionResponseReasonAckRejected     TransactionResponseReason = "ack_rejected"
 	TransactionResponseReasonDBError         TransactionResponseReason = "db_error"
 	TransactionResponseReasonDuplicate       TransactionResponseReason = "duplicate"
+	TransactionResponseReasonKvPrecondition  TransactionResponseReason = "kv_precondition"
 	TransactionResponseReasonPayloadTooLarge TransactionResponseReason = "payload_too_large"
 )
 
@@ -581,6 +627,8 @@ func (e TransactionResponseReason) Valid() bool {
 		return true
 	case TransactionResponseReasonDuplicate:
 		return true
+	case TransactionResponseReasonKvPrecondition:
+		return true
 	case TransactionResponseReasonPayloadTooLarge:
 		return true
 	default:
@@ -590,8 +638,10 @@ func (e TransactionResponseReason) Valid() bool {
 
 // Defines values for TransactionResultType.
 const (
-	TransactionResultTypeAck  TransactionResultType = "ack"
-	TransactionResultTypePush TransactionResultType = "push"
+	TransactionResultTypeAck   TransactionResultType = "ack"
+	TransactionResultTypeKv    TransactionResultType = "kv"
+	TransactionResultTypePush  TransactionResultType = "push"
+	TransactionResultTypeTimer TransactionResultType = "timer"
 )
 
 // Valid indicates whether the value is a known member of the TransactionResultType enum.
@@ -599,7 +649,11 @@ func (e TransactionResultType) Valid() bool {
 	switch e {
 	case TransactionResultTypeAck:
 		return true
+	case TransactionResultTypeKv:
+		return true
 	case TransactionResultTypePush:
+		return true
+	case TransactionResultTypeTimer:
 		return true
 	default:
 		return false
@@ -5042,6 +5096,170 @@ type TimeRange struct {
 	To time.Time `json:"to"`
 }
 
+// Timer defines model for Timer.
+type Timer struct {
+	// Attempts Failed attempts to fire the timer.
+	Attempts int32 `json:"attempts"`
+
+	// Claimed Always false: a timer fires in one database transaction.
+	Claimed   bool      `json:"claimed"`
+	CreatedAt time.Time `json:"createdAt"`
+	DeliverAt time.Time `json:"deliverAt"`
+
+	// Encrypted The stored payload is encrypted.
+	Encrypted bool    `json:"encrypted"`
+	LastError *string `json:"lastError"`
+
+	// MessageID The id that the message will have.
+	MessageID openapi_types.UUID `json:"messageId"`
+	Partition string             `json:"partition"`
+
+	// PayloadZstd Always false: payloads are decompressed when they are scheduled.
+	PayloadZstd bool `json:"payloadZstd"`
+
+	// ProducerSub The authenticated subject that scheduled the timer.
+	ProducerSub *string `json:"producerSub"`
+	Queue       string  `json:"queue"`
+	TimerKey    string  `json:"timerKey"`
+
+	// Txn The transactionId that the message will have.
+	Txn string `json:"txn"`
+
+	// UpdatedAt When the timer was last scheduled.
+	UpdatedAt time.Time `json:"updatedAt"`
+}
+
+// TimerList defines model for TimerList.
+type TimerList struct {
+	// Count The only member with mode=count.
+	Count *int64 `json:"count,omitempty"`
+
+	// NextAfter The value of after for the next page.
+	NextAfter *string  `json:"nextAfter,omitempty"`
+	Rows      *[]Timer `json:"rows,omitempty"`
+
+	// Truncated More timers follow.
+	Truncated *bool `json:"truncated,omitempty"`
+}
+
+// TimerLookup defines model for TimerLookup.
+type TimerLookup struct {
+	// Attempts Failed attempts to fire the timer.
+	Attempts *int32 `json:"attempts,omitempty"`
+
+	// Claimed Always false: a timer fires in one database transaction.
+	Claimed   *bool      `json:"claimed,omitempty"`
+	CreatedAt *time.Time `json:"createdAt,omitempty"`
+	DeliverAt *time.Time `json:"deliverAt,omitempty"`
+
+	// Encrypted The stored payload is encrypted.
+	Encrypted *bool `json:"encrypted,omitempty"`
+
+	// Found If false, no other member is present.
+	Found     bool    `json:"found"`
+	LastError *string `json:"lastError,omitempty"`
+
+	// MessageID The id that the message will have.
+	MessageID *openapi_types.UUID `json:"messageId,omitempty"`
+	Partition *string             `json:"partition,omitempty"`
+
+	// Payload The stored JSON text in base64. It is not decrypted.
+	Payload *string `json:"payload,omitempty"`
+
+	// PayloadZstd Always false: payloads are decompressed when they are scheduled.
+	PayloadZstd *bool `json:"payloadZstd,omitempty"`
+
+	// ProducerSub The authenticated subject that scheduled the timer.
+	ProducerSub *string `json:"producerSub,omitempty"`
+	Queue       *string `json:"queue,omitempty"`
+	TimerKey    *string `json:"timerKey,omitempty"`
+
+	// Txn The transactionId that the message will have.
+	Txn *string `json:"txn,omitempty"`
+
+	// UpdatedAt When the timer was last scheduled.
+	UpdatedAt *time.Time `json:"updatedAt,omitempty"`
+}
+
+// TimerOperation defines model for TimerOperation.
+type TimerOperation struct {
+	// DelayMs Required to schedule. Milliseconds from the database's current time; zero or less is due immediately.
+	//
+	// Example: 60000
+	DelayMs *float64 `json:"delayMs,omitempty"`
+
+	// Encrypted Records that the caller encrypted the payload. Not allowed for an encrypted queue.
+	Encrypted *bool `json:"encrypted,omitempty"`
+
+	// Op schedule and reschedule both create the timer or replace it.
+	//
+	// Example: schedule
+	Op TimerOperationOp `json:"op"`
+
+	// Partition Defaults to Default.
+	Partition *string `json:"partition,omitempty"`
+
+	// Payload Required to schedule. JSON text in padded standard base64.
+	//
+	// Example: eyJjYXJ0IjoxN30=
+	Payload *string `json:"payload,omitempty"`
+
+	// PayloadZstd The JSON text was compressed with Zstandard before base64.
+	PayloadZstd *bool `json:"payloadZstd,omitempty"`
+
+	// Queue Created with defaults when the timer fires.
+	//
+	// Example: reminders
+	Queue string `json:"queue"`
+
+	// TimerKey Identifies the timer within its queue.
+	//
+	// Example: cart-17
+	TimerKey string `json:"timerKey"`
+
+	// Txn The transactionId of the message; defaults to its id. A cancel does not compare it.
+	Txn *string `json:"txn,omitempty"`
+}
+
+// TimerOperationOp schedule and reschedule both create the timer or replace it.
+//
+// Example: schedule
+type TimerOperationOp string
+
+// TimerResult defines model for TimerResult.
+type TimerResult struct {
+	// DeliverAt The message is not pushed before this time.
+	DeliverAt *time.Time `json:"deliverAt,omitempty"`
+
+	// MessageID The id that the message will have.
+	MessageID *openapi_types.UUID `json:"messageId,omitempty"`
+
+	// Ok False if the status is absent.
+	Ok    bool   `json:"ok"`
+	Queue string `json:"queue"`
+
+	// Status A timer that has already fired is absent.
+	Status   TimerResultStatus `json:"status"`
+	TimerKey string            `json:"timerKey"`
+
+	// Txn The timer's transaction id; for an absent timer, the one in the request.
+	Txn *string `json:"txn"`
+}
+
+// TimerResultStatus A timer that has already fired is absent.
+type TimerResultStatus string
+
+// TimersRequest defines model for TimersRequest.
+type TimersRequest struct {
+	// Operations At most 256 by default (QUEEN_TIMERS_MAX_OPS_PER_CALL), and one per timer.
+	Operations []TimerOperation `json:"operations"`
+}
+
+// TimersResponse defines model for TimersResponse.
+type TimersResponse struct {
+	Results []TimerResult `json:"results"`
+}
+
 // Trace defines model for Trace.
 type Trace struct {
 	// ConsumerGroup Example: billing
@@ -5237,11 +5455,17 @@ type TransactionOperationType string
 
 // TransactionRequest defines model for TransactionRequest.
 type TransactionRequest struct {
-	// Operations Pushes and acknowledgments for any queues, partitions and groups. At most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS).
+	// Kv At most 64 key-value operations on 256 keys, without getPrefix. They run first.
+	Kv *[]KVOperation `json:"kv,omitempty"`
+
+	// Operations May be empty if there are kv or timers operations. Pushes and acknowledgments for any queues, partitions and groups. At most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS).
 	Operations []TransactionOperation `json:"operations"`
 
 	// RequiredLeases Leases under which the acknowledged messages were delivered.
 	RequiredLeases *[]string `json:"requiredLeases,omitempty"`
+
+	// Timers Timers to schedule or cancel.
+	Timers *[]TimerOperation `json:"timers,omitempty"`
 }
 
 // TransactionResponse defines model for TransactionResponse.
@@ -5249,10 +5473,19 @@ type TransactionResponse struct {
 	// Error The reason as text. Begins with QDUP when a pushed transactionId already exists, with QTXN when an acknowledgment cannot be applied.
 	Error *string `json:"error,omitempty"`
 
+	// FailedIndex kv_precondition: the index that the result of the required operation would have had.
+	FailedIndex *int64 `json:"failedIndex,omitempty"`
+
+	// KvReason kv_precondition: why it was not applied.
+	KvReason *string `json:"kvReason,omitempty"`
+
+	// Ok kv_precondition: false.
+	Ok *bool `json:"ok,omitempty"`
+
 	// Reason Why the transaction was rolled back.
 	Reason *TransactionResponseReason `json:"reason,omitempty"`
 
-	// Results One result per message and acknowledgment, in request order. Empty after a rollback.
+	// Results One result per message and acknowledgment, in request order, then per kv operation, then per timer operation. Empty after a rollback.
 	Results []TransactionResult `json:"results"`
 
 	// Success False if the transaction was rolled back.
@@ -5260,6 +5493,12 @@ type TransactionResponse struct {
 
 	// TransactionID Identifies this request.
 	TransactionID openapi_types.UUID `json:"transactionId"`
+
+	// Value kv_precondition: the current value of its key.
+	Value interface{} `json:"value,omitempty"`
+
+	// Version kv_precondition: the current version of its key; 0 if absent.
+	Version *int64 `json:"version,omitempty"`
 }
 
 // TransactionResponseReason Why the transaction was rolled back.
@@ -5267,6 +5506,12 @@ type TransactionResponseReason string
 
 // TransactionResult defines model for TransactionResult.
 type TransactionResult struct {
+	// Applied kv: whether the write took effect.
+	Applied *bool `json:"applied,omitempty"`
+
+	// DeliverAt timer: when it is due.
+	DeliverAt *time.Time `json:"deliverAt,omitempty"`
+
 	// Dlq ack: the message is a dead letter now.
 	Dlq *bool `json:"dlq,omitempty"`
 
@@ -5275,18 +5520,71 @@ type TransactionResult struct {
 
 	// Error ack: always null.
 	Error *string `json:"error,omitempty"`
-	Index int64   `json:"index"`
 
-	// MessageID push: id of the message.
+	// ExpiresAt kv: the expiry, or null.
+	ExpiresAt *time.Time `json:"expiresAt,omitempty"`
+
+	// Found kv: whether the key exists.
+	Found *bool `json:"found,omitempty"`
+	Index int64 `json:"index"`
+
+	// Key kv: the key.
+	Key *string `json:"key,omitempty"`
+
+	// MessageID push, timer: id of the message.
 	MessageID *openapi_types.UUID `json:"messageId,omitempty"`
+
+	// Missing kv: the keys that it did not find.
+	Missing *[]string `json:"missing,omitempty"`
+
+	// Ok timer: false if the status is absent.
+	Ok *bool `json:"ok,omitempty"`
+
+	// Op kv: the operation. The other kv members are those of KVResult.
+	Op *string `json:"op,omitempty"`
+
+	// OpIndex kv, timer: position in the operation's own array.
+	OpIndex *int64 `json:"opIndex,omitempty"`
+
+	// Queue timer: its queue.
+	Queue *string `json:"queue,omitempty"`
 
 	// QueueName push: its queue.
 	QueueName *string `json:"queueName,omitempty"`
 
+	// Reason kv: why it did not.
+	Reason *string `json:"reason,omitempty"`
+
+	// Rows kv: the keys that getMany found.
+	Rows *[]KVEntry `json:"rows,omitempty"`
+
+	// Status timer: scheduled, rescheduled, cancelled or absent.
+	Status *string `json:"status,omitempty"`
+
 	// Success False only for an ack with a status other than completed for an already completed message, which has no effect.
-	Success       bool                  `json:"success"`
-	TransactionID string                `json:"transactionId"`
-	Type          TransactionResultType `json:"type"`
+	Success bool `json:"success"`
+
+	// TimerKey timer: its key.
+	TimerKey *string `json:"timerKey,omitempty"`
+
+	// TransactionID Empty for kv and timer.
+	TransactionID string `json:"transactionId"`
+
+	// Truncated kv: whether it omitted rows.
+	Truncated *bool `json:"truncated,omitempty"`
+
+	// Txn timer: the transactionId of its message.
+	Txn  *string               `json:"txn,omitempty"`
+	Type TransactionResultType `json:"type"`
+
+	// UpdatedAt kv: the time of the last write.
+	UpdatedAt *time.Time `json:"updatedAt,omitempty"`
+
+	// Value kv: the value.
+	Value interface{} `json:"value,omitempty"`
+
+	// Version kv: the version.
+	Version *int64 `json:"version,omitempty"`
 }
 
 // TransactionResultType defines model for TransactionResult.Type.
@@ -6166,6 +6464,27 @@ type ListQueueStatusParams struct {
 	Offset *int32 `form:"offset,omitempty" json:"offset,omitempty"`
 }
 
+// ListTimersParams defines parameters for ListTimers.
+type ListTimersParams struct {
+	// Mode list (the default) or count.
+	Mode *string `form:"mode,omitempty" json:"mode,omitempty"`
+
+	// Prefix Selects keys that start with this text. A count requires 1 to 128 bytes.
+	Prefix *string `form:"prefix,omitempty" json:"prefix,omitempty"`
+
+	// After The nextAfter of the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+
+	// Limit Timers per page: 100 by default, at most 1000.
+	Limit *int64 `form:"limit,omitempty" json:"limit,omitempty"`
+}
+
+// CancelTimerParams defines parameters for CancelTimer.
+type CancelTimerParams struct {
+	// Txn Returned if the timer is absent. It is not a condition.
+	Txn *string `form:"txn,omitempty" json:"txn,omitempty"`
+}
+
 // ListTracesByNameParams defines parameters for ListTracesByName.
 type ListTracesByNameParams struct {
 	// Limit Page size, at most 1000.
@@ -6243,6 +6562,9 @@ type SetMaintenanceJSONRequestBody = Switch
 
 // SetPopMaintenanceJSONRequestBody defines body for SetPopMaintenance for application/json ContentType.
 type SetPopMaintenanceJSONRequestBody = Switch
+
+// ApplyTimersJSONRequestBody defines body for ApplyTimers for application/json ContentType.
+type ApplyTimersJSONRequestBody = TimersRequest
 
 // RecordTraceJSONRequestBody defines body for RecordTrace for application/json ContentType.
 type RecordTraceJSONRequestBody = TraceRequest
@@ -7430,6 +7752,45 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/system/tasks (the `ListMaintenanceTasks` operationId).
 	ListMaintenanceTasks(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// ApplyTimersWithBody Schedule and cancel timers
+	//
+	// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/timers (the `ApplyTimers` operationId).
+	ApplyTimersWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ApplyTimers Schedule and cancel timers
+	//
+	// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/timers (the `ApplyTimers` operationId).
+	ApplyTimers(ctx context.Context, body ApplyTimersJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListTimers List or count the timers of a queue
+	//
+	// Lists pending timers in byte order of their keys, without payloads. The queue need not exist.
+	//
+	// Corresponds with GET /api/v1/timers/{queue} (the `ListTimers` operationId).
+	ListTimers(ctx context.Context, queue string, params *ListTimersParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// CancelTimer Cancel a timer
+	//
+	// The status cancelled guarantees that the message is not pushed. A timer that has fired is absent. Quotas and switches do not apply.
+	//
+	// Corresponds with DELETE /api/v1/timers/{queue}/{timerKey} (the `CancelTimer` operationId).
+	CancelTimer(ctx context.Context, queue string, timerKey string, params *CancelTimerParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetTimer Get a timer
+	//
+	// Returns a pending timer with its payload, or 200 with found false.
+	//
+	// Corresponds with GET /api/v1/timers/{queue}/{timerKey} (the `GetTimer` operationId).
+	GetTimer(ctx context.Context, queue string, timerKey string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// RecordTraceWithBody Record a trace for a message
 	//
 	// Traces outlive their message, its partition and its queue; nothing purges them.
@@ -7471,7 +7832,7 @@ type ClientInterface interface {
 
 	// TransactionWithBody Store and acknowledge messages, all or nothing
 	//
-	// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
+	// Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -7480,7 +7841,7 @@ type ClientInterface interface {
 
 	// Transaction Store and acknowledge messages, all or nothing
 	//
-	// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
+	// Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -9430,6 +9791,95 @@ func (c *Client) ListMaintenanceTasks(ctx context.Context, reqEditors ...Request
 	return c.Client.Do(req)
 }
 
+// ApplyTimersWithBody Schedule and cancel timers
+//
+// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/timers (the `ApplyTimers` operationId).
+func (c *Client) ApplyTimersWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewApplyTimersRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ApplyTimers Schedule and cancel timers
+//
+// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/timers (the `ApplyTimers` operationId).
+func (c *Client) ApplyTimers(ctx context.Context, body ApplyTimersJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewApplyTimersRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListTimers List or count the timers of a queue
+//
+// Lists pending timers in byte order of their keys, without payloads. The queue need not exist.
+//
+// Corresponds with GET /api/v1/timers/{queue} (the `ListTimers` operationId).
+func (c *Client) ListTimers(ctx context.Context, queue string, params *ListTimersParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListTimersRequest(c.Server, queue, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// CancelTimer Cancel a timer
+//
+// The status cancelled guarantees that the message is not pushed. A timer that has fired is absent. Quotas and switches do not apply.
+//
+// Corresponds with DELETE /api/v1/timers/{queue}/{timerKey} (the `CancelTimer` operationId).
+func (c *Client) CancelTimer(ctx context.Context, queue string, timerKey string, params *CancelTimerParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewCancelTimerRequest(c.Server, queue, timerKey, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetTimer Get a timer
+//
+// Returns a pending timer with its payload, or 200 with found false.
+//
+// Corresponds with GET /api/v1/timers/{queue}/{timerKey} (the `GetTimer` operationId).
+func (c *Client) GetTimer(ctx context.Context, queue string, timerKey string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetTimerRequest(c.Server, queue, timerKey)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // RecordTraceWithBody Record a trace for a message
 //
 // Traces outlive their message, its partition and its queue; nothing purges them.
@@ -9521,7 +9971,7 @@ func (c *Client) ListTraces(ctx context.Context, partitionID string, transaction
 
 // TransactionWithBody Store and acknowledge messages, all or nothing
 //
-// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
+// Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 //
 // Takes any type of body and a specified content type.
 //
@@ -9540,7 +9990,7 @@ func (c *Client) TransactionWithBody(ctx context.Context, contentType string, bo
 
 // Transaction Store and acknowledge messages, all or nothing
 //
-// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
+// Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -15062,6 +15512,252 @@ func NewListMaintenanceTasksRequest(server string) (*http.Request, error) {
 	return req, nil
 }
 
+// NewApplyTimersRequest calls the generic ApplyTimers builder with application/json body
+func NewApplyTimersRequest(server string, body ApplyTimersJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewApplyTimersRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewApplyTimersRequestWithBody constructs an http.Request for the ApplyTimers method, with any body, and a specified content type
+func NewApplyTimersRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/timers")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewListTimersRequest constructs an http.Request for the ListTimers method
+func NewListTimersRequest(server string, queue string, params *ListTimersParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/timers/%s", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Mode != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "mode", *params.Mode, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Prefix != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "prefix", *params.Prefix, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int64"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewCancelTimerRequest constructs an http.Request for the CancelTimer method
+func NewCancelTimerRequest(server string, queue string, timerKey string, params *CancelTimerParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "timerKey", timerKey, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/timers/%s/%s", pathParam0, pathParam1)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Txn != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "txn", *params.Txn, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodDelete, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewGetTimerRequest constructs an http.Request for the GetTimer method
+func NewGetTimerRequest(server string, queue string, timerKey string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "timerKey", timerKey, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/timers/%s/%s", pathParam0, pathParam1)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewRecordTraceRequest calls the generic RecordTrace builder with application/json body
 func NewRecordTraceRequest(server string, body RecordTraceJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -16753,6 +17449,51 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/system/tasks (the `ListMaintenanceTasks` operationId).
 	ListMaintenanceTasksWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListMaintenanceTasksReply, error)
 
+	// ApplyTimersWithBodyWithResponse Schedule and cancel timers
+	//
+	// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/timers (the `ApplyTimers` operationId).
+	ApplyTimersWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ApplyTimersReply, error)
+
+	// ApplyTimersWithResponse Schedule and cancel timers
+	//
+	// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/timers (the `ApplyTimers` operationId).
+	ApplyTimersWithResponse(ctx context.Context, body ApplyTimersJSONRequestBody, reqEditors ...RequestEditorFn) (*ApplyTimersReply, error)
+
+	// ListTimersWithResponse List or count the timers of a queue
+	//
+	// Lists pending timers in byte order of their keys, without payloads. The queue need not exist.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/timers/{queue} (the `ListTimers` operationId).
+	ListTimersWithResponse(ctx context.Context, queue string, params *ListTimersParams, reqEditors ...RequestEditorFn) (*ListTimersReply, error)
+
+	// CancelTimerWithResponse Cancel a timer
+	//
+	// The status cancelled guarantees that the message is not pushed. A timer that has fired is absent. Quotas and switches do not apply.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with DELETE /api/v1/timers/{queue}/{timerKey} (the `CancelTimer` operationId).
+	CancelTimerWithResponse(ctx context.Context, queue string, timerKey string, params *CancelTimerParams, reqEditors ...RequestEditorFn) (*CancelTimerReply, error)
+
+	// GetTimerWithResponse Get a timer
+	//
+	// Returns a pending timer with its payload, or 200 with found false.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/timers/{queue}/{timerKey} (the `GetTimer` operationId).
+	GetTimerWithResponse(ctx context.Context, queue string, timerKey string, reqEditors ...RequestEditorFn) (*GetTimerReply, error)
+
 	// RecordTraceWithBodyWithResponse Record a trace for a message
 	//
 	// Traces outlive their message, its partition and its queue; nothing purges them.
@@ -16800,7 +17541,7 @@ type ClientWithResponsesInterface interface {
 
 	// TransactionWithBodyWithResponse Store and acknowledge messages, all or nothing
 	//
-	// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
+	// Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -16809,7 +17550,7 @@ type ClientWithResponsesInterface interface {
 
 	// TransactionWithResponse Store and acknowledge messages, all or nothing
 	//
-	// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
+	// Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -25293,6 +26034,408 @@ func (r ListMaintenanceTasksReply) ContentType() string {
 	return ""
 }
 
+// ApplyTimersReply429Headers the declared response headers of an HTTP 429 response for ApplyTimers
+type ApplyTimersReply429Headers struct {
+	RetryAfter *int
+}
+
+// ApplyTimersReply503Headers the declared response headers of an HTTP 503 response for ApplyTimers
+type ApplyTimersReply503Headers struct {
+	RetryAfter *int
+}
+
+type ApplyTimersReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *TimersResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ApplyTimersReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ApplyTimersReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ApplyTimersReply) GetJSON200() *TimersResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ApplyTimersReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ApplyTimersReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ApplyTimersReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r ApplyTimersReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r ApplyTimersReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ApplyTimersReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ApplyTimersReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ApplyTimersReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ApplyTimersReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ApplyTimersReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ApplyTimersReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ApplyTimersReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ListTimersReply429Headers the declared response headers of an HTTP 429 response for ListTimers
+type ListTimersReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListTimersReply503Headers the declared response headers of an HTTP 503 response for ListTimers
+type ListTimersReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListTimersReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *TimerList
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListTimersReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListTimersReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListTimersReply) GetJSON200() *TimerList {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListTimersReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListTimersReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListTimersReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListTimersReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListTimersReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListTimersReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListTimersReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListTimersReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListTimersReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListTimersReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// CancelTimerReply429Headers the declared response headers of an HTTP 429 response for CancelTimer
+type CancelTimerReply429Headers struct {
+	RetryAfter *int
+}
+
+// CancelTimerReply503Headers the declared response headers of an HTTP 503 response for CancelTimer
+type CancelTimerReply503Headers struct {
+	RetryAfter *int
+}
+
+type CancelTimerReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *TimerResult
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *CancelTimerReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *CancelTimerReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r CancelTimerReply) GetJSON200() *TimerResult {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r CancelTimerReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r CancelTimerReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r CancelTimerReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r CancelTimerReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r CancelTimerReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r CancelTimerReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r CancelTimerReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r CancelTimerReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r CancelTimerReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r CancelTimerReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// GetTimerReply429Headers the declared response headers of an HTTP 429 response for GetTimer
+type GetTimerReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetTimerReply503Headers the declared response headers of an HTTP 503 response for GetTimer
+type GetTimerReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetTimerReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *TimerLookup
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetTimerReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetTimerReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetTimerReply) GetJSON200() *TimerLookup {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetTimerReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetTimerReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetTimerReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetTimerReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetTimerReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetTimerReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetTimerReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetTimerReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetTimerReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetTimerReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // RecordTraceReply429Headers the declared response headers of an HTTP 429 response for RecordTrace
 type RecordTraceReply429Headers struct {
 	RetryAfter *int
@@ -28502,6 +29645,81 @@ func (c *ClientWithResponses) ListMaintenanceTasksWithResponse(ctx context.Conte
 	return ParseListMaintenanceTasksReply(rsp)
 }
 
+// ApplyTimersWithBodyWithResponse Schedule and cancel timers
+//
+// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/timers (the `ApplyTimers` operationId).
+func (c *ClientWithResponses) ApplyTimersWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ApplyTimersReply, error) {
+	rsp, err := c.ApplyTimersWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseApplyTimersReply(rsp)
+}
+
+// ApplyTimersWithResponse Schedule and cancel timers
+//
+// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/timers (the `ApplyTimers` operationId).
+func (c *ClientWithResponses) ApplyTimersWithResponse(ctx context.Context, body ApplyTimersJSONRequestBody, reqEditors ...RequestEditorFn) (*ApplyTimersReply, error) {
+	rsp, err := c.ApplyTimers(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseApplyTimersReply(rsp)
+}
+
+// ListTimersWithResponse List or count the timers of a queue
+//
+// Lists pending timers in byte order of their keys, without payloads. The queue need not exist.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/timers/{queue} (the `ListTimers` operationId).
+func (c *ClientWithResponses) ListTimersWithResponse(ctx context.Context, queue string, params *ListTimersParams, reqEditors ...RequestEditorFn) (*ListTimersReply, error) {
+	rsp, err := c.ListTimers(ctx, queue, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListTimersReply(rsp)
+}
+
+// CancelTimerWithResponse Cancel a timer
+//
+// The status cancelled guarantees that the message is not pushed. A timer that has fired is absent. Quotas and switches do not apply.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with DELETE /api/v1/timers/{queue}/{timerKey} (the `CancelTimer` operationId).
+func (c *ClientWithResponses) CancelTimerWithResponse(ctx context.Context, queue string, timerKey string, params *CancelTimerParams, reqEditors ...RequestEditorFn) (*CancelTimerReply, error) {
+	rsp, err := c.CancelTimer(ctx, queue, timerKey, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseCancelTimerReply(rsp)
+}
+
+// GetTimerWithResponse Get a timer
+//
+// Returns a pending timer with its payload, or 200 with found false.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/timers/{queue}/{timerKey} (the `GetTimer` operationId).
+func (c *ClientWithResponses) GetTimerWithResponse(ctx context.Context, queue string, timerKey string, reqEditors ...RequestEditorFn) (*GetTimerReply, error) {
+	rsp, err := c.GetTimer(ctx, queue, timerKey, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetTimerReply(rsp)
+}
+
 // RecordTraceWithBodyWithResponse Record a trace for a message
 //
 // Traces outlive their message, its partition and its queue; nothing purges them.
@@ -28579,7 +29797,7 @@ func (c *ClientWithResponses) ListTracesWithResponse(ctx context.Context, partit
 
 // TransactionWithBodyWithResponse Store and acknowledge messages, all or nothing
 //
-// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
+// Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -28594,7 +29812,7 @@ func (c *ClientWithResponses) TransactionWithBodyWithResponse(ctx context.Contex
 
 // TransactionWithResponse Store and acknowledge messages, all or nothing
 //
-// Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
+// Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with success false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -36710,6 +37928,384 @@ func ParseListMaintenanceTasksReply(rsp *http.Response) (*ListMaintenanceTasksRe
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers ListMaintenanceTasksReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseApplyTimersReply parses an HTTP response from a ApplyTimersWithResponse call
+func ParseApplyTimersReply(rsp *http.Response) (*ApplyTimersReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ApplyTimersReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest TimersResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ApplyTimersReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ApplyTimersReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListTimersReply parses an HTTP response from a ListTimersWithResponse call
+func ParseListTimersReply(rsp *http.Response) (*ListTimersReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListTimersReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest TimerList
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListTimersReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListTimersReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseCancelTimerReply parses an HTTP response from a CancelTimerWithResponse call
+func ParseCancelTimerReply(rsp *http.Response) (*CancelTimerReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &CancelTimerReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest TimerResult
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers CancelTimerReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers CancelTimerReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseGetTimerReply parses an HTTP response from a GetTimerWithResponse call
+func ParseGetTimerReply(rsp *http.Response) (*GetTimerReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetTimerReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest TimerLookup
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetTimerReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetTimerReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

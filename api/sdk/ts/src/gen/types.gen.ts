@@ -3958,6 +3958,187 @@ export type TimeRange = {
     to: string;
 };
 
+export type Timer = {
+    /**
+     * Failed attempts to fire the timer.
+     */
+    attempts: number;
+    /**
+     * Always false: a timer fires in one database transaction.
+     */
+    claimed: boolean;
+    createdAt: string;
+    deliverAt: string;
+    /**
+     * The stored payload is encrypted.
+     */
+    encrypted: boolean;
+    lastError: string | null;
+    /**
+     * The id that the message will have.
+     */
+    messageId: string;
+    partition: string;
+    /**
+     * Always false: payloads are decompressed when they are scheduled.
+     */
+    payloadZstd: boolean;
+    /**
+     * The authenticated subject that scheduled the timer.
+     */
+    producerSub: string | null;
+    queue: string;
+    timerKey: string;
+    /**
+     * The transactionId that the message will have.
+     */
+    txn: string;
+    /**
+     * When the timer was last scheduled.
+     */
+    updatedAt: string;
+};
+
+export type TimerList = {
+    /**
+     * The only member with mode=count.
+     */
+    count?: number;
+    /**
+     * The value of after for the next page.
+     */
+    nextAfter?: string | null;
+    rows?: Array<Timer>;
+    /**
+     * More timers follow.
+     */
+    truncated?: boolean;
+};
+
+export type TimerLookup = {
+    /**
+     * Failed attempts to fire the timer.
+     */
+    attempts?: number;
+    /**
+     * Always false: a timer fires in one database transaction.
+     */
+    claimed?: boolean;
+    createdAt?: string;
+    deliverAt?: string;
+    /**
+     * The stored payload is encrypted.
+     */
+    encrypted?: boolean;
+    /**
+     * If false, no other member is present.
+     */
+    found: boolean;
+    lastError?: string | null;
+    /**
+     * The id that the message will have.
+     */
+    messageId?: string;
+    partition?: string;
+    /**
+     * The stored JSON text in base64. It is not decrypted.
+     */
+    payload?: string;
+    /**
+     * Always false: payloads are decompressed when they are scheduled.
+     */
+    payloadZstd?: boolean;
+    /**
+     * The authenticated subject that scheduled the timer.
+     */
+    producerSub?: string | null;
+    queue?: string;
+    timerKey?: string;
+    /**
+     * The transactionId that the message will have.
+     */
+    txn?: string;
+    /**
+     * When the timer was last scheduled.
+     */
+    updatedAt?: string;
+};
+
+export type TimerOperation = {
+    /**
+     * Required to schedule. Milliseconds from the database's current time; zero or less is due immediately.
+     */
+    delayMs?: number;
+    /**
+     * Records that the caller encrypted the payload. Not allowed for an encrypted queue.
+     */
+    encrypted?: boolean;
+    /**
+     * schedule and reschedule both create the timer or replace it.
+     */
+    op: 'schedule' | 'reschedule' | 'cancel';
+    /**
+     * Defaults to Default.
+     */
+    partition?: string | null;
+    /**
+     * Required to schedule. JSON text in padded standard base64.
+     */
+    payload?: string;
+    /**
+     * The JSON text was compressed with Zstandard before base64.
+     */
+    payloadZstd?: boolean;
+    /**
+     * Created with defaults when the timer fires.
+     */
+    queue: string;
+    /**
+     * Identifies the timer within its queue.
+     */
+    timerKey: string;
+    /**
+     * The transactionId of the message; defaults to its id. A cancel does not compare it.
+     */
+    txn?: string | null;
+};
+
+export type TimerResult = {
+    /**
+     * The message is not pushed before this time.
+     */
+    deliverAt?: string;
+    /**
+     * The id that the message will have.
+     */
+    messageId?: string;
+    /**
+     * False if the status is absent.
+     */
+    ok: boolean;
+    queue: string;
+    /**
+     * A timer that has already fired is absent.
+     */
+    status: 'scheduled' | 'rescheduled' | 'cancelled' | 'absent';
+    timerKey: string;
+    /**
+     * The timer's transaction id; for an absent timer, the one in the request.
+     */
+    txn: string | null;
+};
+
+export type TimersRequest = {
+    /**
+     * At most 256 by default (QUEEN_TIMERS_MAX_OPS_PER_CALL), and one per timer.
+     */
+    operations: Array<TimerOperation>;
+};
+
+export type TimersResponse = {
+    results: Array<TimerResult>;
+};
+
 export type Trace = {
     consumer_group: string;
     created_at: string;
@@ -4137,13 +4318,21 @@ export type TransactionOperation = {
 
 export type TransactionRequest = {
     /**
-     * Pushes and acknowledgments for any queues, partitions and groups. At most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS).
+     * At most 64 key-value operations on 256 keys, without getPrefix. They run first.
+     */
+    kv?: Array<KvOperation> | null;
+    /**
+     * May be empty if there are kv or timers operations. Pushes and acknowledgments for any queues, partitions and groups. At most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS).
      */
     operations: Array<TransactionOperation>;
     /**
      * Leases under which the acknowledged messages were delivered.
      */
     requiredLeases?: Array<string> | null;
+    /**
+     * Timers to schedule or cancel.
+     */
+    timers?: Array<TimerOperation> | null;
 };
 
 export type TransactionResponse = {
@@ -4152,11 +4341,23 @@ export type TransactionResponse = {
      */
     error?: string;
     /**
+     * kv_precondition: the index that the result of the required operation would have had.
+     */
+    failedIndex?: number;
+    /**
+     * kv_precondition: why it was not applied.
+     */
+    kvReason?: string;
+    /**
+     * kv_precondition: false.
+     */
+    ok?: boolean;
+    /**
      * Why the transaction was rolled back.
      */
-    reason?: 'duplicate' | 'ack_rejected' | 'payload_too_large' | 'db_error';
+    reason?: 'duplicate' | 'ack_rejected' | 'kv_precondition' | 'payload_too_large' | 'db_error';
     /**
-     * One result per message and acknowledgment, in request order. Empty after a rollback.
+     * One result per message and acknowledgment, in request order, then per kv operation, then per timer operation. Empty after a rollback.
      */
     results: Array<TransactionResult>;
     /**
@@ -4167,9 +4368,25 @@ export type TransactionResponse = {
      * Identifies this request.
      */
     transactionId: string;
+    /**
+     * kv_precondition: the current value of its key.
+     */
+    value?: unknown;
+    /**
+     * kv_precondition: the current version of its key; 0 if absent.
+     */
+    version?: number;
 };
 
 export type TransactionResult = {
+    /**
+     * kv: whether the write took effect.
+     */
+    applied?: boolean;
+    /**
+     * timer: when it is due.
+     */
+    deliverAt?: string;
     /**
      * ack: the message is a dead letter now.
      */
@@ -4182,21 +4399,92 @@ export type TransactionResult = {
      * ack: always null.
      */
     error?: string | null;
+    /**
+     * kv: the expiry, or null.
+     */
+    expiresAt?: string | null;
+    /**
+     * kv: whether the key exists.
+     */
+    found?: boolean;
     index: number;
     /**
-     * push: id of the message.
+     * kv: the key.
+     */
+    key?: string;
+    /**
+     * push, timer: id of the message.
      */
     messageId?: string;
+    /**
+     * kv: the keys that it did not find.
+     */
+    missing?: Array<string>;
+    /**
+     * timer: false if the status is absent.
+     */
+    ok?: boolean;
+    /**
+     * kv: the operation. The other kv members are those of KVResult.
+     */
+    op?: string;
+    /**
+     * kv, timer: position in the operation's own array.
+     */
+    opIndex?: number;
+    /**
+     * timer: its queue.
+     */
+    queue?: string;
     /**
      * push: its queue.
      */
     queueName?: string;
     /**
+     * kv: why it did not.
+     */
+    reason?: string;
+    /**
+     * kv: the keys that getMany found.
+     */
+    rows?: Array<KvEntry>;
+    /**
+     * timer: scheduled, rescheduled, cancelled or absent.
+     */
+    status?: string;
+    /**
      * False only for an ack with a status other than completed for an already completed message, which has no effect.
      */
     success: boolean;
+    /**
+     * timer: its key.
+     */
+    timerKey?: string;
+    /**
+     * Empty for kv and timer.
+     */
     transactionId: string;
-    type: 'push' | 'ack';
+    /**
+     * kv: whether it omitted rows.
+     */
+    truncated?: boolean;
+    /**
+     * timer: the transactionId of its message.
+     */
+    txn?: string | null;
+    type: 'push' | 'ack' | 'kv' | 'timer';
+    /**
+     * kv: the time of the last write.
+     */
+    updatedAt?: string;
+    /**
+     * kv: the value.
+     */
+    value?: unknown;
+    /**
+     * kv: the version.
+     */
+    version?: number;
 };
 
 export type WorkerMetrics = {
@@ -9272,6 +9560,242 @@ export type ListMaintenanceTasksResponses = {
 };
 
 export type ListMaintenanceTasksResponse = ListMaintenanceTasksResponses[keyof ListMaintenanceTasksResponses];
+
+export type ApplyTimersData = {
+    /**
+     * The operations. A bare array is also accepted.
+     */
+    body: TimersRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/timers';
+};
+
+export type ApplyTimersErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ApplyTimersError = ApplyTimersErrors[keyof ApplyTimersErrors];
+
+export type ApplyTimersResponses = {
+    /**
+     * OK
+     */
+    200: TimersResponse;
+};
+
+export type ApplyTimersResponse = ApplyTimersResponses[keyof ApplyTimersResponses];
+
+export type ListTimersData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue.
+         */
+        queue: string;
+    };
+    query?: {
+        /**
+         * list (the default) or count.
+         */
+        mode?: string;
+        /**
+         * Selects keys that start with this text. A count requires 1 to 128 bytes.
+         */
+        prefix?: string;
+        /**
+         * The nextAfter of the previous page.
+         */
+        after?: string;
+        /**
+         * Timers per page: 100 by default, at most 1000.
+         */
+        limit?: number;
+    };
+    url: '/api/v1/timers/{queue}';
+};
+
+export type ListTimersErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListTimersError = ListTimersErrors[keyof ListTimersErrors];
+
+export type ListTimersResponses = {
+    /**
+     * OK
+     */
+    200: TimerList;
+};
+
+export type ListTimersResponse = ListTimersResponses[keyof ListTimersResponses];
+
+export type CancelTimerData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue.
+         */
+        queue: string;
+        /**
+         * Key of the timer. Slashes need no escaping.
+         */
+        timerKey: string;
+    };
+    query?: {
+        /**
+         * Returned if the timer is absent. It is not a condition.
+         */
+        txn?: string;
+    };
+    url: '/api/v1/timers/{queue}/{timerKey}';
+};
+
+export type CancelTimerErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type CancelTimerError = CancelTimerErrors[keyof CancelTimerErrors];
+
+export type CancelTimerResponses = {
+    /**
+     * OK
+     */
+    200: TimerResult;
+};
+
+export type CancelTimerResponse = CancelTimerResponses[keyof CancelTimerResponses];
+
+export type GetTimerData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue.
+         */
+        queue: string;
+        /**
+         * Key of the timer. Slashes need no escaping.
+         */
+        timerKey: string;
+    };
+    query?: never;
+    url: '/api/v1/timers/{queue}/{timerKey}';
+};
+
+export type GetTimerErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetTimerError = GetTimerErrors[keyof GetTimerErrors];
+
+export type GetTimerResponses = {
+    /**
+     * OK
+     */
+    200: TimerLookup;
+};
+
+export type GetTimerResponse = GetTimerResponses[keyof GetTimerResponses];
 
 export type RecordTraceData = {
     /**

@@ -262,6 +262,15 @@ from .task_numbers import TaskNumbers
 from .throughput import Throughput
 from .throughput_point import ThroughputPoint
 from .time_range import TimeRange
+from .timer import Timer
+from .timer_list import TimerList
+from .timer_lookup import TimerLookup
+from .timer_operation import TimerOperation
+from .timer_operation_op import TimerOperationOp
+from .timer_result import TimerResult
+from .timer_result_status import TimerResultStatus
+from .timers_request import TimersRequest
+from .timers_response import TimersResponse
 from .trace import Trace
 from .trace_list import TraceList
 from .trace_name import TraceName
@@ -550,7 +559,16 @@ __all__ = (
     "TaskNumbers",
     "Throughput",
     "ThroughputPoint",
+    "Timer",
     "TimeRange",
+    "TimerList",
+    "TimerLookup",
+    "TimerOperation",
+    "TimerOperationOp",
+    "TimerResult",
+    "TimerResultStatus",
+    "TimersRequest",
+    "TimersResponse",
     "Trace",
     "TraceList",
     "TraceName",

@@ -15,29 +15,27 @@ T = TypeVar("T", bound="AckItem")
 class AckItem:
     """
     Attributes:
-        default_retry_after_ms (int | Unset): The delay to use if neither retryAfterMs nor the queue's retryBackoffMs
-            gives one.
         error (None | str | Unset): Reason, kept with a dead letter.
         lease_id (None | str | Unset): As delivered. Without it the lease is not checked.
         partition_id (str | Unset): The value from the popped message.
-        retry_after_ms (int | Unset): With status failed or retry: milliseconds before the partition is delivered to the
-            group again. Overrides the queue's retryBackoffMs.
         status (None | str | Unset): completed (also success, acked, ok, or none), retry, dlq; anything else is failed.
         transaction_id (str | Unset): The value from the popped message.
+        default_retry_after_ms (int | Unset): The delay to use if neither retryAfterMs nor the queue's retryBackoffMs
+            gives one.
+        retry_after_ms (int | Unset): With status failed or retry: milliseconds before the partition is delivered to the
+            group again. Overrides the queue's retryBackoffMs.
     """
 
-    default_retry_after_ms: int | Unset = UNSET
     error: None | str | Unset = UNSET
     lease_id: None | str | Unset = UNSET
     partition_id: str | Unset = UNSET
-    retry_after_ms: int | Unset = UNSET
     status: None | str | Unset = UNSET
     transaction_id: str | Unset = UNSET
+    default_retry_after_ms: int | Unset = UNSET
+    retry_after_ms: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
-        default_retry_after_ms = self.default_retry_after_ms
-
         error: None | str | Unset
         if isinstance(self.error, Unset):
             error = UNSET
@@ -52,8 +50,6 @@ class AckItem:
 
         partition_id = self.partition_id
 
-        retry_after_ms = self.retry_after_ms
-
         status: None | str | Unset
         if isinstance(self.status, Unset):
             status = UNSET
@@ -62,30 +58,33 @@ class AckItem:
 
         transaction_id = self.transaction_id
 
+        default_retry_after_ms = self.default_retry_after_ms
+
+        retry_after_ms = self.retry_after_ms
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
-        if default_retry_after_ms is not UNSET:
-            field_dict["defaultRetryAfterMs"] = default_retry_after_ms
         if error is not UNSET:
             field_dict["error"] = error
         if lease_id is not UNSET:
             field_dict["leaseId"] = lease_id
         if partition_id is not UNSET:
             field_dict["partitionId"] = partition_id
-        if retry_after_ms is not UNSET:
-            field_dict["retryAfterMs"] = retry_after_ms
         if status is not UNSET:
             field_dict["status"] = status
         if transaction_id is not UNSET:
             field_dict["transactionId"] = transaction_id
+        if default_retry_after_ms is not UNSET:
+            field_dict["defaultRetryAfterMs"] = default_retry_after_ms
+        if retry_after_ms is not UNSET:
+            field_dict["retryAfterMs"] = retry_after_ms
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
         d = dict(src_dict)
-        default_retry_after_ms = d.pop("defaultRetryAfterMs", UNSET)
 
         def _parse_error(data: object) -> None | str | Unset:
             if data is None:
@@ -107,8 +106,6 @@ class AckItem:
 
         partition_id = d.pop("partitionId", UNSET)
 
-        retry_after_ms = d.pop("retryAfterMs", UNSET)
-
         def _parse_status(data: object) -> None | str | Unset:
             if data is None:
                 return data
@@ -120,14 +117,18 @@ class AckItem:
 
         transaction_id = d.pop("transactionId", UNSET)
 
+        default_retry_after_ms = d.pop("defaultRetryAfterMs", UNSET)
+
+        retry_after_ms = d.pop("retryAfterMs", UNSET)
+
         ack_item = cls(
-            default_retry_after_ms=default_retry_after_ms,
             error=error,
             lease_id=lease_id,
             partition_id=partition_id,
-            retry_after_ms=retry_after_ms,
             status=status,
             transaction_id=transaction_id,
+            default_retry_after_ms=default_retry_after_ms,
+            retry_after_ms=retry_after_ms,
         )
 
         ack_item.additional_properties = d

@@ -27,8 +27,6 @@ class ConfigureOptions:
         group_idle_seconds (int | None | Unset): Seconds; default 0: a group never counts as idle. 1 to 299 are
             rejected.
         lease_time (int | None | Unset): Seconds; default 300.
-        max_deliveries (int | None | Unset): Deliveries ending in an expired lease after which a message is dead-
-            lettered. Default 0, no limit.
         max_size (int | None | Unset):
         max_wait_time_seconds (int | None | Unset): Seconds; default 0.
         min_compaction_lag_seconds (int | None | Unset): Seconds; default 0.
@@ -41,15 +39,17 @@ class ConfigureOptions:
         retention_seconds (int | None | Unset): Seconds; default 0.
         retention_sink_hold (None | str | Unset): Default empty. Anything other than the pattern is rejected.
         retention_sink_hold_max_seconds (int | None | Unset): Seconds; default 604800. Rejected out of range.
-        retry_backoff_max_ms (int | None | Unset): Upper limit of the back-off in milliseconds; 0 means no limit.
-            Default 60000.
-        retry_backoff_ms (int | None | Unset): Milliseconds that a partition waits after a failed ack; doubles with each
-            failure. Default 0, no back-off.
         retry_delay (int | None | Unset): Milliseconds; default 1000.
         retry_limit (int | None | Unset): Default 3.
         task (None | str | Unset): Second label to find queues by.
         ttl (int | None | Unset): Seconds; default 3600.
         window_buffer (int | None | Unset): Seconds; default 0.
+        max_deliveries (int | None | Unset): Deliveries ending in an expired lease after which a message is dead-
+            lettered. Default 0, no limit.
+        retry_backoff_max_ms (int | None | Unset): Upper limit of the back-off in milliseconds; 0 means no limit.
+            Default 60000.
+        retry_backoff_ms (int | None | Unset): Milliseconds that a partition waits after a failed ack; doubles with each
+            failure. Default 0, no back-off.
     """
 
     cleanup_policy: None | str | Unset = UNSET
@@ -63,7 +63,6 @@ class ConfigureOptions:
     encryption_enabled: bool | None | Unset = UNSET
     group_idle_seconds: int | None | Unset = UNSET
     lease_time: int | None | Unset = UNSET
-    max_deliveries: int | None | Unset = UNSET
     max_size: int | None | Unset = UNSET
     max_wait_time_seconds: int | None | Unset = UNSET
     min_compaction_lag_seconds: int | None | Unset = UNSET
@@ -76,13 +75,14 @@ class ConfigureOptions:
     retention_seconds: int | None | Unset = UNSET
     retention_sink_hold: None | str | Unset = UNSET
     retention_sink_hold_max_seconds: int | None | Unset = UNSET
-    retry_backoff_max_ms: int | None | Unset = UNSET
-    retry_backoff_ms: int | None | Unset = UNSET
     retry_delay: int | None | Unset = UNSET
     retry_limit: int | None | Unset = UNSET
     task: None | str | Unset = UNSET
     ttl: int | None | Unset = UNSET
     window_buffer: int | None | Unset = UNSET
+    max_deliveries: int | None | Unset = UNSET
+    retry_backoff_max_ms: int | None | Unset = UNSET
+    retry_backoff_ms: int | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -151,12 +151,6 @@ class ConfigureOptions:
             lease_time = UNSET
         else:
             lease_time = self.lease_time
-
-        max_deliveries: int | None | Unset
-        if isinstance(self.max_deliveries, Unset):
-            max_deliveries = UNSET
-        else:
-            max_deliveries = self.max_deliveries
 
         max_size: int | None | Unset
         if isinstance(self.max_size, Unset):
@@ -230,18 +224,6 @@ class ConfigureOptions:
         else:
             retention_sink_hold_max_seconds = self.retention_sink_hold_max_seconds
 
-        retry_backoff_max_ms: int | None | Unset
-        if isinstance(self.retry_backoff_max_ms, Unset):
-            retry_backoff_max_ms = UNSET
-        else:
-            retry_backoff_max_ms = self.retry_backoff_max_ms
-
-        retry_backoff_ms: int | None | Unset
-        if isinstance(self.retry_backoff_ms, Unset):
-            retry_backoff_ms = UNSET
-        else:
-            retry_backoff_ms = self.retry_backoff_ms
-
         retry_delay: int | None | Unset
         if isinstance(self.retry_delay, Unset):
             retry_delay = UNSET
@@ -272,6 +254,24 @@ class ConfigureOptions:
         else:
             window_buffer = self.window_buffer
 
+        max_deliveries: int | None | Unset
+        if isinstance(self.max_deliveries, Unset):
+            max_deliveries = UNSET
+        else:
+            max_deliveries = self.max_deliveries
+
+        retry_backoff_max_ms: int | None | Unset
+        if isinstance(self.retry_backoff_max_ms, Unset):
+            retry_backoff_max_ms = UNSET
+        else:
+            retry_backoff_max_ms = self.retry_backoff_max_ms
+
+        retry_backoff_ms: int | None | Unset
+        if isinstance(self.retry_backoff_ms, Unset):
+            retry_backoff_ms = UNSET
+        else:
+            retry_backoff_ms = self.retry_backoff_ms
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -297,8 +297,6 @@ class ConfigureOptions:
             field_dict["groupIdleSeconds"] = group_idle_seconds
         if lease_time is not UNSET:
             field_dict["leaseTime"] = lease_time
-        if max_deliveries is not UNSET:
-            field_dict["maxDeliveries"] = max_deliveries
         if max_size is not UNSET:
             field_dict["maxSize"] = max_size
         if max_wait_time_seconds is not UNSET:
@@ -323,10 +321,6 @@ class ConfigureOptions:
             field_dict["retentionSinkHold"] = retention_sink_hold
         if retention_sink_hold_max_seconds is not UNSET:
             field_dict["retentionSinkHoldMaxSeconds"] = retention_sink_hold_max_seconds
-        if retry_backoff_max_ms is not UNSET:
-            field_dict["retryBackoffMaxMs"] = retry_backoff_max_ms
-        if retry_backoff_ms is not UNSET:
-            field_dict["retryBackoffMs"] = retry_backoff_ms
         if retry_delay is not UNSET:
             field_dict["retryDelay"] = retry_delay
         if retry_limit is not UNSET:
@@ -337,6 +331,12 @@ class ConfigureOptions:
             field_dict["ttl"] = ttl
         if window_buffer is not UNSET:
             field_dict["windowBuffer"] = window_buffer
+        if max_deliveries is not UNSET:
+            field_dict["maxDeliveries"] = max_deliveries
+        if retry_backoff_max_ms is not UNSET:
+            field_dict["retryBackoffMaxMs"] = retry_backoff_max_ms
+        if retry_backoff_ms is not UNSET:
+            field_dict["retryBackoffMs"] = retry_backoff_ms
 
         return field_dict
 
@@ -457,15 +457,6 @@ class ConfigureOptions:
 
         lease_time = _parse_lease_time(d.pop("leaseTime", UNSET))
 
-        def _parse_max_deliveries(data: object) -> int | None | Unset:
-            if data is None:
-                return data
-            if isinstance(data, Unset):
-                return data
-            return cast(int | None | Unset, data)
-
-        max_deliveries = _parse_max_deliveries(d.pop("maxDeliveries", UNSET))
-
         def _parse_max_size(data: object) -> int | None | Unset:
             if data is None:
                 return data
@@ -584,26 +575,6 @@ class ConfigureOptions:
             d.pop("retentionSinkHoldMaxSeconds", UNSET)
         )
 
-        def _parse_retry_backoff_max_ms(data: object) -> int | None | Unset:
-            if data is None:
-                return data
-            if isinstance(data, Unset):
-                return data
-            return cast(int | None | Unset, data)
-
-        retry_backoff_max_ms = _parse_retry_backoff_max_ms(
-            d.pop("retryBackoffMaxMs", UNSET)
-        )
-
-        def _parse_retry_backoff_ms(data: object) -> int | None | Unset:
-            if data is None:
-                return data
-            if isinstance(data, Unset):
-                return data
-            return cast(int | None | Unset, data)
-
-        retry_backoff_ms = _parse_retry_backoff_ms(d.pop("retryBackoffMs", UNSET))
-
         def _parse_retry_delay(data: object) -> int | None | Unset:
             if data is None:
                 return data
@@ -649,6 +620,35 @@ class ConfigureOptions:
 
         window_buffer = _parse_window_buffer(d.pop("windowBuffer", UNSET))
 
+        def _parse_max_deliveries(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        max_deliveries = _parse_max_deliveries(d.pop("maxDeliveries", UNSET))
+
+        def _parse_retry_backoff_max_ms(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        retry_backoff_max_ms = _parse_retry_backoff_max_ms(
+            d.pop("retryBackoffMaxMs", UNSET)
+        )
+
+        def _parse_retry_backoff_ms(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        retry_backoff_ms = _parse_retry_backoff_ms(d.pop("retryBackoffMs", UNSET))
+
         configure_options = cls(
             cleanup_policy=cleanup_policy,
             completed_retention_seconds=completed_retention_seconds,
@@ -661,7 +661,6 @@ class ConfigureOptions:
             encryption_enabled=encryption_enabled,
             group_idle_seconds=group_idle_seconds,
             lease_time=lease_time,
-            max_deliveries=max_deliveries,
             max_size=max_size,
             max_wait_time_seconds=max_wait_time_seconds,
             min_compaction_lag_seconds=min_compaction_lag_seconds,
@@ -674,13 +673,14 @@ class ConfigureOptions:
             retention_seconds=retention_seconds,
             retention_sink_hold=retention_sink_hold,
             retention_sink_hold_max_seconds=retention_sink_hold_max_seconds,
-            retry_backoff_max_ms=retry_backoff_max_ms,
-            retry_backoff_ms=retry_backoff_ms,
             retry_delay=retry_delay,
             retry_limit=retry_limit,
             task=task,
             ttl=ttl,
             window_buffer=window_buffer,
+            max_deliveries=max_deliveries,
+            retry_backoff_max_ms=retry_backoff_max_ms,
+            retry_backoff_ms=retry_backoff_ms,
         )
 
         configure_options.additional_properties = d

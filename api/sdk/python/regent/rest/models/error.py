@@ -18,16 +18,16 @@ class Error:
         code (str): Machine-readable code: QNxxx, an SQLSTATE, or a keyword.
         error (str): Human-readable error message.
         retryable (bool): Whether the same call may succeed later.
-        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         invalid (str | Unset): The invalid option or argument, if known.
+        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         reason (str | Unset): Key-value, timer and transaction routes: a more specific code.
     """
 
     code: str
     error: str
     retryable: bool
-    detail: str | Unset = UNSET
     invalid: str | Unset = UNSET
+    detail: str | Unset = UNSET
     reason: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
@@ -38,9 +38,9 @@ class Error:
 
         retryable = self.retryable
 
-        detail = self.detail
-
         invalid = self.invalid
+
+        detail = self.detail
 
         reason = self.reason
 
@@ -53,10 +53,10 @@ class Error:
                 "retryable": retryable,
             }
         )
-        if detail is not UNSET:
-            field_dict["detail"] = detail
         if invalid is not UNSET:
             field_dict["invalid"] = invalid
+        if detail is not UNSET:
+            field_dict["detail"] = detail
         if reason is not UNSET:
             field_dict["reason"] = reason
 
@@ -71,9 +71,9 @@ class Error:
 
         retryable = d.pop("retryable")
 
-        detail = d.pop("detail", UNSET)
-
         invalid = d.pop("invalid", UNSET)
+
+        detail = d.pop("detail", UNSET)
 
         reason = d.pop("reason", UNSET)
 
@@ -81,8 +81,8 @@ class Error:
             code=code,
             error=error,
             retryable=retryable,
-            detail=detail,
             invalid=invalid,
+            detail=detail,
             reason=reason,
         )
 

@@ -23,8 +23,8 @@ class MissingDeadLetter:
         result (MissingDeadLetterResult):
         retryable (bool): Whether the same call may succeed later.
         success (bool):
-        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         invalid (str | Unset): The invalid option or argument, if known.
+        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         reason (str | Unset): Key-value, timer and transaction routes: a more specific code.
     """
 
@@ -35,8 +35,8 @@ class MissingDeadLetter:
     result: MissingDeadLetterResult
     retryable: bool
     success: bool
-    detail: str | Unset = UNSET
     invalid: str | Unset = UNSET
+    detail: str | Unset = UNSET
     reason: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
@@ -55,9 +55,9 @@ class MissingDeadLetter:
 
         success = self.success
 
-        detail = self.detail
-
         invalid = self.invalid
+
+        detail = self.detail
 
         reason = self.reason
 
@@ -74,10 +74,10 @@ class MissingDeadLetter:
                 "success": success,
             }
         )
-        if detail is not UNSET:
-            field_dict["detail"] = detail
         if invalid is not UNSET:
             field_dict["invalid"] = invalid
+        if detail is not UNSET:
+            field_dict["detail"] = detail
         if reason is not UNSET:
             field_dict["reason"] = reason
 
@@ -100,9 +100,9 @@ class MissingDeadLetter:
 
         success = d.pop("success")
 
-        detail = d.pop("detail", UNSET)
-
         invalid = d.pop("invalid", UNSET)
+
+        detail = d.pop("detail", UNSET)
 
         reason = d.pop("reason", UNSET)
 
@@ -114,8 +114,8 @@ class MissingDeadLetter:
             result=result,
             retryable=retryable,
             success=success,
-            detail=detail,
             invalid=invalid,
+            detail=detail,
             reason=reason,
         )
 

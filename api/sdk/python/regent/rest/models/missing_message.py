@@ -22,8 +22,8 @@ class MissingMessage:
         retryable (bool): Whether the same call may succeed later.
         success (bool):
         transaction_id (str):
-        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         invalid (str | Unset): The invalid option or argument, if known.
+        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         reason (str | Unset): Key-value, timer and transaction routes: a more specific code.
     """
 
@@ -34,8 +34,8 @@ class MissingMessage:
     retryable: bool
     success: bool
     transaction_id: str
-    detail: str | Unset = UNSET
     invalid: str | Unset = UNSET
+    detail: str | Unset = UNSET
     reason: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
@@ -54,9 +54,9 @@ class MissingMessage:
 
         transaction_id = self.transaction_id
 
-        detail = self.detail
-
         invalid = self.invalid
+
+        detail = self.detail
 
         reason = self.reason
 
@@ -73,10 +73,10 @@ class MissingMessage:
                 "transactionId": transaction_id,
             }
         )
-        if detail is not UNSET:
-            field_dict["detail"] = detail
         if invalid is not UNSET:
             field_dict["invalid"] = invalid
+        if detail is not UNSET:
+            field_dict["detail"] = detail
         if reason is not UNSET:
             field_dict["reason"] = reason
 
@@ -99,9 +99,9 @@ class MissingMessage:
 
         transaction_id = d.pop("transactionId")
 
-        detail = d.pop("detail", UNSET)
-
         invalid = d.pop("invalid", UNSET)
+
+        detail = d.pop("detail", UNSET)
 
         reason = d.pop("reason", UNSET)
 
@@ -113,8 +113,8 @@ class MissingMessage:
             retryable=retryable,
             success=success,
             transaction_id=transaction_id,
-            detail=detail,
             invalid=invalid,
+            detail=detail,
             reason=reason,
         )
 

@@ -47,14 +47,14 @@ class QueueOptions:
             Absent: 86400.
         group_idle_seconds (int | Unset): Seconds without a pop, ack, lease extension or seek anywhere on the queue
             after which a group no longer holds back completedRetentionSeconds. Absent: never.
-        max_deliveries (int | Unset): Deliveries ending in an expired lease after which a message is dead-lettered.
-            Absent: 0, no limit.
         min_compaction_lag_seconds (int | Unset): Age in seconds below which compaction leaves a message alone. Absent:
             0.
         retention_bytes (int | Unset): Bytes a partition may keep, as sent, before its oldest segments are deleted,
             consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
         retention_messages (int | Unset): Messages per partition may keep before its oldest segments are deleted,
             consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+        max_deliveries (int | Unset): Deliveries ending in an expired lease after which a message is dead-lettered.
+            Absent: 0, no limit.
         retry_backoff_max_ms (int | Unset): Upper limit of the back-off in milliseconds; 0 means no limit. Absent:
             60000.
         retry_backoff_ms (int | Unset): Milliseconds that a partition waits after a failed ack; doubles with each
@@ -86,10 +86,10 @@ class QueueOptions:
     dead_letter_retention_seconds: int | Unset = UNSET
     delete_retention_seconds: int | Unset = UNSET
     group_idle_seconds: int | Unset = UNSET
-    max_deliveries: int | Unset = UNSET
     min_compaction_lag_seconds: int | Unset = UNSET
     retention_bytes: int | Unset = UNSET
     retention_messages: int | Unset = UNSET
+    max_deliveries: int | Unset = UNSET
     retry_backoff_max_ms: int | Unset = UNSET
     retry_backoff_ms: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
@@ -145,13 +145,13 @@ class QueueOptions:
 
         group_idle_seconds = self.group_idle_seconds
 
-        max_deliveries = self.max_deliveries
-
         min_compaction_lag_seconds = self.min_compaction_lag_seconds
 
         retention_bytes = self.retention_bytes
 
         retention_messages = self.retention_messages
+
+        max_deliveries = self.max_deliveries
 
         retry_backoff_max_ms = self.retry_backoff_max_ms
 
@@ -192,14 +192,14 @@ class QueueOptions:
             field_dict["deleteRetentionSeconds"] = delete_retention_seconds
         if group_idle_seconds is not UNSET:
             field_dict["groupIdleSeconds"] = group_idle_seconds
-        if max_deliveries is not UNSET:
-            field_dict["maxDeliveries"] = max_deliveries
         if min_compaction_lag_seconds is not UNSET:
             field_dict["minCompactionLagSeconds"] = min_compaction_lag_seconds
         if retention_bytes is not UNSET:
             field_dict["retentionBytes"] = retention_bytes
         if retention_messages is not UNSET:
             field_dict["retentionMessages"] = retention_messages
+        if max_deliveries is not UNSET:
+            field_dict["maxDeliveries"] = max_deliveries
         if retry_backoff_max_ms is not UNSET:
             field_dict["retryBackoffMaxMs"] = retry_backoff_max_ms
         if retry_backoff_ms is not UNSET:
@@ -260,13 +260,13 @@ class QueueOptions:
 
         group_idle_seconds = d.pop("groupIdleSeconds", UNSET)
 
-        max_deliveries = d.pop("maxDeliveries", UNSET)
-
         min_compaction_lag_seconds = d.pop("minCompactionLagSeconds", UNSET)
 
         retention_bytes = d.pop("retentionBytes", UNSET)
 
         retention_messages = d.pop("retentionMessages", UNSET)
+
+        max_deliveries = d.pop("maxDeliveries", UNSET)
 
         retry_backoff_max_ms = d.pop("retryBackoffMaxMs", UNSET)
 
@@ -298,10 +298,10 @@ class QueueOptions:
             dead_letter_retention_seconds=dead_letter_retention_seconds,
             delete_retention_seconds=delete_retention_seconds,
             group_idle_seconds=group_idle_seconds,
-            max_deliveries=max_deliveries,
             min_compaction_lag_seconds=min_compaction_lag_seconds,
             retention_bytes=retention_bytes,
             retention_messages=retention_messages,
+            max_deliveries=max_deliveries,
             retry_backoff_max_ms=retry_backoff_max_ms,
             retry_backoff_ms=retry_backoff_ms,
         )

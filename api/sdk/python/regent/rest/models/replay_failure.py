@@ -22,11 +22,11 @@ class ReplayFailure:
         error (str): Human-readable error message.
         retryable (bool): Whether the same call may succeed later.
         success (bool):
-        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         dlq_id (UUID | Unset):
         invalid (str | Unset): The invalid option or argument, if known.
-        reason (str | Unset): Key-value, timer and transaction routes: a more specific code.
         result (ReplayFailureResult | Unset):
+        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
+        reason (str | Unset): Key-value, timer and transaction routes: a more specific code.
     """
 
     code: str
@@ -34,11 +34,11 @@ class ReplayFailure:
     error: str
     retryable: bool
     success: bool
-    detail: str | Unset = UNSET
     dlq_id: UUID | Unset = UNSET
     invalid: str | Unset = UNSET
-    reason: str | Unset = UNSET
     result: ReplayFailureResult | Unset = UNSET
+    detail: str | Unset = UNSET
+    reason: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -53,19 +53,19 @@ class ReplayFailure:
 
         success = self.success
 
-        detail = self.detail
-
         dlq_id: str | Unset = UNSET
         if not isinstance(self.dlq_id, Unset):
             dlq_id = str(self.dlq_id)
 
         invalid = self.invalid
 
-        reason = self.reason
-
         result: str | Unset = UNSET
         if not isinstance(self.result, Unset):
             result = self.result.value
+
+        detail = self.detail
+
+        reason = self.reason
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -78,16 +78,16 @@ class ReplayFailure:
                 "success": success,
             }
         )
-        if detail is not UNSET:
-            field_dict["detail"] = detail
         if dlq_id is not UNSET:
             field_dict["dlqId"] = dlq_id
         if invalid is not UNSET:
             field_dict["invalid"] = invalid
-        if reason is not UNSET:
-            field_dict["reason"] = reason
         if result is not UNSET:
             field_dict["result"] = result
+        if detail is not UNSET:
+            field_dict["detail"] = detail
+        if reason is not UNSET:
+            field_dict["reason"] = reason
 
         return field_dict
 
@@ -109,8 +109,6 @@ class ReplayFailure:
 
         success = d.pop("success")
 
-        detail = d.pop("detail", UNSET)
-
         _dlq_id = d.pop("dlqId", UNSET)
         dlq_id: UUID | Unset
         if isinstance(_dlq_id, Unset):
@@ -120,8 +118,6 @@ class ReplayFailure:
 
         invalid = d.pop("invalid", UNSET)
 
-        reason = d.pop("reason", UNSET)
-
         _result = d.pop("result", UNSET)
         result: ReplayFailureResult | Unset
         if isinstance(_result, Unset):
@@ -129,17 +125,21 @@ class ReplayFailure:
         else:
             result = ReplayFailureResult(_result)
 
+        detail = d.pop("detail", UNSET)
+
+        reason = d.pop("reason", UNSET)
+
         replay_failure = cls(
             code=code,
             dlq_row_removed=dlq_row_removed,
             error=error,
             retryable=retryable,
             success=success,
-            detail=detail,
             dlq_id=dlq_id,
             invalid=invalid,
-            reason=reason,
             result=result,
+            detail=detail,
+            reason=reason,
         )
 
         replay_failure.additional_properties = d

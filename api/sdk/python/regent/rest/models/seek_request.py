@@ -15,24 +15,36 @@ T = TypeVar("T", bound="SeekRequest")
 class SeekRequest:
     """
     Attributes:
+        timestamp (None | str | Unset): Before the first messages stored at or after this time; without a zone it is
+            UTC. Not read with toEnd.
+        to_end (bool | None | Unset): Move past the last message.
         dry_run (bool | None | Unset): Changes nothing and returns a preview.
         expected_offset (int | None | Unset): For one partition: returns 409 unless this is still the group's
             nextOffset.
         offset (int | None | Unset): For one partition, instead of toEnd or timestamp: the offset to deliver next, from
             logStart to headOffset + 1.
-        timestamp (None | str | Unset): Before the first messages stored at or after this time; without a zone it is
-            UTC. Not read with toEnd.
-        to_end (bool | None | Unset): Move past the last message.
     """
 
+    timestamp: None | str | Unset = UNSET
+    to_end: bool | None | Unset = UNSET
     dry_run: bool | None | Unset = UNSET
     expected_offset: int | None | Unset = UNSET
     offset: int | None | Unset = UNSET
-    timestamp: None | str | Unset = UNSET
-    to_end: bool | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
+        timestamp: None | str | Unset
+        if isinstance(self.timestamp, Unset):
+            timestamp = UNSET
+        else:
+            timestamp = self.timestamp
+
+        to_end: bool | None | Unset
+        if isinstance(self.to_end, Unset):
+            to_end = UNSET
+        else:
+            to_end = self.to_end
+
         dry_run: bool | None | Unset
         if isinstance(self.dry_run, Unset):
             dry_run = UNSET
@@ -51,37 +63,43 @@ class SeekRequest:
         else:
             offset = self.offset
 
-        timestamp: None | str | Unset
-        if isinstance(self.timestamp, Unset):
-            timestamp = UNSET
-        else:
-            timestamp = self.timestamp
-
-        to_end: bool | None | Unset
-        if isinstance(self.to_end, Unset):
-            to_end = UNSET
-        else:
-            to_end = self.to_end
-
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
+        if timestamp is not UNSET:
+            field_dict["timestamp"] = timestamp
+        if to_end is not UNSET:
+            field_dict["toEnd"] = to_end
         if dry_run is not UNSET:
             field_dict["dryRun"] = dry_run
         if expected_offset is not UNSET:
             field_dict["expectedOffset"] = expected_offset
         if offset is not UNSET:
             field_dict["offset"] = offset
-        if timestamp is not UNSET:
-            field_dict["timestamp"] = timestamp
-        if to_end is not UNSET:
-            field_dict["toEnd"] = to_end
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
         d = dict(src_dict)
+
+        def _parse_timestamp(data: object) -> None | str | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(None | str | Unset, data)
+
+        timestamp = _parse_timestamp(d.pop("timestamp", UNSET))
+
+        def _parse_to_end(data: object) -> bool | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(bool | None | Unset, data)
+
+        to_end = _parse_to_end(d.pop("toEnd", UNSET))
 
         def _parse_dry_run(data: object) -> bool | None | Unset:
             if data is None:
@@ -110,30 +128,12 @@ class SeekRequest:
 
         offset = _parse_offset(d.pop("offset", UNSET))
 
-        def _parse_timestamp(data: object) -> None | str | Unset:
-            if data is None:
-                return data
-            if isinstance(data, Unset):
-                return data
-            return cast(None | str | Unset, data)
-
-        timestamp = _parse_timestamp(d.pop("timestamp", UNSET))
-
-        def _parse_to_end(data: object) -> bool | None | Unset:
-            if data is None:
-                return data
-            if isinstance(data, Unset):
-                return data
-            return cast(bool | None | Unset, data)
-
-        to_end = _parse_to_end(d.pop("toEnd", UNSET))
-
         seek_request = cls(
+            timestamp=timestamp,
+            to_end=to_end,
             dry_run=dry_run,
             expected_offset=expected_offset,
             offset=offset,
-            timestamp=timestamp,
-            to_end=to_end,
         )
 
         seek_request.additional_properties = d

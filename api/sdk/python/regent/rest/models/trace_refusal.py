@@ -19,8 +19,8 @@ class TraceRefusal:
         error (str): Human-readable error message.
         retryable (bool): Whether the same call may succeed later.
         success (bool):
-        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         invalid (str | Unset): The invalid option or argument, if known.
+        detail (str | Unset): Key-value and timer routes: the message, because error repeats the code.
         reason (str | Unset): Key-value, timer and transaction routes: a more specific code.
     """
 
@@ -28,8 +28,8 @@ class TraceRefusal:
     error: str
     retryable: bool
     success: bool
-    detail: str | Unset = UNSET
     invalid: str | Unset = UNSET
+    detail: str | Unset = UNSET
     reason: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
@@ -42,9 +42,9 @@ class TraceRefusal:
 
         success = self.success
 
-        detail = self.detail
-
         invalid = self.invalid
+
+        detail = self.detail
 
         reason = self.reason
 
@@ -58,10 +58,10 @@ class TraceRefusal:
                 "success": success,
             }
         )
-        if detail is not UNSET:
-            field_dict["detail"] = detail
         if invalid is not UNSET:
             field_dict["invalid"] = invalid
+        if detail is not UNSET:
+            field_dict["detail"] = detail
         if reason is not UNSET:
             field_dict["reason"] = reason
 
@@ -78,9 +78,9 @@ class TraceRefusal:
 
         success = d.pop("success")
 
-        detail = d.pop("detail", UNSET)
-
         invalid = d.pop("invalid", UNSET)
+
+        detail = d.pop("detail", UNSET)
 
         reason = d.pop("reason", UNSET)
 
@@ -89,8 +89,8 @@ class TraceRefusal:
             error=error,
             retryable=retryable,
             success=success,
-            detail=detail,
             invalid=invalid,
+            detail=detail,
             reason=reason,
         )
 

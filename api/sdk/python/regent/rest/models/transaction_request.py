@@ -9,6 +9,8 @@ from attrs import field as _attrs_field
 from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
+    from ..models.kv_operation import KVOperation
+    from ..models.timer_operation import TimerOperation
     from ..models.transaction_operation import TransactionOperation
 
 
@@ -19,13 +21,19 @@ T = TypeVar("T", bound="TransactionRequest")
 class TransactionRequest:
     """
     Attributes:
-        operations (list[TransactionOperation]): Pushes and acknowledgments for any queues, partitions and groups. At
-            most 250000 messages and acknowledgments by default (REGENT_MAX_ITEMS).
+        operations (list[TransactionOperation]): May be empty if there are kv or timers operations. Pushes and
+            acknowledgments for any queues, partitions and groups. At most 250000 messages and acknowledgments by default
+            (REGENT_MAX_ITEMS).
         required_leases (list[str] | None | Unset): Leases under which the acknowledged messages were delivered.
+        kv (list[KVOperation] | None | Unset): At most 64 key-value operations on 256 keys, without getPrefix. They run
+            first.
+        timers (list[TimerOperation] | None | Unset): Timers to schedule or cancel.
     """
 
     operations: list[TransactionOperation]
     required_leases: list[str] | None | Unset = UNSET
+    kv: list[KVOperation] | None | Unset = UNSET
+    timers: list[TimerOperation] | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -43,6 +51,30 @@ class TransactionRequest:
         else:
             required_leases = self.required_leases
 
+        kv: list[dict[str, Any]] | None | Unset
+        if isinstance(self.kv, Unset):
+            kv = UNSET
+        elif isinstance(self.kv, list):
+            kv = []
+            for kv_type_0_item_data in self.kv:
+                kv_type_0_item = kv_type_0_item_data.to_dict()
+                kv.append(kv_type_0_item)
+
+        else:
+            kv = self.kv
+
+        timers: list[dict[str, Any]] | None | Unset
+        if isinstance(self.timers, Unset):
+            timers = UNSET
+        elif isinstance(self.timers, list):
+            timers = []
+            for timers_type_0_item_data in self.timers:
+                timers_type_0_item = timers_type_0_item_data.to_dict()
+                timers.append(timers_type_0_item)
+
+        else:
+            timers = self.timers
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -52,11 +84,17 @@ class TransactionRequest:
         )
         if required_leases is not UNSET:
             field_dict["requiredLeases"] = required_leases
+        if kv is not UNSET:
+            field_dict["kv"] = kv
+        if timers is not UNSET:
+            field_dict["timers"] = timers
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.kv_operation import KVOperation  # noqa: PLC0415
+        from ..models.timer_operation import TimerOperation  # noqa: PLC0415
         from ..models.transaction_operation import TransactionOperation  # noqa: PLC0415
 
         d = dict(src_dict)
@@ -84,9 +122,57 @@ class TransactionRequest:
 
         required_leases = _parse_required_leases(d.pop("requiredLeases", UNSET))
 
+        def _parse_kv(data: object) -> list[KVOperation] | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, list):
+                    raise TypeError()
+                kv_type_0 = []
+                _kv_type_0 = data
+                for kv_type_0_item_data in _kv_type_0:
+                    kv_type_0_item = KVOperation.from_dict(kv_type_0_item_data)
+
+                    kv_type_0.append(kv_type_0_item)
+
+                return kv_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(list[KVOperation] | None | Unset, data)
+
+        kv = _parse_kv(d.pop("kv", UNSET))
+
+        def _parse_timers(data: object) -> list[TimerOperation] | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, list):
+                    raise TypeError()
+                timers_type_0 = []
+                _timers_type_0 = data
+                for timers_type_0_item_data in _timers_type_0:
+                    timers_type_0_item = TimerOperation.from_dict(
+                        timers_type_0_item_data
+                    )
+
+                    timers_type_0.append(timers_type_0_item)
+
+                return timers_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(list[TimerOperation] | None | Unset, data)
+
+        timers = _parse_timers(d.pop("timers", UNSET))
+
         transaction_request = cls(
             operations=operations,
             required_leases=required_leases,
+            kv=kv,
+            timers=timers,
         )
 
         transaction_request.additional_properties = d

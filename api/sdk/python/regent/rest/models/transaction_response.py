@@ -21,13 +21,18 @@ T = TypeVar("T", bound="TransactionResponse")
 class TransactionResponse:
     """
     Attributes:
-        results (list[TransactionResult]): One result per message and acknowledgment, in request order. Empty after a
-            rollback.
+        results (list[TransactionResult]): One result per message and acknowledgment, in request order, then per kv
+            operation, then per timer operation. Empty after a rollback.
         success (bool): False if the transaction was rolled back.
         transaction_id (UUID): Identifies this request.
         error (str | Unset): The reason as text. Begins with QDUP when a pushed transactionId already exists, with QTXN
             when an acknowledgment cannot be applied.
         reason (TransactionResponseReason | Unset): Why the transaction was rolled back.
+        failed_index (int | Unset): kv_precondition: the index that the result of the required operation would have had.
+        kv_reason (str | Unset): kv_precondition: why it was not applied.
+        ok (bool | Unset): kv_precondition: false.
+        value (Any | Unset): kv_precondition: the current value of its key.
+        version (int | Unset): kv_precondition: the current version of its key; 0 if absent.
     """
 
     results: list[TransactionResult]
@@ -35,6 +40,11 @@ class TransactionResponse:
     transaction_id: UUID
     error: str | Unset = UNSET
     reason: TransactionResponseReason | Unset = UNSET
+    failed_index: int | Unset = UNSET
+    kv_reason: str | Unset = UNSET
+    ok: bool | Unset = UNSET
+    value: Any | Unset = UNSET
+    version: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -53,6 +63,16 @@ class TransactionResponse:
         if not isinstance(self.reason, Unset):
             reason = self.reason.value
 
+        failed_index = self.failed_index
+
+        kv_reason = self.kv_reason
+
+        ok = self.ok
+
+        value = self.value
+
+        version = self.version
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -66,6 +86,16 @@ class TransactionResponse:
             field_dict["error"] = error
         if reason is not UNSET:
             field_dict["reason"] = reason
+        if failed_index is not UNSET:
+            field_dict["failedIndex"] = failed_index
+        if kv_reason is not UNSET:
+            field_dict["kvReason"] = kv_reason
+        if ok is not UNSET:
+            field_dict["ok"] = ok
+        if value is not UNSET:
+            field_dict["value"] = value
+        if version is not UNSET:
+            field_dict["version"] = version
 
         return field_dict
 
@@ -94,12 +124,27 @@ class TransactionResponse:
         else:
             reason = TransactionResponseReason(_reason)
 
+        failed_index = d.pop("failedIndex", UNSET)
+
+        kv_reason = d.pop("kvReason", UNSET)
+
+        ok = d.pop("ok", UNSET)
+
+        value = d.pop("value", UNSET)
+
+        version = d.pop("version", UNSET)
+
         transaction_response = cls(
             results=results,
             success=success,
             transaction_id=transaction_id,
             error=error,
             reason=reason,
+            failed_index=failed_index,
+            kv_reason=kv_reason,
+            ok=ok,
+            value=value,
+            version=version,
         )
 
         transaction_response.additional_properties = d

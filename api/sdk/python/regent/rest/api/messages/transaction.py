@@ -102,7 +102,7 @@ def sync_detailed(
 ) -> Response[Error | TransactionResponse]:
     """Store and acknowledge messages, all or nothing
 
-     Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with
+     Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with
     success false. An error status means that nothing changed, unless the outcome of the commit could
     not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the
     first attempt committed.
@@ -136,7 +136,7 @@ def sync(
 ) -> Error | TransactionResponse | None:
     """Store and acknowledge messages, all or nothing
 
-     Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with
+     Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with
     success false. An error status means that nothing changed, unless the outcome of the commit could
     not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the
     first attempt committed.
@@ -165,7 +165,7 @@ async def asyncio_detailed(
 ) -> Response[Error | TransactionResponse]:
     """Store and acknowledge messages, all or nothing
 
-     Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with
+     Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with
     success false. An error status means that nothing changed, unless the outcome of the commit could
     not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the
     first attempt committed.
@@ -197,7 +197,7 @@ async def asyncio(
 ) -> Error | TransactionResponse | None:
     """Store and acknowledge messages, all or nothing
 
-     Runs one database transaction over any queues, partitions and groups. A rollback returns 200 with
+     Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with
     success false. An error status means that nothing changed, unless the outcome of the commit could
     not be confirmed. A retry is safe if every message has a transactionId: it returns duplicate if the
     first attempt committed.

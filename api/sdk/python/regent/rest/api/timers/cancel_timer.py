@@ -1,0 +1,232 @@
+from http import HTTPStatus
+from typing import Any
+from urllib.parse import quote
+
+import httpx
+
+from ... import errors
+from ...client import AuthenticatedClient, Client
+from ...models.error import Error
+from ...models.timer_result import TimerResult
+from ...types import UNSET, Response, Unset
+
+
+def _get_kwargs(
+    queue: str,
+    timer_key: str,
+    *,
+    txn: str | Unset = UNSET,
+) -> dict[str, Any]:
+    params: dict[str, Any] = {}
+
+    params["txn"] = txn
+
+    params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
+
+    _kwargs: dict[str, Any] = {
+        "method": "delete",
+        "url": "/api/v1/timers/{queue}/{timer_key}".format(
+            queue=quote(str(queue), safe=""),
+            timer_key=quote(str(timer_key), safe=""),
+        ),
+        "params": params,
+    }
+
+    return _kwargs
+
+
+def _parse_response(
+    *, client: AuthenticatedClient | Client, response: httpx.Response
+) -> Error | TimerResult | None:
+    if response.status_code == 200:
+        response_200 = TimerResult.from_dict(response.json())
+
+        return response_200
+
+    if response.status_code == 400:
+        response_400 = Error.from_dict(response.json())
+
+        return response_400
+
+    if response.status_code == 401:
+        response_401 = Error.from_dict(response.json())
+
+        return response_401
+
+    if response.status_code == 403:
+        response_403 = Error.from_dict(response.json())
+
+        return response_403
+
+    if response.status_code == 429:
+        response_429 = Error.from_dict(response.json())
+
+        return response_429
+
+    if response.status_code == 500:
+        response_500 = Error.from_dict(response.json())
+
+        return response_500
+
+    if response.status_code == 503:
+        response_503 = Error.from_dict(response.json())
+
+        return response_503
+
+    if client.raise_on_unexpected_status:
+        raise errors.UnexpectedStatus(response.status_code, response.content)
+    else:
+        return None
+
+
+def _build_response(
+    *, client: AuthenticatedClient | Client, response: httpx.Response
+) -> Response[Error | TimerResult]:
+    return Response(
+        status_code=HTTPStatus(response.status_code),
+        content=response.content,
+        headers=response.headers,
+        parsed=_parse_response(client=client, response=response),
+    )
+
+
+def sync_detailed(
+    queue: str,
+    timer_key: str,
+    *,
+    client: AuthenticatedClient,
+    txn: str | Unset = UNSET,
+) -> Response[Error | TimerResult]:
+    """Cancel a timer
+
+     The status cancelled guarantees that the message is not pushed. A timer that has fired is absent.
+    Quotas and switches do not apply.
+
+    Args:
+        queue (str): Name of the queue.
+        timer_key (str): Key of the timer. Slashes need no escaping.
+        txn (str | Unset): Returned if the timer is absent. It is not a condition.
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        Response[Error | TimerResult]
+    """
+
+    kwargs = _get_kwargs(
+        queue=queue,
+        timer_key=timer_key,
+        txn=txn,
+    )
+
+    response = client.get_httpx_client().request(
+        **kwargs,
+    )
+
+    return _build_response(client=client, response=response)
+
+
+def sync(
+    queue: str,
+    timer_key: str,
+    *,
+    client: AuthenticatedClient,
+    txn: str | Unset = UNSET,
+) -> Error | TimerResult | None:
+    """Cancel a timer
+
+     The status cancelled guarantees that the message is not pushed. A timer that has fired is absent.
+    Quotas and switches do not apply.
+
+    Args:
+        queue (str): Name of the queue.
+        timer_key (str): Key of the timer. Slashes need no escaping.
+        txn (str | Unset): Returned if the timer is absent. It is not a condition.
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        Error | TimerResult
+    """
+
+    return sync_detailed(
+        queue=queue,
+        timer_key=timer_key,
+        client=client,
+        txn=txn,
+    ).parsed
+
+
+async def asyncio_detailed(
+    queue: str,
+    timer_key: str,
+    *,
+    client: AuthenticatedClient,
+    txn: str | Unset = UNSET,
+) -> Response[Error | TimerResult]:
+    """Cancel a timer
+
+     The status cancelled guarantees that the message is not pushed. A timer that has fired is absent.
+    Quotas and switches do not apply.
+
+    Args:
+        queue (str): Name of the queue.
+        timer_key (str): Key of the timer. Slashes need no escaping.
+        txn (str | Unset): Returned if the timer is absent. It is not a condition.
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        Response[Error | TimerResult]
+    """
+
+    kwargs = _get_kwargs(
+        queue=queue,
+        timer_key=timer_key,
+        txn=txn,
+    )
+
+    response = await client.get_async_httpx_client().request(**kwargs)
+
+    return _build_response(client=client, response=response)
+
+
+async def asyncio(
+    queue: str,
+    timer_key: str,
+    *,
+    client: AuthenticatedClient,
+    txn: str | Unset = UNSET,
+) -> Error | TimerResult | None:
+    """Cancel a timer
+
+     The status cancelled guarantees that the message is not pushed. A timer that has fired is absent.
+    Quotas and switches do not apply.
+
+    Args:
+        queue (str): Name of the queue.
+        timer_key (str): Key of the timer. Slashes need no escaping.
+        txn (str | Unset): Returned if the timer is absent. It is not a condition.
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        Error | TimerResult
+    """
+
+    return (
+        await asyncio_detailed(
+            queue=queue,
+            timer_key=timer_key,
+            client=client,
+            txn=txn,
+        )
+    ).parsed

@@ -1,0 +1,157 @@
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, TypeVar, cast
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+from ..models.timer_operation_op import TimerOperationOp
+from ..types import UNSET, Unset
+
+T = TypeVar("T", bound="TimerOperation")
+
+
+@_attrs_define
+class TimerOperation:
+    """
+    Attributes:
+        op (TimerOperationOp): schedule and reschedule both create the timer or replace it.
+        queue (str): Created with defaults when the timer fires.
+        timer_key (str): Identifies the timer within its queue.
+        delay_ms (float | Unset): Required to schedule. Milliseconds from the database's current time; zero or less is
+            due immediately.
+        encrypted (bool | Unset): Records that the caller encrypted the payload. Not allowed for an encrypted queue.
+        partition (None | str | Unset): Defaults to Default.
+        payload (str | Unset): Required to schedule. JSON text in padded standard base64.
+        payload_zstd (bool | Unset): The JSON text was compressed with Zstandard before base64.
+        txn (None | str | Unset): The transactionId of the message; defaults to its id. A cancel does not compare it.
+    """
+
+    op: TimerOperationOp
+    queue: str
+    timer_key: str
+    delay_ms: float | Unset = UNSET
+    encrypted: bool | Unset = UNSET
+    partition: None | str | Unset = UNSET
+    payload: str | Unset = UNSET
+    payload_zstd: bool | Unset = UNSET
+    txn: None | str | Unset = UNSET
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        op = self.op.value
+
+        queue = self.queue
+
+        timer_key = self.timer_key
+
+        delay_ms = self.delay_ms
+
+        encrypted = self.encrypted
+
+        partition: None | str | Unset
+        if isinstance(self.partition, Unset):
+            partition = UNSET
+        else:
+            partition = self.partition
+
+        payload = self.payload
+
+        payload_zstd = self.payload_zstd
+
+        txn: None | str | Unset
+        if isinstance(self.txn, Unset):
+            txn = UNSET
+        else:
+            txn = self.txn
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "op": op,
+                "queue": queue,
+                "timerKey": timer_key,
+            }
+        )
+        if delay_ms is not UNSET:
+            field_dict["delayMs"] = delay_ms
+        if encrypted is not UNSET:
+            field_dict["encrypted"] = encrypted
+        if partition is not UNSET:
+            field_dict["partition"] = partition
+        if payload is not UNSET:
+            field_dict["payload"] = payload
+        if payload_zstd is not UNSET:
+            field_dict["payloadZstd"] = payload_zstd
+        if txn is not UNSET:
+            field_dict["txn"] = txn
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        d = dict(src_dict)
+        op = TimerOperationOp(d.pop("op"))
+
+        queue = d.pop("queue")
+
+        timer_key = d.pop("timerKey")
+
+        delay_ms = d.pop("delayMs", UNSET)
+
+        encrypted = d.pop("encrypted", UNSET)
+
+        def _parse_partition(data: object) -> None | str | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(None | str | Unset, data)
+
+        partition = _parse_partition(d.pop("partition", UNSET))
+
+        payload = d.pop("payload", UNSET)
+
+        payload_zstd = d.pop("payloadZstd", UNSET)
+
+        def _parse_txn(data: object) -> None | str | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(None | str | Unset, data)
+
+        txn = _parse_txn(d.pop("txn", UNSET))
+
+        timer_operation = cls(
+            op=op,
+            queue=queue,
+            timer_key=timer_key,
+            delay_ms=delay_ms,
+            encrypted=encrypted,
+            partition=partition,
+            payload=payload,
+            payload_zstd=payload_zstd,
+            txn=txn,
+        )
+
+        timer_operation.additional_properties = d
+        return timer_operation
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties

@@ -1,0 +1,11 @@
+from enum import StrEnum
+
+
+class TimerResultStatus(StrEnum):
+    ABSENT = "absent"
+    CANCELLED = "cancelled"
+    RESCHEDULED = "rescheduled"
+    SCHEDULED = "scheduled"
+
+    def __str__(self) -> str:
+        return str(self.value)
