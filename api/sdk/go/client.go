@@ -4,6 +4,7 @@
 package regent
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -46,7 +47,7 @@ func WithHTTPClient(c *http.Client) Option {
 }
 
 // WithTries limits the attempts at a request that fails with a transient error. By default
-// Push and Batcher make 8, and Consume has no limit.
+// Consume has no limit, and other calls make 8.
 func WithTries(n int) Option {
 	return func(s *settings) { s.tries = max(n, 1) }
 }
@@ -88,6 +89,7 @@ func Check(r *http.Response, body []byte) error {
 	}
 	var response struct {
 		Error     string
+		Detail    string
 		Code      string
 		Retryable *bool
 	}
@@ -99,5 +101,5 @@ func Check(r *http.Response, body []byte) error {
 	if response.Retryable != nil {
 		retryable = *response.Retryable
 	}
-	return &Error{Status: r.StatusCode, Code: response.Code, Text: response.Error, Retryable: retryable, after: time.Duration(seconds) * time.Second}
+	return &Error{Status: r.StatusCode, Code: response.Code, Text: cmp.Or(response.Detail, response.Error), Retryable: retryable, after: time.Duration(seconds) * time.Second}
 }

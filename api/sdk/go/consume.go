@@ -114,6 +114,13 @@ func (o Consumer) withDefaults() Consumer {
 	return o
 }
 
+func (o Consumer) popParams() *rest.PopQueueParams {
+	return &rest.PopQueueParams{
+		Batch: &o.Batch, Partitions: new(1), Wait: new(true), Timeout: new(int(o.Wait.Milliseconds())),
+		LeaseSeconds: new(int(o.Lease.Seconds())), ConsumerGroup: optional(o.Group), SubscriptionMode: &o.From,
+	}
+}
+
 // outlive returns a context that is canceled the given time after parent is done.
 func outlive(parent context.Context, by time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
@@ -158,15 +165,11 @@ func (w *worker) run(ctx, handlerCtx context.Context) error {
 }
 
 func (w *worker) pop(ctx context.Context) (popped *rest.PopResponse, err error) {
-	params := &rest.PopQueueParams{
-		Batch: &w.Batch, Partitions: new(1), Wait: new(true), Timeout: new(int(w.Wait.Milliseconds())),
-		LeaseSeconds: new(int(w.Lease.Seconds())), ConsumerGroup: optional(w.Group), SubscriptionMode: &w.From,
-	}
 	started := time.Now()
 	err = w.retry(ctx, func() error {
 		ctx, cancel := context.WithTimeout(ctx, w.Wait+responseTimeout)
 		defer cancel()
-		r, err := w.client.PopQueueWithResponse(ctx, w.queue, params)
+		r, err := w.client.PopQueueWithResponse(ctx, w.queue, w.popParams())
 		if err != nil {
 			return err
 		}

@@ -32,7 +32,16 @@ type Item[T any] struct {
 // to the server's spool while the database is unavailable. After an error some may have been
 // stored; pushing the same IDs again is safe. Errors from the server have type *Error.
 func Push[T any](ctx context.Context, c *Client, queue string, items ...Item[T]) ([]rest.PushResult, error) {
-	body := rest.PushRequest{Items: make([]rest.PushItem, len(items))}
+	encoded, err := encodeItems(queue, items)
+	if err != nil {
+		return nil, err
+	}
+	return c.push(ctx, rest.PushRequest{Items: encoded})
+}
+
+// encodeItems encodes the payloads and gives every item an ID.
+func encodeItems[T any](queue string, items []Item[T]) ([]rest.PushItem, error) {
+	encoded := make([]rest.PushItem, len(items))
 	for i, item := range items {
 		payload, err := json.Marshal(item.Value)
 		if err != nil {
@@ -42,9 +51,9 @@ func Push[T any](ctx context.Context, c *Client, queue string, items ...Item[T])
 		if id == "" {
 			id = uuid.Must(uuid.NewV7()).String()
 		}
-		body.Items[i] = rest.PushItem{Queue: queue, Payload: payload, TransactionID: &id, Partition: optional(item.Partition), Key: optional(item.Key)}
+		encoded[i] = rest.PushItem{Queue: queue, Payload: payload, TransactionID: &id, Partition: optional(item.Partition), Key: optional(item.Key)}
 	}
-	return c.push(ctx, body)
+	return encoded, nil
 }
 
 func optional(text string) *string {
@@ -55,7 +64,7 @@ func optional(text string) *string {
 }
 
 func (c *Client) push(ctx context.Context, body rest.PushRequest) (results []rest.PushResult, err error) {
-	err = c.retry(ctx, func() error {
+	err = c.retry(ctx, transient, func() error {
 		r, err := c.PushWithResponse(ctx, body)
 		if err != nil {
 			return err

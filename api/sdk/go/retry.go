@@ -9,15 +9,15 @@ import (
 	"time"
 )
 
-// defaultTries is the number of attempts at a push.
+// defaultTries is the number of attempts at a request outside Consume.
 const defaultTries = 8
 
-// retry repeats call until it succeeds, fails permanently or runs out of attempts. Connection
-// errors are retried, so call must be safe to repeat.
-func (c *Client) retry(ctx context.Context, call func() error) error {
+// retry repeats call until it succeeds, fails permanently or runs out of attempts. Pass transient
+// as retryable only if call is safe to repeat.
+func (c *Client) retry(ctx context.Context, retryable func(error) bool, call func() error) error {
 	for attempt := 1; ; attempt++ {
 		err := call()
-		if err == nil || attempt >= cmp.Or(c.tries, defaultTries) || !transient(err) || !sleep(ctx, retryDelay(attempt, err)) {
+		if err == nil || attempt >= cmp.Or(c.tries, defaultTries) || !retryable(err) || !sleep(ctx, retryDelay(attempt, err)) {
 			return err
 		}
 	}

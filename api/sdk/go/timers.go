@@ -1,0 +1,78 @@
+package regent
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"iter"
+	"net/http"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+// Timer is a message to push later.
+type Timer struct {
+	// Key identifies the timer within its queue.
+	Key   string
+	Delay time.Duration
+	// Value is the payload; it is encoded as JSON.
+	Value any
+	// Partition is "Default" if empty.
+	Partition string
+	// ID is the transaction id of the message. If it is empty, the message's id is used.
+	ID string
+}
+
+func (t Timer) operation(queue string) (rest.TimerOperation, error) {
+	payload, err := json.Marshal(t.Value)
+	if err != nil {
+		return rest.TimerOperation{}, fmt.Errorf("encode timer %q: %w", t.Key, err)
+	}
+	return rest.TimerOperation{
+		Op: "schedule", Queue: queue, TimerKey: t.Key, DelayMs: new(float64(t.Delay) / float64(time.Millisecond)),
+		Payload: new(base64.StdEncoding.EncodeToString(payload)), Partition: optional(t.Partition), Txn: optional(t.ID),
+	}, nil
+}
+
+// Timers manages the timers of one queue. It is safe for concurrent use.
+type Timers struct {
+	client *Client
+	queue  string
+}
+
+// NewTimers returns the timers of a queue, which need not exist yet.
+func NewTimers(c *Client, queue string) *Timers { return &Timers{c, queue} }
+
+// Schedule creates a timer, or replaces the pending one with its key.
+func (t *Timers) Schedule(ctx context.Context, timer Timer) (rest.TimerResult, error) {
+	op, err := timer.operation(t.queue)
+	if err != nil {
+		return rest.TimerResult{}, err
+	}
+	return t.apply(ctx, op)
+}
+
+// Cancel deletes a timer. It returns false if the timer does not exist, which includes that it has fired.
+func (t *Timers) Cancel(ctx context.Context, key string) (bool, error) {
+	result, err := t.apply(ctx, rest.TimerOperation{Op: "cancel", Queue: t.queue, TimerKey: key})
+	return result.Ok, err
+}
+
+// Get returns a pending timer, with its stored payload in base64. Found is false if there is none.
+func (t *Timers) Get(ctx context.Context, key string) (rest.TimerLookup, error) {
+	return call[rest.TimerLookup](ctx, t.client, transient, func() (*http.Response, error) { return t.client.GetTimer(ctx, t.queue, key) })
+}
+
+// List yields the pending timers whose keys start with prefix, in byte order. An error ends the sequence.
+func (t *Timers) List(ctx context.Context, prefix string) iter.Seq2[rest.Timer, error] {
+	return pages[rest.Timer](ctx, t.client, func(after *string) (*http.Response, error) {
+		return t.client.ListTimers(ctx, t.queue, &rest.ListTimersParams{Prefix: optional(prefix), After: after})
+	})
+}
+
+func (t *Timers) apply(ctx context.Context, op rest.TimerOperation) (rest.TimerResult, error) {
+	body := rest.TimersRequest{Operations: []rest.TimerOperation{op}}
+	return callOne[rest.TimerResult](ctx, t.client, rateLimited, func() (*http.Response, error) { return t.client.ApplyTimers(ctx, body) })
+}
