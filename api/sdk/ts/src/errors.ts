@@ -26,6 +26,19 @@ export class LeaseLost extends Error {
   override name = 'LeaseLost';
 }
 
+/** Thrown when a transaction or a stream cycle changed nothing. */
+export class RolledBack extends Error {
+  override name = 'RolledBack';
+
+  constructor(
+    message?: string,
+    /** duplicate, ack_rejected or kv_precondition for a transaction; QN404 or QN409 for a cycle. */
+    readonly reason = '',
+  ) {
+    super(message);
+  }
+}
+
 /**
  * Returns the body of a successful response and throws RegentError for any other. Use it with the
  * generated functions: check(await api.getQueue({ client: regent.client, path: { queue } })).
@@ -35,10 +48,10 @@ export function check<D>(result: { data?: D; error?: unknown; response?: Respons
   // A connection can also fail after the headers of a successful response.
   if (!response || (response.ok && error !== undefined)) throw error instanceof Error ? error : new Error(String(error));
   if (response.ok) return result.data;
-  const body: { error?: string; code?: string; retryable?: boolean } = typeof error === 'object' && error !== null ? error : {};
+  const body: { error?: string; detail?: string; code?: string; retryable?: boolean } = typeof error === 'object' && error !== null ? error : {};
   const busy = response.status === 503 || response.status === 429;
   const after = Number(response.headers.get('Retry-After')) || 0;
-  throw new RegentError(body.error ?? response.statusText, response.status, body.code ?? '', body.retryable ?? busy, after * 1000);
+  throw new RegentError(body.detail ?? body.error ?? response.statusText, response.status, body.code ?? '', body.retryable ?? busy, after * 1000);
 }
 
 const MAX_ERROR_LENGTH = 4000;

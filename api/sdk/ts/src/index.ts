@@ -4,20 +4,28 @@
  * typed messages, a consume loop that renews its leases, batching, retries, and a
  * stop that gives back what was not worked on.
  */
-import { randomBytes } from 'node:crypto';
 import { createClient, createConfig, type Client } from './gen/client/index.js';
-import { push } from './gen/sdk.gen.js';
-import type { PoppedMessage, PushResult } from './gen/types.gen.js';
+import { push, transaction } from './gen/sdk.gen.js';
+import type { PoppedMessage, PushResult, TransactionResult } from './gen/types.gen.js';
 import { Consumer, type ConsumeOptions, type Handler } from './consumer.js';
-import { check, RegentError } from './errors.js';
-import { retryDelayMs, sleep, transient } from './retry.js';
+import { check, RegentError, RolledBack } from './errors.js';
+import { Caller } from './caller.js';
+import { pushItems } from './items.js';
+import { KV } from './kv.js';
+import { Stream, type StreamOptions } from './stream.js';
+import { Timers } from './timers.js';
+import type { Transaction } from './transaction.js';
 
 export * as api from './gen/sdk.gen.js';
 export type * from './gen/types.gen.js';
 export { Batcher } from './batcher.js';
 export type { ConsumeOptions, Handler } from './consumer.js';
-export { check, DeadLetter, LeaseLost, RegentError } from './errors.js';
+export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './errors.js';
 export { pushInTransaction, type Pushed, type Queryable } from './outbox.js';
+export type { DeleteOptions, Entry, IncrementOptions, KV, PutOptions, WriteResult } from './kv.js';
+export type { Cycle, Stream, StreamOptions } from './stream.js';
+export type { ScheduleOptions, Timers } from './timers.js';
+export { Transaction } from './transaction.js';
 
 export interface RegentOptions {
   /** A JWT or an API key, sent with every call. */
@@ -47,6 +55,7 @@ export class Regent {
   /** For the generated functions: api.getQueue({ client: regent.client, path: { queue } }). */
   readonly client: Client;
   private readonly tries?: number;
+  private readonly caller: Caller;
 
   constructor(url: string, options: RegentOptions = {}) {
     this.tries = options.tries;
@@ -57,6 +66,7 @@ export class Regent {
         headers: options.token ? { Authorization: `Bearer ${options.token}` } : undefined,
       }),
     );
+    this.caller = new Caller(this.client, this.tries);
   }
 
   /**
@@ -64,10 +74,8 @@ export class Regent {
    * buffered durably by the server while its database is away.
    */
   async push<T>(queue: string, ...items: Item<T>[]): Promise<PushResult[]> {
-    const body = {
-      items: items.map((i) => ({ queue, payload: i.value, partition: i.partition, key: i.key, transactionId: i.id ?? uuidv7() })),
-    };
-    return this.retry(async () => {
+    const body = { items: pushItems(queue, items) };
+    return this.caller.retry(async () => {
       const results = check(await push({ client: this.client, body })) as PushResult[];
       const failed = results.find((r) => r.status === 'failed');
       if (failed) {
@@ -86,24 +94,25 @@ export class Regent {
     await new Consumer(this.client, this.tries ?? Infinity, queue, { ...options }, handle).run();
   }
 
-  private async retry<R>(call: () => Promise<R>): Promise<R> {
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await call();
-      } catch (error) {
-        if (attempt >= (this.tries ?? 8) || !transient(error)) throw error;
-        await sleep(retryDelayMs(attempt, error));
-      }
-    }
+  /** Returns one namespace of the key-value store, with values of type T. */
+  kv<T = unknown>(namespace: string): KV<T> {
+    return new KV(this.caller, namespace);
   }
-}
 
-/** A time-ordered id, which the server deduplicates cheaply. */
-function uuidv7(): string {
-  const bytes = randomBytes(16);
-  bytes.writeUIntBE(Date.now(), 0, 6);
-  bytes[6] = (bytes[6]! & 0x0f) | 0x70;
-  bytes[8] = (bytes[8]! & 0x3f) | 0x80;
-  const hex = bytes.toString('hex');
-  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
+  /** Returns the timers of one queue. */
+  timers<T = unknown>(queue: string): Timers<T> {
+    return new Timers(this.caller, queue);
+  }
+
+  /** Returns a stream query that consumes source from its start. It is registered on its first use. */
+  stream<T = unknown, S = unknown>(name: string, source: string, options: StreamOptions = {}): Stream<T, S> {
+    return new Stream(this.caller, name, source, options);
+  }
+
+  /** Commits all operations, or throws RolledBack. Results are ordered: pushes and acks, then keys, then timers. */
+  async commit({ body }: Transaction): Promise<TransactionResult[]> {
+    const response = await this.caller.write((client) => transaction({ client, body }));
+    if (!response.success) throw new RolledBack(response.error, response.reason);
+    return response.results;
+  }
 }

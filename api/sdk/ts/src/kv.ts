@@ -1,0 +1,83 @@
+import type { Caller } from './caller.js';
+import { applyKv, listKv } from './gen/sdk.gen.js';
+import type { KvEntry, KvOperation } from './gen/types.gen.js';
+
+/** A key with its value. Pass version as expect to write only if the key is unchanged. */
+export type Entry<T> = Omit<KvEntry, 'value'> & { value: T };
+
+/** The result of a write. If it was not applied, value and version are the current ones. */
+export interface WriteResult<T> {
+  applied: boolean;
+  value: T | null;
+  version: number;
+  reason?: string;
+}
+
+/** The condition of a delete. */
+export interface DeleteOptions {
+  /** The version that the key must have, or 0 if it must be absent. */
+  expect?: number;
+}
+
+/** The condition and expiry of a put. */
+export interface PutOptions extends DeleteOptions {
+  /** The time to live, rounded up to seconds. By default the key never expires. */
+  ttlMs?: number;
+}
+
+/** The inclusive bounds of an increment's result, and the time to live of a new key. */
+export interface IncrementOptions {
+  min?: number;
+  max?: number;
+  ttlMs?: number;
+}
+
+/** Replaces ttlMs with the members that the server expects. */
+export function withExpiry({ ttlMs, ...operation }: KvOperation & { ttlMs?: number }): KvOperation {
+  return ttlMs === undefined ? { ...operation, forever: true } : { ...operation, ttlSeconds: Math.ceil(ttlMs / 1000) };
+}
+
+/** One namespace of the key-value store; see Regent.kv. */
+export class KV<T> {
+  constructor(
+    private readonly caller: Caller,
+    private readonly ns: string,
+  ) {}
+
+  /** Returns a key's entry, or undefined if it is absent or has expired. */
+  async get(key: string): Promise<Entry<T> | undefined> {
+    const operations: KvOperation[] = [{ op: 'get', ns: this.ns, key }];
+    const { results } = await this.caller.read((client) => applyKv({ client, body: { operations } }));
+    return results?.[0].found ? (results[0] as Entry<T>) : undefined;
+  }
+
+  /** Yields the entries whose keys start with prefix, in byte order. */
+  async *list(prefix = ''): AsyncGenerator<Entry<T>> {
+    let after: string | undefined;
+    do {
+      const page = await this.caller.read((client) => listKv({ client, body: { namespace: this.ns, prefix, after } }));
+      yield* page.rows as Entry<T>[];
+      after = page.nextAfter ?? undefined;
+    } while (after);
+  }
+
+  /** Stores a value. */
+  put(key: string, value: T, options: PutOptions = {}): Promise<WriteResult<T>> {
+    return this.write(withExpiry({ ...options, op: 'put', ns: this.ns, key, value }));
+  }
+
+  /** Deletes a key. */
+  delete(key: string, options: DeleteOptions = {}): Promise<WriteResult<T>> {
+    return this.write({ ...options, op: 'delete', ns: this.ns, key });
+  }
+
+  /** Adds to a number. A new key starts at 0. */
+  increment(key: string, delta = 1, options: IncrementOptions = {}): Promise<WriteResult<number>> {
+    return this.write(withExpiry({ ...options, op: 'incr', ns: this.ns, key, delta }));
+  }
+
+  private async write<V>(operation: KvOperation): Promise<WriteResult<V>> {
+    const { results } = await this.caller.write((client) => applyKv({ client, body: { operations: [operation] } }));
+    return results?.[0] as WriteResult<V>;
+  }
+}

@@ -1,0 +1,56 @@
+import type { KvOperation, TimerOperation, TransactionOperation } from './gen/types.gen.js';
+import type { Item, Message } from './index.js';
+import { pushItems } from './items.js';
+import { withExpiry, type DeleteOptions, type IncrementOptions, type PutOptions } from './kv.js';
+import { scheduleOperation, type ScheduleOptions } from './timers.js';
+
+/**
+ * Collects operations for Regent.commit. The arguments are those of the separate calls. A key-value
+ * write whose condition does not hold rolls the transaction back.
+ */
+export class Transaction {
+  /** The request that Regent.commit sends. */
+  readonly body = { operations: [] as TransactionOperation[], kv: [] as KvOperation[], timers: [] as TimerOperation[] };
+
+  /** Pushes messages. An id that is already stored rolls the transaction back. */
+  push<T>(queue: string, ...items: Item<T>[]): this {
+    this.body.operations.push({ type: 'push', items: pushItems(queue, items) });
+    return this;
+  }
+
+  /** Completes a delivered message. A lost lease rolls the transaction back. */
+  ack({ transactionId, partitionId, consumerGroup, leaseId }: Message<unknown>): this {
+    this.body.operations.push({ type: 'ack', transactionId, partitionId, consumerGroup, leaseId });
+    return this;
+  }
+
+  /** Stores a value. */
+  put(namespace: string, key: string, value: unknown, options: PutOptions = {}): this {
+    this.body.kv.push(withExpiry({ ...options, op: 'put', ns: namespace, key, value, required: true }));
+    return this;
+  }
+
+  /** Deletes a key. Without expect, it need not exist. */
+  delete(namespace: string, key: string, { expect }: DeleteOptions = {}): this {
+    this.body.kv.push({ op: 'delete', ns: namespace, key, expect, required: expect !== undefined });
+    return this;
+  }
+
+  /** Adds to a number. */
+  increment(namespace: string, key: string, delta = 1, options: IncrementOptions = {}): this {
+    this.body.kv.push(withExpiry({ ...options, op: 'incr', ns: namespace, key, delta, required: true }));
+    return this;
+  }
+
+  /** Schedules or replaces a timer. */
+  schedule(queue: string, key: string, value: unknown, options: ScheduleOptions): this {
+    this.body.timers.push(scheduleOperation(queue, key, value, options));
+    return this;
+  }
+
+  /** Cancels a timer, which need not exist. */
+  cancel(queue: string, key: string): this {
+    this.body.timers.push({ op: 'cancel', queue, timerKey: key });
+    return this;
+  }
+}
