@@ -12,13 +12,17 @@ from typing import Any
 
 import httpx
 
-from . import _http
+from . import _http, _steps, _transaction
 from ._async_client import AsyncRegent
 from ._consumer import Options, canceled
 from ._http import check
+from ._kv import KV, AsyncKV, Entry, WriteResult
 from ._outbox import Pushed, push_in_transaction, push_in_transaction_async
+from ._streams import AsyncStream, Cycle, Stream
 from ._threads import BlockingConsumer
-from ._types import DeadLetter, ErrorHook, Handler, Item, LeaseLost, Message, RegentError
+from ._timers import AsyncTimers, Timers
+from ._transaction import Transaction
+from ._types import DeadLetter, ErrorHook, Handler, Item, LeaseLost, Message, RegentError, RolledBack
 from .rest.api.messages import push
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.push_result import PushResult
@@ -26,6 +30,8 @@ from .rest.models.push_result import PushResult
 __all__ = [
     "AsyncRegent", "Batcher", "DeadLetter", "Item", "LeaseLost", "Message", "PoppedMessage", "Pushed", "Regent",
     "RegentError", "canceled", "check", "push_in_transaction", "push_in_transaction_async",
+    "KV", "AsyncKV", "Entry", "WriteResult", "Timers", "AsyncTimers", "Stream", "AsyncStream", "Cycle", "Transaction",
+    "RolledBack",
 ]
 
 
@@ -77,6 +83,26 @@ class Regent:
             concurrency=concurrency, backoff=backoff, grace=grace, on_error=on_error, tries=self._tries,
         )
         BlockingConsumer(options, self.rest.get_httpx_client()).run_blocking()
+
+    def kv(self, namespace: str) -> KV:
+        """Return one namespace of the key-value store."""
+        return KV(self, namespace)
+
+    def timers(self, queue: str) -> Timers:
+        """Return the timers of one queue."""
+        return Timers(self, queue)
+
+    def stream(
+        self, name: str, source: str, *, version: str = "1", reset: bool = False, state_ttl: int | None = None
+    ) -> Stream:
+        """Return a stream query that consumes source from its start. It is registered on its first use.
+
+        Change version when the format of the state changes; reset then deletes the old state instead of failing.
+        state_ttl deletes keys that are not written for that many seconds, and 0 keeps them.
+        """
+        return Stream(self, name, source, version, reset, state_ttl)
+
+    commit = _steps.blocking(_transaction.commit)
 
     def _retry(self, call: Callable[[], Any]) -> Any:
         attempt = 1

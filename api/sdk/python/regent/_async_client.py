@@ -5,8 +5,11 @@ from typing import Self
 
 import httpx
 
-from . import _http
+from . import _http, _steps, _transaction
 from ._consumer import Consumer, Options
+from ._kv import AsyncKV
+from ._streams import AsyncStream
+from ._timers import AsyncTimers
 from ._types import ErrorHook, Handler, Item, RegentError
 from .rest.api.messages import push
 from .rest.models.push_result import PushResult
@@ -88,6 +91,26 @@ class AsyncRegent:
             concurrency=concurrency, backoff=backoff, grace=grace, on_error=on_error, tries=self._tries,
         )  # fmt: skip
         await Consumer(options, self.rest.get_async_httpx_client().request).run()
+
+    def kv(self, namespace: str) -> AsyncKV:
+        """Return one namespace of the key-value store."""
+        return AsyncKV(self, namespace)
+
+    def timers(self, queue: str) -> AsyncTimers:
+        """Return the timers of one queue."""
+        return AsyncTimers(self, queue)
+
+    def stream(
+        self, name: str, source: str, *, version: str = "1", reset: bool = False, state_ttl: int | None = None
+    ) -> AsyncStream:
+        """Return a stream query that consumes source from its start. It is registered on its first use.
+
+        Change version when the format of the state changes; reset then deletes the old state instead of failing.
+        state_ttl deletes keys that are not written for that many seconds, and 0 keeps them.
+        """
+        return AsyncStream(self, name, source, version, reset, state_ttl)
+
+    commit = _steps.awaitable(_transaction.commit)
 
 
 async def _raise_for_error_page(response: httpx.Response) -> None:

@@ -50,7 +50,7 @@ def response_error(status: int, headers: Mapping[str, str], content: bytes) -> R
         body = {}
     after = headers.get("Retry-After", "0")
     return RegentError(
-        body.get("error") or httpx.codes.get_reason_phrase(status),
+        body.get("detail") or body.get("error") or httpx.codes.get_reason_phrase(status),
         int(status),
         body.get("code", ""),
         bool(body.get("retryable", status in (429, 503))),

@@ -27,6 +27,17 @@ class LeaseLost(Exception):
     """Reported when a lease ended before its messages were acknowledged. The server redelivers them."""
 
 
+class RolledBack(Exception):
+    """A transaction or a stream cycle changed nothing.
+
+    reason is duplicate, ack_rejected or kv_precondition for a transaction, and QN404 or QN409 for a cycle.
+    """
+
+    def __init__(self, text: str, reason: str = ""):
+        super().__init__(text)
+        self.reason = reason
+
+
 @dataclass
 class Item:
     """One message to push. A missing id is generated, so that a retried push stores nothing twice."""

@@ -1,0 +1,124 @@
+"""Runs one definition of an operation in both the synchronous and the asyncio client.
+
+An operation is a generator that yields requests and receives their decoded responses.
+"""
+
+import asyncio
+import functools
+import time
+from collections.abc import Callable, Coroutine, Generator
+from dataclasses import dataclass
+from typing import Any, Concatenate, ParamSpec, Protocol, TypeVar, cast
+from urllib.parse import quote
+
+import httpx
+
+from . import _http
+from ._types import RegentError
+from .rest.client import AuthenticatedClient
+
+
+@dataclass
+class Request:
+    """A POST if it has a body, otherwise a GET. Unless it is repeatable, it is retried only after a 429."""
+
+    path: str
+    body: object = None
+    params: dict[str, Any] | None = None
+    repeatable: bool = False
+
+    def build(self, http: httpx.Client | httpx.AsyncClient) -> httpx.Request:
+        return http.build_request("GET" if self.body is None else "POST", self.path, json=self.body, params=self.params)
+
+
+class Caller(Protocol):
+    """A client, or a resource with a client's settings."""
+
+    rest: AuthenticatedClient
+    _tries: int | None
+
+
+class Resource:
+    """The base of the objects that group a client's operations."""
+
+    def __init__(self, client: Caller):
+        self.rest, self._tries = client.rest, client._tries
+
+
+C = TypeVar("C", bound=Caller)
+P = ParamSpec("P")
+T = TypeVar("T")
+Steps = Generator[Request, Any, T]
+
+
+def blocking(operation: Callable[Concatenate[C, P], Steps[T]]) -> Callable[Concatenate[C, P], T]:
+    """Turn an operation into a plain method."""
+
+    @functools.wraps(operation)
+    def method(self: C, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        steps, response = operation(self, *args, **kwargs), None
+        try:
+            while True:
+                response = _send(self, steps.send(response))
+        except StopIteration as done:
+            return cast(T, done.value)
+
+    return method
+
+
+def awaitable(operation: Callable[Concatenate[C, P], Steps[T]]) -> Callable[Concatenate[C, P], Coroutine[Any, Any, T]]:
+    """Turn an operation into an async method."""
+
+    @functools.wraps(operation)
+    async def method(self: C, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        steps, response = operation(self, *args, **kwargs), None
+        try:
+            while True:
+                response = await _send_async(self, steps.send(response))
+        except StopIteration as done:
+            return cast(T, done.value)
+
+    return method
+
+
+def members(**values: Any) -> dict[str, Any]:
+    """Return the arguments that are not None."""
+    return {name: value for name, value in values.items() if value is not None}
+
+
+def segment(name: str) -> str:
+    """Encode a name as one path segment. httpx would resolve unencoded dots."""
+    return quote(name, safe="").replace(".", "%2E")
+
+
+def _send(caller: Caller, request: Request) -> Any:
+    http, attempt = caller.rest.get_httpx_client(), 1
+    while True:
+        try:
+            return _decode(http.send(request.build(http)))
+        except (RegentError, httpx.TransportError) as error:
+            time.sleep(_delay_or_raise(caller, request, attempt, error))
+            attempt += 1
+
+
+async def _send_async(caller: Caller, request: Request) -> Any:
+    http, attempt = caller.rest.get_async_httpx_client(), 1
+    while True:
+        try:
+            return _decode(await http.send(request.build(http)))
+        except (RegentError, httpx.TransportError) as error:
+            await asyncio.sleep(_delay_or_raise(caller, request, attempt, error))
+            attempt += 1
+
+
+def _decode(response: httpx.Response) -> Any:
+    if not response.is_success:
+        raise _http.response_error(response.status_code, response.headers, response.content)
+    return response.json() if response.content else None
+
+
+def _delay_or_raise(caller: Caller, request: Request, attempt: int, error: Exception) -> float:
+    retry = _http.transient(error) if request.repeatable else isinstance(error, RegentError) and error.status == 429
+    if not retry or attempt >= (caller._tries or _http.PUSH_TRIES):
+        raise error
+    return _http.retry_delay(attempt, error)

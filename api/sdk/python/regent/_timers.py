@@ -1,0 +1,80 @@
+"""Timers, which push a message at a later time."""
+
+import base64
+import json
+from typing import Any
+
+from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
+from .rest.models.timer import Timer
+from .rest.models.timer_lookup import TimerLookup
+from .rest.models.timer_result import TimerResult
+
+_PATH = "/api/v1/timers"
+
+
+def schedule_operation(
+    queue: str, key: str, value: Any, delay: float, partition: str | None, id: str | None
+) -> dict[str, Any]:
+    """Return the operation that schedules a timer."""
+    payload = base64.b64encode(json.dumps(value, allow_nan=False, separators=(",", ":")).encode()).decode()
+    return members(
+        op="schedule", queue=queue, timerKey=key, payload=payload, delayMs=delay * 1000, partition=partition, txn=id
+    )
+
+
+class _QueueTimers(Resource):
+    def __init__(self, client: Caller, queue: str):
+        super().__init__(client)
+        self.queue = queue
+
+
+def _schedule(
+    self: _QueueTimers, key: str, value: Any, *, delay: float, partition: str | None = None, id: str | None = None
+) -> Steps[TimerResult]:
+    """Push value after delay seconds, with id as its transaction id. Replaces a pending timer with this key."""
+    response = yield Request(_PATH, {"operations": [schedule_operation(self.queue, key, value, delay, partition, id)]})
+    return TimerResult.from_dict(response["results"][0])
+
+
+def _cancel(self: _QueueTimers, key: str) -> Steps[bool]:
+    """Cancel a timer. Return False if it does not exist, which includes that it has fired."""
+    response = yield Request(_PATH, {"operations": [{"op": "cancel", "queue": self.queue, "timerKey": key}]})
+    return bool(response["results"][0]["ok"])
+
+
+def _get(self: _QueueTimers, key: str) -> Steps[TimerLookup | None]:
+    """Return a pending timer, with its stored payload in base64, or None."""
+    response = yield Request(f"{_PATH}/{segment(self.queue)}/{segment(key)}", repeatable=True)
+    return TimerLookup.from_dict(response) if response["found"] else None
+
+
+def _list(
+    self: _QueueTimers, prefix: str = "", *, after: str | None = None, limit: int | None = None
+) -> Steps[list[Timer]]:
+    """Return the pending timers whose keys start with prefix, in byte order: all of them, or at most limit."""
+    timers: list[Timer] = []
+    while True:
+        params = members(prefix=prefix or None, after=after, limit=min(limit or 1000, 1000))
+        page = yield Request(f"{_PATH}/{segment(self.queue)}", params=params, repeatable=True)
+        timers += map(Timer.from_dict, page["rows"])
+        after = page["nextAfter"]
+        if after is None or (limit is not None and len(timers) >= limit):
+            return timers[:limit]
+
+
+class Timers(_QueueTimers):
+    """The timers of one queue; see Regent.timers."""
+
+    schedule = blocking(_schedule)
+    cancel = blocking(_cancel)
+    get = blocking(_get)
+    list = blocking(_list)
+
+
+class AsyncTimers(_QueueTimers):
+    """The timers of one queue; see AsyncRegent.timers."""
+
+    schedule = awaitable(_schedule)
+    cancel = awaitable(_cancel)
+    get = awaitable(_get)
+    list = awaitable(_list)

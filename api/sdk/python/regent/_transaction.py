@@ -1,0 +1,75 @@
+"""Transactions over messages, keys and timers."""
+
+from typing import Any, Self
+
+from . import _http
+from ._kv import expiry
+from ._steps import Caller, Request, Steps, members
+from ._timers import schedule_operation
+from ._types import Item, Message, RolledBack
+from .rest.models.transaction_result import TransactionResult
+
+
+class Transaction:
+    """Collects operations for a client's commit method. The arguments are those of the separate calls.
+
+    A key-value write whose condition does not hold rolls the transaction back.
+    """
+
+    def __init__(self) -> None:
+        self._body: dict[str, list[dict[str, Any]]] = {"operations": [], "kv": [], "timers": []}
+
+    def push(self, queue: str, *items: Item) -> Self:
+        """Push messages. An id that is already stored rolls the transaction back."""
+        return self._add("operations", {"type": "push"} | _http.push_request(queue, items).to_dict())
+
+    def ack(self, message: Message) -> Self:
+        """Complete a delivered message. A lost lease rolls the transaction back."""
+        info = message.info
+        operation = members(type="ack", transactionId=info.transaction_id, partitionId=str(info.partition_id))
+        return self._add("operations", operation | members(consumerGroup=info.consumer_group, leaseId=info.lease_id))
+
+    def put(self, namespace: str, key: str, value: Any, *, ttl: float | None = None, expect: int | None = None) -> Self:
+        """Store a value."""
+        operation = members(op="put", ns=namespace, key=key, expect=expect, required=True)
+        return self._add("kv", operation | {"value": value} | expiry(ttl))
+
+    def delete(self, namespace: str, key: str, *, expect: int | None = None) -> Self:
+        """Delete a key. Without expect, it need not exist."""
+        return self._add("kv", members(op="delete", ns=namespace, key=key, expect=expect, required=expect is not None))
+
+    def increment(
+        self,
+        namespace: str,
+        key: str,
+        delta: float = 1,
+        *,
+        ttl: float | None = None,
+        min: float | None = None,
+        max: float | None = None,
+    ) -> Self:
+        """Add to a number."""
+        operation = members(op="incr", ns=namespace, key=key, delta=delta, min=min, max=max, required=True)
+        return self._add("kv", operation | expiry(ttl))
+
+    def schedule(
+        self, queue: str, key: str, value: Any, *, delay: float, partition: str | None = None, id: str | None = None
+    ) -> Self:
+        """Schedule or replace a timer."""
+        return self._add("timers", schedule_operation(queue, key, value, delay, partition, id))
+
+    def cancel(self, queue: str, key: str) -> Self:
+        """Cancel a timer, which need not exist."""
+        return self._add("timers", {"op": "cancel", "queue": queue, "timerKey": key})
+
+    def _add(self, kind: str, operation: dict[str, Any]) -> Self:
+        self._body[kind].append(operation)
+        return self
+
+
+def commit(self: Caller, transaction: Transaction) -> Steps[list[TransactionResult]]:
+    """Commit all operations, or raise RolledBack. Results are ordered: pushes and acks, then keys, then timers."""
+    response = yield Request("/api/v1/transaction", transaction._body)
+    if not response["success"]:
+        raise RolledBack(response["error"], response["reason"])
+    return [TransactionResult.from_dict(result) for result in response["results"]]
