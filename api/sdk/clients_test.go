@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -18,7 +19,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api"
+	"regent.local/regent/db"
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/workers"
 )
 
 func TestMain(m *testing.M) {
@@ -29,9 +32,12 @@ func TestMain(m *testing.M) {
 	}
 }
 
+// serve starts a server that also fires timers.
 func serve(t *testing.T) (url string) {
 	t.Helper()
-	return serveOn(t, func(cfg *api.Config) { cfg.DatabaseURL, cfg.PoolSize = dbtest.New(t).DSN, 8 })
+	database := dbtest.New(t)
+	t.Cleanup(workers.Start(t.Context(), workers.Timers(db.New(database.Pool), 100*time.Millisecond, func([]db.TimerFireRow) {}, slog.Default())))
+	return serveOn(t, func(cfg *api.Config) { cfg.DatabaseURL, cfg.PoolSize = database.DSN, 8 })
 }
 
 // serveOn starts a server with another configuration.
@@ -134,7 +140,7 @@ func (c *toolChain) try(command []string) string {
 
 func TestTypeScriptClient(t *testing.T) {
 	t.Parallel()
-	if _, missing := node.run(t, serve(t), "node", "--test", "test/smoke.test.mjs", "build/scenarios/client.test.js"); missing != "" {
+	if _, missing := node.run(t, serve(t), "node", "--test", "test/smoke.test.mjs", "build/scenarios/client.test.js", "build/scenarios/state.test.js"); missing != "" {
 		t.Skip(missing)
 	}
 }
@@ -142,6 +148,13 @@ func TestTypeScriptClient(t *testing.T) {
 func TestPythonClient(t *testing.T) {
 	t.Parallel()
 	if _, missing := python.run(t, serve(t), pythonProgram, "-m", "unittest", "discover", "test"); missing != "" {
+		t.Skip(missing)
+	}
+}
+
+func TestQueenMQClient(t *testing.T) {
+	t.Parallel()
+	if _, missing := python.run(t, serve(t), pythonProgram, "test/queen_mq.py"); missing != "" {
 		t.Skip(missing)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -98,4 +99,13 @@ func TestOutboxRecipesInSQL(t *testing.T) {
 	}
 	require.Equal(t, []string{"customer-4 16", "customer-4 18"}, popped("orders"))
 	require.Equal(t, []string{"customer-4 19", "customer-4 20"}, popped("imports"))
+}
+
+func TestPythonExamplesOfTheManual(t *testing.T) {
+	t.Parallel()
+	out, missing := python.run(t, serve(t), pythonProgram, "-c", strings.Join(codeBlocks(t, "../../docs/sdks.md", "python"), ""))
+	if missing != "" {
+		t.Skip(missing)
+	}
+	require.Equal(t, "already charged: kv_precondition\n{'total': 42}\n", out)
 }
