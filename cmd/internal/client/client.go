@@ -22,6 +22,7 @@ import (
 // types.
 type Client interface {
 	KVStore
+	TimerClient
 	// Push stores items in order and returns one result per item.
 	Push(ctx context.Context, items []PushItem) ([]PushResult, error)
 	// Pop claims messages; none is not an error.

@@ -1,0 +1,90 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+	"regent.local/regent/api/wire"
+)
+
+// ScheduleTimer implements Client. The API takes only delays, so a time is converted with the local clock.
+func (c *HTTP) ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error) {
+	return c.applyTimer(ctx, func() wire.TimerOperation {
+		if t.At != nil {
+			t.Delay = time.Until(*t.At)
+		}
+		return wire.TimerOperation{
+			Op: "schedule", Queue: t.Queue, TimerKey: t.Key, Partition: Optional(t.Partition), Txn: Optional(t.TransactionID),
+			DelayMs: new(t.Delay.Seconds() * 1000), Payload: new(base64.StdEncoding.EncodeToString(t.Payload)),
+		}
+	})
+}
+
+// DeleteTimer implements Client.
+func (c *HTTP) DeleteTimer(ctx context.Context, queue, key string) (TimerResult, error) {
+	return c.applyTimer(ctx, func() wire.TimerOperation { return wire.TimerOperation{Op: "cancel", Queue: queue, TimerKey: key} })
+}
+
+// applyTimer sends one operation, which it builds again for each attempt.
+func (c *HTTP) applyTimer(ctx context.Context, operation func() wire.TimerOperation) (TimerResult, error) {
+	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+		request, err := json.Marshal(wire.TimersRequest{Operations: []wire.TimerOperation{operation()}})
+		if err != nil {
+			return nil, err
+		}
+		return c.ApplyTimersWithBody(ctx, JSONType, bytes.NewReader(request))
+	})
+	var response wire.TimersResponse
+	if err == nil {
+		err = Decode(body, &response)
+	}
+	if err == nil {
+		err = CheckResultCount(1, len(response.Results))
+	}
+	if err != nil {
+		return TimerResult{}, fmt.Errorf("%s timer: %w", operation().Op, err)
+	}
+	return response.Results[0], nil
+}
+
+// Timer implements Client.
+func (c *HTTP) Timer(ctx context.Context, queue, key string) (*Timer, error) {
+	if err := CheckPathNames(queue, key); err != nil {
+		return nil, err
+	}
+	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.GetTimer(ctx, queue, key) })
+	if err != nil {
+		return nil, fmt.Errorf("show timer: %w", err)
+	}
+	var response struct {
+		Timer
+		Found   bool
+		Payload []byte
+	}
+	if err := Decode(body, &response); err != nil || !response.Found {
+		return nil, err
+	}
+	response.Data = response.Payload
+	return &response.Timer, nil
+}
+
+// Timers implements Client.
+func (c *HTTP) Timers(ctx context.Context, queue, prefix, after string, limit int) ([]Timer, error) {
+	if err := CheckPathNames(queue); err != nil {
+		return nil, err
+	}
+	params := &rest.ListTimersParams{Prefix: Optional(prefix), After: Optional(after), Limit: new(int64(limit))}
+	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListTimers(ctx, queue, params) })
+	if err != nil {
+		return nil, fmt.Errorf("list timers: %w", err)
+	}
+	var page struct{ Rows []Timer }
+	err = Decode(body, &page)
+	return page.Rows, err
+}

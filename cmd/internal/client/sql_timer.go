@@ -1,0 +1,81 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"regent.local/regent/db"
+)
+
+// ScheduleTimer implements Client.
+func (c *SQL) ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error) {
+	return c.applyTimer(ctx, "schedule", func() (db.TimerResultRow, error) {
+		return c.Queries.Schedule(ctx, db.ScheduleParams{
+			Queue: t.Queue, TimerKey: &t.Key, Partition: Optional(t.Partition), TransactionID: Optional(t.TransactionID),
+			Payload: t.Payload, DeliverAt: t.At, DelayMs: t.Delay.Milliseconds(),
+		})
+	})
+}
+
+// DeleteTimer implements Client.
+func (c *SQL) DeleteTimer(ctx context.Context, queue, key string) (TimerResult, error) {
+	return c.applyTimer(ctx, "cancel", func() (db.TimerResultRow, error) { return c.Queries.CancelTimer(ctx, queue, key) })
+}
+
+func (c *SQL) applyTimer(ctx context.Context, verb string, call func() (db.TimerResultRow, error)) (TimerResult, error) {
+	var row db.TimerResultRow
+	err := c.write(ctx, RetryUnsent, func() (err error) {
+		row, err = call()
+		return err
+	})
+	if err != nil {
+		return TimerResult{}, fmt.Errorf("%s timer: %w", verb, err)
+	}
+	result := TimerResult{OK: row.Status != "absent", Status: row.Status, Queue: row.Queue, TimerKey: row.TimerKey, Txn: row.TransactionID}
+	if row.MessageID != nil && row.DeliverAt != nil {
+		result.MessageID, result.DeliverAt = row.MessageID.String(), timerTime(*row.DeliverAt)
+	}
+	return result, nil
+}
+
+// Timer implements Client.
+func (c *SQL) Timer(ctx context.Context, queue, key string) (*Timer, error) {
+	found, err := c.readTimers(ctx, "show timer", func() ([]db.TimerRow, error) {
+		return c.Queries.GetTimer(ctx, db.GetTimerParams{Queue: queue, TimerKey: key})
+	})
+	if len(found) == 0 {
+		return nil, err
+	}
+	return &found[0], nil
+}
+
+// Timers implements Client.
+func (c *SQL) Timers(ctx context.Context, queue, prefix, after string, limit int) ([]Timer, error) {
+	return c.readTimers(ctx, "list timers", func() ([]db.TimerRow, error) {
+		return c.Queries.ListTimers(ctx, db.ListTimersParams{Queue: queue, Prefix: prefix, After: after, MaxRows: int32(limit)})
+	})
+}
+
+func (c *SQL) readTimers(ctx context.Context, what string, call func() ([]db.TimerRow, error)) ([]Timer, error) {
+	var rows []db.TimerRow
+	err := c.Run(ctx, RetryIdempotent, func() (err error) {
+		rows, err = call()
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", what, err)
+	}
+	timers := make([]Timer, len(rows))
+	for i, r := range rows {
+		timers[i] = Timer{
+			Queue: r.Queue, Key: r.TimerKey, Partition: r.Partition, TransactionID: r.TransactionID, MessageID: r.MessageID.String(),
+			Encrypted: r.Encrypted, ProducerSub: r.ProducerSub, Attempts: r.Attempts, LastError: r.LastError, Data: r.Payload,
+			DeliverAt: timerTime(r.DeliverAt), CreatedAt: timerTime(r.CreatedAt), UpdatedAt: timerTime(r.UpdatedAt),
+		}
+	}
+	return timers, nil
+}
+
+// timerTime formats a time as the timer routes do.
+func timerTime(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000000Z") }
