@@ -26,6 +26,11 @@ func TestPartitionsAreSortedAndPaged(t *testing.T) {
 	} {
 		require.Equal(t, want, ts.column(list+query, "partitions", "name"), query)
 	}
+	for _, name := range []string{"z", "y", "x", "b_"} {
+		ts.pushSeries("q", name, 1)
+	}
+	ts.get("/api/v1/pop/queue/q/partition/b_?consumerGroup=g&subscriptionMode=all&batch=1&autoAck=true")
+	require.Equal(t, "ba a c z y x b_", ts.column(list+"sort=age", "partitions", "name"), "consumed messages do not count")
 	require.Equal(t, "slow", ts.column(list+"partition=c", "partitions", "consumerGroup"))
 	require.Equal(t, 404, ts.get("/api/v1/resources/queues/missing/partitions").Status)
 }

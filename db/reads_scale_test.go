@@ -39,6 +39,7 @@ var administrativeReads = []string{
 	"get_dead_letter_signatures_v1('q1')",
 	"partitions_changed_v1('q1')",
 	"get_retention_preview_v1('q1')",
+	"configure_queue_v1('q1', jsonb_build_object('retentionSeconds', 1), p_dry_run => true)",
 	"get_retention_series_v1(p_group_by => 'queue')",
 	"get_workload_v1(p_group_by => 'queue')",
 	"get_partition_liveness_v1()",
@@ -50,6 +51,22 @@ var administrativeReads = []string{
 	"list_lag_v1()",
 	"list_queue_metrics_v1()",
 	"list_retained_bytes_v1()",
+	"list_queue_stats_v1(p_sort => 'age')",
+	"list_group_stats_v1(p_sort => 'lag')",
+	"list_group_stats_v1('q1')",
+	"list_group_pins_v1('q1')",
+	"get_stats_history_v1()",
+	"list_partitions_v1('q1')",
+	"list_partitions_v1('q1', p_sort => 'lag')",
+	"list_partitions_v1('q1', 'g', p_sort => 'age')",
+	"list_retention_status_v1('q1')",
+	"seek_consumer_group_v1('q1', 'g', p_timestamp => 'epoch', p_dry_run => true)",
+	"search_messages_v1(p_transaction_id => 'missing')",
+	"search_messages_v1(p_text => 'missing')",
+	"search_dead_letters_v1('q1')",
+	"search_dead_letters_v1(p_signature => 'missing')",
+	"summarize_dead_letters_v1()",
+	"redrive_dead_letters_step_v1(p_dry_run => true)",
 	"queue_status",
 	"group_status",
 	"partition_status",
@@ -119,8 +136,8 @@ func rowMeter(t *testing.T, dsn string) func(query string) int {
 func TestAdministrativeReadsAreLinear(t *testing.T) {
 	t.Parallel()
 	const rowsPerPartition = 150
-	partitions := sized(600, 10_000)
-	for _, queues := range []int{1, partitions} {
+	many := sized(600, 10_000)
+	for queues, partitions := range map[int]int{1: sized(600, 100_000), many: many} {
 		t.Run(fmt.Sprintf("%d queues", queues), func(t *testing.T) {
 			t.Parallel()
 			d := dbtest.New(t)

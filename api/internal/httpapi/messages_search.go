@@ -64,7 +64,7 @@ func (h *searchHandler) register(api huma.API) {
 	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
 		OperationID: "search-messages", Method: http.MethodGet, Path: "/api/v1/messages/search",
 		Summary: "Search messages by transaction id, key, text or time",
-		Description: "Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 " +
+		Description: "Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 " +
 			"segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.",
 		Errors:    []int{http.StatusNotFound},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.MessageSearchPage](api, "The matches of this step.", nil)},

@@ -17,6 +17,9 @@ CREATE OR REPLACE FUNCTION queen.list_partitions_v1(
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_custom_plan
+-- A merge join would read partitions and cursors in the random order of their ids.
+SET enable_mergejoin = off
+SET work_mem = '64MB'
 SET jit = off AS $$
 DECLARE
     v_queue_id uuid := (queen._find_queue(p_queue, queen._tenant(p_tenant_id))).id;
@@ -29,28 +32,39 @@ BEGIN
               AND (p_prefix IS NULL OR starts_with(h.name, p_prefix))
         ),
         lagging AS (
-            SELECT h.id, h.name,
-                CASE p_sort WHEN 'lag' THEN -o.lag ELSE queen._time_rank((
-                    SELECT s.at FROM queen._pending_since(
-                        h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, c.done) s)) END AS rank
-            FROM matching h
-            CROSS JOIN LATERAL (
-                SELECT greatest(coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
-                    min(k.committed)), h.log_start - 1) AS done
-                FROM queen.log_consumers k
-                WHERE k.partition_id = h.id AND (p_consumer_group IS NULL OR k.consumer_group = p_consumer_group)
+            SELECT c.*, o.lag
+            FROM (
+                SELECT h.id, h.name, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.head_stamp,
+                    greatest(coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
+                        min(k.committed)), h.log_start - 1) AS done
+                FROM matching h
+                LEFT JOIN queen.log_consumers k ON k.partition_id = h.id
+                    AND (p_consumer_group IS NULL OR k.consumer_group = p_consumer_group)
+                GROUP BY h.id, h.name, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.head_stamp
             ) c
-            CROSS JOIN LATERAL (SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, c.done) AS lag) o
+            CROSS JOIN LATERAL (SELECT queen._owed(c.id, c.log_start, c.head_offset, c.removed_frames, c.done) AS lag) o
             WHERE o.lag > 0
-            OFFSET 0 -- compute rank once
+        ),
+        ranked AS (
+            SELECT l.id, l.name, -l.lag AS rank FROM lagging l WHERE p_sort = 'lag'
+            UNION ALL
+            SELECT l.id, l.name, queen._time_rank(s.at)
+            FROM lagging l
+            CROSS JOIN LATERAL (SELECT o.at FROM queen._oldest_pending_at(l.id, l.log_start, l.done + 1) o OFFSET 0) s
+            -- Skip the segment lookup if a whole page of partitions ends before this one begins.
+            WHERE p_sort = 'age' AND (l.oldest_live_at > (
+                SELECT x.head_stamp FROM lagging x
+                WHERE p_after IS NULL OR queen._time_rank(coalesce(x.oldest_live_at, '-infinity')) > r_after.rank
+                ORDER BY x.head_stamp
+                OFFSET p_limit LIMIT 1)) IS NOT TRUE
         ),
         page AS (
             (SELECT h.id, h.name, 0 AS rank FROM matching h
              WHERE p_sort = 'name' AND (p_after IS NULL OR h.name > r_after.name)
              ORDER BY h.name LIMIT p_limit + 1)
             UNION ALL
-            (SELECT l.id, l.name, l.rank FROM lagging l
-             WHERE p_sort <> 'name' AND (p_after IS NULL OR (l.rank, l.name) > (r_after.rank, r_after.name))
+            (SELECT l.id, l.name, l.rank FROM ranked l
+             WHERE p_after IS NULL OR (l.rank, l.name) > (r_after.rank, r_after.name)
              ORDER BY l.rank, l.name LIMIT p_limit + 1)
         )
         SELECT queen._page_document('partitions',

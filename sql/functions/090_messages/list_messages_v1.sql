@@ -37,14 +37,24 @@ BEGIN
     RETURN QUERY
     SELECT m.*
     FROM (
-        SELECT l.queue, l.id, l.name, o.at, o.created_at
-        FROM queen._matching_partitions(v_tenant, p_queue, p_partition, p_namespace, p_task, v_from) l
+        SELECT l.queue_id, l.id, l.name, o.at, o.created_at
+        FROM (
+            -- Count the partitions that certainly contribute a newer message than any in this one.
+            SELECT h.queue_id, h.id, h.name,
+                count(*) FILTER (WHERE p_status IS NULL AND h.head_stamp < v_to AND h.head_offset >= h.log_start
+                        AND h.removed_frames = 0)
+                    OVER (ORDER BY h.head_stamp DESC, h.id ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS newer
+            FROM queen._matching_partitions(v_tenant, p_queue, p_partition, p_namespace, p_task, v_from) p
+            CROSS JOIN LATERAL (SELECT * FROM queen.partition_head y WHERE y.id = p.id OFFSET 0) h
+        ) l
         CROSS JOIN LATERAL queen._matching_offsets(l.id, p_status, v_from, v_to, v_rows::bigint + p_offset) o
+        WHERE l.newer < v_rows::bigint + p_offset
         ORDER BY o.created_at DESC, l.id, o.at DESC
         LIMIT v_rows
         OFFSET p_offset
     ) x
-    CROSS JOIN LATERAL queen._message_at(x.queue, x.id, x.name, x.at) m
+    CROSS JOIN LATERAL (SELECT y AS queue FROM queen.queues y WHERE y.id = x.queue_id OFFSET 0) q
+    CROSS JOIN LATERAL queen._message_at(q.queue, x.id, x.name, x.at) m
     ORDER BY x.created_at DESC, x.id, x.at DESC;
 END $$;
 COMMENT ON FUNCTION queen.list_messages_v1(text, text, text, text, text, timestamptz, timestamptz, integer, integer,
@@ -67,9 +77,9 @@ CREATE OR REPLACE FUNCTION queen._matching_partitions(
     p_namespace text,
     p_task text,
     p_from timestamptz
-) RETURNS TABLE (queue queen.queues, id uuid, name text)
+) RETURNS TABLE (id uuid)
 LANGUAGE sql STABLE AS $$
-    SELECT q, p.id, p.name
+    SELECT p.id
     FROM queen.queues q
     JOIN queen.log_partitions p ON p.queue_id = q.id
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL

@@ -17,7 +17,7 @@ CREATE OR REPLACE FUNCTION queen.search_messages_v1(
     p_order text DEFAULT 'newest',
     p_limit integer DEFAULT 100,
     p_after text DEFAULT NULL,
-    p_budget integer DEFAULT 10000,
+    p_budget integer DEFAULT 5000,
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER

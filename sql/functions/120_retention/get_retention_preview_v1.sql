@@ -14,6 +14,8 @@ CREATE OR REPLACE FUNCTION queen.get_retention_preview_v1(
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
 SET jit = off AS $$
 DECLARE
     r_queue queen.queues;
@@ -26,7 +28,7 @@ BEGIN
     SELECT * INTO r_rules FROM queen.log_retention_cutoffs_v1(ARRAY[r_queue.id]);
     RETURN (
         WITH due AS MATERIALIZED (
-            SELECT p.id, p.name, p.txns_start FROM queen.log_partitions p
+            SELECT p.id, p.name, p.txns_start, p.oldest_txn_at FROM queen.log_partitions p
             WHERE p.queue_id = r_queue.id
               AND (p.oldest_live_at < greatest(r_rules.age_before, r_rules.completed_before, r_rules.evict_before)
                    OR p.oldest_live_at IS NOT NULL AND (r_rules.max_bytes > 0 OR r_rules.max_messages > 0)
@@ -43,6 +45,7 @@ BEGIN
                    coalesce(bool_or(h.hash_rows >= v_rows), false) AS clipped
             FROM (SELECT * FROM due LIMIT v_parts) l
             CROSS JOIN LATERAL queen._hash_cut(l.id, l.txns_start, r_rules.hashes_before, v_rows) h
+            WHERE l.oldest_txn_at < r_rules.hashes_before
         )
         SELECT json_build_object(
             'queue', r_queue.name,

@@ -17,12 +17,16 @@ CREATE OR REPLACE FUNCTION queen._slowest_active(
 ) RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_idle text[] := ARRAY(
+    v_idle text[];
+    v_slowest bigint;
+BEGIN
+    IF coalesce(cardinality(p_idle_groups), 0) = 0 THEN
+        RETURN (SELECT min(c.committed) FROM queen.log_consumers c WHERE c.partition_id = p_partition_id);
+    END IF;
+    v_idle := ARRAY(
         SELECT l.consumer_group FROM queen.log_consumers l
         WHERE l.partition_id = p_partition_id AND l.consumer_group = ANY (p_idle_groups)
           AND coalesce(l.worker_id IS NULL OR l.lease_expires_at <= clock_timestamp(), true));
-    v_slowest bigint;
-BEGIN
     IF NOT p_no_lock AND v_idle <> '{}' THEN
         v_idle := ARRAY(
             SELECT l.consumer_group FROM queen.log_consumers l

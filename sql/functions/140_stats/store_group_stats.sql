@@ -1,16 +1,16 @@
 /*
- * Counts all groups into queen.group_stats. p_seconds is the time since the previous refresh.
+ * Replaces the contents of queen.group_stats. p_seconds is the time since the previous refresh.
  *
  * Locks:     the caller holds the task's advisory lock.
- * Bounds:    as _count_groups; writes only the groups that changed.
+ * Bounds:    reads all groups; writes only those that changed.
  */
 CREATE OR REPLACE FUNCTION queen._store_group_stats(
-    p_at timestamptz,
+    r_groups queen.group_stats[],
     p_seconds double precision
 ) RETURNS void
 LANGUAGE sql VOLATILE AS $$
     WITH counted AS MATERIALIZED (
-        SELECT * FROM queen._count_groups(NULL, p_at)
+        SELECT * FROM unnest(r_groups)
     ),
     removed AS (
         DELETE FROM queen.group_stats g
@@ -34,4 +34,4 @@ LANGUAGE sql VOLATILE AS $$
         stuck_partitions = EXCLUDED.stuck_partitions, leases = EXCLUDED.leases, consumed = EXCLUDED.consumed,
         consumed_per_second = EXCLUDED.consumed_per_second
 $$;
-REVOKE ALL ON FUNCTION queen._store_group_stats(timestamptz, double precision) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._store_group_stats(queen.group_stats[], double precision) FROM PUBLIC;

@@ -29,17 +29,20 @@ CREATE OR REPLACE FUNCTION queen._store_queue_stats(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_counts queen.queue_count_row[];
+    r_groups queen.group_stats[];
     v_previous timestamptz := (SELECT s.last_computed_at FROM queen.stats s WHERE s.stat_type = 'system');
     v_seconds double precision := greatest(extract(epoch FROM p_at - queen._clamp_time(v_previous)), 0.001);
 BEGIN
-    SELECT coalesce(array_agg(c), '{}') INTO r_counts FROM queen._count_queues(p_at) c;
+    -- One statement, so that a queue and its groups are counted in the same snapshot.
+    SELECT ARRAY(SELECT c FROM queen._count_queues(p_at) c), ARRAY(SELECT g FROM queen._count_groups(NULL, p_at) g)
+    INTO r_counts, r_groups;
     INSERT INTO queen.stats (stat_type, stat_key, tenant_id, queue_id, pushed_total)
     SELECT 'queue', q.id::text, q.tenant_id, q.id, CASE WHEN q.created_at > v_previous THEN 0 END
     FROM queen.queues q
     WHERE q.deleted_at IS NULL AND NOT EXISTS (SELECT FROM queen.stats s WHERE s.queue_id = q.id)
     ORDER BY q.id
     ON CONFLICT DO NOTHING;
-    PERFORM queen._store_group_stats(p_at, v_seconds);
+    PERFORM queen._store_group_stats(r_groups, v_seconds);
     PERFORM queen._store_history(r_counts, p_at, v_seconds);
     -- Lock after counting, so that the locks are held briefly.
     PERFORM FROM queen.stats s WHERE s.stat_type = 'queue' ORDER BY s.queue_id FOR UPDATE;

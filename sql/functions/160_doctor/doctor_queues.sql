@@ -2,13 +2,15 @@
  * Reports inactive groups that prevent the deletion of consumed messages.
  *
  * Isolation: any; one statement.
- * Bounds:    partitions x groups of the queues with completedRetentionSeconds, with two segment lookups each.
+ * Bounds:    partitions x groups of the queues with completedRetentionSeconds; segment lookups for inactive groups.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_groups(
     p_tenant_id uuid,
     p_stuck interval
 ) RETURNS SETOF queen.doctor_row
-LANGUAGE sql VOLATILE AS $$
+LANGUAGE sql VOLATILE
+-- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
+SET enable_nestloop = off AS $$
     SELECT
         'stuck group', 'warning', format('group %s on queue %s', g.consumer_group, g.queue),
         format('idle since %s; it keeps %s of %s from being deleted as consumed. Restart or delete the group',
@@ -24,17 +26,19 @@ LANGUAGE sql VOLATILE AS $$
         FROM queen.queues q
         JOIN queen.partition_head h ON h.queue_id = q.id
         JOIN queen.log_consumers c ON c.partition_id = h.id
-        CROSS JOIN LATERAL (
-            SELECT max(x.last_active_at) AS last_active_at, max(x.leased_until) AS leased_until
+        LEFT JOIN (
+            SELECT x.queue_id, x.consumer_group, max(x.last_active_at) AS last_active_at,
+                max(x.leased_until) AS leased_until
             FROM queen.group_activity x
-            WHERE x.queue_id = q.id AND x.consumer_group = c.consumer_group
-        ) a
+            GROUP BY x.queue_id, x.consumer_group
+        ) a ON a.queue_id = q.id AND a.consumer_group = c.consumer_group
         WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
           AND q.retention_enabled AND q.completed_retention_seconds > 0 AND q.cleanup_policy <> 'compact'
           AND h.oldest_live_at < clock_timestamp() - q.completed_retention_seconds * interval '1 s'
           AND c.committed < h.head_offset
-          AND (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, greatest(c.committed + 1, h.log_start)) o)
-              < clock_timestamp() - q.completed_retention_seconds * interval '1 s'
+          AND CASE WHEN a.last_active_at >= clock_timestamp() - p_stuck THEN false ELSE
+              (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, greatest(c.committed + 1, h.log_start)) o)
+              < clock_timestamp() - q.completed_retention_seconds * interval '1 s' END
         GROUP BY q.id, q.name, c.consumer_group
     ) g
     WHERE g.active_at < clock_timestamp() - p_stuck AND coalesce(g.leased_until < clock_timestamp(), true)

@@ -2,7 +2,7 @@
  * Returns each queue's retention rules and the last day's deletions, as in retention_status.
  *
  * Isolation: any; one statement.
- * Bounds:    as _partition_counts, and the history of one day.
+ * Bounds:    the partitions, with up to two segment lookups each, and the history of one day.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_retention_status_v1(
@@ -41,10 +41,14 @@ SET jit = off AS $$
     CROSS JOIN LATERAL (SELECT q.retention_enabled AND w.windows AND q.cleanup_policy <> 'compact' AS rules) r
     LEFT JOIN (
         SELECT
-            p.queue_id, sum(p.messages)::bigint AS messages, sum(p.size_bytes)::bigint AS size_bytes,
-            min(l.oldest_live_at) AS oldest_at, count(*) FILTER (WHERE l.reclaimed_to < l.log_start) AS unreclaimed
-        FROM queen._partition_counts(queen._tenant(p_tenant_id), p_queue) p
-        JOIN queen.log_partitions l ON l.id = p.partition_id
+            p.queue_id, sum(h.head_offset - h.log_start + 1 - h.removed_frames)::bigint AS messages,
+            sum(z.bytes)::bigint AS size_bytes, min(p.oldest_live_at) AS oldest_at,
+            count(*) FILTER (WHERE p.reclaimed_to < p.log_start) AS unreclaimed
+        FROM queen.queues x
+        JOIN queen.log_partitions p ON p.queue_id = x.id
+        JOIN queen.partition_head h ON h.id = p.id
+        CROSS JOIN LATERAL queen._partition_size(h.id, h.log_start, h.head_cum, h.removed_bytes) z
+        WHERE x.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND (p_queue IS NULL OR x.name = p_queue COLLATE "C")
         GROUP BY p.queue_id
     ) s ON s.queue_id = q.id
     LEFT JOIN (

@@ -1,7 +1,7 @@
 /*
  * Returns the uncompressed size of a partition, computed from its cumulative byte counts.
  *
- * Bounds:    one segment lookup.
+ * Bounds:    one segment lookup if retention has deleted from the partition.
  */
 CREATE OR REPLACE FUNCTION queen._partition_size(
     p_partition_id uuid,
@@ -10,12 +10,12 @@ CREATE OR REPLACE FUNCTION queen._partition_size(
     p_removed_bytes bigint
 ) RETURNS TABLE (bytes bigint)
 LANGUAGE sql STABLE AS $$
-    SELECT coalesce(p_head_cum - p_removed_bytes - (
+    SELECT coalesce(p_head_cum - p_removed_bytes - CASE WHEN p_log_start = 0 THEN 0 ELSE (
         SELECT s.cum_bytes - s.orig_bytes
         FROM queen.log_segments s
         WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start
         ORDER BY s.base_offset
-        LIMIT 1), 0)
+        LIMIT 1) END, 0)
 $$;
 REVOKE ALL ON FUNCTION queen._partition_size(uuid, bigint, bigint, bigint) FROM PUBLIC;
 
