@@ -35,6 +35,7 @@ type Result struct {
 	PostgresCPU   *float64 `json:"postgresCpuSeconds"`
 	PostgresCPUus *float64 `json:"postgresCpuMicrosPerMessage"`
 	ServerCPUus   *float64 `json:"serverCpuMicrosPerMessage"`
+	PageBytes     int      `json:"pageBytes,omitempty"` // of the largest console page
 	Version       string   `json:"serverVersion"`
 	Bare          *Result  `json:"bare,omitempty"` // the baseline of the same work, or the same calls undisturbed
 }
