@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
@@ -14,7 +16,7 @@ import (
 
 func newDLQCmd() *cobra.Command {
 	return parentCmd("dlq", "List, replay and delete dead letters",
-		newDLQListCmd(), newDLQReplayCmd(), newDLQRedriveCmd(), newDLQDeleteCmd())
+		newDLQListCmd(), newDLQSummaryCmd(), newDLQReplayCmd(), newDLQRedriveCmd(), newDLQDeleteCmd())
 }
 
 func newDLQListCmd() *cobra.Command {
@@ -117,27 +119,35 @@ needed.`,
 func newDLQDeleteCmd() *cobra.Command {
 	var remote target.Flags
 	var format term.Format
-	var f client.DeadLetterFilter
+	var f letterFlags
 	var dryRun, yes bool
 	cmd := &cobra.Command{
-		Use:   "delete QUEUE",
-		Short: "Delete the dead letters of a queue",
-		Long: `Delete permanently removes the dead letters of a queue, or of one of its groups.
-Requires --yes; --dry-run counts them.`,
-		Args: cobra.ExactArgs(1),
+		Use:     "delete [QUEUE]",
+		Aliases: []string{"purge"},
+		Short:   "Delete matching dead letters",
+		Long: `Delete permanently removes the matching dead letters of a queue, or of all queues
+with --all. Requires --yes; --dry-run counts them.`,
+		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			f.Queue = args[0]
+			if (len(args) == 0) != f.filter.All {
+				return errQueueOrAll
+			}
+			empty := rejectEmpty(cmd, "partition", "transaction-id", "error", "signature", "since", "until")
+			if err := cmp.Or(empty, f.parseFilter(args, time.Now())); err != nil {
+				return err
+			}
 			c, err := client.Open(cmd.Context(), cmd, &remote)
 			if err != nil {
 				return err
 			}
 			defer c.Close()
-			return deleteLetters(cmd, c, format, f, dryRun, yes)
+			return deleteLetters(cmd, c, format, f.filter, dryRun, yes)
 		},
 	}
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
-	cmd.Flags().StringVar(&f.Group, "group", "", "filter by consumer group")
+	f.addFilterFlags(cmd)
+	cmd.Flags().BoolVar(&f.filter.All, "all", false, "include every queue")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "count the dead letters and change nothing")
 	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the deletion")
 	return cmd
@@ -145,6 +155,9 @@ Requires --yes; --dry-run counts them.`,
 
 // noSuchLetter returns the error for a delete that matched nothing.
 func noSuchLetter(ctx context.Context, c client.Client, queue string) error {
+	if queue == "" {
+		return term.NothingToDo("no dead letter matches the filter")
+	}
 	if err := client.MissingQueue(ctx, c, queue); err != nil {
 		return err
 	}
@@ -162,20 +175,24 @@ type dlqDeletion struct {
 
 func deleteLetters(cmd *cobra.Command, c client.Client, format term.Format, f client.DeadLetterFilter, dryRun, yes bool) error {
 	b := dlqDeletion{Queue: f.Queue, ConsumerGroup: f.Group, DryRun: dryRun}
+	scope := "queue " + f.Queue
+	if f.All {
+		scope = "all queues"
+	}
 	if !yes || dryRun {
-		letters, err := client.AllDeadLetters(cmd.Context(), c, f)
+		summary, err := c.DeadLetterSummary(cmd.Context(), f)
 		if err != nil {
 			return err
 		}
-		b.Matching = len(letters)
+		b.Matching = int(summary.Total)
 		if b.Matching == 0 {
 			return noSuchLetter(cmd.Context(), c, f.Queue)
 		}
 		if !dryRun {
-			return fmt.Errorf("would delete %s of queue %s; use --yes to confirm", term.Count(int64(b.Matching), "dead letter"), f.Queue)
+			return fmt.Errorf("would delete %s of %s; use --yes to confirm", term.Count(int64(b.Matching), "dead letter"), scope)
 		}
 		return format.Print(cmd, b, func() term.Table {
-			return term.Lines(fmt.Sprintf("would delete %s of queue %s", term.Count(int64(b.Matching), "dead letter"), f.Queue))
+			return term.Lines(fmt.Sprintf("would delete %s of %s", term.Count(int64(b.Matching), "dead letter"), scope))
 		})
 	}
 	deleted, err := c.DeleteDeadLetters(cmd.Context(), f)
@@ -187,6 +204,6 @@ func deleteLetters(cmd *cobra.Command, c client.Client, format term.Format, f cl
 	}
 	b.Deleted, b.Matching = deleted, deleted
 	return format.Print(cmd, b, func() term.Table {
-		return term.Lines(fmt.Sprintf("deleted %s of queue %s", term.Count(int64(deleted), "dead letter"), f.Queue))
+		return term.Lines(fmt.Sprintf("deleted %s of %s", term.Count(int64(deleted), "dead letter"), scope))
 	})
 }

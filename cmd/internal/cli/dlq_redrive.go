@@ -20,11 +20,10 @@ import (
 const redriveStep = 100
 
 type redriveFlags struct {
-	target            target.Flags
-	format            term.Format
-	filter            client.DeadLetterFilter
-	since, until      string
-	all, dryRun, yes  bool
+	target target.Flags
+	format term.Format
+	letterFlags
+	dryRun, yes       bool
 	rate, step        int
 	began, lastReport time.Time // end of the first step; time of the last progress line
 }
@@ -61,12 +60,8 @@ for an encrypted queue, which only a server can encrypt.`,
 	f.target.AddFlags(cmd, tailRetryFor)
 	f.format.AddFlag(cmd)
 	fl := cmd.Flags()
-	fl.BoolVar(&f.all, "all", false, "include every queue")
-	fl.StringVar(&f.filter.Group, "group", "", "filter by consumer group")
-	fl.StringVar(&f.filter.Partition, "partition", "", "filter by partition")
-	fl.StringVar(&f.filter.Reason, "error", "", "filter by text in the failure reason")
-	fl.StringVar(&f.since, "since", "", "earliest failure time, such as 2026-12-01 (UTC), RFC 3339 or \"15m ago\"")
-	fl.StringVar(&f.until, "until", "", "include only failures before this time (default: now)")
+	fl.BoolVar(&f.filter.All, "all", false, "include every queue")
+	f.addFilterFlags(cmd)
 	fl.IntVar(&f.rate, "rate", 0, "maximum dead letters per second (0: unlimited)")
 	fl.BoolVar(&f.dryRun, "dry-run", false, "show what would be moved and change nothing")
 	fl.BoolVar(&f.yes, "yes", false, "confirm the redrive")
@@ -75,24 +70,21 @@ for an encrypted queue, which only a server can encrypt.`,
 
 // prepare validates the flags and builds the filter.
 func (f *redriveFlags) prepare(args []string, now time.Time) error {
-	f.filter.Queue = firstOf(args)
 	f.step, f.lastReport = redriveStep, now
 	switch {
-	case (f.filter.Queue == "") != f.all:
-		return errors.New("name a queue, or give --all for every queue")
+	case (firstOf(args) == "") != f.filter.All:
+		return errQueueOrAll
 	case f.rate < 0:
 		return errors.New("--rate must not be negative")
 	case f.rate > 0:
 		f.step = min(f.step, max(1, f.rate/4))
 	}
-	var sinceErr, untilErr error
-	f.filter.Since, sinceErr = timeOf("since", f.since, now)
-	f.filter.Until, untilErr = timeOf("until", cmp.Or(f.until, "now"), now)
-	return errors.Join(sinceErr, untilErr)
+	f.until = cmp.Or(f.until, "now")
+	return f.parseFilter(args, now)
 }
 
 func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {
-	if err := f.prepare(args, time.Now()); err != nil {
+	if err := cmp.Or(rejectEmpty(cmd, "signature", "transaction-id"), f.prepare(args, time.Now())); err != nil {
 		return err
 	}
 	c, err := client.Open(cmd.Context(), cmd, &f.target)

@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"slices"
 	"time"
 
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
@@ -214,26 +216,25 @@ func newGroupSeekCmd() *cobra.Command {
 	var format term.Format
 	var s client.SeekTarget
 	var to string
+	var offset int64
 	var dryRun, yes bool
 	cmd := &cobra.Command{
 		Use:   "seek GROUP QUEUE",
 		Short: "Move a group's position in a queue",
-		Long: `Seek moves the group's cursors forward or back: past the last message, or to the
-first message stored at or after a time. Active leases end, so messages in
-flight may be redelivered. An unknown group is created, so check its spelling.
+		Long: `Seek moves the group's cursors forward or back: past the last message, to the
+first message stored at or after a time, or to an offset in one partition. Active
+leases end, so messages in flight may be redelivered. An unknown group is
+created, so check its spelling.
 
-Requires --yes; --dry-run validates the request and shows the current position.`,
+Requires --yes; --dry-run shows the current position and counts the messages
+that would be skipped or repeated.`,
 		Example: `  regent group seek billing orders --to "1h ago" --yes
   regent group seek billing orders --to end --partition customer-7 --yes`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			s.Group, s.Queue = args[0], args[1]
-			at, err := positionOf("to", to, time.Now())
-			if err != nil {
+			if err := readSeekTarget(cmd, &s, to, offset); err != nil {
 				return err
-			}
-			if !at.End {
-				s.To = &at.Time
 			}
 			c, err := client.Open(cmd.Context(), cmd, &remote)
 			if err != nil {
@@ -241,7 +242,7 @@ Requires --yes; --dry-run validates the request and shows the current position.`
 			}
 			defer c.Close()
 			if dryRun || !yes {
-				if err := seekable(cmd.Context(), c, s); err != nil {
+				if err := previewSeek(cmd, c, s); err != nil {
 					return err
 				}
 			}
@@ -251,6 +252,7 @@ Requires --yes; --dry-run validates the request and shows the current position.`
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
 	cmd.Flags().StringVar(&to, "to", "", `earliest, latest, or a time such as 2026-12-01 (UTC), RFC 3339 or "15m ago"`)
+	cmd.Flags().Int64Var(&offset, "offset", 0, "the offset to deliver next, instead of --to; requires --partition")
 	cmd.Flags().StringVar(&s.Partition, "partition", "", "this partition only")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the current position and change nothing")
 	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the seek")
@@ -332,13 +334,44 @@ func changeGroup(cmd *cobra.Command, c client.Client, format term.Format, group,
 	return format.PrintList(cmd, items, items, func() term.Table { return groupTable(own) })
 }
 
+// readSeekTarget sets the destination from --to or --offset.
+func readSeekTarget(cmd *cobra.Command, s *client.SeekTarget, to string, offset int64) error {
+	if cmd.Flags().Changed("offset") {
+		if to != "" || s.Partition == "" {
+			return errors.New("--offset requires --partition and cannot be combined with --to")
+		}
+		s.Offset = &offset
+		return nil
+	}
+	at, err := positionOf("to", to, time.Now())
+	if err == nil && !at.End {
+		s.To = &at.Time
+	}
+	return err
+}
+
+// previewSeek writes the effects of a seek to standard error. If the caller's role or an older server allows no
+// preview, it only checks that the partitions exist.
+func previewSeek(cmd *cobra.Command, c client.Client, s client.SeekTarget) error {
+	s.DryRun = true
+	text, err := c.Seek(cmd.Context(), s)
+	var status *client.StatusError
+	if term.IsDenied(err) || errors.As(err, &status) && (status.Status == http.StatusForbidden || status.Status == http.StatusNotFound) {
+		return seekable(cmd.Context(), c, s)
+	}
+	var response struct{ Preview wire.SeekPreview }
+	if err == nil {
+		err = client.Decode(text, &response)
+	}
+	if p := response.Preview; err == nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "the seek would skip %s, repeat %s and end %s\n",
+			term.Count(p.Skipped, "message"), humanize.Comma(p.Repeated), term.Count(p.LeasesEnded, "lease"))
+	}
+	return err
+}
+
 // seekable returns the error that the seek would return.
 func seekable(ctx context.Context, c client.Client, s client.SeekTarget) error {
-	if _, overHTTP := c.(*client.HTTP); overHTTP {
-		if err := client.CheckPathNames(append(client.NonEmpty(s.Partition), s.Group, s.Queue)...); err != nil {
-			return err
-		}
-	}
 	text, err := c.Queue(ctx, s.Queue)
 	var parts []partitionInfo
 	if err == nil {

@@ -78,3 +78,19 @@ func TestGroupCommands(t *testing.T) {
 		})
 	}
 }
+
+func TestSeekToAnOffset(t *testing.T) {
+	t.Parallel()
+	for name, backend := range clitest.Backends(t, clitest.Shared(t)) {
+		queue := "offsets-" + name
+		seek := func(args ...string) clitest.Result {
+			return clitest.Call(t, "", clitest.With(backend, append([]string{"group", "seek", queue, queue}, args...)...)...)
+		}
+		succeed(t, backend, "{}\n{}\n{}\n", "push", queue)
+		require.Contains(t, seek("--offset", "1", "--yes").Err, "--partition")
+		require.Contains(t, seek("--partition", "Default", "--offset", "9", "--dry-run").Err, "offset must be from 0 to 3")
+		require.Zero(t, seek("--partition", "Default", "--offset", "2", "--yes").Code)
+		require.Contains(t, seek("--to", "earliest", "--dry-run").Err, "skip 0 messages, repeat 2 and end 0 leases")
+		require.Contains(t, seek("--to", "latest").Err, "skip 1 message, repeat 0")
+	}
+}

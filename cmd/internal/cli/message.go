@@ -208,9 +208,9 @@ func deleteMessage(cmd *cobra.Command, c client.Client, format term.Format, a cl
 	return format.Print(cmd, u, func() term.Table { return term.Lines(output) })
 }
 
-// countLetters counts the dead letters of one message among those of its queue.
+// countLetters counts the dead letters of one message.
 func countLetters(cmd *cobra.Command, c client.Client, a client.MessageAddress) (n int, err error) {
-	letters, err := client.AllDeadLetters(cmd.Context(), c, client.DeadLetterFilter{})
+	letters, err := c.MatchingDeadLetters(cmd.Context(), client.DeadLetterFilter{TransactionID: a.TransactionID})
 	for _, l := range letters {
 		if l.PartitionID == a.PartitionID && l.TransactionID == a.TransactionID {
 			n++

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
 )
@@ -54,7 +55,11 @@ type Client interface {
 	RetryMessage(ctx context.Context, a MessageAddress) (ReplayResult, error)
 	// DeadLetters returns a page of dead letters, newest first, filtered by queue and group.
 	DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int) ([]DeadLetter, error)
-	// DeleteDeadLetters deletes those of a queue, or of one of its groups.
+	// MatchingDeadLetters returns all matching dead letters, oldest first, without non-null payloads.
+	MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]DeadLetter, error)
+	// DeadLetterSummary counts the matching dead letters by cause.
+	DeadLetterSummary(ctx context.Context, f DeadLetterFilter) (wire.DeadLetterSummary, error)
+	// DeleteDeadLetters deletes the matching dead letters and counts them.
 	DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (int, error)
 	// Replay moves one dead letter. An empty queue or partition means the original.
 	Replay(ctx context.Context, id, queue, partition string) (ReplayResult, error)

@@ -1,10 +1,9 @@
 package client
 
 import (
-	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -25,6 +24,8 @@ type DeadLetter struct {
 // DeadLetterFilter selects dead letters. Empty fields match all.
 type DeadLetterFilter struct {
 	Queue, Group, Partition, Reason string
+	TransactionID, Signature        string
+	All                             bool // allows a deletion to cover every queue
 	Since, Until                    *time.Time
 }
 
@@ -68,33 +69,23 @@ func (o ReplayResult) of(l DeadLetter) ReplayResult {
 	return o
 }
 
-// AllDeadLetters returns the matching dead letters, oldest first, without non-null payloads. It
-// may miss some if dead letters change concurrently.
-func AllDeadLetters(ctx context.Context, c Client, f DeadLetterFilter) (all []DeadLetter, err error) {
-	known := map[string]bool{}
-	for offset := 0; ; offset += MaxPage {
-		page, err := c.DeadLetters(ctx, f, MaxPage, offset)
+// collectLetters calls next for pages of dead letters, newest first, until it reports the last. It returns them oldest
+// first and drops non-null payloads to limit memory.
+func collectLetters(next func() (page []DeadLetter, last bool, err error)) (all []DeadLetter, err error) {
+	for {
+		page, last, err := next()
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("list dead letters: %w", err)
 		}
 		for _, l := range page {
 			if string(l.Data) != "null" {
 				l.Data = nil
 			}
-			if f.matches(l) && !known[l.ID] {
-				known[l.ID] = true
-				all = append(all, l)
-			}
+			all = append(all, l)
 		}
-		if len(page) < MaxPage {
+		if last {
 			slices.Reverse(all)
 			return all, nil
 		}
 	}
-}
-
-// matches applies the filters that the list route lacks.
-func (f DeadLetterFilter) matches(l DeadLetter) bool {
-	return (f.Partition == "" || l.Partition == f.Partition) && strings.Contains(Deref(l.ErrorMessage), f.Reason) &&
-		(f.Since == nil || !l.FailedAt.Before(*f.Since)) && (f.Until == nil || l.FailedAt.Before(*f.Until))
 }

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"regent.local/regent/api/sdk/go/rest"
+	"regent.local/regent/api/wire"
 )
 
 // DeadLetters implements Client.
@@ -26,17 +27,57 @@ func (c *HTTP) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offse
 	return list.Messages, Decode(body, &list)
 }
 
-// DeleteDeadLetters implements Client.
-func (c *HTTP) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (int, error) {
-	params := &rest.DeleteDeadLettersParams{Queue: &f.Queue, ConsumerGroup: Optional(f.Group)}
-	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) { return c.Client.DeleteDeadLetters(ctx, params) })
+// MatchingDeadLetters implements Client.
+func (c *HTTP) MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]DeadLetter, error) {
+	params := &rest.SearchDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
+		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
+		From: formatTime(f.Since), To: formatTime(f.Until), Limit: new(int32(MaxPage))}
+	return collectLetters(func() ([]DeadLetter, bool, error) {
+		var page struct {
+			Messages []DeadLetter `json:"messages"`
+			Next     *string      `json:"next"`
+		}
+		body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.SearchDeadLetters(ctx, params) })
+		if err == nil {
+			err = Decode(body, &page)
+		}
+		params.After = page.Next
+		return page.Messages, page.Next == nil, err
+	})
+}
+
+// DeadLetterSummary implements Client.
+func (c *HTTP) DeadLetterSummary(ctx context.Context, f DeadLetterFilter) (summary wire.DeadLetterSummary, err error) {
+	params := &rest.SummarizeDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
+		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
+		From: formatTime(f.Since), To: formatTime(f.Until)}
+	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.SummarizeDeadLetters(ctx, params) })
 	if err != nil {
-		return 0, fmt.Errorf("delete dead letters of %q: %w", f.Queue, err)
+		return summary, fmt.Errorf("count dead letters: %w", err)
 	}
-	var response struct {
-		Deleted int `json:"deleted"`
+	err = Decode(body, &summary)
+	return summary, err
+}
+
+// DeleteDeadLetters implements Client.
+func (c *HTTP) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total int, err error) {
+	request := rest.DeadLetterBatchRequest{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
+		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
+		From: formatTime(f.Since), To: formatTime(f.Until), All: &f.All, Limit: new(int32(MaxPage))}
+	for {
+		var step wire.PurgeResponse
+		body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) { return c.PurgeDeadLetters(ctx, request) })
+		if err == nil {
+			err = Decode(body, &step)
+		}
+		if err != nil {
+			return total, fmt.Errorf("delete dead letters: %w", err)
+		}
+		if total += step.Deleted; step.Next == "" {
+			return total, nil
+		}
+		request.After = &step.Next
 	}
-	return response.Deleted, Decode(body, &response)
 }
 
 // Replay does not retry after a lost response: a moved dead letter would be reported as gone.
@@ -74,9 +115,9 @@ func parseReplay(id, verb string, body []byte, err error) (ReplayResult, error) 
 	return response.explained(), err
 }
 
-// Redrive lists the matching dead letters and replays each one, because the API has no bulk route.
+// Redrive lists the matching dead letters and replays each one, because the bulk route returns only counts.
 func (c *HTTP) Redrive(ctx context.Context, f DeadLetterFilter, step int, dryRun bool, each func(done []ReplayResult, of int) error) error {
-	letters, err := AllDeadLetters(ctx, c, f)
+	letters, err := c.MatchingDeadLetters(ctx, f)
 	if err != nil {
 		return err
 	}

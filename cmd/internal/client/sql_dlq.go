@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
@@ -22,6 +23,10 @@ func (c *SQL) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset
 	if err != nil {
 		return nil, fmt.Errorf("list dead letters: %w", err)
 	}
+	return sqlLetters(rows), nil
+}
+
+func sqlLetters(rows []db.DeadLetterRow) []DeadLetter {
 	letters := make([]DeadLetter, len(rows))
 	for i, r := range rows {
 		letters[i] = DeadLetter{ID: r.ID.String(), TransactionID: r.TransactionID, PartitionID: r.PartitionID.String(), Queue: r.Queue, Partition: r.Partition,
@@ -32,22 +37,64 @@ func (c *SQL) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset
 			letters[i].Data = JSONText(*r.Payload)
 		}
 	}
-	return letters, nil
+	return letters
+}
+
+func searchParams(f DeadLetterFilter) db.SearchDeadLettersParams {
+	return db.SearchDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
+		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
+		Since: f.Since, Until: f.Until, TenantID: OwnTenant(), MaxRows: MaxPage}
+}
+
+// MatchingDeadLetters implements Client.
+func (c *SQL) MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]DeadLetter, error) {
+	arg := searchParams(f)
+	return collectLetters(func() ([]DeadLetter, bool, error) {
+		var rows []db.DeadLetterRow
+		err := c.Run(ctx, RetryIdempotent, func() (err error) {
+			rows, err = c.Queries.SearchDeadLetters(ctx, arg)
+			return err
+		})
+		if len(rows) == MaxPage {
+			arg.AfterFailedAt, arg.AfterID = &rows[MaxPage-1].FailedAt, &rows[MaxPage-1].ID
+		}
+		return sqlLetters(rows), len(rows) < MaxPage, err
+	})
+}
+
+// DeadLetterSummary implements Client.
+func (c *SQL) DeadLetterSummary(ctx context.Context, f DeadLetterFilter) (summary wire.DeadLetterSummary, err error) {
+	arg := db.SummarizeDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
+		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
+		Since: f.Since, Until: f.Until, TenantID: OwnTenant()}
+	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.SummarizeDeadLetters(ctx, arg) })
+	if err != nil {
+		return summary, fmt.Errorf("count dead letters: %w", err)
+	}
+	err = Decode(text, &summary)
+	return summary, err
 }
 
 // DeleteDeadLetters implements Client.
 func (c *SQL) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total int, err error) {
-	const step = 10_000
-	for deleted := int32(step); deleted == step; total += int(deleted) {
+	arg := db.DeleteDeadLettersStepParams(searchParams(f))
+	if !f.All {
+		arg.Queue = &f.Queue // The empty name is a queue too.
+	}
+	for {
+		var step db.PurgeRow
 		err = c.write(ctx, RetryUnsent, func() (err error) {
-			deleted, err = c.Queries.DeleteDeadLetters(ctx, db.DeleteDeadLettersParams{Queue: f.Queue, ConsumerGroup: Optional(f.Group), MaxRows: step, TenantID: OwnTenant()})
+			step, err = c.Queries.DeleteDeadLettersStep(ctx, arg)
 			return err
 		})
 		if err != nil {
-			return total, fmt.Errorf("delete dead letters of %q: %w", f.Queue, err)
+			return total, fmt.Errorf("delete dead letters: %w", err)
 		}
+		if total += int(step.Deleted); step.AfterID == nil {
+			return total, nil
+		}
+		arg.AfterFailedAt, arg.AfterID = step.AfterFailedAt, step.AfterID
 	}
-	return total, nil
 }
 
 // Replay implements Client.
@@ -75,12 +122,13 @@ func sqlOutcome(r db.ReplayRow) ReplayResult {
 // Redrive runs one transaction per step. Dead letters that a step found locked are replayed
 // individually, waiting for the lock.
 func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, step int, dryRun bool, each func(done []ReplayResult, of int) error) error {
-	arg := db.RedriveDeadLettersStepParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition), Error: Optional(f.Reason),
+	arg := db.RedriveMatchingStepParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition), Error: Optional(f.Reason),
+		TransactionID: Optional(f.TransactionID), Signature: Optional(f.Signature),
 		Since: f.Since, Until: f.Until, MaxRows: int32(step), DryRun: dryRun, TenantID: OwnTenant()}
 	for {
 		var rows []db.ReplayRow
 		err := c.write(ctx, RetryUnsent, func() (err error) {
-			rows, err = c.Queries.RedriveDeadLettersStep(ctx, arg)
+			rows, err = c.Queries.RedriveMatchingStep(ctx, arg)
 			return err
 		})
 		if err != nil {

@@ -38,8 +38,8 @@ func (c *SQL) Lagging(ctx context.Context) (json.RawMessage, error) {
 // Seek implements Client.
 func (c *SQL) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) {
 	text, err := document(ctx, c.write, RetryUnsent, func() (json.RawMessage, error) {
-		return c.Queries.SeekConsumerGroup(ctx, db.SeekConsumerGroupParams{Queue: s.Queue, ConsumerGroup: s.Group, ToEnd: s.To == nil,
-			Since: s.text(), Partition: Optional(s.Partition), TenantID: OwnTenant()})
+		return c.Queries.SeekGroup(ctx, db.SeekGroupParams{Queue: s.Queue, ConsumerGroup: s.Group, ToEnd: s.toEnd(),
+			Since: formatTime(s.To), AtOffset: s.Offset, DryRun: s.DryRun, Partition: Optional(s.Partition), TenantID: OwnTenant()})
 	})
 	if err != nil {
 		return nil, fmt.Errorf("seek %q: %w", s.Group, err)
