@@ -26,7 +26,7 @@ type QueueSettings struct {
 	RetentionSinkHoldMaxSeconds int32  `json:"retentionSinkHoldMaxSeconds" doc:"Longest time the sink may hold retention up, 60 to 31536000 seconds." example:"604800"`
 	DeadLetterRetentionSeconds  int32  `json:"deadLetterRetentionSeconds,omitempty" doc:"Seconds after which a dead letter is deleted. Absent: never." example:"604800"`
 	RetentionBytes              int64  `json:"retentionBytes,omitempty" doc:"Bytes a partition may keep, as sent, before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit." example:"1073741824"`
-	RetentionMessages           int64  `json:"retentionMessages,omitempty" doc:"Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit." example:"1000000"`
+	RetentionMessages           int64  `json:"retentionMessages,omitempty" doc:"Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit." example:"1000000"`
 	CleanupPolicy               string `json:"cleanupPolicy,omitempty" pattern:"^(delete|compact|compact,delete)$" doc:"compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete." example:"compact"`
 	DeleteRetentionSeconds      *int32 `json:"deleteRetentionSeconds,omitempty" doc:"Seconds for which compaction keeps the message that deletes a key. Absent: 86400." example:"3600"`
 	MinCompactionLagSeconds     int32  `json:"minCompactionLagSeconds,omitempty" doc:"Age in seconds below which compaction leaves a message alone. Absent: 0." example:"60"`
@@ -69,7 +69,7 @@ type ConfigureOptions struct {
 	RetentionSinkHoldMaxSeconds *int32  `json:"retentionSinkHoldMaxSeconds,omitempty" nullable:"true" minimum:"60" maximum:"31536000" doc:"Seconds; default 604800. Rejected out of range."`
 	DeadLetterRetentionSeconds  *int32  `json:"deadLetterRetentionSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 0: dead letters are kept."`
 	RetentionBytes              *int64  `json:"retentionBytes,omitempty" nullable:"true" minimum:"0" doc:"Bytes a partition may keep; default 0: no limit." example:"1073741824"`
-	RetentionMessages           *int64  `json:"retentionMessages,omitempty" nullable:"true" minimum:"0" doc:"Messages per partition may keep; default 0: no limit."`
+	RetentionMessages           *int64  `json:"retentionMessages,omitempty" nullable:"true" minimum:"0" doc:"Messages a partition may keep; default 0: no limit."`
 	CleanupPolicy               *string `json:"cleanupPolicy,omitempty" nullable:"true" pattern:"^(delete|compact|compact,delete)$" doc:"delete (the default), compact, or compact,delete." example:"delete"`
 	DeleteRetentionSeconds      *int32  `json:"deleteRetentionSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 86400; 0: no grace."`
 	MinCompactionLagSeconds     *int32  `json:"minCompactionLagSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 0."`

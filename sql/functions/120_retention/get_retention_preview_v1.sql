@@ -28,7 +28,8 @@ BEGIN
     SELECT * INTO r_rules FROM queen.log_retention_cutoffs_v1(ARRAY[r_queue.id]);
     RETURN (
         WITH due AS MATERIALIZED (
-            SELECT p.id, p.name, p.txns_start, p.oldest_txn_at FROM queen.log_partitions p
+            SELECT p.id, p.name, p.txns_start, p.oldest_txn_at, p.log_start, p.oldest_live_at
+            FROM queen.log_partitions p
             WHERE p.queue_id = r_queue.id
               AND (p.oldest_live_at < greatest(r_rules.age_before, r_rules.completed_before, r_rules.evict_before)
                    OR p.oldest_live_at IS NOT NULL AND (r_rules.max_bytes > 0 OR r_rules.max_messages > 0)
@@ -39,6 +40,13 @@ BEGIN
         cut AS MATERIALIZED (
             SELECT l.id, l.name, c.* FROM (SELECT * FROM due LIMIT v_parts) l
             CROSS JOIN LATERAL queen._preview_cuts(l.id, r_rules, v_rows) c
+            -- Behind a lagging group, many partitions are due although their first segment cannot be deleted.
+            WHERE l.oldest_live_at < greatest(r_rules.age_before, r_rules.evict_before)
+               OR r_rules.max_bytes > 0 OR r_rules.max_messages > 0 OR cardinality(r_rules.idle_groups) > 0
+               OR (SELECT min(k.committed) FROM queen.log_consumers k WHERE k.partition_id = l.id) >= (
+                   SELECT s.end_offset FROM queen.log_segments s
+                   WHERE s.partition_id = l.id AND s.base_offset >= l.log_start
+                   ORDER BY s.base_offset LIMIT 1)
         ),
         hash AS (
             SELECT count(*) FILTER (WHERE h.hash_rows > 0) AS partitions, coalesce(sum(h.hash_rows), 0)::bigint AS rows,

@@ -10,7 +10,9 @@ CREATE OR REPLACE FUNCTION queen._doctor_groups(
 ) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE
 -- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
-SET enable_nestloop = off AS $$
+SET enable_nestloop = off
+SET enable_mergejoin = off
+SET work_mem = '32MB' AS $$
     SELECT
         'stuck group', 'warning', format('group %s on queue %s', g.consumer_group, g.queue),
         format('idle since %s; it keeps %s of %s from being deleted as consumed. Restart or delete the group',
