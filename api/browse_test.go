@@ -212,3 +212,20 @@ func TestTracesThatAreRejected(t *testing.T) {
 	deep := strings.Repeat("[", 9000) + strings.Repeat("]", 9000)
 	require.Equal(t, http.StatusCreated, ts.post("/api/v1/traces", `{"transactionId":"a","partitionId":"`+id+`","data":`+deep+`}`).Status, "the message is not checked, and data may be deep")
 }
+
+// A short page skips old partitions, which must not change its contents.
+func TestBrowsePagesAgreeAcrossPartitions(t *testing.T) {
+	t.Parallel()
+	ts := newTestServer(t)
+	partitions := []string{"a", "b", "c", "a", "d", "d", "e", "b"}
+	for i, partition := range partitions {
+		ts.pushOne("q", partition, fmt.Sprint(i))
+	}
+	ts.pushOne("q", "emptied", "0")
+	ts.sql(`SELECT queen.log_retention_step_v1(id, p_age_before => 'infinity') FROM queen.log_partitions WHERE name = 'emptied'`)
+	for skip := range partitions {
+		page := decoded[MessageList](t, ts.get(fmt.Sprint("/api/v1/messages?limit=1&offset=", skip)))
+		require.Len(t, page.Messages, 1)
+		require.Equal(t, fmt.Sprint(len(partitions)-1-skip), string(page.Messages[0].Data))
+	}
+}

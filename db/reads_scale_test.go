@@ -132,29 +132,38 @@ func rowMeter(t *testing.T, dsn string) func(query string) int {
 	}
 }
 
-// Each read processes a bounded number of rows per partition, whether or not the planner has current statistics.
+// Each read processes a bounded number of rows per partition, whether the planner's statistics are missing, stale or
+// current.
 func TestAdministrativeReadsAreLinear(t *testing.T) {
 	t.Parallel()
-	const rowsPerPartition = 150
 	many := sized(600, 10_000)
 	for queues, partitions := range map[int]int{1: sized(600, 100_000), many: many} {
 		t.Run(fmt.Sprintf("%d queues", queues), func(t *testing.T) {
 			t.Parallel()
 			d := dbtest.New(t)
-			conn := d.Conn(t)
-			fillQueues(t, conn, queues, partitions/queues)
-			measure := rowMeter(t, d.DSN)
-			check := func(statistics string) {
-				for _, read := range administrativeReads {
-					if rows := measure("SELECT * FROM queen." + read); rows > rowsPerPartition*partitions {
-						t.Errorf("%s processed %d rows per partition %s", read, rows/partitions, statistics)
-					}
-				}
-			}
-			check("before ANALYZE")
-			_, err := conn.Exec(t.Context(), "ANALYZE")
+			fillQueues(t, d.Conn(t), queues, partitions/queues)
+			checkReads(t, d.DSN, partitions, "missing")
+			_, err := d.Pool.Exec(t.Context(), "ANALYZE")
 			require.NoError(t, err)
-			check("after ANALYZE")
+			checkReads(t, d.DSN, partitions, "current")
+
+			d = dbtest.New(t)
+			fillQueues(t, d.Conn(t), 1, 20)
+			_, err = d.Pool.Exec(t.Context(), "SELECT queen.log_refresh_all_stats_v1(); ANALYZE; DELETE FROM queen.queues")
+			require.NoError(t, err)
+			fillQueues(t, d.Conn(t), queues, partitions/queues)
+			checkReads(t, d.DSN, partitions, "stale")
 		})
+	}
+}
+
+func checkReads(t *testing.T, dsn string, partitions int, statistics string) {
+	t.Helper()
+	const rowsPerPartition = 150
+	measure := rowMeter(t, dsn)
+	for _, read := range administrativeReads {
+		if rows := measure("SELECT * FROM queen." + read); rows > rowsPerPartition*partitions {
+			t.Errorf("%s processed %d rows per partition with %s statistics", read, rows/partitions, statistics)
+		}
 	}
 }

@@ -35,11 +35,14 @@ BEGIN
             SELECT c.*, o.lag
             FROM (
                 SELECT h.id, h.name, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.head_stamp,
-                    greatest(coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
-                        min(k.committed)), h.log_start - 1) AS done
+                    -- As a join condition, the group would be underestimated without statistics.
+                    greatest(CASE WHEN p_consumer_group IS NULL
+                        THEN coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
+                            min(k.committed))
+                        ELSE min(k.committed) FILTER (WHERE k.consumer_group = p_consumer_group) END,
+                        h.log_start - 1) AS done
                 FROM matching h
                 LEFT JOIN queen.log_consumers k ON k.partition_id = h.id
-                    AND (p_consumer_group IS NULL OR k.consumer_group = p_consumer_group)
                 GROUP BY h.id, h.name, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.head_stamp
             ) c
             CROSS JOIN LATERAL (SELECT queen._owed(c.id, c.log_start, c.head_offset, c.removed_frames, c.done) AS lag) o

@@ -121,9 +121,7 @@ CREATE OR REPLACE FUNCTION queen._preview_seek(
     p_offset bigint
 ) RETURNS json
 LANGUAGE plpgsql STABLE
-SET plan_cache_mode = force_custom_plan
-SET enable_mergejoin = off
-SET enable_seqscan = on AS $$
+SET plan_cache_mode = force_custom_plan AS $$
 BEGIN
     RETURN (
         SELECT json_build_object(
@@ -137,7 +135,11 @@ BEGIN
                     - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, t.committed) AS skipped,
                 c.worker_id IS NOT NULL AND c.lease_expires_at > statement_timestamp() AS leased
             FROM queen.partition_head h
-            LEFT JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = p_group
+            LEFT JOIN LATERAL (
+                SELECT k.committed, k.worker_id, k.lease_expires_at FROM queen.log_consumers k
+                WHERE k.partition_id = h.id AND k.consumer_group = p_group
+                OFFSET 0 -- one key lookup per partition
+            ) c ON true
             CROSS JOIN LATERAL queen._seek_target(h.id, h.log_start, h.head_offset, p_since, p_offset) t
             WHERE h.queue_id = p_queue_id AND (p_partition IS NULL OR h.name = p_partition)
             OFFSET 0

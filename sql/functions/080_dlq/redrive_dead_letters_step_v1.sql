@@ -115,13 +115,15 @@ BEGIN
            CASE v.result WHEN 'failed' THEN d.replay_error
                WHEN 'busy' THEN 'another session holds the partition; try again' END
     FROM unnest(p_ids) WITH ORDINALITY u (id, ord)
-    LEFT JOIN (
+    LEFT JOIN LATERAL (
         SELECT l.id, q.name AS queue, p.name AS partition, l.consumer_group, l.transaction_id, l.failed_at,
                queen._replay_error(l.payload, q.encryption_enabled) AS replay_error
         FROM queen.log_dlq l
         JOIN queen.log_partitions p ON p.id = l.partition_id
         JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
-    ) d ON d.id = u.id
+        WHERE l.id = u.id
+        OFFSET 0 -- one key lookup per id
+    ) d ON true
     CROSS JOIN LATERAL (
         SELECT CASE WHEN d.id IS NULL THEN 'gone' WHEN NOT p_dry_run THEN 'busy'
             WHEN d.replay_error IS NOT NULL THEN 'failed' ELSE 'movable' END AS result

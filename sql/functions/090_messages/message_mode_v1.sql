@@ -12,12 +12,14 @@ CREATE OR REPLACE FUNCTION queen.message_mode_v1(
 ) RETURNS SETOF queen.message_mode_row
 LANGUAGE sql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
+-- Statistics from a time with one queue would make the planner scan all partitions for each queue.
+SET enable_seqscan = off
 SET jit = off AS $$
     SELECT coalesce(bool_or(c.consumer_group = '__QUEUE_MODE__'), false),
            count(DISTINCT c.consumer_group) FILTER (WHERE c.consumer_group <> '__QUEUE_MODE__')
     FROM queen._matching_partitions(queen._tenant(p_tenant_id), p_queue, p_partition, p_namespace,
         p_task, '-infinity') l
-    JOIN queen.log_consumers c ON c.partition_id = l.id
+    CROSS JOIN LATERAL (SELECT k.consumer_group FROM queen.log_consumers k WHERE k.partition_id = l.id OFFSET 0) c
 $$;
 COMMENT ON FUNCTION queen.message_mode_v1(text, text, text, text, uuid) IS
 'Reports whether the matching partitions have consumers without a group, and how many named groups consume them.';
