@@ -602,7 +602,7 @@ components:
             - boolean
             - "null"
         retentionMessages:
-          description: "Messages per partition may keep; default 0: no limit."
+          description: "Messages a partition may keep; default 0: no limit."
           format: int64
           minimum: 0
           type:
@@ -4542,7 +4542,7 @@ components:
             - false
           type: boolean
         retentionMessages:
-          description: "Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit."
+          description: "Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit."
           examples:
             - 1000000
           format: int64
@@ -4795,7 +4795,7 @@ components:
             - false
           type: boolean
         retentionMessages:
-          description: "Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit."
+          description: "Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit."
           examples:
             - 1000000
           format: int64
@@ -13981,7 +13981,7 @@ paths:
       x-access-level: read-only
   /api/v1/messages/search:
     get:
-      description: Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
+      description: Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
       operationId: search-messages
       parameters:
         - description: Only this queue.
