@@ -146,6 +146,9 @@ func TestAdministrativeReadsAreLinear(t *testing.T) {
 			_, err := d.Pool.Exec(t.Context(), "ANALYZE")
 			require.NoError(t, err)
 			checkReads(t, d.DSN, partitions, "current")
+			if queues == 1 && !dbtest.IsLong() {
+				return
+			}
 
 			d = dbtest.New(t)
 			fillQueues(t, d.Conn(t), 1, 20)

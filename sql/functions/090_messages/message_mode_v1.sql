@@ -13,7 +13,7 @@ CREATE OR REPLACE FUNCTION queen.message_mode_v1(
 LANGUAGE sql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 -- Statistics from a time with one queue would make the planner scan all partitions for each queue.
-SET enable_seqscan = off
+SET enable_nestloop = off
 SET jit = off AS $$
     SELECT coalesce(bool_or(c.consumer_group = '__QUEUE_MODE__'), false),
            count(DISTINCT c.consumer_group) FILTER (WHERE c.consumer_group <> '__QUEUE_MODE__')

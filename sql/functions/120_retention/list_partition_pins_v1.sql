@@ -13,7 +13,7 @@ CREATE OR REPLACE FUNCTION queen.list_partition_pins_v1(
 LANGUAGE sql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 -- Statistics from a time with one queue would make the planner scan all partitions for each queue.
-SET enable_seqscan = off
+SET enable_nestloop = off
 SET jit = off AS $$
     WITH queue AS MATERIALIZED (
         SELECT q.id, q.name,
