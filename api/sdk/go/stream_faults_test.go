@@ -68,7 +68,9 @@ func TestStreamCountsEachMessageOnce(t *testing.T) {
 		require.NoError(t, database.Pool.QueryRow(t.Context(), query).Scan(&n))
 		return n
 	}
-	require.Eventually(t, func() bool { return count(`SELECT coalesce(sum(committed + 1), 0) FROM queen.log_consumers`) == messages },
+	require.Eventually(t, func() bool {
+		return count(`SELECT coalesce(sum(committed + 1), 0) FROM queen.log_consumers`) == messages
+	},
 		10*time.Minute, 100*time.Millisecond)
 	const output = `SELECT count(*) FROM generate_series(0, 3) p, queen.read_v1('out', p::text, 0, 10000) m`
 	require.Equal(t, messages, count(output))
