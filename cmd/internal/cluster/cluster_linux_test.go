@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"bytes"
+	"encoding/base64"
+	"encoding/json"
 	"fmt"
 	"net"
 	"os"
@@ -21,30 +23,41 @@ import (
 type server struct {
 	*process
 	name, address string
+	settings      []string
 }
 
-func newServer(t *testing.T, name string) *server {
-	return &server{newProcess(t, name), name, reserveAddress(t)}
+func newServer(t *testing.T, name string, settings ...string) *server {
+	return &server{newProcess(t, name), name, reserveAddress(t), settings}
 }
 
 func (s *server) start(binary, dsn string, flags ...string) {
 	_, port, _ := net.SplitHostPort(s.address)
 	env := []string{"DATABASE_URL=" + dsn, "PORT=" + port, "DB_POOL_SIZE=16", "RETENTION_INTERVAL=1000"}
-	s.launch(env, binary, append([]string{"serve"}, flags...)...)
+	s.launch(append(env, s.settings...), binary, append([]string{"serve"}, flags...)...)
 	await(s.t, "server "+s.name, func() bool { return succeeds(s.address, "/readyz", "") })
 }
 
-// push makes one attempt and reports whether the server confirmed the message.
-func (s *server) push(queue, partition string, n int) bool {
+// push makes one attempt and returns the status of the message, or an empty string after an error.
+func (s *server) push(queue, partition string, n int) string {
+	var results [1]struct{ Status string }
 	_, body := request(s.address, "/api/v1/push", fmt.Sprintf(`{"items":[{"queue":%q,"partition":%q,"payload":%d}]}`, queue, partition, n))
-	return bytes.Contains(body, []byte(`"queued"`))
+	_ = json.Unmarshal(body, &results)
+	return results[0].Status
+}
+
+// schedule makes one attempt to set a timer, and reports whether the server confirmed it.
+func (s *server) schedule(partition string, n int) bool {
+	return succeeds(s.address, "/api/v1/timers", fmt.Sprintf(
+		`{"operations":[{"op":"schedule","queue":%q,"partition":%q,"timerKey":"%d","delayMs":1000,"payload":%q}]}`,
+		queue, partition, n, base64.StdEncoding.EncodeToString(fmt.Append(nil, n))))
 }
 
 // deployment is a cluster with two servers, a read-only server and their clients.
 type deployment struct {
 	*cluster
 	binary  string
-	servers []*server
+	archive archive
+	servers []*server // the second has a spool
 	reader  *server
 	ledger  *ledger
 	timings timings
@@ -58,6 +71,7 @@ func TestCluster(t *testing.T) {
 	d := deploy(t, released+"/bin/regent")
 	d.upgrade()
 	d.reader.start(d.binary, d.dsn, "--read-only")
+	d.ledger.produce("timers", d.servers[0].schedule)
 	d.ledger.startMirror(d.reader)
 
 	rounds := 1
@@ -78,8 +92,14 @@ func TestCluster(t *testing.T) {
 	d.ledger.stopProducers()
 	d.ledger.producers.Wait()
 	d.awaitHealthy()
+	await(t, "the last timers", func() bool { return d.primary.holds(`NOT EXISTS (SELECT FROM queen.log_timers)`) })
+	await(t, "an empty spool", func() bool {
+		_, body := request(d.servers[1].address, "/api/v1/system/maintenance", "")
+		return bytes.Contains(body, []byte(`"bufferedMessages":0`))
+	})
 	stored := readStored(t, d.primary)
 	d.ledger.check(stored)
+	d.archive.check(t, stored)
 	d.run("verify")
 }
 
@@ -87,9 +107,14 @@ func TestCluster(t *testing.T) {
 func deploy(t *testing.T, released string) *deployment {
 	binary, err := filepath.Abs(root + "/bin/regent")
 	require.NoError(t, err)
+	folder := archive(t.TempDir())
 	d := &deployment{
 		cluster: startCluster(t), binary: binary, ledger: newLedger(t), timings: timings{seconds: map[string][]float64{}},
-		servers: []*server{newServer(t, "one"), newServer(t, "two")}, reader: newServer(t, "reader"),
+		archive: folder, reader: newServer(t, "reader", folder.settings()...),
+		servers: []*server{
+			newServer(t, "one", folder.settings()...),
+			newServer(t, "two", append(folder.settings(), "FILE_BUFFER_DIR=spool")...),
+		},
 	}
 	for _, s := range d.servers {
 		s.start(released, d.dsn+"&target_session_attrs=read-write", "--migrate")
@@ -101,12 +126,11 @@ func deploy(t *testing.T, released string) *deployment {
 }
 
 // run runs a command of the current version on the cluster.
-func (d *deployment) run(args ...string) []byte {
+func (d *deployment) run(args ...string) {
 	cmd := exec.Command(d.binary, append(args, "--dsn", d.dsn)...)
 	cmd.Env = []string{"HOME=" + d.t.TempDir()}
 	out, err := cmd.CombinedOutput()
 	require.NoError(d.t, err, "%v: %s", args, out)
-	return out
 }
 
 // upgrade migrates under the running servers and then replaces one after the other.

@@ -82,7 +82,10 @@ func (l *ledger) startClients(s *server) {
 		assert.True(l.t, err == nil || l.producing.Err() != nil, "the SDK gave up: %v", err)
 		return err == nil
 	})
-	l.produce("plain-"+s.name, func(partition string, n int) bool { return s.push(queue, partition, n) })
+	l.produce("plain-"+s.name, func(partition string, n int) bool {
+		status := s.push(queue, partition, n)
+		return status == "queued" || status == "buffered"
+	})
 	l.readers.Go(func() {
 		options := regent.Consumer{Group: "g", Lease: 5 * time.Second, Logger: slog.New(slog.DiscardHandler)}
 		assert.NoError(l.t, regent.Consume(l.reading, client, queue, options, func(_ context.Context, m regent.Message[int]) error {

@@ -42,11 +42,19 @@ func (d *deployment) awaitRecovery(fault string, since time.Time) {
 	primary := d.primary
 	conditions := map[string]func() bool{
 		"plain SQL commit": func() bool { return primary.holds(`pg_logical_emit_message(true, 'test', ''::text) IS NOT NULL`) },
-		"push":             func() bool { return d.servers[0].push("probe", "p", 0) && d.servers[1].push("probe", "p", 0) },
+		"push":             func() bool { return d.servers[0].push("probe", "p", 0) == "queued" },
+		"spool replayed":   func() bool { return d.servers[1].push("probe", "p", 0) == "queued" },
+		"sink":             func() bool { return d.archive.writtenAfter(since) },
+		"timers": func() bool {
+			return primary.holds(`max(s.created_at) > $1 FROM queen.log_segments s
+				JOIN queen.log_partitions p ON p.id = s.partition_id WHERE p.name = 'timers'`, since)
+		},
 		"listeners": func() bool {
 			return primary.holds(`count(*) >= 2 FROM pg_stat_activity WHERE application_name = 'regent listen'`)
 		},
-		"maintenance":      func() bool { return primary.holds(`max(last_start_at) > $1 FROM queen.maintenance_leases`, since) },
+		"maintenance": func() bool {
+			return primary.holds(`max(last_start_at) > $1 FROM queen.maintenance_leases WHERE task = 'retention'`, since)
+		},
 		"read-only server": func() bool { return succeeds(d.reader.address, "/api/v1/resources/queues/"+queue, "") },
 	}
 	var waits sync.WaitGroup
