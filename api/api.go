@@ -103,7 +103,7 @@ func (s *Server) Handler() http.Handler { return s.handler }
 
 // DrainSpool replays the oldest part of the spool. It returns the number of records and whether
 // there is nothing more to do for now. An unavailable database is not an error; after ten failures
-// in a row it is tried every 5 seconds. Calls must not overlap. Without a spool it does nothing.
+// in a row it is tried once a second. Calls must not overlap. Without a spool it does nothing.
 func (s *Server) DrainSpool(ctx context.Context) (worked int, done bool, err error) {
 	return s.producer.DrainSpool(ctx)
 }

@@ -22,7 +22,7 @@ const (
 	maxRejections = 5
 	// After failuresBeforeBackoff transient failures in a row, replay tries only every replayBackoff.
 	failuresBeforeBackoff = 10
-	replayBackoff         = 5 * time.Second
+	replayBackoff         = time.Second
 )
 
 // DrainSpool replays the oldest chunk of the spool. It returns the number of records and whether
