@@ -981,7 +981,7 @@ type ConfigureOptions struct {
 	// RetentionEnabled Default false.
 	RetentionEnabled *bool `json:"retentionEnabled,omitempty"`
 
-	// RetentionMessages Messages per partition may keep; default 0: no limit.
+	// RetentionMessages Messages a partition may keep; default 0: no limit.
 	RetentionMessages *int64 `json:"retentionMessages,omitempty"`
 
 	// RetentionSeconds Seconds; default 0.
@@ -3321,7 +3321,7 @@ type QueueOptions struct {
 	// Example: false
 	RetentionEnabled bool `json:"retentionEnabled"`
 
-	// RetentionMessages Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+	// RetentionMessages Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
 	//
 	// Example: 1000000
 	RetentionMessages *int64 `json:"retentionMessages,omitempty"`
@@ -3504,7 +3504,7 @@ type QueueSettings struct {
 	// Example: false
 	RetentionEnabled bool `json:"retentionEnabled"`
 
-	// RetentionMessages Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+	// RetentionMessages Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
 	//
 	// Example: 1000000
 	RetentionMessages *int64 `json:"retentionMessages,omitempty"`
@@ -7394,7 +7394,7 @@ type ClientInterface interface {
 
 	// SearchMessages Search messages by transaction id, key, text or time
 	//
-	// Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
+	// Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
 	//
 	// Corresponds with GET /api/v1/messages/search (the `SearchMessages` operationId).
 	SearchMessages(ctx context.Context, params *SearchMessagesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -8953,7 +8953,7 @@ func (c *Client) GetLatest(ctx context.Context, params *GetLatestParams, reqEdit
 
 // SearchMessages Search messages by transaction id, key, text or time
 //
-// Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
+// Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
 //
 // Corresponds with GET /api/v1/messages/search (the `SearchMessages` operationId).
 func (c *Client) SearchMessages(ctx context.Context, params *SearchMessagesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -17019,7 +17019,7 @@ type ClientWithResponsesInterface interface {
 
 	// SearchMessagesWithResponse Search messages by transaction id, key, text or time
 	//
-	// Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
+	// Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -28927,7 +28927,7 @@ func (c *ClientWithResponses) GetLatestWithResponse(ctx context.Context, params 
 
 // SearchMessagesWithResponse Search messages by transaction id, key, text or time
 //
-// Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
+// Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
 //
 // Returns a wrapper object for the known response body format(s).
 //

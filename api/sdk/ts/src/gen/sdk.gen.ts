@@ -506,7 +506,7 @@ export const getLatest = <ThrowOnError extends boolean = false>(options: Options
 /**
  * Search messages by transaction id, key, text or time
  *
- * Searches all retained messages in order of queue, partition and offset. A request examines at most 10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
+ * Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.
  */
 export const searchMessages = <ThrowOnError extends boolean = false>(options?: Options<SearchMessagesData, ThrowOnError>): RequestResult<SearchMessagesResponses, SearchMessagesErrors, ThrowOnError> => (options?.client ?? client).get<SearchMessagesResponses, SearchMessagesErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

@@ -337,7 +337,7 @@ export type ConfigureOptions = {
      */
     retentionEnabled?: boolean | null;
     /**
-     * Messages per partition may keep; default 0: no limit.
+     * Messages a partition may keep; default 0: no limit.
      */
     retentionMessages?: number | null;
     /**
@@ -2479,7 +2479,7 @@ export type QueueOptions = {
      */
     retentionEnabled: boolean;
     /**
-     * Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+     * Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
      */
     retentionMessages?: number;
     /**
@@ -2628,7 +2628,7 @@ export type QueueSettings = {
      */
     retentionEnabled: boolean;
     /**
-     * Messages per partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+     * Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
      */
     retentionMessages?: number;
     /**

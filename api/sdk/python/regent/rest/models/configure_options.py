@@ -35,7 +35,7 @@ class ConfigureOptions:
         priority (int | None | Unset):
         retention_bytes (int | None | Unset): Bytes a partition may keep; default 0: no limit.
         retention_enabled (bool | None | Unset): Default false.
-        retention_messages (int | None | Unset): Messages per partition may keep; default 0: no limit.
+        retention_messages (int | None | Unset): Messages a partition may keep; default 0: no limit.
         retention_seconds (int | None | Unset): Seconds; default 0.
         retention_sink_hold (None | str | Unset): Default empty. Anything other than the pattern is rejected.
         retention_sink_hold_max_seconds (int | None | Unset): Seconds; default 604800. Rejected out of range.

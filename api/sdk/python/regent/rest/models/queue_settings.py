@@ -49,8 +49,8 @@ class QueueSettings:
             0.
         retention_bytes (int | Unset): Bytes a partition may keep, as sent, before its oldest segments are deleted,
             consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
-        retention_messages (int | Unset): Messages per partition may keep before its oldest segments are deleted,
-            consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+        retention_messages (int | Unset): Messages a partition may keep before its oldest segments are deleted, consumed
+            or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
         max_deliveries (int | Unset): Deliveries ending in an expired lease after which a message is dead-lettered.
             Absent: 0, no limit.
         retry_backoff_max_ms (int | Unset): Upper limit of the back-off in milliseconds; 0 means no limit. Absent:

@@ -137,7 +137,7 @@ def sync_detailed(
     """Search messages by transaction id, key, text or time
 
      Searches all retained messages in order of queue, partition and offset. A request examines at most
-    10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next
+    5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next
     is absent.
 
     Args:
@@ -203,7 +203,7 @@ def sync(
     """Search messages by transaction id, key, text or time
 
      Searches all retained messages in order of queue, partition and offset. A request examines at most
-    10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next
+    5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next
     is absent.
 
     Args:
@@ -264,7 +264,7 @@ async def asyncio_detailed(
     """Search messages by transaction id, key, text or time
 
      Searches all retained messages in order of queue, partition and offset. A request examines at most
-    10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next
+    5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next
     is absent.
 
     Args:
@@ -328,7 +328,7 @@ async def asyncio(
     """Search messages by transaction id, key, text or time
 
      Searches all retained messages in order of queue, partition and offset. A request examines at most
-    10000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next
+    5000 segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next
     is absent.
 
     Args:
