@@ -10,8 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/db"
 	"regent.local/regent/workers/s3sink/s3test"
 )
 
@@ -173,4 +175,35 @@ func TestQueryOfTheManual(t *testing.T) {
 	blocks := strings.Split(string(f.read("../../docs/archive.md")), "```")
 	require.JSONEq(t, fmt.Sprintf(`[["orders", %q, 2, "43.50"]]`, past.Format(time.DateOnly)),
 		s3test.DuckDB(t, f.Dir, strings.TrimPrefix(blocks[len(blocks)-2], "sql")))
+}
+
+func TestPagesOfAnySizeCoverTheWindow(t *testing.T) {
+	f := setup(t)
+	for hour := range 3 {
+		f.exec(`SELECT queen.push_v1('q', to_json($1::int * 100 + n), CASE WHEN n > 6 THEN '3' ELSE (n * ($1 + 1))::text END)
+			FROM generate_series(1, 40) n`, hour)
+		f.backdate(time.Duration(hour) * time.Hour)
+	}
+	start, end := past.Add(time.Hour), past.Add(2*time.Hour)
+	want := slices.DeleteFunc(f.stored("q"), func(r record) bool { return r.Time < start.UnixMicro() || r.Time >= end.UnixMicro() })
+	require.Len(t, want, 40)
+	for _, size := range []int{1, 203, 500, 1000, 5000, 1 << 20} {
+		var got []record
+		for next := (db.SinkSegmentRow{}); next.Payloads == nil; {
+			rows, _ := f.db.Pool.Query(t.Context(), `SELECT * FROM queen.log_sink_read_v1('q', $1, $2, $3, $4, $5)`,
+				start, end, next.Partition, next.BaseOffset, size)
+			page, err := pgx.CollectRows(rows, pgx.RowToStructByPos[db.SinkSegmentRow])
+			require.NoError(t, err)
+			require.LessOrEqual(t, len(page), size/200+2)
+			if len(page) == 0 {
+				break
+			}
+			for _, next = range page {
+				if next.Payloads != nil {
+					got = append(got, recordAt(&next, 0))
+				}
+			}
+		}
+		require.Equal(t, want, got, "pages of %d bytes", size)
+	}
 }

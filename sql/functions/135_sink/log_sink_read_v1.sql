@@ -26,42 +26,44 @@ DECLARE
     v_queue_id uuid := (SELECT q.id FROM queen._named_queue(queen._sink_tenant(), p_queue) q);
     v_left bigint := least(greatest(p_max_bytes, 1), 8388608);
     r_part record;
-    r_seg record;
+    r_stop record;
     r_next queen.sink_segment_row;
     v_upto bigint;
 BEGIN
     PERFORM queen._require_whole_server();
-    -- Loops, because both scans must stop as soon as the page is full.
+    -- A loop, because the scan must stop as soon as the page is full.
     FOR r_part IN
-        SELECT h.id, h.name, CASE WHEN h.name = p_partition AND p_offset > 0 THEN greatest(p_offset, h.log_start)
-            ELSE queen._sink_first_base(h.id, h.log_start, h.head_offset, h.oldest_live_at, h.head_stamp, p_start)
-            END AS base
+        SELECT h.id, h.name, h.head_offset, h.head_cum, f.base_offset, f.created_at, f.cum_before
         FROM queen.partition_head h
+        CROSS JOIN LATERAL queen._sink_first_segment(h.id,
+            greatest(h.log_start, CASE WHEN h.name = p_partition THEN p_offset END), h.head_offset, h.oldest_live_at,
+            p_start) f
         WHERE h.queue_id = v_queue_id AND h.name >= p_partition AND h.last_write_at >= p_start - interval '2 seconds'
         ORDER BY h.name
     LOOP
-        v_upto := r_part.base;
-        FOR r_seg IN
-            SELECT s.end_offset, s.created_at, queen._sink_weight(s.bytes, s.frames + 1) AS weight
+        v_upto := r_part.base_offset;
+        IF r_part.created_at < p_end THEN
+            -- The first segment that is outside the window or does not fit on the page.
+            SELECT s.base_offset, s.cum_bytes - s.orig_bytes AS cum_before INTO r_stop
             FROM queen.log_segments s
-            WHERE s.partition_id = r_part.id AND s.base_offset >= r_part.base
+            WHERE s.partition_id = r_part.id AND s.base_offset > r_part.base_offset
+              AND (s.created_at >= p_end OR v_left <= queen._sink_weight(
+                  s.cum_bytes - s.orig_bytes - r_part.cum_before, s.base_offset - r_part.base_offset))
             ORDER BY s.base_offset
-        LOOP
-            EXIT WHEN r_seg.created_at >= p_end OR v_left <= 0;
-            v_upto := r_seg.end_offset + 1;
-            v_left := v_left - r_seg.weight;
-        END LOOP;
-        IF v_upto > r_part.base THEN
+            LIMIT 1;
+            v_upto := coalesce(r_stop.base_offset, r_part.head_offset + 1);
+            v_left := v_left - queen._sink_weight(
+                coalesce(r_stop.cum_before, r_part.head_cum) - r_part.cum_before, v_upto - r_part.base_offset);
             RETURN QUERY
             SELECT r_part.name::text, s.base_offset, s.created_at, s.id_base, s.payloads, s.transaction_ids, s.keys,
                    s.trace_ids::text[], s.producer_subs, s.offsets, s.message_ids
             FROM queen.log_segments s
-            WHERE s.partition_id = r_part.id AND s.base_offset >= r_part.base AND s.base_offset < v_upto
-              AND s.created_at >= p_start AND s.frames > 0
+            WHERE s.partition_id = r_part.id AND s.base_offset >= r_part.base_offset AND s.base_offset < v_upto
+              AND s.frames > 0
             ORDER BY s.base_offset;
         END IF;
         IF v_left <= 0 THEN
-            r_next := ROW(r_part.name, coalesce(v_upto, 0), p_end, r_part.id, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+            r_next := ROW(r_part.name, v_upto, p_end, r_part.id, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
             RETURN NEXT r_next;
             RETURN;
         END IF;

@@ -91,24 +91,25 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._sink_awaits_reclaim(text, timestamptz) FROM PUBLIC;
 
--- Returns the offset from which to look for a partition's segments stamped at or after p_since, or NULL if there are
--- none.
-CREATE OR REPLACE FUNCTION queen._sink_first_base(
+-- Returns a partition's first segment with messages from offset p_from on that is stamped at or after p_since, with
+-- the cumulative bytes before it. Scanning a short range costs less than a binary search. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._sink_first_segment(
     p_partition_id uuid,
-    p_log_start bigint,
+    p_from bigint,
     p_head_offset bigint,
     p_oldest_live_at timestamptz,
-    p_head_stamp timestamptz,
     p_since timestamptz
-) RETURNS bigint
+) RETURNS TABLE (base_offset bigint, created_at timestamptz, cum_before bigint)
 LANGUAGE sql STABLE AS $$
-    SELECT CASE
-        WHEN p_oldest_live_at >= p_since THEN p_log_start
-        WHEN p_head_stamp < p_since THEN NULL
-        ELSE queen._first_base_since(p_partition_id, p_log_start, p_head_offset, p_since)
-    END
+    SELECT s.base_offset, s.created_at, s.cum_bytes - s.orig_bytes
+    FROM queen.log_segments s
+    WHERE s.partition_id = p_partition_id AND s.created_at >= p_since AND s.frames > 0 AND s.base_offset >= (
+        SELECT CASE WHEN p_oldest_live_at >= p_since OR p_head_offset - p_from < 32 THEN p_from
+                    ELSE queen._first_base_since(p_partition_id, p_from, p_head_offset, p_since) END)
+    ORDER BY s.base_offset
+    LIMIT 1
 $$;
-REVOKE ALL ON FUNCTION queen._sink_first_base(uuid, bigint, bigint, timestamptz, timestamptz, timestamptz) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._sink_first_segment(uuid, bigint, bigint, timestamptz, timestamptz) FROM PUBLIC;
 
 -- Estimates the uncompressed size of archived messages: their bytes and the other fields of each row.
 CREATE OR REPLACE FUNCTION queen._sink_weight(

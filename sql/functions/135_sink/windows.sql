@@ -32,14 +32,7 @@ BEGIN
            sum(queen._sink_weight(h.head_cum - f.cum_before, h.head_offset + 1 - f.base_offset)) AS bytes
     INTO r_pending
     FROM queen.partition_head h
-    CROSS JOIN LATERAL (
-        SELECT s.base_offset, s.created_at, s.cum_bytes - s.orig_bytes AS cum_before
-        FROM queen.log_segments s
-        WHERE s.partition_id = h.id AND s.created_at >= p_pointer AND s.frames > 0 AND s.base_offset >= (
-            SELECT queen._sink_first_base(h.id, h.log_start, h.head_offset, h.oldest_live_at, h.head_stamp, p_pointer))
-        ORDER BY s.base_offset
-        LIMIT 1
-    ) f
+    CROSS JOIN LATERAL queen._sink_first_segment(h.id, h.log_start, h.head_offset, h.oldest_live_at, p_pointer) f
     -- last_write_at is truncated to the second and can lag the newest write by another.
     WHERE h.queue_id = v_queue_id AND h.last_write_at >= p_pointer - interval '2 seconds';
     v_first := least(r_pending.first, (
