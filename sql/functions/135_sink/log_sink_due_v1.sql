@@ -40,7 +40,7 @@ BEGIN
                 WHERE q.tenant_id = queen._sink_tenant() AND q.name = n.name AND q.deleted_at IS NULL
                   AND q.created_at < (
                       SELECT coalesce(min(a.registered_at), 'infinity') FROM queen.sink_queues a WHERE a.sink = p_sink))
-            THEN clock_timestamp() - p_latest_ms * interval '1 ms'
+            THEN clock_timestamp() - queen._task_period(greatest(p_latest_ms, 0))
             ELSE 'epoch' END
         FROM (
             SELECT unnest(v_queues) COLLATE "C"

@@ -40,7 +40,7 @@ BEGIN
     END IF;
     r_safe := queen._safe_time(r_out.t_start);
     r_next := queen._next_sink_window(p_sink, p_queue, r_out.t_start, r_safe.safe_time, p_target_bytes,
-        p_max_window_ms * interval '1 ms');
+        queen._task_period(p_max_window_ms));
 
     PERFORM queen._lock_sink(p_sink, p_queue, p_fence, r_out.version);
     IF r_out.version IS NULL OR r_next.t_start > r_out.t_start THEN
