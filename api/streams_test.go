@@ -174,6 +174,8 @@ func TestStreamInvalidInput(t *testing.T) {
 		{"cycle", valid + `,{"type":"upsert","key":"` + strings.Repeat("k", 2049) + `"}]`, "state_ops[1].key"},
 		{"cycle", valid + `],"push_items":[{"queue":"a\n"}]`, "push_items[0].queue"},
 		{"cycle", valid + `],"ack":{"leaseId":"l","count":-1}`, "ack.count"},
+		{"cycle", valid + `],"push_items":[{"queue":"a"},{"qeue":"a"}]`, "push_items[1].queue"},
+		{"cycle", valid + `],"stateOps":[]`, "state_ops"},
 		{"state/get", `"keys":["\u0000"]`, "keys[0]"},
 		{"queries", `"name":"n","source_queue":"in","config_hash":""`, "config_hash"},
 		{"queries", `"name":"n","source_queue":"in","config_hash":"v1","state_idle_seconds":-1`, "state_idle_seconds"},
@@ -205,4 +207,13 @@ func TestStreamExpiryRunsWithAndWithoutAServer(t *testing.T) {
 		expire()
 		require.Empty(t, s.state(allState))
 	}
+}
+
+func TestStreamCycleMembers(t *testing.T) {
+	s, _ := newTestStream(t)
+	r := s.call("cycle", `"push_item":[],"push_items":[{"queue":"out","payload":{"twice":1,"twice":2}},{"queue":"out","paylod":1}]`)
+	require.Equal(t, 200, r.Status, "%s", r.Body)
+	require.Regexp(t, `push_item.*push_items.*paylod.*payload`, r.Header)
+	require.NotRegexp(t, `twice`, r.Header)
+	require.Equal(t, []string{`{"twice":1,"twice":2}`, `{}`}, s.rows("out"))
 }

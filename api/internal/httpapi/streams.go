@@ -6,11 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strconv"
-	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
-	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/auth"
@@ -31,7 +28,6 @@ type streamHandler struct {
 type (
 	streamStateInput  struct{ Body wire.StreamStateRequest }
 	streamStateOutput struct{ Body wire.StreamState }
-	streamCycleInput  struct{ RawBody []byte }
 	streamCycleOutput struct{ Body wire.StreamCycleResult }
 )
 
@@ -120,9 +116,9 @@ func (h *streamHandler) getState(ctx context.Context, in *streamStateInput) (*st
 }
 
 func (h *streamHandler) commitCycle(ctx context.Context, in *streamCycleInput) (*streamCycleOutput, error) {
-	var r wire.StreamCycleRequest
-	if err := readJSON(in.RawBody, &r); err != nil {
-		return nil, bodyError(err)
+	r, err := in.read()
+	if err != nil {
+		return nil, err
 	}
 	query, partition, err := parseStreamIDs(r.QueryID, r.PartitionID)
 	if err != nil {
@@ -146,21 +142,4 @@ func (h *streamHandler) commitCycle(ctx context.Context, in *streamCycleInput) (
 	default:
 		return nil, e
 	}
-}
-
-// bodyError converts an error of readJSON. For a value of the wrong type it names the field, such as state_ops[2].key.
-func bodyError(err error) *wire.Error {
-	var mismatch *jsonv2.SemanticError
-	if !errors.As(err, &mismatch) {
-		return wire.BadRequest("bad body: " + reasonOf(err))
-	}
-	field := "body"
-	for token := range mismatch.JSONPointer.Tokens() {
-		if _, err := strconv.Atoi(token); err == nil {
-			field += "[" + token + "]"
-		} else {
-			field += "." + token
-		}
-	}
-	return wire.BadField(wire.Clip(strings.TrimPrefix(field, "body."), 100), "has the wrong type or is out of range")
 }
