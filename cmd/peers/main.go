@@ -29,7 +29,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	root := &cobra.Command{Use: "peers", Short: "Measure the peers of Regent, and compare", SilenceErrors: true, SilenceUsage: true}
-	root.AddCommand(newRiverCmd(), newKVCmd(), newApplicationCmd(), newConsoleCmd(), newSuiteCmd())
+	root.AddCommand(newRiverCmd(), newKVCmd(), newTimersCmd(), newApplicationCmd(), newConsoleCmd(), newSuiteCmd())
 	if err := root.ExecuteContext(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "peers:", err)
 		os.Exit(1)

@@ -40,7 +40,7 @@ const (
 )
 
 // defaultTopics run unless others are selected.
-var defaultTopics = []string{everydayTopic, archiveTopic, kvTopic, consoleTopic}
+var defaultTopics = []string{everydayTopic, archiveTopic, kvTopic, timersTopic, consoleTopic}
 
 var allTopics = slices.Concat(defaultTopics, []string{scaleTopic, messagesTopic, upkeepTopic, countersTopic})
 

@@ -92,7 +92,7 @@ func (s *suite) run(ctx context.Context) (err error) {
 	begin := time.Now()
 	var lines []line
 	defer func() { s.report(lines, time.Since(begin)) }() // an interrupted run keeps its finished rows
-	for _, g := range slices.Concat(everydayGroups, archiveGroups, kvGroups, consoleGroups, groups) {
+	for _, g := range slices.Concat(everydayGroups, archiveGroups, kvGroups, timerGroups, consoleGroups, groups) {
 		if len(s.topics) > 0 && !slices.Contains(s.topics, cmp.Or(g.topic, messagesTopic)) {
 			continue
 		}
@@ -155,6 +155,8 @@ func (s *suite) cell(ctx context.Context, c cell) (*benchkit.Result, error) {
 		program, args = s.self, []string{kvCell, "--regent", s.regent}
 	case consoleCell:
 		program, args = s.self, []string{"console", "--regent", s.regent}
+	case timersCell:
+		program, args = s.self, []string{timersCell, "--regent", s.regent}
 	case riverCell:
 		program, args = s.self, []string{"river"}
 	}
