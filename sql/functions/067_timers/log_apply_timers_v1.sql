@@ -1,7 +1,7 @@
 /*
  * Applies timer operations for a server. Each element of p_operations has queue, timer_key, transaction_id and either
- * cancel: true or partition, payload (JSON text in a string, which the caller has validated), delay_ms, encrypted, sealed
- * and grp. sealed tells whether the server encrypted the payload, and must match the queue's setting.
+ * cancel: true or partition, payload (JSON text in a string, which the caller has validated), delay_ms, encrypted,
+ * sealed and grp. sealed tells whether the server encrypted the payload, and must match the queue's setting.
  *
  * Locks:     timer rows in (queue, timer_key) order. p_lock_timeout_ms limits each wait until the transaction ends.
  * Isolation: as schedule_v1.

@@ -7,7 +7,8 @@ CREATE OR REPLACE FUNCTION queen._doctor_timers(p_tenant_id uuid, p_late interva
 LANGUAGE sql VOLATILE AS $$
     SELECT
         'timers', 'warning', format('queue %s', t.queue),
-        format('%s overdue, the oldest since %s: %s', queen._pluralize(count(*), 'timer'), queen._utc(min(t.deliver_at)),
+        format('%s overdue, the oldest since %s: %s', queen._pluralize(count(*), 'timer'),
+            queen._utc(min(t.deliver_at)),
             CASE WHEN NOT queen._timers_fire() THEN 'firing is switched off'
                  ELSE coalesce(max(t.last_error), 'no server is firing timers, or a transaction is blocking them') END),
         CASE WHEN queen._timers_fire() THEN 'CALL queen.run_maintenance_v1();'
