@@ -2,7 +2,8 @@
 scope: regent
 name: {{.Name}}
 restapi: {listen: "{{.API}}", connect_address: "{{.API}}"}
-etcd3: {host: "{{.Etcd}}"}
+# Not etcd3: with it, a Patroni 3.0.2 that resumes after a freeze can overwrite the key of the new leader.
+etcd: {host: "{{.Etcd}}"}
 watchdog: {mode: "off"}
 bootstrap:
   dcs:

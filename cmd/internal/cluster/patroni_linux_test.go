@@ -76,7 +76,7 @@ type cluster struct {
 
 func startEtcd(t *testing.T) string {
 	address, peer := reserveAddress(t), "http://"+reserveAddress(t)
-	newProcess(t, "etcd").launch(nil, "etcd", "--name=etcd", "--data-dir=data",
+	newProcess(t, "etcd").launch(nil, "etcd", "--name=etcd", "--data-dir=data", "--enable-v2",
 		"--listen-client-urls=http://"+address, "--advertise-client-urls=http://"+address,
 		"--listen-peer-urls="+peer, "--initial-advertise-peer-urls="+peer, "--initial-cluster=etcd="+peer)
 	await(t, "etcd", func() bool { return succeeds(address, "/health", "") })
