@@ -53,7 +53,8 @@ func (f Filter) hasPartition(name string) bool { return f.Partition == nil || *f
 
 // Problem is a defect of an archive.
 type Problem struct {
-	// Kind is missing, damaged, stray (an object that no manifest lists) or lost (messages that were never archived).
+	// Kind is missing, damaged, stray (an object that no manifest lists), lost (messages that were never archived),
+	// pending (the newest object, while it has no manifest) or skipped (a gap left by an earlier run of a restore).
 	Kind   string `json:"kind"`
 	Key    string `json:"key"`
 	Detail string `json:"detail"`
@@ -70,17 +71,35 @@ type index struct {
 	records  int64
 	end      int64 // of the last window, selected or not
 	problems []Problem
+	pending  []Problem
 	strays   []string
+}
+
+// endTime returns the end of the last window, or nil if there is none.
+func (x *index) endTime() *time.Time {
+	if x.end == 0 {
+		return nil
+	}
+	return new(time.UnixMicro(x.end).UTC())
+}
+
+// truncate keeps the first n objects.
+func (x *index) truncate(n int) {
+	for _, o := range x.objects[n:] {
+		x.records -= o.Records
+	}
+	x.objects, x.end = x.objects[:n], x.objects[n-1].end
 }
 
 type indexedObject struct {
 	object
 	Encoding
+	end int64 // of its window
 }
 
 // readIndex reads all manifests of a queue, because any of them can list losses in the selected range.
 func (a *Archive) readIndex(ctx context.Context, name string, f Filter) (*index, error) {
-	x := &index{layout: layout{a.destination.Prefix, name}, queue: name, problems: []Problem{}}
+	x := &index{layout: layout{a.destination.Prefix, name}, queue: name, pending: []Problem{}}
 	// Objects are listed first, so that a running sink leaves at most one without a manifest.
 	stored, err := a.store.list(ctx, x.layout.objects())
 	if err != nil {
@@ -145,6 +164,9 @@ func (x *index) addWindows(keys []string, manifests []*manifest, damage []error,
 	x.strays = slices.DeleteFunc(stored, func(key string) bool { return listed[key] || key[len(key)-1] == '/' })
 	// The sink uploads the object of a window before its manifest, and the next object only afterwards.
 	if i := slices.IndexFunc(x.strays, func(key string) bool { return windowNumber(key) == last+1 }); i >= 0 {
+		if f.overlaps(x.end, math.MaxInt64) {
+			x.pending = []Problem{{"pending", x.strays[i], "not read, because it has no manifest; this is normal during an upload"}}
+		}
 		x.strays = slices.Delete(x.strays, i, i+1)
 	}
 	var newest int64
@@ -168,7 +190,7 @@ func (x *index) addManifest(m *manifest, f Filter) {
 		}
 		for _, o := range m.Objects {
 			o.Key = x.locate(o.Key)
-			x.objects = append(x.objects, indexedObject{o, m.Encoding})
+			x.objects = append(x.objects, indexedObject{o, m.Encoding, m.End})
 		}
 		x.records += m.Records
 	}

@@ -2,10 +2,10 @@ package s3sink
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
-	"fmt"
 	"time"
+
+	"github.com/google/uuid"
 
 	"regent.local/regent/db"
 )
@@ -13,16 +13,20 @@ import (
 // ErrIncomplete is returned by a restore that found problems and may not skip them.
 var ErrIncomplete = errors.New("the archive is incomplete")
 
+// ErrTargetChanged is returned if messages that a restore had stored disappeared while it was running.
+var ErrTargetChanged = errors.New("the target queue was deleted or rolled back during the restore; restore into a new queue")
+
 // Limits of a batch. It locks its partitions until it commits.
 const (
 	batchBytes      = 2 << 20
 	batchPartitions = 1000
 )
 
-// Target is the database that a restore writes to. Both calls are safe to repeat.
+// Target is the database that a restore writes to. All calls are safe to repeat.
 type Target interface {
 	RestorePositions(context.Context, db.RestorePositionsParams) ([]int64, error)
 	Restore(context.Context, db.RestoreParams) (int64, error)
+	ListSinkStatus(ctx context.Context, tenant *uuid.UUID) ([]db.SinkStatusRow, error)
 }
 
 // RestoreOptions describe a restore.
@@ -36,13 +40,14 @@ type RestoreOptions struct {
 
 // Restoration is the result of a restore.
 type Restoration struct {
-	Queue    string    `json:"queue"`
-	To       string    `json:"to"`
-	DryRun   bool      `json:"dryRun"`
-	Objects  int       `json:"objects"`  // in the selected range
-	Restored int64     `json:"restored"` // messages stored by this run
-	Resumed  bool      `json:"resumed"`  // an earlier run had processed some or all of the range
-	Problems []Problem `json:"problems"`
+	Queue    string     `json:"queue"`
+	To       string     `json:"to"`
+	DryRun   bool       `json:"dryRun"`
+	Objects  int        `json:"objects"`  // in the selected range
+	Restored int64      `json:"restored"` // messages stored by this run
+	Resumed  bool       `json:"resumed"`  // an earlier run had processed some or all of the range
+	End      *time.Time `json:"end"`      // of the last window available to this restore
+	Problems []Problem  `json:"problems"`
 }
 
 // Restore pushes archived messages to a queue, in their order within each partition. Running it again with the same
@@ -54,40 +59,59 @@ func (a *Archive) Restore(ctx context.Context, target Target, o RestoreOptions) 
 }
 
 type restore struct {
-	archive *Archive
-	target  Target
-	options RestoreOptions
-	index   *index
-	result  Restoration
-	done    int64 // records in finished objects
-	batch   db.RestoreParams
-	bytes   int // of batch
+	archive  *Archive
+	target   Target
+	options  RestoreOptions
+	index    *index
+	result   Restoration
+	done     int64         // records in finished objects
+	previous indexedObject // the last one that is completely stored
+	batch    db.RestoreParams
+	bytes    int // of batch
 }
 
 func (r *restore) run(ctx context.Context) (err error) {
 	if r.index, err = r.archive.readIndex(ctx, escapeName(r.options.Queue), r.options.Filter); err != nil {
 		return err
 	}
-	r.result.Objects, r.result.Problems = len(r.index.objects), r.index.problems
-	if len(r.result.Problems) > 0 && !r.options.AllowGaps {
-		return ErrIncomplete
+	r.result.Objects, r.result.End = len(r.index.objects), r.index.endTime()
+	r.result.Problems = r.index.pending
+	if err := r.addProblems(r.index.problems...); err != nil {
+		return err
 	}
-	sources := make([]string, len(r.index.objects))
-	for i, o := range r.index.objects {
-		sources[i] = sourceID(o.object, r.options.Filter)
-	}
-	positions, err := r.target.RestorePositions(ctx, db.RestorePositionsParams{Queue: r.options.To, Sources: sources, Append: r.options.Append})
+	positions, err := r.positions(ctx, r.index.objects, r.options.Append)
 	if err != nil {
 		return err
 	}
+	if r.options.To == r.options.Queue {
+		if err := r.excludeOwnWindows(ctx); err != nil {
+			return err
+		}
+	}
+	return r.restoreObjects(ctx, positions)
+}
+
+// restoreObjects continues from the last object that an earlier run reached. Filling a gap before that object would
+// store older messages after newer ones.
+func (r *restore) restoreObjects(ctx context.Context, positions []int64) error {
+	reached := lastPositive(positions)
+	r.result.Resumed = reached >= 0
 	for i, o := range r.index.objects {
-		r.result.Resumed = r.result.Resumed || positions[i] > 0
-		if err := r.restoreObject(ctx, o, sources[i], positions[i]); isDefect(err) {
-			r.result.Problems = append(r.result.Problems, problemOf(o.Key, err))
-			if !r.options.AllowGaps {
-				return ErrIncomplete
+		var err error
+		switch {
+		case o.Records == 0:
+		case positions[i] >= o.Records:
+			r.previous = o
+		case i < reached:
+			err = r.addProblems(Problem{"skipped", o.Key, "the target already has later messages; restore into a new queue to include it"})
+		default:
+			if err = r.restoreObject(ctx, o, positions[i]); isDefect(err) {
+				err = r.addProblems(problemOf(o.Key, err))
+			} else if err == nil {
+				err = r.confirm(ctx, o)
 			}
-		} else if err != nil {
+		}
+		if err != nil {
 			return err
 		}
 		r.done += o.Records
@@ -95,27 +119,18 @@ func (r *restore) run(ctx context.Context) (err error) {
 	return nil
 }
 
-// sourceID identifies the selected rows of an object, wherever the archive is stored. Positions are saved under it,
-// so its format must not change.
-func sourceID(o object, f Filter) string {
-	text := []byte(o.SHA256)
-	for _, bound := range []*time.Time{f.Since, f.Until} {
-		if text = append(text, '/'); bound != nil {
-			text = fmt.Append(text, bound.UnixMicro())
-		}
+// addProblems records gaps and returns ErrIncomplete unless they are allowed.
+func (r *restore) addProblems(problems ...Problem) error {
+	r.result.Problems = append(r.result.Problems, problems...)
+	if len(problems) > 0 && !r.options.AllowGaps {
+		return ErrIncomplete
 	}
-	if f.Partition != nil {
-		text = append(text, "/"+*f.Partition...)
-	}
-	return fmt.Sprintf("%x", sha256.Sum256(text))
+	return nil
 }
 
 // restoreObject stores the selected rows of an object that come after position.
-func (r *restore) restoreObject(ctx context.Context, o indexedObject, source string, position int64) error {
-	if position >= o.Records {
-		return nil
-	}
-	r.startBatch(source, position)
+func (r *restore) restoreObject(ctx context.Context, o indexedObject, position int64) error {
+	r.startBatch(sourceID(o.SHA256, r.options.Filter), position)
 	var row int64
 	err := r.archive.readObject(ctx, o, func(m *record) error {
 		row++
@@ -160,7 +175,7 @@ func (r *restore) flush(ctx context.Context, row int64) (err error) {
 		}
 	}
 	if position < row {
-		return fmt.Errorf("queue %q was deleted or rolled back during the restore; run it again", r.options.To)
+		return ErrTargetChanged
 	} else if position == row {
 		r.result.Restored += int64(len(r.batch.Payloads))
 	}

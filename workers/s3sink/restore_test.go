@@ -153,8 +153,8 @@ func TestDefectsAreFound(t *testing.T) {
 		"expired":     {func(o, m []string) { remove(o[0], m[0]) }, "missing", "", "2 3"},
 		"no-manifest": {func(_, m []string) { remove(m[1]) }, "missing stray", "", "1 3"},
 		"unreadable":  {func(_, m []string) { edit(m[2], "{", "") }, "damaged stray", "", "1 2"},
-		"truncated":   {func(_, m []string) { remove(m[1:]...) }, "missing stray", "", "1"},
-		"uploading":   {func(_, m []string) { remove(m[2]) }, "", "1 2", "1 2"},
+		"truncated":   {func(_, m []string) { remove(m[1:]...) }, "pending missing stray", "", "1"},
+		"uploading":   {func(_, m []string) { remove(m[2]) }, "pending", "1 2", "1 2"},
 		"copied":      {func(o, _ []string) { require.NoError(t, os.Link(o[0], o[0]+".bak")) }, "stray", "1 2 3", "1 2 3"},
 	} {
 		for i := range 3 {

@@ -19,9 +19,9 @@ type Verification struct {
 	Problems []Problem  `json:"problems"`
 }
 
-// Intact reports whether the archive is as the sink wrote it. Recorded losses do not count.
+// Intact reports whether the archive is as the sink wrote it. Recorded losses and a pending object do not count.
 func (v Verification) Intact() bool {
-	return !slices.ContainsFunc(v.Problems, func(p Problem) bool { return p.Kind != "lost" })
+	return !slices.ContainsFunc(v.Problems, func(p Problem) bool { return p.Kind != "lost" && p.Kind != "pending" })
 }
 
 // Verify downloads and decodes the selected objects of a queue, or of all queues if queue is empty.
@@ -67,10 +67,7 @@ func (a *Archive) verifyQueue(ctx context.Context, name string, f Filter) (Verif
 	if err != nil {
 		return Verification{}, err
 	}
-	v := Verification{Queue: x.queue, Problems: x.problems}
-	if x.end > 0 {
-		v.End = new(time.UnixMicro(x.end).UTC())
-	}
+	v := Verification{Queue: x.queue, End: x.endTime(), Problems: append(x.pending, x.problems...)}
 	for _, key := range x.strays {
 		v.Problems = append(v.Problems, Problem{"stray", key, "no manifest lists this object"})
 	}

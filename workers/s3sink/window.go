@@ -35,10 +35,13 @@ func (w *window) archive(ctx context.Context) (committed bool, err error) {
 		}
 		w.probed.Store(true)
 	}
-	switch w.plan.Action {
-	case "wait":
+	if w.plan.Action == "wait" {
 		return false, nil
-	case "open":
+	}
+	if err := w.checkFolder(ctx); err != nil {
+		return false, err
+	}
+	if w.plan.Action == "open" {
 		if err := w.recordIntent(ctx); err != nil {
 			return false, err
 		}
@@ -70,6 +73,24 @@ func (w *window) readPlan(ctx context.Context) error {
 	})
 }
 
+// checkFolder rejects a folder without the previous window, such as an unmounted volume or another server's local
+// disk. A bucket is not checked, because a lifecycle rule may have expired that window.
+func (w *window) checkFolder(ctx context.Context) error {
+	keys, previous := layout{w.cfg.Destination.Prefix, escapeName(w.queue)}, w.plan.K-1
+	if w.cfg.Destination.Dir == "" || previous == 0 {
+		return nil
+	}
+	if err := w.store.get(ctx, keys.manifest(previous), io.Discard); !errors.Is(err, errMissing) {
+		return err
+	}
+	objects, err := w.store.list(ctx, keys.objects())
+	if err != nil || slices.ContainsFunc(objects, func(key string) bool { return windowNumber(key) == previous }) {
+		return err
+	}
+	return fmt.Errorf("%w: %s is missing; check that REGENT_SINK_DIR is mounted and is the same folder on all servers",
+		errConflict, keys.manifest(previous))
+}
+
 // recordIntent opens the planned window, unless the archive already has one with its number.
 func (w *window) recordIntent(ctx context.Context) error {
 	p, keys := &w.plan, layout{w.cfg.Destination.Prefix, escapeName(w.queue)}
@@ -95,7 +116,7 @@ func (w *window) recordIntent(ctx context.Context) error {
 
 func foreignObject(key string) error {
 	return fmt.Errorf("%w: %s exists but this database has no record of it; "+
-		"the database was restored, or another sink uses the same QUEEN_S3_PREFIX", errConflict, key)
+		"the database was restored or failed over, or another sink uses the same QUEEN_S3_PREFIX", errConflict, key)
 }
 
 // replicated runs call and waits until the synchronous standbys have what it wrote or read, so that a failover cannot

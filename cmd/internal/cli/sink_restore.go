@@ -33,7 +33,7 @@ each partition. Payloads, keys, transaction ids, trace ids and producers are
 kept; offsets, message ids and times are new. It connects to the database.
 
 Repeat an interrupted command to continue it: no message is stored twice. This
-requires the same range, so give --since and --until as absolute times.
+requires the same range, so --since and --until must be absolute times.
 
 ` + archiveHelp,
 		Example: `  regent sink restore orders --to orders-may --since 2026-05-01 --until 2026-06-01`,
@@ -54,6 +54,9 @@ requires the same range, so give --since and --until as absolute times.
 }
 
 func (f *restoreFlags) run(cmd *cobra.Command, queue string) error {
+	if err := errors.Join(requireAbsolute("since", f.since), requireAbsolute("until", f.until)); err != nil {
+		return err
+	}
 	dsn, err := target.ResolveDatabase(cmd, f.dsn)
 	if err != nil {
 		return err
@@ -75,17 +78,30 @@ func (f *restoreFlags) run(cmd *cobra.Command, queue string) error {
 		err = term.WithCode(term.ExitCheck, fmt.Errorf("%w; --allow-gaps restores what is intact", err))
 	case err != nil && dberr.From(err).Field == "p_append":
 		return fmt.Errorf("%w; repeat the range of the restore that filled it, or add to it with --append", err)
-	case err != nil && result.Restored > 0 && !result.DryRun:
+	case err != nil && result.Restored > 0 && !result.DryRun && !errors.Is(err, s3sink.ErrTargetChanged):
 		return fmt.Errorf("stopped after %s; repeat the command to continue: %w", term.Count(result.Restored, "message"), err)
 	case err != nil:
 		return err
 	case result.Restored == 0 && !result.Resumed:
 		err = term.NothingToDo("no archived message matches")
 	}
-	return errors.Join(f.format.Print(cmd, result, func() term.Table { return restoreSummary(result) }), err)
+	return errors.Join(f.format.Print(cmd, result, func() term.Table { return restoreSummary(result, f.options.Filter.Until) }), err)
 }
 
-func restoreSummary(r s3sink.Restoration) term.Table {
+// requireAbsolute rejects a time such as "1h ago", with which a repeated command would start a new restore.
+func requireAbsolute(flag, text string) error {
+	now := time.Now().UTC()
+	at, err := timeOf(flag, text, now)
+	if at == nil || err != nil {
+		return err
+	}
+	if later, _ := timeOf(flag, text, now.Add(time.Hour)); !later.Equal(*at) {
+		return fmt.Errorf("--%s must be an absolute time, so that the restore can be repeated: use --%[1]s %s", flag, formatTime(at))
+	}
+	return nil
+}
+
+func restoreSummary(r s3sink.Restoration, until *time.Time) term.Table {
 	verb := "restored"
 	if r.DryRun {
 		verb = "would restore"
@@ -94,5 +110,9 @@ func restoreSummary(r s3sink.Restoration) term.Table {
 	if r.Resumed {
 		line += ", in addition to those of an earlier run"
 	}
-	return term.Lines(append(archiveProblemLines(r.Problems), line)...)
+	lines := append(archiveProblemLines(r.Problems), line)
+	if r.End != nil && (until == nil || until.After(*r.End)) {
+		lines = append(lines, "messages stored from "+r.End.Format(time.RFC3339Nano)+" on are not included")
+	}
+	return term.Lines(lines...)
 }

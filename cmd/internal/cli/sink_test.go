@@ -43,12 +43,13 @@ func TestSinkCommands(t *testing.T) {
 
 	const restore = "sink restore orders -o table --dir DIR --dsn DSN "
 	expect(0, "would restore 1 message", restore+"--to copy --dry-run")
-	expect(0, "restored 1 message", restore+"--to copy")
+	expect(0, `restored 1 message.*\nmessages stored from \S+Z on are not included`, restore+"--to copy")
 	expect(0, "restored 0 messages.*earlier run", restore+"--to copy")
 	expect(0, `"total":42\.50`, "pop copy --url URL")
 	expect(term.ExitUser, "is not empty.*--append", restore+"--to orders")
 	expect(term.ExitUser, "--to is empty", restore+"--to=")
 	expect(term.ExitUser, "--since must be before --until", restore+"--to other --since 2020-01-02 --until 2020-01-01")
+	expect(term.ExitUser, "must be an absolute time.*use --until 2", restore+"--to copy --append --until now")
 	expect(term.ExitNothing, "no archived message", restore+"--to other --until 2020-01-01")
 
 	objects, _ := filepath.Glob(filepath.Join(dir, "queen/queue=orders/*/*/*"))

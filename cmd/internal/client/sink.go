@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"net/http"
 
+	"github.com/google/uuid"
+
 	"regent.local/regent/db"
 )
 
@@ -16,6 +18,15 @@ func (c *HTTP) Sinks(ctx context.Context) (json.RawMessage, error) {
 // Sinks implements Client.
 func (c *SQL) Sinks(ctx context.Context) (json.RawMessage, error) {
 	return document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListSinks(ctx, OwnTenant()) })
+}
+
+// ListSinkStatus is the query of that name, with retries.
+func (c *SQL) ListSinkStatus(ctx context.Context, tenant *uuid.UUID) (sinks []db.SinkStatusRow, err error) {
+	err = c.Run(ctx, RetryIdempotent, func() (err error) {
+		sinks, err = c.Queries.ListSinkStatus(ctx, tenant)
+		return err
+	})
+	return sinks, err
 }
 
 // RestorePositions is the query of that name, with retries.
