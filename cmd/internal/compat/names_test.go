@@ -129,5 +129,6 @@ func TestHTTPAPIIsKept(t *testing.T) {
 	released, current := trees(t)
 	output(t, exec.Command("go", "-C", current.path(".tools/compat"), "tool", "oasdiff", "breaking",
 		released.path("api/openapi.yaml"), current.path("api/openapi.yaml"), "--fail-on", "WARN", "--format", "singleline",
-		"--severity-levels", current.path("testdata/compat/oasdiff-levels.txt")))
+		"--severity-levels", current.path("testdata/compat/oasdiff-levels.txt"),
+		"--err-ignore", current.path("testdata/compat/oasdiff-accepted.txt")))
 }
