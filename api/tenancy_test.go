@@ -266,6 +266,8 @@ var walkArguments = map[string]string{
 	"p_transaction_id": `'{transactionId}'`, "p_transaction_ids": `ARRAY['{transactionId}']`, "p_lease_id": `'{leaseId}'`, "p_id": `'{id}'`,
 	"p_timer_key": `'{timerKey}'`, "p_deliver_at": `'2100-01-01'`,
 	"p_query_id": `'{queryId}'`, "p_source_queue": `'{queue}'`, "p_config_hash": `'v2'`, "p_reset": `true`, "p_state_idle_seconds": `1`,
+	"p_sink": `'default'`, "p_source": `'s'`, "p_sources": `'{s}'`, "p_counts": `'{1}'`, "p_keys": `NULL`, "p_trace_ids": `NULL`, "p_producer_subs": `NULL`,
+	"log_restore_v1.p_from": `0`, "log_restore_v1.p_to": `1`, "log_restore_v1.p_partitions": `ARRAY['{partition}']`,
 	"p_expect": `0`, "p_operations": `'[{"op":"get","ns":"{ns}","key":"{key}"}]'`,
 	"p_trace_name": `'{traceName}'`, "p_trace_names": `ARRAY['{traceName}']`, "p_namespace": `'{namespace}'`, "p_name": `'{name}'`,
 	"p_payload": `'1'`, "p_payloads": `'{1}'`, "p_data": `'{"b":1}'`, "p_timestamp": `'2030-01-01T00:00:00Z'`, "p_role": `'admin'`,
@@ -276,7 +278,7 @@ var walkArguments = map[string]string{
 // wholeServer are functions that no session of a tenant may call: they work for
 // all at once, with clocks and cut-offs as arguments.
 var wholeServer = []string{"log_retention_step_v1", "log_evict_max_wait_step_v1", "log_purge_hashes_step_v1",
-	"log_fire_timers_step_v1", "get_timer_backlog_v1",
+	"log_fire_timers_step_v1", "get_timer_backlog_v1", "delete_sink_v1",
 	"log_compact_step_v1", "log_purge_dead_letters_step_v1", "get_maintenance_v1", "set_maintenance_v1", "log_expire_stream_state_step_v1",
 	"set_kv_quota_v1", "get_kv_switches_v1", "set_kv_switches_v1", "get_kv_backlog_v1", "log_expire_kv_step_v1", "log_refresh_kv_usage_step_v1",
 	"log_refresh_all_stats_v1", "log_refresh_retained_bytes_v1", "log_register_task_v1", "log_claim_task_v1", "log_renew_task_v1", "log_release_task_v1",
@@ -356,7 +358,10 @@ func applicationCalls(t *testing.T, ts *testServer, role string) (calls []string
 		}
 		var least, most []string
 		for i, parameter := range names {
-			value, known := walkArguments[parameter]
+			value, known := walkArguments[name+"."+parameter]
+			if !known {
+				value, known = walkArguments[parameter]
+			}
 			if !known && i < required {
 				return fmt.Errorf("%s: give %s a value in walkArguments, so that it is walked", name, parameter)
 			}
