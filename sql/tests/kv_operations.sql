@@ -103,4 +103,18 @@ BEGIN
 EXCEPTION WHEN SQLSTATE 'QN400' THEN
     ASSERT sqlerrm LIKE 'delta %', sqlerrm;
 END $$;
+
+-- A key keeps its creation time until it expires.
+DO $$
+BEGIN
+    DELETE FROM queen.kv;
+    PERFORM queen.kv_put_v1('n', 'k', '1');
+    ASSERT (SELECT created_at = updated_at FROM queen.kv);
+    UPDATE queen.kv SET created_at = 'epoch';
+    PERFORM queen.kv_put_v1('n', 'k', '2'), queen.kv_incr_v1('n', 'k');
+    ASSERT (SELECT created_at = 'epoch' FROM queen.kv);
+    UPDATE queen.kv SET expires_at = now();
+    PERFORM queen.kv_incr_v1('n', 'k');
+    ASSERT (SELECT created_at = updated_at FROM queen.kv);
+END $$;
 ROLLBACK;

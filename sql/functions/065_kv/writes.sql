@@ -42,10 +42,11 @@ BEGIN
           AND (k.expires_at IS NULL OR k.expires_at > p_now)
         RETURNING k.version INTO v_version;
     ELSE
-        INSERT INTO queen.kv AS k (tenant_id, namespace, key, value, expires_at, updated_at)
-        VALUES (p_tenant, p_namespace, p_key, p_value, p_expires_at, p_now)
+        INSERT INTO queen.kv AS k (tenant_id, namespace, key, value, expires_at, created_at, updated_at)
+        VALUES (p_tenant, p_namespace, p_key, p_value, p_expires_at, p_now, p_now)
         ON CONFLICT (tenant_id, namespace, key) DO UPDATE
-        SET value = p_value, version = EXCLUDED.version, expires_at = p_expires_at, updated_at = p_now
+        SET value = p_value, version = EXCLUDED.version, expires_at = p_expires_at, updated_at = p_now,
+            created_at = CASE WHEN k.expires_at <= p_now THEN p_now ELSE k.created_at END
         WHERE p_expect IS NULL OR k.expires_at <= p_now
         RETURNING k.version INTO v_version;
     END IF;
