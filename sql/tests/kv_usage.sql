@@ -34,4 +34,13 @@ BEGIN
     SELECT * INTO r FROM queen.list_kv_quotas_v1(v_keys);
     ASSERT r.kv_rows BETWEEN 3500 AND 6500 AND r.kv_bytes = r.kv_rows * 1012, r;
 END $$;
+
+-- Measuring a tenant does not read the timers of others.
+DO $$
+DECLARE
+    v_before bigint := pg_stat_get_xact_tuples_returned('queen.log_timers_fire_at_idx'::regclass);
+BEGIN
+    PERFORM queen.measure_kv_usage_v1();
+    ASSERT pg_stat_get_xact_tuples_returned('queen.log_timers_fire_at_idx'::regclass) = v_before;
+END $$;
 ROLLBACK;

@@ -11,6 +11,7 @@ CREATE OR REPLACE FUNCTION queen._measure_kv_usage(
 LANGUAGE plpgsql VOLATILE
 SET enable_seqscan = off
 SET enable_sort = off
+SET enable_incremental_sort = off
 SET jit = off
 AS $$
 DECLARE
@@ -35,8 +36,8 @@ BEGIN
     INTO r_usage.timer_rows, r_usage.timer_bytes, r_usage.timer_oldest
     FROM (
         SELECT octet_length(t.payload) AS bytes, t.deliver_at FROM queen.log_timers t
-        WHERE t.tenant_id = p_tenant
-        ORDER BY t.fire_at
+        WHERE t.tenant_id = p_tenant AND t.fire_at <= 'infinity' -- implies the predicate of the tenant's index
+        ORDER BY t.fire_at, t.message_id
         LIMIT p_exact_rows + 1
     ) s;
     IF r_usage.timer_rows > p_exact_rows THEN
