@@ -107,6 +107,7 @@ func TestNoSuccessBeforeReplication(t *testing.T) {
 		{"POST", "/api/v1/transaction", `{"operations":[{"type":"push","queue":"t","payload":2,"transactionId":"b"}]}`},
 		{"POST", "/api/v1/lease/" + m.LeaseID + "/extend", `{"seconds":900}`},
 		{"POST", "/api/v1/ack", fmt.Sprintf(`{"transactionId":%q,"partitionId":%q}`, m.TransactionID, m.PartitionID)},
+		{"POST", "/api/v1/kv", `[{"op":"putIfAbsent","ns":"n","key":"k","value":1,"forever":true,"required":true}]`},
 		{"POST", "/api/v1/configure", `{"queue":"c"}`},
 		{"DELETE", "/api/v1/resources/queues/deleted", ""},
 		{"POST", "/api/v1/system/maintenance/pop", `{"enabled":false}`},

@@ -10,11 +10,13 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
 
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/quota"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/connect"
 )
 
 // Config holds the limits of a request.
@@ -117,18 +119,26 @@ func (s *Store) run(ctx context.Context, tenant uuid.UUID, b *Batch, fn func(con
 	if !b.Cost.KVWrite {
 		return s.pool.Read(ctx, fn)
 	}
-	write := s.pool.Write
-	if b.alwaysWrites {
-		write = s.pool.Call // the commit itself waits for the standbys
-	}
 	if err = s.acquireWriter(ctx); err == nil {
 		defer func() { <-s.writers }()
-		err = write(ctx, fn)
+		err = s.write(ctx, b, fn)
 	}
 	if err != nil && pool.NotCommitted(err) {
 		refund()
 	}
 	return err
+}
+
+// write calls fn and waits for the standbys, unless its commit already has. A failed condition writes nothing, but
+// clients take it as proof of an earlier commit.
+func (s *Store) write(ctx context.Context, b *Batch, fn func(context.Context, db.Querier) error) error {
+	return s.pool.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
+		err := fn(ctx, db.New(connect.UTF8(conn)))
+		if err == nil && !b.alwaysWrites || Precondition(err) != nil {
+			return cmp.Or(s.pool.AwaitReplication(ctx, conn), err)
+		}
+		return err
+	})
 }
 
 func (s *Store) acquireWriter(ctx context.Context) error {
