@@ -1,12 +1,17 @@
 package api
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
+
+	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/migrate"
 )
 
 func TestTransactionCarriesKeysAndTimers(t *testing.T) {
@@ -90,4 +95,22 @@ func TestRequiredKeyCommitsATransactionOnce(t *testing.T) {
 	}
 	require.NoError(t, callers.Wait())
 	require.Equal(t, 10, ts.count(`SELECT sum(frames) FROM queen.log_segments`))
+}
+
+func TestKeysAndTimersFromSQLInALatin1Database(t *testing.T) {
+	t.Parallel()
+	admin := dbtest.NewEmpty(t)
+	name := admin.Name + "_latin"
+	_, err := admin.Pool.Exec(t.Context(), "CREATE DATABASE "+name+" ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0")
+	require.NoError(t, err)
+	t.Cleanup(func() { _, _ = admin.Pool.Exec(context.Background(), "DROP DATABASE "+name+" WITH (FORCE)") })
+	dsn := strings.Replace(admin.DSN, admin.Name, name, 1)
+	require.NoError(t, migrate.Up(t.Context(), dsn+"&client_encoding=UTF8", testLog()))
+	conns, err := pgxpool.New(t.Context(), dsn)
+	require.NoError(t, err)
+	t.Cleanup(conns.Close)
+	ts := newTestServerOn(t, &dbtest.Database{DSN: dsn, Pool: conns})
+	ts.sql(`SELECT queen.kv_put_v1('n', 'k', to_jsonb(chr(233))), queen.schedule_v1('q', '1', now(), 'k', 'p', chr(233))`)
+	require.Contains(t, string(ts.post("/api/v1/transaction", `{"kv":[{"op":"get","ns":"n","key":"k"}]}`).Body), `"value":"é"`)
+	require.Contains(t, string(ts.send("DELETE", "/api/v1/timers/q/k", "").Body), `"txn":"é"`)
 }

@@ -15,6 +15,7 @@ import (
 	"regent.local/regent/api/internal/quota"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
 )
 
@@ -55,7 +56,7 @@ func (p *Producer) applyTimers(ctx context.Context, t *Timers, args db.ApplyTime
 		}
 		err = p.withLockWait(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.LockTimeoutMs = lockTimeoutMs
-			rows, err = db.New(conn).ApplyTimers(ctx, args)
+			rows, err = db.New(connect.UTF8(conn)).ApplyTimers(ctx, args)
 			if schedules, _ := t.Counts(); err == nil && schedules == 0 {
 				return p.pool.AwaitReplication(ctx, conn) // a repeated cancel writes nothing
 			}

@@ -17,6 +17,7 @@ import (
 	"regent.local/regent/api/internal/kv"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/db"
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
 )
 
@@ -68,7 +69,7 @@ func (p *Producer) transact(ctx context.Context, t *Transaction) (rows []db.Tran
 		}
 		err = p.withLockWait(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.RequireLease, args.LockTimeoutMs = p.cfg.AckRequireLease, lockTimeoutMs
-			rows, err = db.New(conn).TransactionV2(ctx, args)
+			rows, err = db.New(connect.UTF8(conn)).TransactionV2(ctx, args)
 			// Clients take a duplicate or a failed precondition as proof of an earlier commit, and a call without
 			// pushes may write nothing.
 			repeated := err != nil && (errors.Is(dberr.From(err), dberr.ErrDuplicate) || kv.Precondition(err) != nil)
