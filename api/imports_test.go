@@ -16,7 +16,7 @@ func TestImportRules(t *testing.T) {
 	const services = "codec pool batch encryption longpoll notify pause metrics quota kv"
 	layers := map[string]string{"cmd": "cmd api workers db sql", "api": "api db", "workers": "workers db", "db": "db sql", "sql": "sql"}
 	components := map[string]string{
-		"quota": "pool", "kv": "pool quota",
+		"quota": "pool", "kv": "codec pool quota",
 		"longpoll": "pool", "notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
 		"consume": services, "produce": services + " spool", "httpapi": services + " spool auth admission produce consume",
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/wire"
 )
@@ -45,7 +46,7 @@ func (h *ackHandler) ackOne(ctx context.Context, in *ackInput) (*rawReply, error
 	if err != nil {
 		return nil, err
 	}
-	in.warnOf(request.Unknown)
+	in.warnOf(request.Unknown, codec.RequestMembers)
 	return h.ack(ctx, request)
 }
 
@@ -54,7 +55,7 @@ func (h *ackHandler) ackBatch(ctx context.Context, in *ackInput) (*rawReply, err
 	if err != nil {
 		return nil, err
 	}
-	in.warnOf(request.Unknown)
+	in.warnOf(request.Unknown, codec.RequestMembers)
 	return h.ack(ctx, request)
 }
 

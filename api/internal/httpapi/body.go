@@ -11,7 +11,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/klauspost/compress/gzip"
 
-	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/wire"
 )
 
@@ -76,8 +75,8 @@ func (m *memberWarnings) Resolve(ctx huma.Context) []error {
 	return nil
 }
 
-func (m *memberWarnings) warnOf(unknown []string) {
+func (m *memberWarnings) warnOf(unknown, known []string) {
 	for _, name := range unknown[:min(len(unknown), maxWarnings)] {
-		m.response.AppendHeader(warningHeader, unknownName("member", name, codec.RequestMembers))
+		m.response.AppendHeader(warningHeader, unknownName("member", name, known))
 	}
 }

@@ -4,11 +4,14 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/admission"
+	"regent.local/regent/api/internal/kv"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db/dberr"
 )
@@ -21,7 +24,29 @@ func init() {
 	huma.NewError = func(status int, text string, causes ...error) huma.StatusError {
 		return fromHuma(status, text, causes)
 	}
+	huma.NewErrorWithContext = func(ctx huma.Context, status int, text string, causes ...error) huma.StatusError {
+		e := fromHuma(status, text, causes)
+		if ctx == nil || ctx.Operation() == nil || e.GetStatus() != http.StatusBadRequest {
+			return e
+		}
+		return inRouteFormat(ctx.Operation(), e)
+	}
 	huma.DefaultArrayNullable = false
+}
+
+// inRouteFormat converts a 400 error for the routes that have an error format of their own.
+func inRouteFormat(op *huma.Operation, e *wire.Error) huma.StatusError {
+	switch {
+	case slices.Contains(op.Tags, "kv"):
+		return kv.BadRequest("kv_bad_body", e.Text)
+	case slices.Contains(op.Tags, "timers"):
+		coded := wire.CodedError(http.StatusBadRequest, "timers_bad_request", "", e.Text)
+		coded.Invalid = e.Invalid
+		return coded
+	case op.OperationID == "transaction":
+		return newTransactionError(uuid.New(), e)
+	}
+	return e
 }
 
 // fromHuma converts Huma's own errors. It reports 422 as 400 and omits the request values that Huma

@@ -22,7 +22,10 @@ type kvHandler struct {
 	store *kv.Store
 }
 
-type kvBodyInput struct{ RawBody []byte }
+type kvBodyInput struct {
+	RawBody []byte
+	memberWarnings
+}
 
 // KVPath names a key in a path. It is exported because Huma ignores unexported embedded structs.
 type KVPath struct {
@@ -33,6 +36,7 @@ type KVPath struct {
 type kvKeyInput struct {
 	KVPath
 	RawBody []byte
+	memberWarnings
 }
 
 type kvValueReply struct {
@@ -97,6 +101,7 @@ func (h *kvHandler) apply(ctx context.Context, in *kvBodyInput) (*rawReply, erro
 	if err != nil {
 		return nil, err
 	}
+	in.warnOf(batch.Unknown, kv.Members)
 	return h.execute(ctx, batch, func(results []byte) []byte { return slices.Concat([]byte(`{"results":`), results, []byte("}")) })
 }
 
@@ -114,12 +119,12 @@ func (h *kvHandler) execute(ctx context.Context, batch *kv.Batch, render func([]
 }
 
 // executeOne responds with the result of an operation on the key in the path.
-func (h *kvHandler) executeOne(ctx context.Context, op string, path KVPath, body []byte) (*rawReply, error) {
-	batch, err := h.store.DecodeOne(op, path.Namespace, path.Key, body)
-	if err != nil {
-		return nil, err
+func (h *kvHandler) executeOne(ctx context.Context, op string, in *kvKeyInput) (reply *rawReply, err error) {
+	batch, err := h.store.DecodeOne(op, in.Namespace, in.Key, in.RawBody)
+	if err == nil {
+		in.warnOf(batch.Unknown, kv.Members)
+		reply, err = h.execute(ctx, batch, func(results []byte) []byte { return results[1 : len(results)-1] })
 	}
-	reply, err := h.execute(ctx, batch, func(results []byte) []byte { return results[1 : len(results)-1] })
 	var e *wire.Error
 	if errors.As(err, &e) {
 		const position = "operations[0]." // the request has no such array
@@ -130,12 +135,12 @@ func (h *kvHandler) executeOne(ctx context.Context, op string, path KVPath, body
 
 func (h *kvHandler) write(op string) func(context.Context, *kvKeyInput) (*rawReply, error) {
 	return func(ctx context.Context, in *kvKeyInput) (*rawReply, error) {
-		return h.executeOne(ctx, op, in.KVPath, in.RawBody)
+		return h.executeOne(ctx, op, in)
 	}
 }
 
 func (h *kvHandler) get(ctx context.Context, in *KVPath) (*kvValueReply, error) {
-	raw, err := h.executeOne(ctx, "get", *in, nil)
+	raw, err := h.executeOne(ctx, "get", &kvKeyInput{KVPath: *in})
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/wire"
 )
@@ -48,7 +49,7 @@ func (h *pushHandler) push(ctx context.Context, in *pushInput) (*statusReply, er
 	if err != nil {
 		return nil, err
 	}
-	in.warnOf(request.Unknown)
+	in.warnOf(request.Unknown, codec.RequestMembers)
 	if err := h.producer.Push(ctx, request, auth.Tenant(ctx), auth.Subject(ctx), h.failer(ctx, "push")); err != nil {
 		return nil, err
 	}

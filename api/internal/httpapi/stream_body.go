@@ -30,9 +30,7 @@ func (in *streamCycleInput) read() (r wire.StreamCycleRequest, err error) {
 	}
 	check := memberCheck{decoder: jsontext.NewDecoder(bytes.NewBuffer(in.RawBody), options)}
 	err = check.value("")
-	for _, name := range check.unknown {
-		in.response.AppendHeader(warningHeader, unknownName("member", name, cycleMembers))
-	}
+	in.warnOf(check.unknown, cycleMembers)
 	return r, err
 }
 

@@ -104,7 +104,7 @@ func (h *timerHandler) apply(ctx context.Context, in *applyTimersInput) (*timerR
 	reply := &timerReply[wire.TimersResponse]{}
 	t, err := h.producer.ParseTimers(in.RawBody)
 	if err == nil {
-		in.warnOf(t.Unknown)
+		in.warnOf(t.Unknown, produce.TimerMembers)
 		reply.Body.Results, err = h.producer.ApplyTimers(ctx, t, auth.Tenant(ctx), auth.Subject(ctx))
 	}
 	if err == nil {

@@ -11,6 +11,7 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/kv"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/wire"
@@ -58,7 +59,9 @@ func (h *transactionHandler) transaction(ctx context.Context, in *transactionInp
 		return nil, newTransactionError(id, h.fail(ctx, "transaction", err))
 	}
 	err = h.producer.Transact(ctx, t, auth.Tenant(ctx), auth.Subject(ctx))
-	in.warnOf(t.Unknown)
+	in.warnOf(t.Unknown, codec.RequestMembers)
+	in.warnOf(t.UnknownInKV, kv.Members)
+	in.warnOf(t.UnknownInTimers, produce.TimerMembers)
 	if failed := t.Precondition(err); failed != nil {
 		return preconditionFailed(id, failed)
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"regent.local/regent/api/internal/quota"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db/input"
 )
 
 // The limits of the operations in a transaction, which hold their locks while it pushes and acks.
@@ -23,6 +25,7 @@ type Batch struct {
 	Operations json.RawMessage // a JSON array
 	Limits     json.RawMessage // the p_limits argument of the stored functions
 	Cost       quota.Call
+	Unknown    []string // member names that are ignored
 
 	kinds        []string // the op member of each operation
 	alwaysWrites bool     // it has an unconditional put
@@ -50,17 +53,17 @@ func (s *Store) Decode(body []byte) (*Batch, error) {
 	if jsontext.Value(body).Kind() != '{' {
 		into = &request.Operations
 	}
-	if err := jsonv2.Unmarshal(body, into); err != nil {
+	if err := jsonv2.Unmarshal(body, into, jsonv2.MatchCaseInsensitiveNames(true)); err != nil {
 		return nil, BadBody(err)
 	}
 	b := &Batch{Operations: json.RawMessage(request.Operations), Limits: s.limits}
-	return b, b.count("operations", s.cfg.MaxOps)
+	return b, b.read("operations", s.cfg.MaxOps)
 }
 
 // DecodeRider reads the kv member of a transaction.
 func (s *Store) DecodeRider(operations []byte) (*Batch, error) {
 	b := &Batch{Operations: operations, Limits: s.transactionLimits, Cost: quota.Call{InTransaction: true}}
-	return b, b.count("kv", min(s.cfg.MaxOps, transactionOps))
+	return b, b.read("kv", min(s.cfg.MaxOps, transactionOps))
 }
 
 // DecodeOne builds an operation from a path and an optional body that has its other members.
@@ -71,55 +74,66 @@ func (s *Store) DecodeOne(op, namespace, key string, body []byte) (*Batch, error
 			return nil, BadBody(err)
 		}
 	}
-	operation := map[string]any{"op": op, "ns": namespace, "key": key}
+	complete := map[string]any{"op": op, "ns": namespace, "key": key}
 	for name, value := range members {
-		if operation[name] != nil || name == "namespace" {
-			return nil, BadRequest("kv_field_in_path", name+" is taken from the method and path and must not be in the body")
+		if _, inPath := input.Match(name, "op", "ns", "namespace", "key"); inPath {
+			return nil, BadRequest("kv_field_in_path", wire.Clip(name, 64)+" is taken from the method and path and must not be in the body")
 		}
-		operation[name] = value
+		complete[name] = value
 	}
 	if !utf8.ValidString(key) {
 		return nil, BadRequest("kv_bad_key", "key is not valid UTF-8")
 	}
-	operations, err := jsonv2.Marshal([]any{operation}, jsontext.AllowInvalidUTF8(true))
+	operations, err := jsonv2.Marshal([]any{complete}, jsontext.AllowInvalidUTF8(true))
 	if err != nil {
 		return nil, BadBody(err)
 	}
 	return s.Decode(operations)
 }
 
-// count checks the number of operations and computes their cost. field names the array in errors.
-func (b *Batch) count(field string, maxOps int) error {
+// read checks the number of operations and their members, and computes their cost. field names the array in errors.
+func (b *Batch) read(field string, maxOps int) (err error) {
 	decoder := jsontext.NewDecoder(bytes.NewBuffer(b.Operations))
 	if start, err := decoder.ReadToken(); err != nil || start.Kind() != '[' {
 		return BadRequest("kv_bad_body", field+" must be an array")
 	}
+	var operations []operation
+	changed := false
 	for decoder.PeekKind() != ']' {
 		if b.Len() == maxOps {
 			return BadRequest("kv_too_many_ops", fmt.Sprintf("%s may have at most %d elements", field, maxOps))
 		}
-		var op struct {
-			Op     any            `json:"op"`
-			Value  jsontext.Value `json:"value"`
-			Delta  jsontext.Value `json:"delta"`
-			Expect jsontext.Value `json:"expect"`
-		}
+		var op operation
 		if err := jsonv2.UnmarshalDecode(decoder, &op); err != nil {
 			return BadBody(err)
 		}
-		kind, _ := op.Op.(string)
-		b.kinds = append(b.kinds, kind)
-		b.alwaysWrites = b.alwaysWrites || kind == "put" && op.Expect == nil
-		switch kind {
-		case "put", "putIfAbsent", "incr":
-			b.Cost.KVWrite = true
-			b.Cost.Rows++
-			b.Cost.Bytes += int64(len(op.Value) + len(op.Delta))
-		case "delete":
-			b.Cost.KVWrite = true
-		default:
-			b.Cost.KVRead = true
+		renamed, err := b.checkMembers(op, fmt.Sprintf("%s[%d]", field, b.Len()))
+		if err != nil {
+			return err
 		}
+		operations, changed = append(operations, op), changed || renamed
+		b.add(op)
 	}
-	return nil
+	if changed {
+		b.Operations, err = jsonv2.Marshal(operations)
+	}
+	return err
+}
+
+// add records the kind and the cost of an operation.
+func (b *Batch) add(op operation) {
+	var kind string
+	_ = jsonv2.Unmarshal(op["op"], &kind) // the stored functions reject an invalid one
+	b.kinds = append(b.kinds, kind)
+	b.alwaysWrites = b.alwaysWrites || kind == "put" && op["expect"] == nil
+	switch kind {
+	case "put", "putIfAbsent", "incr":
+		b.Cost.KVWrite = true
+		b.Cost.Rows++
+		b.Cost.Bytes += int64(len(op["value"]) + len(op["delta"]))
+	case "delete":
+		b.Cost.KVWrite = true
+	default:
+		b.Cost.KVRead = true
+	}
 }

@@ -51,7 +51,8 @@ type timerOperation struct {
 	Group         int     `json:"grp"` // names the operation in an encryption error
 }
 
-var timerMembers = codec.MemberNames(wire.TimerOperation{})
+// TimerMembers are the member names of a timer operation.
+var TimerMembers = codec.MemberNames(wire.TimerOperation{})
 
 // reservedTimerMembers are rejected, because ignoring one would give the timer another time or identity than the caller
 // expects.
@@ -139,9 +140,9 @@ func (t *Timers) decodeOperation(decoder *jsontext.Decoder, where string) (sent 
 	}
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		if _, reserved := input.Match(name, reservedTimerMembers...); reserved || strings.HasPrefix(name, "_") {
-			return sent, BadTimer(where+"."+wire.Clip(name, 64), "cannot be set; the members are "+strings.Join(timerMembers, ", "))
+			return sent, BadTimer(where+"."+wire.Clip(name, 64), "cannot be set; the members are "+strings.Join(TimerMembers, ", "))
 		}
-		if _, known := input.Match(name, timerMembers...); !known {
+		if _, known := input.Match(name, TimerMembers...); !known {
 			t.Unknown = append(t.Unknown, name)
 		}
 	}
@@ -204,6 +205,10 @@ func decodeTimerPayload(field, encoded string, compressed bool, maxBytes int) (s
 	}
 	if !jsontext.Value(payload).IsValid(jsontext.AllowDuplicateNames(true)) {
 		return "", BadTimer(field, "must be the base64 of JSON text")
+	}
+	// A pop response has three levels around the payload, and clients must be able to parse it.
+	if !jsontext.Value(slices.Concat([]byte("[[["), payload, []byte("]]]"))).IsValid(jsontext.AllowDuplicateNames(true)) {
+		return "", BadTimer(field, "is nested too deeply")
 	}
 	return string(bytes.TrimSpace(payload)), nil
 }

@@ -15,6 +15,8 @@ import (
 
 // stateOperations holds the key-value and timer operations of a transaction.
 type stateOperations struct {
+	UnknownInKV, UnknownInTimers []string // member names that were ignored
+
 	rawKV, rawTimers []byte // the arrays as sent; nil if absent or empty
 
 	kv     *kv.Batch // nil without key-value operations
@@ -55,14 +57,14 @@ func (p *Producer) admitTransaction(ctx context.Context, t *Transaction) (refund
 		if t.kv, err = p.kv.DecodeRider(t.rawKV); err != nil {
 			return nil, err
 		}
-		call = t.kv.Cost
+		call, t.UnknownInKV = t.kv.Cost, t.kv.Unknown
 	}
 	if t.rawTimers != nil {
 		timers, err := parseTimers("timers", t.rawTimers, p.cfg.Timers)
 		if err != nil {
 			return nil, err
 		}
-		t.timers, t.Unknown = *timers, append(t.Unknown, timers.Unknown...)
+		t.timers, t.UnknownInTimers = *timers, timers.Unknown
 	}
 	call.InTransaction = true
 	return p.admit(ctx, t.tenant, call, &t.timers)
