@@ -87,6 +87,10 @@ type Config struct {
 
 	Sweeper              bool          // QUEEN_SWEEPER: fire timers, delete expired keys and measure usage on this server
 	TimerEvery           time.Duration // REGENT_TIMERS_INTERVAL_MS: time between two checks for due timers
+	TimerBatch           int           // QUEEN_SWEEPER_CLAIM_BATCH: timers fired per transaction
+	TimerMaxAttempts     int           // QUEEN_SWEEPER_MAX_ATTEMPTS: rejected pushes before a timer is a dead letter
+	TimerBackoffMin      time.Duration // QUEEN_SWEEPER_BACKOFF_MIN_MS: delay after the first of them
+	TimerBackoffMax      time.Duration // QUEEN_SWEEPER_BACKOFF_MAX_MS: longest such delay
 	TimerHorizon         time.Duration // QUEEN_TIMERS_MAX_HORIZON_S: longest delay of a timer; 0 is no limit
 	TimerMaxOps          int           // QUEEN_TIMERS_MAX_OPS_PER_CALL: timer operations per request
 	TimerMaxPayloadBytes int           // QUEEN_TIMERS_MAX_PAYLOAD_BYTES: size of a timer's decoded payload
@@ -128,6 +132,7 @@ func DefaultConfig() Config {
 		RetentionEvery: 5 * time.Second, RetentionBatch: 1000, RetentionParallelism: 1, RetentionWalk: 24 * time.Hour,
 		PartitionCleanup: true, PartitionCleanupDays: 30, MetricsRetentionDays: 90,
 		Sweeper: true, TimerEvery: 100 * time.Millisecond, TimerHorizon: 90 * 24 * time.Hour, TimerMaxOps: 256, TimerMaxPayloadBytes: 1 << 20,
+		TimerBatch: 1000, TimerMaxAttempts: 5, TimerBackoffMin: time.Second, TimerBackoffMax: time.Minute,
 		CompactEvery: 15 * time.Second, KV: defaultKV(),
 		MetricsFlush: time.Minute, MetricsLimit: 1000,
 		StatsEvery: 10 * time.Second, RetainedEvery: 10 * time.Minute,

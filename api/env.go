@@ -86,6 +86,10 @@ func ConfigFromEnv(lookup func(string) (string, bool)) (Config, error) {
 func readTimers(env *environment, c *Config) {
 	env.boolean("QUEEN_SWEEPER", &c.Sweeper)
 	env.millis("REGENT_TIMERS_INTERVAL_MS", &c.TimerEvery, 1)
+	env.number("QUEEN_SWEEPER_CLAIM_BATCH", &c.TimerBatch, 1)
+	env.number("QUEEN_SWEEPER_MAX_ATTEMPTS", &c.TimerMaxAttempts, 1)
+	env.millis("QUEEN_SWEEPER_BACKOFF_MIN_MS", &c.TimerBackoffMin, 1)
+	env.millis("QUEEN_SWEEPER_BACKOFF_MAX_MS", &c.TimerBackoffMax, 1)
 	env.seconds("QUEEN_TIMERS_MAX_HORIZON_S", &c.TimerHorizon, 0)
 	env.number("QUEEN_TIMERS_MAX_OPS_PER_CALL", &c.TimerMaxOps, 1)
 	env.number("QUEEN_TIMERS_MAX_PAYLOAD_BYTES", &c.TimerMaxPayloadBytes, 1)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"regent.local/regent/api/internal/kv"
+	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/quota"
 )
 
@@ -35,7 +36,14 @@ func defaultKV() KVConfig {
 func readKV(env *environment, c *KVConfig, tenancyHeader bool) {
 	l, q := &c.Limits, &c.Quota
 	if tenancyHeader {
-		q.RequireGrant, q.ReadRate, q.WriteRate, q.ServerRate = true, 200, 100, 2000
+		q.RequireGrant, q.ServerRate = true, 2000
+	}
+	rateLimit := func(rateName, burstName string, rate, burst *int, defaultRate int) {
+		env.number(burstName, burst, 1)
+		if tenancyHeader || *burst > 0 { // a burst has no effect without a rate
+			*rate = defaultRate
+		}
+		env.number(rateName, rate, 0)
 	}
 	upTo := func(name string, into *int, most int64) { *into = int(env.integer(name, int64(*into), 1, most)) }
 	env.number("QUEEN_KV_MAX_VALUE_BYTES", &l.MaxValueBytes, 1)
@@ -46,10 +54,8 @@ func readKV(env *environment, c *KVConfig, tenancyHeader bool) {
 	env.number("QUEEN_KV_PREFIX_LIMIT", &l.PrefixLimit, 1)
 	env.number("QUEEN_KV_POOL_SIZE", &l.Writers, 1)
 	env.boolean("QUEEN_KV_REQUIRE_GRANT", &q.RequireGrant)
-	env.number("QUEEN_KV_READ_RATE", &q.ReadRate, 0)
-	env.number("QUEEN_KV_READ_BURST", &q.ReadBurst, 1)
-	env.number("QUEEN_KV_WRITE_RATE", &q.WriteRate, 0)
-	env.number("QUEEN_KV_WRITE_BURST", &q.WriteBurst, 1)
+	rateLimit("QUEEN_KV_READ_RATE", "QUEEN_KV_READ_BURST", &q.ReadRate, &q.ReadBurst, 200)
+	rateLimit("QUEEN_KV_WRITE_RATE", "QUEEN_KV_WRITE_BURST", &q.WriteRate, &q.WriteBurst, 100)
 	env.number("QUEEN_KV_CELL_RATE", &q.ServerRate, 0)
 	env.number("QUEEN_KV_MAX_TENANTS", &q.MaxTenants, 1)
 	env.millis("QUEEN_KV_QUOTA_REFRESH_MS", &q.Refresh, 1)
@@ -67,7 +73,8 @@ func (s *Server) buildKV() {
 	s.kv = kv.New(c.Limits, s.cfg.AcquireTimeout, s.pool, s.quota, s.log)
 }
 
-// ObserveSweep records one step of a worker loop in the queen_sweeper series.
-func (s *Server) ObserveSweep(phase string, rows int, took time.Duration) {
-	s.exporter.ObserveSweep(phase, rows, took)
-}
+// Sweep describes one step of the loops that fire timers, delete expired keys and measure usage.
+type Sweep = metrics.Sweep
+
+// ObserveSweep records a step in the queen_sweeper series.
+func (s *Server) ObserveSweep(sweep Sweep) { s.exporter.ObserveSweep(sweep) }

@@ -108,3 +108,15 @@ func TestQuotaOfTimers(t *testing.T) {
 	require.EqualError(t, err, "timers_disabled")
 	require.Equal(t, 403, err.(*Error).GetStatus())
 }
+
+func TestExplicitRateLimitsApplyWithoutTheTenancyHeader(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string][3]int{
+		"QUEEN_KV_READ_RATE": {5, 0, 0}, "QUEEN_KV_WRITE_RATE": {0, 5, 0}, "QUEEN_KV_CELL_RATE": {0, 0, 5},
+		"QUEEN_KV_READ_BURST": {200, 0, 0}, "QUEEN_KV_WRITE_BURST": {0, 100, 0},
+	} {
+		cfg, err := ConfigFromEnv(func(asked string) (string, bool) { return map[string]string{name: "5"}[asked], asked == name })
+		require.NoError(t, err)
+		require.Equal(t, want, [3]int{cfg.KV.Quota.ReadRate, cfg.KV.Quota.WriteRate, cfg.KV.Quota.ServerRate}, name)
+	}
+}

@@ -3,10 +3,12 @@ package api
 import (
 	"encoding/base64"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/klauspost/compress/zstd"
 	"github.com/stretchr/testify/require"
 
@@ -33,7 +35,7 @@ func (ts *testServer) applyTimers(operations ...string) []wire.TimerResult {
 
 func (ts *testServer) fireTimers() {
 	ts.t.Helper()
-	_, err := workers.Timers(db.New(ts.pool.Pgx()), time.Second, ts.TimersFired, testLog()).Step(ts.t.Context())
+	_, err := workers.Timers(db.New(ts.pool.Pgx()), workers.TimerConfig{Every: time.Second}, ts.TimersFired, testLog()).Step(ts.t.Context())
 	require.NoError(ts.t, err)
 }
 
@@ -195,4 +197,46 @@ func TestTimerQuotaAndSwitches(t *testing.T) {
 	require.Contains(t, string(ts.post("/api/v1/transaction", `{"operations":[{"type":"push","queue":"q"}]}`).Body), `"success":true`)
 	ts.fireTimers()
 	require.Equal(t, "cancelled", ts.applyTimers(cancel)[0].Status)
+}
+
+func TestTimerPayloadHasTheNestingLimitOfAPush(t *testing.T) {
+	t.Parallel()
+	ts := newTestServer(t)
+	for depth, accepted := range map[int]bool{9997: true, 9998: false} {
+		payload := strings.Repeat("[", depth) + strings.Repeat("]", depth)
+		require.Equal(t, accepted, ts.post("/api/v1/push", `{"items":[{"queue":"q","payload":`+payload+`}]}`).Status == 201)
+		require.Equal(t, accepted, ts.post("/api/v1/timers", "["+timerOp("k", 0, payload, "")+"]").Status == 200, depth)
+	}
+}
+
+func TestTimerWarningsSuggestTimerMembers(t *testing.T) {
+	t.Parallel()
+	ts := newTestServer(t)
+	operations := "[" + timerOp("k", 0, "1", `,"encryptd":true`) + "]"
+	for _, r := range []reply{ts.post("/api/v1/timers", operations), ts.post("/api/v1/transaction", `{"timers":`+operations+`}`)} {
+		require.Equal(t, `unknown member "encryptd"; did you mean encrypted?`, r.Header.Get("Regent-Warning"))
+	}
+}
+
+func TestTimerSeries(t *testing.T) {
+	t.Parallel()
+	ts := newTestServer(t)
+	rows := []db.TimerFireRow{{Result: "busy", Timers: 2}, {Result: "failed", Timers: 3}}
+	for range 1024 {
+		rows = append(rows, db.TimerFireRow{TenantID: uuid.New(), Result: "fired", Timers: 1, LateSeconds: 7})
+	}
+	ts.TimersFired(rows)
+	for _, s := range []Sweep{{Phase: "fire", Pause: time.Second}, {Phase: "fire", Failed: true}, {Phase: "usage", Skipped: true}} {
+		ts.ObserveSweep(s)
+	}
+	lines := strings.Split(string(ts.get("/metrics/prometheus").Body), "\n")
+	for _, want := range []string{
+		`queen_sweeper_sleep_milliseconds 1000`, `queen_sweeper_phase_skipped_total{phase="usage"} 1`,
+		`queen_timers_fire_failures_total{class="transient"} 1`,
+		`queen_sweeper_skip_locked_total 2`, `queen_timers_poisoned_total 3`, `queen_timers_fire_failures_total{class="permanent"} 1`,
+		`queen_timers_fire_lag_seconds{tenant="` + rows[2].TenantID.String() + `",quantile="0.95"} 7`,
+		`queen_timers_fire_lag_tenants_dropped_total 1`, // the default tenant always has a series
+	} {
+		require.True(t, slices.Contains(lines, want), want)
+	}
 }

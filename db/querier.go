@@ -83,7 +83,7 @@ type Querier interface {
 	// not commit.
 	FindPushes(ctx context.Context, arg FindPushesParams) ([]FoundPushRow, error)
 	// FireTimersStep fires due timers and returns one row per partition.
-	FireTimersStep(ctx context.Context, maxRows int32) ([]TimerFireRow, error)
+	FireTimersStep(ctx context.Context, arg FireTimersStepParams) ([]TimerFireRow, error)
 	// FlushMetrics stores the metrics that a server has collected since its last flush, once per flush id.
 	FlushMetrics(ctx context.Context, arg FlushMetricsParams) (StepRow, error)
 	// FoldPartitionEventsStep adds a batch of partition creations and deletions to the per-minute queue metrics.

@@ -101,12 +101,28 @@ func (q *Queries) CountTimers(ctx context.Context, arg CountTimersParams) (int64
 }
 
 const fireTimersStep = `-- name: FireTimersStep :many
-SELECT tenant_id, queue, partition, result, timers, dead_letters, late_seconds, error, more FROM queen.log_fire_timers_step_v1(p_max_rows => $1::integer)
+SELECT tenant_id, queue, partition, result, timers, dead_letters, late_seconds, error, more FROM queen.log_fire_timers_step_v1(
+    p_max_rows => $1::integer,
+    p_max_attempts => $2::integer,
+    p_backoff_min_ms => $3::integer,
+    p_backoff_max_ms => $4::integer)
 `
 
+type FireTimersStepParams struct {
+	MaxRows      int32
+	MaxAttempts  int32
+	BackoffMinMs int32
+	BackoffMaxMs int32
+}
+
 // FireTimersStep fires due timers and returns one row per partition.
-func (q *Queries) FireTimersStep(ctx context.Context, maxRows int32) ([]TimerFireRow, error) {
-	rows, err := q.db.Query(ctx, fireTimersStep, maxRows)
+func (q *Queries) FireTimersStep(ctx context.Context, arg FireTimersStepParams) ([]TimerFireRow, error) {
+	rows, err := q.db.Query(ctx, fireTimersStep,
+		arg.MaxRows,
+		arg.MaxAttempts,
+		arg.BackoffMinMs,
+		arg.BackoffMaxMs,
+	)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package workers
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"time"
@@ -8,15 +9,25 @@ import (
 	"regent.local/regent/db"
 )
 
-// fireRows limits the timers that one transaction fires.
-const fireRows = 1000
+// TimerConfig configures the Timers loop. Except for Every, 0 selects the default.
+type TimerConfig struct {
+	Every                  time.Duration
+	BatchSize              int           // timers per transaction
+	MaxAttempts            int           // rejected pushes after which a timer becomes a dead letter
+	BackoffMin, BackoffMax time.Duration // the delay between attempts doubles from the first to the second
+}
 
 // Timers returns the loop that fires due timers. Any number of servers may run it. observe, if not nil, receives the
 // results of each step after its commit; a server passes its TimersFired method.
-func Timers(q db.Querier, every time.Duration, observe func([]db.TimerFireRow), log *slog.Logger) *Loop {
-	return newLoop("timers", every, log, func(ctx context.Context) (db.StepRow, error) {
+func Timers(q db.Querier, cfg TimerConfig, observe func([]db.TimerFireRow), log *slog.Logger) *Loop {
+	args := db.FireTimersStepParams{
+		MaxRows: int32(cmp.Or(cfg.BatchSize, 1000)), MaxAttempts: int32(cmp.Or(cfg.MaxAttempts, 5)),
+		BackoffMinMs: int32(cmp.Or(cfg.BackoffMin, time.Second).Milliseconds()),
+		BackoffMaxMs: int32(cmp.Or(cfg.BackoffMax, time.Minute).Milliseconds()),
+	}
+	return newLoop("timers", cfg.Every, log, func(ctx context.Context) (db.StepRow, error) {
 		step := db.StepRow{Done: true}
-		rows, err := q.FireTimersStep(ctx, fireRows)
+		rows, err := q.FireTimersStep(ctx, args)
 		for _, row := range rows {
 			step.Worked += row.Timers
 			step.Done = step.Done && !row.More

@@ -36,7 +36,7 @@ func TestMain(m *testing.M) {
 func serve(t *testing.T) (url string) {
 	t.Helper()
 	database := dbtest.New(t)
-	t.Cleanup(workers.Start(t.Context(), workers.Timers(db.New(database.Pool), 100*time.Millisecond, func([]db.TimerFireRow) {}, slog.Default())))
+	t.Cleanup(workers.Start(t.Context(), workers.Timers(db.New(database.Pool), workers.TimerConfig{Every: 100 * time.Millisecond}, nil, slog.Default())))
 	return serveOn(t, func(cfg *api.Config) { cfg.DatabaseURL, cfg.PoolSize = database.DSN, 8 })
 }
 

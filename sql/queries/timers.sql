@@ -47,7 +47,11 @@ SELECT queen.count_timers_v1(
 
 -- name: FireTimersStep :many
 -- FireTimersStep fires due timers and returns one row per partition.
-SELECT * FROM queen.log_fire_timers_step_v1(p_max_rows => @max_rows::integer);
+SELECT * FROM queen.log_fire_timers_step_v1(
+    p_max_rows => @max_rows::integer,
+    p_max_attempts => @max_attempts::integer,
+    p_backoff_min_ms => @backoff_min_ms::integer,
+    p_backoff_max_ms => @backoff_max_ms::integer);
 
 -- name: TimerBacklog :one
 -- TimerBacklog measures the due timers of all tenants.

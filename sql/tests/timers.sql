@@ -6,7 +6,7 @@ BEGIN;
 CREATE FUNCTION pg_temp.fire(p_after interval DEFAULT '0') RETURNS text LANGUAGE sql AS $$
     SELECT coalesce(string_agg(format('%s/%s %s %s', queue, partition, result, timers), ', '
         ORDER BY queue, partition, result), '')
-    FROM queen._fire_timers(queen._current_tenant(), 1000, now() + p_after)
+    FROM queen._fire_timers(queen._current_tenant(), 1000, now() + p_after, 5, 1000, 60000)
 $$;
 CREATE FUNCTION pg_temp.stored(p_queue text, p_partition text DEFAULT 'Default') RETURNS text LANGUAGE sql AS $$
     SELECT string_agg(payload::text, ' ' ORDER BY "offset") FROM queen.read_v1(p_queue, p_partition, 0, 1000)

@@ -22,8 +22,7 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg
 		KeepEmpty: !cfg.PartitionCleanup, CleanupDays: max(cfg.PartitionCleanupDays, 1), MetricsDays: cfg.MetricsRetentionDays,
 	}, log))
 	if cfg.Sweeper {
-		loops = append(loops, kvLoops(q, server, cfg.KV, log)...)
-		loops = append(loops, observed(server, "fire", workers.Timers(q, cfg.TimerEvery, server.TimersFired, log)))
+		loops = append(loops, sweeperLoops(pool, server, cfg, log)...)
 	}
 	if cfg.BufferDir != "" {
 		loops = append(loops, &workers.Loop{

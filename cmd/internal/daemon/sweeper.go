@@ -5,26 +5,54 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgxpool"
+
 	"regent.local/regent/api"
 	"regent.local/regent/db"
 	"regent.local/regent/workers"
 )
 
-// kvLoops returns the loops that delete expired keys and measure usage.
-func kvLoops(q db.Querier, server *api.Server, cfg api.KVConfig, log *slog.Logger) []*workers.Loop {
+// sweeper reports the steps of its loops, and skips some while the server is overloaded.
+type sweeper struct {
+	observe    func(api.Sweep)
+	overloaded func() bool
+}
+
+// sweeperLoops returns the loops that delete expired keys, measure usage and fire timers.
+func sweeperLoops(pool *pgxpool.Pool, server *api.Server, cfg api.Config, log *slog.Logger) []*workers.Loop {
+	q, kv := db.New(pool), cfg.KV
+	s := sweeper{observe: server.ObserveSweep, overloaded: func() bool {
+		stat := pool.Stat()
+		return stat.AcquiredConns() >= stat.MaxConns()
+	}}
 	return []*workers.Loop{
-		observed(server, "kv_expire", workers.KVExpiry(q, cfg.ExpireEvery, cfg.ExpireBatch, log)),
-		observed(server, "usage", workers.KVUsage(q, cfg.UsageEvery, cfg.Quota.Refresh, cfg.Quota.HotPercent, log)),
+		s.phase("kv_expire", 10, workers.KVExpiry(q, kv.ExpireEvery, kv.ExpireBatch, log)),
+		s.phase("usage", 1, workers.KVUsage(q, kv.UsageEvery, kv.Quota.Refresh, kv.Quota.HotPercent, log)),
+		s.phase("fire", 0, workers.Timers(q, workers.TimerConfig{
+			Every: cfg.TimerEvery, BatchSize: cfg.TimerBatch, MaxAttempts: cfg.TimerMaxAttempts,
+			BackoffMin: cfg.TimerBackoffMin, BackoffMax: cfg.TimerBackoffMax,
+		}, server.TimersFired, log)),
 	}
 }
 
-// observed makes a loop report its steps as a phase of the queen_sweeper series.
-func observed(server *api.Server, phase string, loop *workers.Loop) *workers.Loop {
-	step := loop.Step
+// phase makes a loop a phase of the sweeper. It skips at most maxSkips consecutive runs and always completes a run,
+// so that lasting overload cannot stop the work.
+func (s sweeper) phase(name string, maxSkips int, loop *workers.Loop) *workers.Loop {
+	step, skipsLeft := loop.Step, maxSkips
 	loop.Step = func(ctx context.Context) (workers.Result, error) {
+		if skipsLeft > 0 && s.overloaded() {
+			skipsLeft--
+			s.observe(api.Sweep{Phase: name, Skipped: true})
+			return workers.Result{Done: true}, nil
+		}
 		began := time.Now()
 		result, err := step(ctx)
-		server.ObserveSweep(phase, result.Worked, time.Since(began))
+		sweep := api.Sweep{Phase: name, Rows: result.Worked, Took: time.Since(began), Failed: err != nil}
+		skipsLeft = 0
+		if result.Done {
+			skipsLeft, sweep.Pause = maxSkips, loop.Every
+		}
+		s.observe(sweep)
 		return result, err
 	}
 	return loop

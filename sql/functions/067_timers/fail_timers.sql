@@ -1,12 +1,18 @@
 /*
- * Records a failed attempt for timers of one partition. They are retried after 1, 2, 4 and 8 seconds, and the fifth
- * failure moves them to the dead letters. If that fails too, they stay and are retried at least once a minute. Returns
- * the number of dead letters.
+ * Records a failed attempt for timers of one partition. They are retried with exponential backoff, and the last
+ * attempt moves them to the dead letters. If that fails too, they stay and are retried. Returns the number of dead
+ * letters.
  *
  * Locks:     the caller holds the timer rows. Then as _provision, and the partition FOR KEY SHARE.
  */
-CREATE OR REPLACE FUNCTION queen._fail_timers(r queen.timer_fire_row, p_timers tid[], p_now timestamptz)
-RETURNS integer
+CREATE OR REPLACE FUNCTION queen._fail_timers(
+    r queen.timer_fire_row,
+    p_timers tid[],
+    p_now timestamptz,
+    p_max_attempts integer,
+    p_backoff_min_ms integer,
+    p_backoff_max_ms integer
+) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_exhausted tid[];
@@ -15,11 +21,11 @@ BEGIN
     WITH failed AS (
         UPDATE queen.log_timers t
         SET attempts = t.attempts + 1, last_error = r.error,
-            fire_at = p_now + make_interval(secs => least(2 ^ least(t.attempts, 6), 60))
+            fire_at = p_now + least(p_backoff_min_ms * 2 ^ least(t.attempts, 31), p_backoff_max_ms) * interval '1 ms'
         WHERE t.ctid = ANY (p_timers)
         RETURNING t.ctid AS id, t.attempts
     )
-    SELECT array_agg(f.id) INTO v_exhausted FROM failed f WHERE f.attempts >= 5;
+    SELECT array_agg(f.id) INTO v_exhausted FROM failed f WHERE f.attempts >= p_max_attempts;
     IF v_exhausted IS NULL THEN
         RETURN 0;
     END IF;
@@ -42,4 +48,5 @@ BEGIN
     END;
     RETURN cardinality(v_exhausted);
 END $$;
-REVOKE ALL ON FUNCTION queen._fail_timers(queen.timer_fire_row, tid[], timestamptz) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._fail_timers(queen.timer_fire_row, tid[], timestamptz, integer, integer, integer)
+FROM PUBLIC;

@@ -5,8 +5,14 @@
  * Locks:     timer rows FOR UPDATE SKIP LOCKED, then as _push_timers.
  * Bounds:    p_limit timers and 8 MiB of payloads, or one larger payload.
  */
-CREATE OR REPLACE FUNCTION queen._fire_timers(p_tenant_id uuid, p_limit integer, p_now timestamptz)
-RETURNS SETOF queen.timer_fire_row
+CREATE OR REPLACE FUNCTION queen._fire_timers(
+    p_tenant_id uuid,
+    p_limit integer,
+    p_now timestamptz,
+    p_max_attempts integer,
+    p_backoff_min_ms integer,
+    p_backoff_max_ms integer
+) RETURNS SETOF queen.timer_fire_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_timers tid[];
@@ -41,7 +47,8 @@ BEGIN
             r_out.result := 'fired';
             v_fired := v_fired || r_group.timers;
         ELSIF r_group.status = 'failed' THEN
-            r_out.dead_letters := queen._fail_timers(r_out, r_group.timers, p_now);
+            r_out.dead_letters := queen._fail_timers(r_out, r_group.timers, p_now,
+                p_max_attempts, p_backoff_min_ms, p_backoff_max_ms);
         ELSIF r_out.more THEN
             UPDATE queen.log_timers t SET fire_at = p_now + interval '1 second' WHERE t.ctid = ANY (r_group.timers);
         END IF;
@@ -49,4 +56,4 @@ BEGIN
     END LOOP;
     DELETE FROM queen.log_timers t WHERE t.ctid = ANY (v_fired);
 END $$;
-REVOKE ALL ON FUNCTION queen._fire_timers(uuid, integer, timestamptz) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._fire_timers(uuid, integer, timestamptz, integer, integer, integer) FROM PUBLIC;

@@ -8,8 +8,12 @@
  * Bounds:    about p_max_rows timers of 20 tenants.
  * Raises:    QN400 for an invalid limit; QN403 unless the session may act for the default tenant; as _try_push_timers.
  */
-CREATE OR REPLACE FUNCTION queen.log_fire_timers_step_v1(p_max_rows integer DEFAULT 1000)
-RETURNS SETOF queen.timer_fire_row
+CREATE OR REPLACE FUNCTION queen.log_fire_timers_step_v1(
+    p_max_rows integer DEFAULT 1000,
+    p_max_attempts integer DEFAULT 5,
+    p_backoff_min_ms integer DEFAULT 1000,
+    p_backoff_max_ms integer DEFAULT 60000
+) RETURNS SETOF queen.timer_fire_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
@@ -27,9 +31,11 @@ DECLARE
     v_shares integer;
 BEGIN
     PERFORM queen._require_whole_server(), queen._require_read_committed();
-    IF (p_max_rows > 0) IS NOT TRUE THEN
-        PERFORM queen._raise('QN400', 'p_max_rows must be positive', 'p_max_rows');
-    ELSIF v_tenants IS NULL THEN
+    PERFORM queen._raise('QN400', a.name || ' must be positive', a.name)
+    FROM (VALUES ('p_max_rows', p_max_rows), ('p_max_attempts', p_max_attempts), ('p_backoff_min_ms', p_backoff_min_ms),
+        ('p_backoff_max_ms', p_backoff_max_ms)) a (name, value)
+    WHERE (a.value > 0) IS NOT TRUE;
+    IF v_tenants IS NULL THEN
         RETURN;
     ELSIF NOT queen._timers_fire() THEN
         RETURN;
@@ -41,9 +47,11 @@ BEGIN
         RETURN QUERY
         SELECT f.tenant_id, f.queue, f.partition, f.result, f.timers, f.dead_letters, f.late_seconds, f.error,
                f.more OR v_shares < cardinality(v_tenants)
-        FROM queen._fire_timers(v_tenant, greatest(p_max_rows / v_shares, 1), v_now) f;
+        FROM queen._fire_timers(v_tenant, greatest(p_max_rows / v_shares, 1), v_now,
+            p_max_attempts, p_backoff_min_ms, p_backoff_max_ms) f;
     END LOOP;
 END $$;
-COMMENT ON FUNCTION queen.log_fire_timers_step_v1(integer) IS
-'Pushes the messages of due timers and deletes the timers. Returns one row per partition.';
-REVOKE ALL ON FUNCTION queen.log_fire_timers_step_v1(integer) FROM PUBLIC;
+COMMENT ON FUNCTION queen.log_fire_timers_step_v1(integer, integer, integer, integer) IS
+'Pushes the messages of due timers and deletes the timers. Returns one row per partition. A rejected push is '
+'retried with exponential backoff, and its timers become dead letters after p_max_attempts.';
+REVOKE ALL ON FUNCTION queen.log_fire_timers_step_v1(integer, integer, integer, integer) FROM PUBLIC;
