@@ -614,7 +614,7 @@ func TestBrokenBodiesOnEveryPost(t *testing.T) {
 				continue
 			}
 			require.Equal(t, http.StatusBadRequest, r.Status, "%s: %s: %s", path, name, r.Body)
-			require.Equal(t, "QN400", r.failure(t).Code, "%s: %s", path, name)
+			require.Regexp(t, invalidInputCode(path), r.failure(t).Code, "%s: %s", path, name)
 			require.Less(t, len(r.Body), 400, "%s: %s", path, name)
 			read++
 		}

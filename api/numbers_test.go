@@ -13,6 +13,14 @@ import (
 // absurd numbers are no 64-bit integers, some not even what PostgreSQL's numeric holds.
 var absurd = []string{"1e999999", "-1e400", "1e-999999", "9223372036854775808", "-9223372036854775809", "0.5"}
 
+// invalidInputCode returns a pattern for the code of a 400. The key-value and timer routes also have Queen MQ's codes.
+func invalidInputCode(target string) string {
+	if strings.Contains(target, "/kv") || strings.Contains(target, "/timers") {
+		return `^(QN400|(kv|timers)_\w+)$`
+	}
+	return `^QN400$`
+}
+
 // Extreme numbers in any parameter or body field return success or a 400, never an internal or PostgreSQL error.
 func TestAbsurdNumbersEverywhere(t *testing.T) {
 	t.Parallel()
@@ -25,7 +33,7 @@ func TestAbsurdNumbersEverywhere(t *testing.T) {
 		tried++
 		require.Less(t, r.Status, http.StatusInternalServerError, "%s %s %.200s: %s", method, target, body, r.Body)
 		if r.Status == http.StatusBadRequest {
-			require.Equal(t, "QN400", r.failure(t).Code, "%s %s %.200s: %s", method, target, body, r.Body)
+			require.Regexp(t, invalidInputCode(target), r.failure(t).Code, "%s %s %.200s: %s", method, target, body, r.Body)
 		}
 	}
 	var document struct {

@@ -19,6 +19,7 @@ steps:
     groups: {}
     expect: [{members: 2, partitionsWithLag: 3, totalLag: 3}]
   - sql: UPDATE queen.log_segments SET created_at = created_at - interval '2 hours'
+  - sql: UPDATE queen.log_partitions SET oldest_live_at = oldest_live_at - interval '2 hours'
   - groups: {}
     expect: [{state: Lagging}]
   - note: the values may differ by a second
