@@ -112,15 +112,12 @@ func serveDev(cmd *cobra.Command, cfg api.Config, d *database, withDemo bool) er
 		if withDemo {
 			go runDemo(ctx, address, d.log) // Shutdown does not wait for it: unacknowledged messages are redelivered.
 		}
-		return term.WriteAll(cmd.OutOrStdout(), []byte(d.banner(address)))
+		return term.WriteAll(cmd.OutOrStdout(), []byte(readyBanner(cfg, address)+d.banner()))
 	})
 }
 
-func (d *database) banner(address string) string {
-	return "Regent is ready.\n" +
-		"  API   " + address + "\n" +
-		"  docs  " + address + "/docs\n" +
-		"  psql  psql \"$(cat " + shellQuote(d.dsnPath) + ")\"\n" +
+func (d *database) banner() string {
+	return "  psql  psql \"$(cat " + shellQuote(d.dsnPath) + ")\"\n" +
 		"  data  " + d.options.DataDir + "\n"
 }
 

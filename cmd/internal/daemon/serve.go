@@ -45,7 +45,7 @@ func Serve(cmd *cobra.Command, cfg api.Config, apply bool) error {
 		return errors.New("a read-only server cannot migrate: remove --migrate or QUEEN_APPLY_SCHEMA")
 	}
 	ready := func(address string) error {
-		return term.WriteAll(cmd.OutOrStdout(), []byte("Regent is ready.\n  API   "+address+"\n  docs  "+address+"/docs\n"))
+		return term.WriteAll(cmd.OutOrStdout(), []byte(readyBanner(cfg, address)))
 	}
 	pool, err := openDatabase(ctx, cfg, apply, log)
 	if isOutage(err) && ctx.Err() == nil && canStartWithoutDatabase(cfg) {
@@ -245,4 +245,13 @@ func MigrationError(err error) error {
 		err = fmt.Errorf("%w: through a pooler in transaction mode set REGENT_EXEC_MODE=cache_describe", err)
 	}
 	return term.WithCode(code, err)
+}
+
+// readyBanner lists the addresses of a running server.
+func readyBanner(cfg api.Config, address string) string {
+	banner := "Regent is ready.\n  API   " + address + "\n  docs  " + address + "/docs\n"
+	if cfg.Console != api.ConsoleOff {
+		banner += "  web   " + address + "/console/\n"
+	}
+	return banner
 }
