@@ -40,7 +40,7 @@ dist: build extension ## Write archives for Linux and macOS, with checksums, to 
 	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/dist $(PLATFORMS)
 
 # Test databases are kept in memory if there is enough of it and TMPDIR is not set.
-test test-race test-compat test-cluster test-long test-model test-matrix: export TMPDIR := $(shell .tools/scratch)
+test test-race test-compat test-cluster test-browser test-long test-model test-matrix: export TMPDIR := $(shell .tools/scratch)
 
 test: ## Run the tests; they start their own PostgreSQL
 	$(GO) test -vet=off -timeout 20m ./...

@@ -17,6 +17,8 @@ func TestDeletionsNeedTheNameAndAreLogged(t *testing.T) {
 		want          string
 	}{
 		{s.follow(s.follow(s.get("dead-letters"), "firstorders"), "Delete"), "delete", "dead-letters", "Nothing to list"},
+		{s.get("delete-key?namespace=settings&key=orders"), "orders", "kv?namespace=settings", "No keys"},
+		{s.get("cancel-timer?queue=orders&key=orders"), "", "timers?queue=orders", "No pending timers"},
 		{s.get("delete-group?queue=orders&group=orders"), "orders", "groups", "No consumer groups"},
 		{s.get("delete-queue?queue=orders"), "orders", "queues", "No queues yet"},
 	} {
@@ -102,4 +104,17 @@ func TestPausesAppearOnTheOverview(t *testing.T) {
 		s.ok(s.submit(s.follow(s.get("system"), "Resume "+traffic)))
 		require.NotContains(t, s.text("./"), problem)
 	}
+}
+
+func TestChangedKeyIsNotDeleted(t *testing.T) {
+	s := newSite(t)
+	put := func(value string) {
+		s.call("kv", []object{{"op": "put", "ns": "settings", "key": "color", "value": value, "forever": true}})
+	}
+	put("blue")
+	dialog := s.get("delete-key?namespace=settings&key=color")
+	put("green")
+	require.Equal(t, http.StatusConflict, s.submit(dialog, "confirm", "color").Code)
+	require.Contains(t, s.text("key?namespace=settings&key=color"), "green")
+	require.Equal(t, http.StatusNotFound, s.get("key?namespace=settings&key=col").Code)
 }

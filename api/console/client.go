@@ -12,7 +12,10 @@ import (
 	"regent.local/regent/api/wire"
 )
 
-const tenantHeader = "X-Queen-Tenant"
+const (
+	tenantHeader  = "X-Queen-Tenant"
+	queryCanceled = "57014" // SQLSTATE
+)
 
 // apiPath replaces each %s of a route with a name, as one path segment.
 func apiPath(route string, names ...string) string {
@@ -50,9 +53,7 @@ func call[T any](r *request, method, route string, body []byte) (result T, err e
 	out := &response{header: http.Header{}, status: http.StatusOK}
 	r.console.api.ServeHTTP(out, inner)
 	if out.status >= http.StatusMultipleChoices {
-		var failure struct{ Error, Code, Detail string } // key-value and timer routes explain in detail
-		_ = json.Unmarshal(out.Bytes(), &failure) // without a text, the status describes the error
-		return result, wire.NewError(out.status, failure.Code, cmp.Or(failure.Detail, failure.Error, http.StatusText(out.status)))
+		return result, out.failure()
 	}
 	if err := json.Unmarshal(out.Bytes(), &result); err != nil {
 		return result, fmt.Errorf("decode the API's response: %w", err)
@@ -69,3 +70,15 @@ type response struct {
 
 func (r *response) Header() http.Header    { return r.header }
 func (r *response) WriteHeader(status int) { r.status = status }
+
+// failure returns the error in the response. Status 503 is kept only for an outage, which pages
+// report with a banner, and not for a statement timeout or a disabled feature.
+func (r *response) failure() error {
+	var body struct{ Error, Code, Detail string } // key-value and timer routes explain in detail
+	_ = json.Unmarshal(r.Bytes(), &body)          // without a text, the status describes the error
+	status := r.status
+	if body.Code == queryCanceled || body.Error == "kv_disabled" {
+		status = http.StatusInternalServerError
+	}
+	return wire.NewError(status, body.Code, cmp.Or(body.Detail, body.Error, http.StatusText(status)))
+}

@@ -17,7 +17,7 @@ var deadLetterFilters = []struct{ name, label, placeholder, flag string }{
 	{"partition", "Partition", "All", "--partition"},
 	{"error", "Error contains", "", "--error"},
 	{"signature", "Cause", "", "--signature"},
-	{"from", "Failed since", "15m ago", "--since"},
+	{"from", "Failed since", "e.g. 15m ago", "--since"},
 	{"to", "Failed before", "Now", "--until"},
 }
 

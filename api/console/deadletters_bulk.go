@@ -22,11 +22,11 @@ const (
 )
 
 func redriveDialog(r *request) (ui.Dialog, error) {
-	return bulkDialog(r, "Redrive", ui.Notice(ui.Warning, redeliveryWarning))
+	return bulkDialog(r, "Redrive", "dlq redrive", ui.Notice(ui.Warning, redeliveryWarning))
 }
 
 func purgeDialog(r *request) (ui.Dialog, error) {
-	dialog, err := bulkDialog(r, "Purge", ui.Notice(ui.Danger, deletionWarning))
+	dialog, err := bulkDialog(r, "Purge", "dlq delete", ui.Notice(ui.Danger, deletionWarning))
 	dialog.Danger = true
 	return dialog, err
 }
@@ -34,7 +34,7 @@ func purgeDialog(r *request) (ui.Dialog, error) {
 func confirmPurge(r *request) string { return ui.DisplayName(cmp.Or(r.queue(), "all queues")) }
 
 // bulkDialog counts the matches and fixes the end of the time range, so later failures are left alone.
-func bulkDialog(r *request, verb string, warning ui.Node) (ui.Dialog, error) {
+func bulkDialog(r *request, verb, cliVerb string, warning ui.Node) (ui.Dialog, error) {
 	query, summary, err := summarizeDeadLetters(r)
 	if err != nil || summary.Total == 0 {
 		return ui.Dialog{Title: verb, Body: ui.Paragraph("No dead letter matches this filter any more.")}, err
@@ -49,12 +49,16 @@ func bulkDialog(r *request, verb string, warning ui.Node) (ui.Dialog, error) {
 	}
 	for _, filter := range deadLetterFilters {
 		if value := query.Get(filter.name); value != "" {
-			facts, flags = append(facts, ui.Labeled(filter.label, ui.Name(value))), append(flags, filter.flag, value)
+			shown := ui.Name(value)
+			if filter.name == "from" || filter.name == "to" {
+				shown = timeText(value)
+			}
+			facts, flags = append(facts, ui.Labeled(filter.label, shown)), append(flags, filter.flag, value)
 		}
 	}
 	return ui.Dialog{
 		Title: verb + " " + ui.Plural(summary.Total, "dead letter"), Submit: verb, URL: withQuery(r.name, query),
-		Command: command("dlq "+r.name, query["queue"], append(flags, "--yes")...),
+		Command: command(cliVerb, query["queue"], append(flags, "--yes")...),
 		Body: ui.Join(ui.Facts(facts...), warning, ui.Hidden("total", fmt.Sprint(summary.Total)),
 			ui.Field{Name: "rate", Label: "Rate limit", Value: "1000", Required: true, Hint: "Dead letters per second; 0 for no limit."}),
 	}, nil

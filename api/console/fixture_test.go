@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -200,6 +201,8 @@ func (s site) populate(name string) {
 	}
 	partition := s.consume(name, name, "dlq", name)
 	s.call("traces", object{"transactionId": "first" + name, "partitionId": partition, "eventType": name, "data": name})
+	s.call("kv", []object{{"op": "put", "ns": "settings", "key": name, "value": name, "forever": true}})
+	s.call("timers", object{"operations": []object{{"op": "schedule", "queue": name, "timerKey": name, "delayMs": 3_600_000, "payload": []byte(strconv.Quote(name))}}})
 	s.call("stats/refresh", object{})
 }
 

@@ -35,6 +35,9 @@ func loadHistory(r *request) (ui.Node, error) {
 	}
 	now := time.Now()
 	from := now.Add(-time.Duration(seconds) * time.Second)
+	if len(history.Points) > 0 && !r.query.Has("range") { // a short history fills the chart
+		from = now.Add(-max(now.Sub(history.Points[0].At), time.Minute))
+	}
 	rates := ui.Chart{Title: "Messages per second", From: from, To: now, Series: []string{"Pushed", "Consumed"}}
 	pending := ui.Chart{Title: "Pending messages", From: from, To: now, Series: []string{"Pending"}}
 	lag := ui.Chart{Title: "Age of the oldest pending message", From: from, To: now, Series: []string{"Age"}, Duration: true}

@@ -85,7 +85,7 @@ func countedAt(at *time.Time) string {
 	if at == nil {
 		return "Not counted yet."
 	}
-	return "Counted " + ui.Relative(*at) + "."
+	return "Counted " + ui.Relative(*at) + ", at " + at.UTC().Format(time.TimeOnly) + " UTC."
 }
 
 // orZero returns the value of a pointer, or the zero value for nil.

@@ -23,7 +23,7 @@ func messagesPage(r *request) (ui.Heading, []panel) {
 	order.Choices = []ui.Choice{{Label: "Newest first"}, {Value: "oldest", Label: "Oldest first"}}
 	list := panel{id: "messages", load: loadMessages, controls: ui.Filter("Search", nil,
 		r.field("queue", "Queue", "All"), r.field("partition", "Partition", "All"), r.field("transactionId", "Transaction id", ""),
-		r.field("key", "Key", ""), r.field("text", "Payload contains", ""), r.field("from", "From", "15m ago"),
+		r.field("key", "Key", ""), r.field("text", "Payload contains", ""), r.field("from", "From", "e.g. 15m ago"),
 		r.field("to", "To", "Now"), r.field("offset", "Start at offset", ""), order)}
 	switch filters := r.filters(messageFilters...); {
 	case len(filters) == 0:
@@ -116,7 +116,7 @@ func exportMessages(w http.ResponseWriter, r *request) error {
 	}
 	query = with(query, "limit", "500", "to", cmp.Or(query.Get("to"), timestamp(time.Now())))
 	if !query.Has("offset") {
-		query.Set("order", "oldest") // pushing the file again keeps the order
+		query.Set("order", "oldest")
 	}
 	found, err := get[wire.MessageSearchPage](r, "messages/search", query)
 	if err != nil {

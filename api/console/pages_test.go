@@ -205,3 +205,11 @@ func TestUnavailableDatabaseKeepsTheFrame(t *testing.T) {
 	require.Equal(t, http.StatusServiceUnavailable, page.Code)
 	require.Len(t, page.elements("data-unavailable"), 3)
 }
+
+func TestDisabledStoreIsNotAnOutage(t *testing.T) {
+	s := newSite(t)
+	s.call("system/kv-timers", object{"kv": false})
+	page := s.get("kv?namespace=settings")
+	require.Empty(t, page.elements("data-unavailable"))
+	require.Contains(t, page.text(), "disabled")
+}

@@ -24,7 +24,7 @@ func loadProblems(r *request) (ui.Node, error) {
 		return nil, err
 	}
 	var problems []ui.Problem
-	for _, check := range []func(*request) ([]ui.Problem, error){pauseProblems, spoolProblems, groupProblems} {
+	for _, check := range []func(*request) ([]ui.Problem, error){pauseProblems, spoolProblems, groupProblems, sinkProblems} {
 		found, err := check(r)
 		if err != nil {
 			return nil, err
@@ -38,7 +38,7 @@ func loadProblems(r *request) (ui.Node, error) {
 	case queues.Total == 0:
 		return gettingStarted(r), nil
 	}
-	return ui.Empty("Nothing needs attention", "No group is lagging, and there are no dead letters."), nil
+	return ui.Problems([]ui.Problem{{Tone: ui.Neutral, Kind: "Queues", Title: "No lagging groups and no dead letters", URL: "queues"}}), nil
 }
 
 // worst shortens a list of problems, and links to the rest.
@@ -121,7 +121,7 @@ func loadDoctorSummary(r *request) (ui.Node, error) {
 	if len(report.Findings) > 0 && severityTone(report.Findings[0].Severity) != ui.Neutral {
 		first := report.Findings[0]
 		summary.Tone, summary.Title = severityTone(first.Severity), ui.Plural(report.Total, "finding")
-		summary.Detail = first.Object + ": " + first.Finding
+		summary.Detail = first.Check + ": " + first.Object
 	}
 	return ui.Problems([]ui.Problem{summary}), err
 }

@@ -45,7 +45,7 @@ func queueTable(queues []wire.QueueStats, by func(key string, column ui.Column) 
 			counted(q.CountedAt, deadLetterCount(q.DeadLetters, params("queue", q.Name))),
 			counted(q.CountedAt, perSecond(q.PushedPerSecond)),
 			counted(q.CountedAt, ui.Count(q.Partitions)),
-			counted(q.CountedAt, ui.Count(q.Messages)),
+			counted(q.CountedAt, ui.Link(link("retention", "queue", q.Name), ui.Count(q.Messages))),
 			queueSize(q))
 	}
 	return table
@@ -80,6 +80,7 @@ func queueHeading(r *request) ui.Heading {
 		{Label: "Partitions", URL: "partitions"},
 		{Label: "Messages", URL: "messages"},
 		{Label: "Dead letters", URL: "dead-letters"},
+		{Label: "Timers", URL: "timers"},
 		{Label: "Retention", URL: "retention"},
 		{Label: "Options", URL: "options"},
 	}

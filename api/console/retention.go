@@ -25,9 +25,10 @@ var ruleOptions = map[string]string{
 func retentionPage(r *request) (ui.Heading, []panel) {
 	return queueHeading(r), []panel{
 		{id: "size", load: loadRetentionStatus},
-		{id: "pins", title: "What prevents deletion", load: loadPins, live: true},
+		{id: "pins", title: "Groups that delay deletion", load: loadPins, live: true},
 		{id: "next", title: "Next run", load: loadRetentionPreview, deferred: true},
 		{id: "rules", title: "Rules", load: loadRetentionOptions},
+		{id: "sinks", title: "Archive sinks", load: loadSinks},
 		{id: "deleted", title: "Deleted in the last 24 hours", load: loadDeletions, deferred: true},
 	}
 }
@@ -36,7 +37,7 @@ func loadRetentionStatus(r *request) (ui.Node, error) {
 	status, err := get[wire.RetentionStatus](r, apiPath("resources/queues/%s/retention", r.queue()), nil)
 	note := ui.Footer("Retention is active.")
 	if !status.Active {
-		note = ui.Footer("No rule deletes messages: "+orZero(status.InactiveBecause)+".", ui.Badge(ui.Warning, "Retention is off"))
+		note = ui.Notice(ui.Accent, "Retention deletes nothing from this queue: "+orZero(status.InactiveBecause)+".")
 	}
 	return ui.Join(ui.Figures(
 		ui.Labeled("Retained", ui.Count(status.Messages)),

@@ -10,6 +10,8 @@ func sections() []ui.NavLink {
 		{Label: "Groups", URL: "groups"},
 		{Label: "Messages", URL: "messages"},
 		{Label: "Dead letters", URL: "dead-letters"},
+		{Label: "Timers", URL: "timers"},
+		{Label: "Key-value", URL: "kv"},
 		{Label: "System", URL: "system"},
 	}
 }
@@ -30,6 +32,10 @@ func pages() map[string]page {
 		"message":      {"Messages", []string{"partitionId", "offset"}, messagePage},
 		"dead-letters": {"Dead letters", nil, deadLettersPage},
 		"dead-letter":  {"Dead letters", []string{"id"}, deadLetterPage},
+		"timers":       {"Timers", nil, timersPage},
+		"timer":        {"Timers", []string{"queue", "key"}, timerPage},
+		"kv":           {"Key-value", nil, kvPage},
+		"key":          {"Key-value", []string{"namespace", "key"}, keyPage},
 		"system":       {"System", nil, systemPage},
 	}
 }
@@ -39,6 +45,8 @@ func downloads() map[string]handler {
 		"export":              exportMessages,
 		"message-payload":     downloadMessage,
 		"dead-letter-payload": downloadDeadLetter,
+		"timer-payload":       downloadTimer,
+		"key-payload":         downloadKey,
 	}
 }
 
@@ -56,6 +64,8 @@ func actions() map[string]action {
 		"delete-dead-letters": {needs: readWrite, confirm: confirmDelete, dialog: deleteSelectedDialog, apply: deleteSelected},
 		"redrive":             {needs: readWrite, dialog: redriveDialog, apply: redriveStep},
 		"purge":               {needs: admin, confirm: confirmPurge, dialog: purgeDialog, apply: purgeStep},
+		"cancel-timer":        {needs: readWrite, required: []string{"queue", "key"}, dialog: cancelTimerDialog, apply: cancelTimer},
+		"delete-key":          {needs: readWrite, required: []string{"namespace", "key"}, confirm: confirmKey, dialog: deleteKeyDialog, apply: deleteKey},
 		"pause":               {needs: serverAdmin, required: []string{"traffic", "paused"}, dialog: pauseDialog, apply: setPaused},
 	}
 }

@@ -15,6 +15,7 @@ func systemPage(r *request) (ui.Heading, []panel) {
 		r.restricted(serverAdmin, panel{id: "traffic", title: "Traffic", load: loadPauses, live: true}),
 		r.restricted(serverAdmin, panel{id: "doctor", title: "Doctor", load: loadDoctor, deferred: true}),
 		r.restricted(serverAdmin, panel{id: "tasks", title: "Background tasks", load: loadTasks, live: true}),
+		{id: "sinks", title: "Archive sinks", load: loadSinks, live: true},
 		r.restricted(serverReader, panel{id: "servers", title: "Servers", load: loadServers, live: true}),
 		r.restricted(serverReader, panel{id: "spool", title: "Spool of this server", load: loadSpool, live: true}),
 		r.restricted(serverReader, panel{id: "postgres", title: "PostgreSQL", load: loadPostgres, deferred: true}),

@@ -25,7 +25,7 @@ const test = base.extend({
 });
 
 test('an ended session leads to the login page and back', async ({ page, context, server }) => {
-  const { key } = JSON.parse(server.shell('regent key create operator --role read-write --dsn "$DSN"')) as { key: string };
+  const { key } = JSON.parse(server.shell('regent key create operator --role read-write --dsn "$(cat data/dsn)"')) as { key: string };
   const logIn = async () => {
     await page.getByLabel('API key').fill(key);
     await button(page, 'Log in').click();

@@ -1,7 +1,7 @@
 // Runs bin/regent with its own PostgreSQL, and calls its API.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -25,7 +25,7 @@ export interface Message {
 export class Server {
   private constructor(
     readonly url: string,
-    private readonly dsn: string,
+    private readonly dir: string,
     readonly stop: () => Promise<void>,
   ) {}
 
@@ -45,16 +45,16 @@ export class Server {
     child.stderr.on('data', (chunk: Buffer) => (log += chunk.toString()));
     for await (const line of createInterface(child.stdout)) {
       const url = /API +(\S+)/.exec(line)?.[1];
-      if (url) return new Server(url, readFileSync(join(dir, 'data/dsn'), 'utf8').trim(), stop);
+      if (url) return new Server(url, dir, stop);
     }
     await stop();
     throw new Error(`regent did not start:\n${log}`);
   }
 
-  /** Runs a shell command in which regent addresses this server, and $DSN its database. */
+  /** Runs a shell command in the server's directory. The command regent addresses this server. */
   shell(command: string): string {
-    const env = { ...process.env, PATH: `${dirname(binary)}:${process.env.PATH}`, REGENT_URL: this.url, DSN: this.dsn };
-    return execFileSync('sh', ['-c', command], { env, encoding: 'utf8', stdio: 'pipe' });
+    const env = { ...process.env, PATH: `${dirname(binary)}:${process.env.PATH}`, REGENT_URL: this.url };
+    return execFileSync('sh', ['-c', command], { cwd: this.dir, env, encoding: 'utf8', stdio: 'pipe' });
   }
 
   /** Sends a POST if there is a body, and a GET otherwise. */

@@ -85,6 +85,8 @@ func (c Chart) tick(fraction float64) string {
 	span, layout := c.To.Sub(c.From), "15:04"
 	if span >= 24*time.Hour {
 		layout = "Jan 2 15:04"
+	} else if span < 5*time.Minute {
+		layout = time.TimeOnly
 	}
 	return c.From.Add(time.Duration(fraction * float64(span))).UTC().Format(layout)
 }

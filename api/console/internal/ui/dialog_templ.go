@@ -124,7 +124,7 @@ func (d Dialog) html() templ.Component {
 			}
 		}
 		if d.Confirm != "" {
-			templ_7745c5c3_Err = Field{Name: "confirm", Label: "Type " + d.Confirm + " to confirm", Required: true}.Render(ctx, templ_7745c5c3_Buffer)
+			templ_7745c5c3_Err = Field{Name: "confirm", Label: "Type “" + d.Confirm + "” to confirm", Required: true}.Render(ctx, templ_7745c5c3_Buffer)
 			if templ_7745c5c3_Err != nil {
 				return templ_7745c5c3_Err
 			}

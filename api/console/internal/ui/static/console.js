@@ -113,6 +113,7 @@ function onExchange(name, handle) {
 }
 
 onExchange('htmx:after:request', ({ sourceElement, response, text }, event) => {
+  if (!sourceElement.isConnected) return event.preventDefault(); // another dialog has replaced it
   if (!response || response.status < 400) return showError(sourceElement, '', false);
   event.preventDefault(); // htmx would replace the content with the error
   if (response.status === 401) return location.reload(); // redirects to the login page and back
@@ -130,7 +131,7 @@ onExchange('htmx:after:swap', ({ sourceElement }) => {
     box.showModal();
   }
   if (sourceElement.id !== 'progress') {
-    const first = box.querySelector('input:not([type=hidden]), select, textarea') ?? box.querySelector('h2');
+    const first = box.querySelector('input[required][value=""], select, textarea') ?? box.querySelector('h2');
     if (first instanceof HTMLElement) first.focus();
   }
   scheduleStep();

@@ -1,0 +1,111 @@
+// Checks every page and dialog with axe-core. With SCREENSHOTS set to a directory, also saves a picture of each.
+import { expect, type Page } from '@playwright/test';
+import axe from 'axe-core';
+import { abandonedGroup, failedPayments, keyAndTimer, stuckGroup } from './data.js';
+import { button, link, loaded, test } from './fixtures.js';
+
+const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
+
+/** Checks the current view in both themes, at 320 pixels and at desktop width. */
+async function check(page: Page, name: string): Promise<void> {
+  await loaded(page);
+  await page.evaluate(axe.source);
+  for (const width of [320, 1360]) {
+    await page.setViewportSize({ width, height: 860 });
+    for (const colorScheme of ['dark', 'light'] as const) {
+      await page.emulateMedia({ colorScheme });
+      const view = `${name}-${width}-${colorScheme}`;
+      const options: axe.RunOptions = { runOnly: tags, resultTypes: ['violations'], preload: false };
+      const { violations, passes } = await page.evaluate<axe.AxeResults>(`axe.run(${JSON.stringify(options)})`);
+      expect(passes.map((rule) => rule.id), view).toContain('color-contrast');
+      expect.soft(violations.map((v) => `${v.id}: ${v.nodes[0].html} ${v.nodes[0].failureSummary}`), view).toEqual([]);
+      expect.soft(await page.evaluate(() => document.documentElement.scrollWidth), view).toBeLessThanOrEqual(width);
+      if (process.env.SCREENSHOTS) {
+        const fullPage = await page.getByRole('dialog').isHidden();
+        await page.screenshot({ path: `${process.env.SCREENSHOTS}/${view}.png`, fullPage, caret: 'initial' });
+      }
+    }
+  }
+}
+
+const pages: { name: string; url: string; follow?: string; dialogs?: string[] }[] = [
+  { name: 'overview', url: './' },
+  { name: 'search', url: 'search?q=payment-1' },
+  { name: 'queues', url: 'queues', dialogs: ['Create queue'] },
+  { name: 'queue', url: 'queue?queue=orders', dialogs: ['Push message', 'Delete queue'] },
+  { name: 'partitions', url: 'partitions?queue=orders' },
+  { name: 'options', url: 'options?queue=orders' },
+  { name: 'retention', url: 'retention?queue=events' },
+  { name: 'groups', url: 'groups' },
+  { name: 'group', url: 'group?queue=orders&group=billing', dialogs: ['Seek', 'Skip', 'Delete group'] },
+  { name: 'messages', url: 'messages?queue=payments' },
+  { name: 'message', url: 'search?q=order-7', follow: 'order-7', dialogs: ['Push a copy'] },
+  { name: 'dead-letters', url: 'dead-letters', dialogs: ['Redrive', 'Purge'] },
+  { name: 'dead-letter', url: 'dead-letters', follow: 'payment-1', dialogs: ['Replay', 'Delete'] },
+  { name: 'timer-queues', url: 'timers' },
+  { name: 'timers', url: 'timers?queue=orders' },
+  { name: 'timer', url: 'timer?queue=orders&key=reminder-17', dialogs: ['Cancel timer'] },
+  { name: 'namespaces', url: 'kv' },
+  { name: 'keys', url: 'kv?namespace=carts' },
+  { name: 'key', url: 'key?namespace=carts&key=cart-17', dialogs: ['Delete key'] },
+  { name: 'system', url: 'system', dialogs: ['Pause pushes'] },
+  { name: 'missing-queue', url: 'queue?queue=missing' },
+  { name: 'missing-page', url: 'missing' },
+];
+
+test.use({ settings: { REGENT_SINK_DIR: 'archive', QUEEN_S3_QUEUES: 'events', QUEEN_S3_MAX_WINDOW_MS: '1000' } });
+
+test('every page and dialog is accessible', async ({ page, server }) => {
+  test.slow();
+  await page.goto('./');
+  await button(page, 'Pause refresh').click();
+  await check(page, 'empty');
+  await Promise.all([stuckGroup(server), failedPayments(server, 10), abandonedGroup(server), keyAndTimer(server)]);
+  await server.refreshCounts();
+  for (const { name, url, follow, dialogs } of pages) {
+    await page.goto(url);
+    if (follow) await link(page, follow).click();
+    await check(page, name);
+    for (const label of dialogs ?? []) {
+      await button(page, label).click();
+      await expect(page.getByRole('dialog')).toBeVisible();
+      await check(page, `dialog-${label.toLowerCase().replaceAll(' ', '-')}`);
+      await page.keyboard.press('Escape');
+      await expect(button(page, label)).toBeFocused();
+    }
+  }
+});
+
+test('previews, progress and outages are accessible', async ({ page, server }) => {
+  await failedPayments(server, 10);
+  const dialog = page.getByRole('dialog');
+  await page.goto('retention?queue=payments');
+  await page.getByLabel('maxWaitTimeSeconds').fill('1s');
+  await button(page, 'Preview changes').click();
+  await expect(dialog).toBeVisible();
+  await check(page, 'dialog-options');
+
+  await page.goto('dead-letters');
+  await button(page, 'Redrive').click();
+  await dialog.getByLabel('Rate limit').fill('1');
+  await button(dialog, 'Redrive').click();
+  await expect(dialog.getByRole('progressbar')).toBeVisible();
+  await check(page, 'dialog-progress');
+
+  await page.goto('queue?queue=payments');
+  await server.stop();
+  await expect(page.getByRole('alert')).toBeVisible();
+  await check(page, 'outage');
+});
+
+test.describe(() => {
+  test.use({ settings: { REGENT_API_KEYS: 'true' } });
+
+  test('the login page is accessible', async ({ page }) => {
+    await page.goto('./');
+    await page.getByLabel('API key').fill('wrong');
+    await button(page, 'Log in').click();
+    await expect(page.getByRole('alert')).toContainText('Login failed');
+    await check(page, 'login');
+  });
+});

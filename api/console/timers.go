@@ -1,0 +1,122 @@
+package console
+
+import (
+	"net/http"
+	"time"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+func timersPage(r *request) (ui.Heading, []panel) {
+	list := panel{id: "timers", load: loadTimers, live: true,
+		controls: ui.Filter("Show timers", nil, r.field("queue", "Queue", ""), r.field("prefix", "Key prefix", ""))}
+	if r.queue() == "" {
+		list.load, list.live = loadTimerQueues, false
+	}
+	return listHeading(r, "Timers"), []panel{list}
+}
+
+// loadTimerQueues offers the queues, because the API lists timers by queue.
+func loadTimerQueues(r *request) (ui.Node, error) {
+	list, err := get[wire.QueueStatsPage](r, "stats/queues", with(r.listQuery(), "sort", "name"))
+	table := ui.NewTable("Queues", ui.Col("Choose a queue"))
+	for _, q := range list.Queues {
+		table.Add(q.Name, ui.Link(link("timers", "queue", q.Name), ui.Name(q.Name)))
+	}
+	return ui.Join(table.Or(ui.Empty("No queues", "")), r.pager("A timer's queue need not exist yet. In that case, enter its name.", list.Next)), err
+}
+
+func loadTimers(r *request) (ui.Node, error) {
+	list, err := get[wire.TimerPage](r, apiPath("timers/%s", r.queue()), r.listQuery("prefix"))
+	table := ui.NewTable("Timers", ui.Col("Key"), ui.Col("Partition"), ui.Col("State"), ui.Col("Due"), ui.Actions())
+	for _, t := range list.Rows {
+		scope := params("queue", r.queue(), "key", t.TimerKey)
+		table.Add(t.TimerKey, ui.Link(withQuery("timer", scope), idExcerpt(t.TimerKey)), ui.Name(t.Partition), timerState(t),
+			timeText(t.DeliverAt), r.button(ui.Danger, "Cancel timer", "cancel-timer", scope))
+	}
+	empty := ui.Empty("No pending timers", "A timer pushes a message to this queue when it is due.")
+	return ui.Join(table.Or(r.emptyList(empty, "prefix")), r.pager("", orZero(list.NextAfter))), err
+}
+
+func timerState(t wire.Timer) ui.Node {
+	if t.Attempts > 0 {
+		return ui.Described(ui.Badge(ui.Warning, "Failed "+ui.Plural(t.Attempts, "time")), wire.Clip(orZero(t.LastError), excerptBytes))
+	}
+	return ui.Badge(ui.Neutral, "Scheduled")
+}
+
+// timeText shows a time that the API returns as text.
+func timeText(text string) ui.Node {
+	if at, err := time.Parse(time.RFC3339, text); err == nil {
+		return ui.Time(at)
+	}
+	return ui.Text(text)
+}
+
+// pendingTimer is wire.TimerLookup with the payload decoded.
+type pendingTimer struct {
+	wire.Timer
+	Found   bool
+	Payload []byte
+}
+
+const timerGone = "The timer has fired or was canceled."
+
+func timerRoute(r *request) string { return apiPath("timers/%s/%s", r.queue(), r.query.Get("key")) }
+
+func findTimer(r *request) (pendingTimer, error) {
+	t, err := get[pendingTimer](r, timerRoute(r), nil)
+	if err == nil && !t.Found {
+		err = notFound(timerGone)
+	}
+	return t, err
+}
+
+func timerPage(r *request) (ui.Heading, []panel) {
+	show := shared(r, findTimer)
+	heading := ui.Heading{
+		Title:   ui.DisplayName(r.query.Get("key")),
+		Parents: []ui.NavLink{{Label: "Timers", URL: "timers"}, {Label: ui.DisplayName(r.queue()), URL: link("timers", "queue", r.queue())}},
+		Buttons: []ui.Node{r.button(ui.Danger, "Cancel timer", "cancel-timer", r.scope("queue", "key"))},
+	}
+	return heading, []panel{{id: "details", load: show(timerDetails), live: true}, {id: "payload", title: "Payload", load: show(timerPayload)}}
+}
+
+func timerDetails(_ *request, t pendingTimer) (ui.Node, error) {
+	return ui.Facts(
+		ui.Labeled("Due", timeText(t.DeliverAt)), ui.Labeled("State", timerState(t.Timer)),
+		ui.Labeled("Scheduled", timeText(t.UpdatedAt)), ui.Labeled("Producer", ui.Optional(t.ProducerSub, ui.Name)),
+		ui.Labeled("Partition", ui.Name(t.Partition)), ui.Labeled("Transaction id", ui.Code(t.Txn)),
+	), nil
+}
+
+func timerPayload(r *request, t pendingTimer) (ui.Node, error) {
+	if t.Encrypted {
+		return ui.Paragraph("The payload is stored encrypted and cannot be shown here."), nil
+	}
+	return payloadView(r, t.Payload, false, "timer-payload"), nil
+}
+
+func downloadTimer(w http.ResponseWriter, r *request) error {
+	t, err := findTimer(r)
+	return sendPayload(w, t.Payload, err)
+}
+
+func cancelTimerDialog(r *request) (ui.Dialog, error) {
+	t, err := findTimer(r)
+	return ui.Dialog{
+		Title: "Cancel timer " + ui.DisplayName(t.TimerKey), Submit: "Delete timer", Danger: true,
+		Command: command("timer cancel", []string{r.queue(), t.TimerKey}),
+		Body: ui.Join(ui.Facts(ui.Labeled("Queue", ui.Name(r.queue())), ui.Labeled("Due", timeText(t.DeliverAt))),
+			ui.Notice(ui.Danger, "The timer is deleted, and its message is never pushed.")),
+	}, err
+}
+
+func cancelTimer(r *request) (outcome, error) {
+	result, err := call[wire.TimerResult](r, http.MethodDelete, timerRoute(r), nil)
+	if err == nil && !result.OK {
+		err = notFound(timerGone)
+	}
+	return outcome{summary: "Canceled timer " + ui.DisplayName(result.TimerKey) + ".", location: link("timers", "queue", r.queue())}, err
+}
