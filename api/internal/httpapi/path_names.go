@@ -13,7 +13,7 @@ import (
 // under placeholders that no client can know.
 var emptyPlaceholder, slashPlaceholder = rand.Text(), rand.Text()
 
-// beforeName lists the path segments that a name follows.
+// beforeName lists the path segments that a possibly empty name follows.
 var beforeName = []string{"queue", "queues", "partition", "partitions", "consumer-groups"}
 
 // keyedPrefixes lists the paths that continue with one name and then a key, which may contain unescaped slashes.
@@ -47,12 +47,12 @@ func insertPlaceholders(w http.ResponseWriter, u *url.URL) {
 	segments := strings.Split(u.EscapedPath(), "/")
 	for i := 1; i < len(segments); i++ {
 		switch {
+		case strings.EqualFold(segments[i], "%2F"):
+			segments[i] = slashPlaceholder
 		case !slices.Contains(beforeName, segments[i-1]):
 		case segments[i] == "" && segments[i-1] != "consumer-groups":
 			segments[i] = emptyPlaceholder
 			w.Header().Add(warningHeader, "the name after "+segments[i-1]+" is empty")
-		case strings.EqualFold(segments[i], "%2F"):
-			segments[i] = slashPlaceholder
 		}
 	}
 	u.RawPath = strings.Join(segments, "/")
