@@ -50,6 +50,10 @@ func (p page) serve(w http.ResponseWriter, r *request) error {
 		heading.Buttons, heading.Tabs = nil, nil
 		loaded = []ui.Panel{{ID: "missing", Body: ui.Empty("Not found", errs[0].Error())}}
 	}
+	if slices.Contains(p.required, "queue") && r.queue() == "" {
+		warning := ui.Notice(ui.Warning, "An empty name cannot be used as a filter, so charts, trends and lists for this queue may cover all queues.")
+		loaded = slices.Insert(loaded, 0, ui.Panel{ID: "unnamed", Body: warning})
+	}
 	frame := r.frame(p.section)
 	frame.Result = r.takeResult(w)
 	r.render(w, status, ui.Page(frame, heading, loaded))

@@ -146,6 +146,9 @@ func TestEmptyStatesAndPaging(t *testing.T) {
 	require.Regexp(t, "Size queue-150 .* queue-159", second.text())
 	require.Equal(t, second.text(), s.follow(s.follow(second, "First page"), "Next page").text())
 	require.Contains(t, s.follow(s.get("queues?search=none"), "Clear filter").text(), "60 queues")
+
+	s.push(object{"queue": "", "payload": 1})
+	require.Contains(t, s.follow(s.get("queues?sort=name"), `""`).text(), "may cover all queues")
 }
 
 func TestInvalidAddresses(t *testing.T) {

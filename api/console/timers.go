@@ -107,7 +107,7 @@ func cancelTimerDialog(r *request) (ui.Dialog, error) {
 	t, err := findTimer(r)
 	return ui.Dialog{
 		Title: "Cancel timer " + ui.DisplayName(t.TimerKey), Submit: "Delete timer", Danger: true,
-		Command: command("timer cancel", []string{r.queue(), t.TimerKey}),
+		Command: command("timer cancel", []string{r.queue(), t.TimerKey}, "--yes"),
 		Body: ui.Join(ui.Facts(ui.Labeled("Queue", ui.Name(r.queue())), ui.Labeled("Due", timeText(t.DeliverAt))),
 			ui.Notice(ui.Danger, "The timer is deleted, and its message is never pushed.")),
 	}, err

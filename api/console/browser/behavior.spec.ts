@@ -27,6 +27,18 @@ test('refresh keeps focus and scroll, and stops when paused or hidden', async ({
   expect(await refreshes()).toBe(0);
 });
 
+test('a refreshed button acts on the new state of its row', async ({ page, server }) => {
+  await stuckGroup(server);
+  await page.clock.install();
+  await page.goto('group?queue=orders&group=billing');
+  await expect(link(page, 'Offset 0')).toBeVisible();
+  await server.pop('orders', 'billing', 'batch=3&autoAck=true');
+  await page.clock.runFor(5000);
+  await expect(link(page, 'Offset 3')).toBeVisible();
+  await button(page, 'Skip').click();
+  await expect(page.getByRole('dialog')).toContainText('Seek billing to offset 4');
+});
+
 test('a failed panel keeps its data, and an outage is one banner', async ({ page, server }) => {
   await server.push('orders', items(3, (payload) => ({ payload })));
   await server.refreshCounts();
