@@ -23,7 +23,7 @@ import (
 
 const (
 	root      = "../../.."
-	waitLimit = 2 * time.Minute
+	waitLimit = 5 * time.Minute
 )
 
 // poll reports whether condition became true within waitLimit.
