@@ -9,7 +9,7 @@ export function items(count: number, item: (i: number) => Item): Item[] {
 export async function stuckGroup(server: Server): Promise<void> {
   await server.api('configure', { queue: 'orders', options: { retryLimit: 100 } });
   await server.push('orders', items(200, (i) => ({
-    partition: `customer-${i % 10}`, transactionId: `order-${i}`, payload: { order: i, currency: i === 7 ? 'XXX' : 'EUR' },
+    partition: `customer-${i % 10}`, transactionId: `order-${i}`, payload: { order: i, currency: i === 7 ? 'XTS' : 'EUR' },
   })));
   await server.drain('orders', 'shipping');
   for (let attempt = 0; attempt < 6; attempt++) {

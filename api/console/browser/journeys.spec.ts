@@ -10,7 +10,7 @@ test('find the message that blocks a lagging group and seek past it', async ({ p
   await link(page, 'billing on orders').click();
   await expect(page.locator('tbody td')).toHaveText(['customer-7', 'Stuck', '20', /\d/, 'Offset 0', '6', '6', /Skip/]);
   await link(page, 'Offset 0').click();
-  await expect(page.locator('pre')).toContainText('"currency": "XXX"');
+  await expect(page.locator('pre')).toContainText('"currency": "XTS"');
   await expect(row(page, 'billing')).toContainText('Delivered 6 times');
 
   await button(row(page, 'billing'), 'Skip').click();
