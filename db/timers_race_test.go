@@ -10,7 +10,7 @@ const (
 	fireTimers = `SELECT coalesce(string_agg(format('%s %s %s', partition, result, timers), ', ' ORDER BY partition), '')
 		FROM queen.log_fire_timers_step_v1(10)`
 	scheduleDue = `SELECT status FROM queen.schedule_v1('q', '1', now(), 'k', 'p')`
-	cancelDue = `SELECT status FROM queen.cancel_timer_v1('q', 'k')`
+	cancelDue   = `SELECT status FROM queen.cancel_timer_v1('q', 'k')`
 )
 
 // A change waits for a timer that is being fired, and its result tells whether the message was pushed.
