@@ -122,7 +122,8 @@ DO $$
 BEGIN
     PERFORM queen.push_many_v1('rare', '{1,1,1}', '{a,b,c}');
     PERFORM pg_temp.settle();
-    UPDATE queen.log_partitions SET last_stamp = last_stamp - interval '2 s'
+    UPDATE queen.log_partitions SET last_stamp = last_stamp - interval '3 s',
+        last_write_at = last_write_at - interval '3 s', settled = name <> 'c'
     WHERE queue_id = (SELECT id FROM queen.queues WHERE name = 'rare');
     PERFORM queen.push_v1('rare', '2', 'a'), queen.push_many_v1('rare', '{2,2}', '{b,c}');
     ASSERT (SELECT count(*) FROM queen.partition_head h JOIN queen.queues q ON q.id = h.queue_id

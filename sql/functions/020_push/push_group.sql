@@ -118,7 +118,7 @@ BEGIN
         UPDATE queen.log_partitions p
         SET last_write_at = greatest(p.last_write_at, date_trunc('second', v_stamp)),
             last_offset = v_next + v_frames - 1, last_stamp = v_stamp, last_cum = v_cum,
-            settled = queen._stays_settled(p.settled, p.last_stamp, v_stamp),
+            settled = queen._push_settles(p.settled, p.last_stamp, v_stamp),
             oldest_live_at = coalesce(p.oldest_live_at, (v_rows[1]).created_at),
             oldest_txn_at = coalesce(p.oldest_txn_at, (v_rows[1]).created_at)
         WHERE p.id = r_part.id;

@@ -82,7 +82,7 @@ BEGIN
         SET (last_write_at, last_offset, last_stamp, last_cum, oldest_live_at, oldest_txn_at, settled) = (
             SELECT greatest(p.last_write_at, date_trunc('second', s.created_at)), s.end_offset, s.created_at,
                    s.cum_bytes, coalesce(p.oldest_live_at, s.created_at), coalesce(p.oldest_txn_at, s.created_at),
-                   queen._stays_settled(p.settled, p.last_stamp, s.created_at)
+                   queen._push_settles(p.settled, p.last_stamp, s.created_at)
             FROM queen.log_segments s
             WHERE s.partition_id = p.id AND s.base_offset > p.last_offset
             ORDER BY s.base_offset DESC LIMIT 1)

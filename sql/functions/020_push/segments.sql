@@ -66,14 +66,15 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._writes_head(queen.log_partitions, timestamptz) FROM PUBLIC;
 
--- Reports whether a partition stays settled after a push with this timestamp. If pushes are more than a second apart,
--- each updates the partition row anyway, and neither readers nor the settler need to look up the last segment.
-CREATE OR REPLACE FUNCTION queen._stays_settled(p_settled boolean, p_last_stamp timestamptz, p_stamp timestamptz)
+-- Reports whether a partition is settled after a push with this timestamp. If pushes are more than a second apart,
+-- each updates the partition row anyway, and neither readers nor the settler need to look up the last segment. The
+-- timestamp of an unsettled row can be a second behind.
+CREATE OR REPLACE FUNCTION queen._push_settles(p_settled boolean, p_last_stamp timestamptz, p_stamp timestamptz)
 RETURNS boolean
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
-    SELECT (p_settled AND p_last_stamp < p_stamp - interval '1 second') IS TRUE
+    SELECT (p_last_stamp < p_stamp - CASE WHEN p_settled THEN interval '1 s' ELSE interval '2 s' END) IS TRUE
 $$;
-REVOKE ALL ON FUNCTION queen._stays_settled(boolean, timestamptz, timestamptz) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._push_settles(boolean, timestamptz, timestamptz) FROM PUBLIC;
 
 -- Returns the result for a group that was not stored: busy, or failed because its encryption does not match the
 -- queue's.
