@@ -234,7 +234,8 @@ func TestDatabaseUnavailableGives503AndWaitingPopsStay(t *testing.T) {
 func (ts *testServer) endSessions() {
 	ts.t.Helper()
 	const pooled = `FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'regent'`
-	ts.sql(`SELECT pg_terminate_backend(pid) ` + pooled)
+	// The timeout waits for the process to exit. A session leaves pg_stat_activity before its socket closes.
+	ts.sql(`SELECT pg_terminate_backend(pid, 20000) ` + pooled)
 	require.Eventually(ts.t, func() bool { return ts.count(`SELECT count(*) `+pooled) == 0 }, 20*time.Second, time.Millisecond)
 }
 
