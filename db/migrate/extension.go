@@ -26,7 +26,9 @@ func (t target) extension() extensionVersion {
 
 // publishedExtensions lists the extension versions that were released before
 // this one. Whoever changes Release after a publication adds the old one here.
-func publishedExtensions() []extensionVersion { return []extensionVersion{{migration: 14, release: 1}} }
+func publishedExtensions() []extensionVersion {
+	return []extensionVersion{{migration: 14, release: 1}, {migration: 23, release: 2}}
+}
 
 // Superuser is false, and trusted would mean nothing then: the objects must
 // belong to who creates the extension, since the functions run as their owner.
