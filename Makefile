@@ -49,11 +49,11 @@ test-race: ## Run the tests of concurrent Go code with the race detector
 	$(if $(RACE),$(GO) test -race -vet=off -timeout 20m $(RACE_PACKAGES),@echo 'skipped: the race detector needs a C compiler')
 
 test-compat: build extension ## Check that programs and data of the released version still work
-	dir=$$(GO='$(GO)' .tools/released) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -count=1 ./cmd/internal/compat
+	dir=$$(GO='$(GO)' .tools/released f5c5c15) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -count=1 ./cmd/internal/compat
 
 test-cluster: build ## Fail over a Patroni cluster under load and account for every message (Linux)
 	.tools/install-cluster
-	dir=$$(GO='$(GO)' .tools/released) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/cluster
+	dir=$$(GO='$(GO)' .tools/released f5c5c15) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/cluster
 
 test-dist: ## Check make install and this platform's archive outside the checkout
 	GO='$(GO)' .tools/test-dist
