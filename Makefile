@@ -119,9 +119,8 @@ lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the function rules, ruff, m
 		npx --yes $(SPECTRAL) lint --ruleset .tools/spectral.yaml --fail-severity warn api/openapi.yaml; \
 	else echo 'spectral is unavailable (npx, npm registry): the OpenAPI document is not linted'; fi
 
-bench: build ## Compare with the released version, River and a plain table; BENCH_TOPICS=scale,messages,upkeep,counters for more
-	$(GO) -C cmd/peers build -o $(CURDIR)/bin/peers .
-	dir=$$(GO='$(GO)' .tools/released) && bin/peers suite --regent bin/regent --released "$$dir/bin/regent"
+bench: build ## Compare with the released version and other queues (needs npm and python3); BENCH_LIST=1 lists the rows
+	dir=$$(GO='$(GO)' .tools/released e9ead55) && GO='$(GO)' .tools/build-bench . "$$dir" && bin/peers suite --released "$$dir"
 
 extension: ## Write the PostgreSQL extension regent to bin/extension
 	rm -rf bin/extension

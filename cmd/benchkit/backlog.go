@@ -58,9 +58,7 @@ func (c *cell) backlog(ctx context.Context, result *Result) error {
 // readOwn takes a reading in which this process counts as the server.
 func (c *cell) readOwn(ctx context.Context) (usage, error) {
 	u, err := c.meter.read(ctx)
-	if seconds, err := ProcessSeconds(os.Getpid()); err == nil {
-		u.server = &seconds
-	}
+	u.server = optionalSeconds(os.Getpid())
 	return u, err
 }
 

@@ -38,6 +38,7 @@ type Options struct {
 	Counters   bool          // let the server of rest-cpu count
 	Unit       string        // of what is counted as messages; empty: messages
 	Seed       uint64        // of the payloads
+	Fixture    *Fixture      // initial contents of the database; nil: it is empty
 }
 
 // DefaultOptions is the cell of an empty command line.
@@ -45,7 +46,7 @@ func DefaultOptions() Options {
 	return Options{Producers: 8, Batch: 100, Duration: 3 * time.Second, Payload: 256, Partitions: 1, Dedup: true, Groups: 1, Counters: true, Seed: 1}
 }
 
-// AddFlags declares a flag for each field but Op, Target and Unit.
+// AddFlags declares a flag for each field but Op, Target, Unit and Fixture.
 func (o *Options) AddFlags(f *pflag.FlagSet) {
 	f.StringVar(&o.DSN, "dsn", o.DSN, "PostgreSQL server, on which a database is created and dropped (default: start a private one)")
 	f.IntVar(&o.Producers, "producers", o.Producers, "producers, one connection each; consumers in take")
@@ -107,6 +108,12 @@ type Resident interface {
 	ResidentBytes() (int64, error)
 	// ServerSeconds is the CPU time that the server has used so far.
 	ServerSeconds() (float64, error)
+}
+
+// ProcessOwner is a target that knows which processes of this machine do its work, besides PostgreSQL.
+type ProcessOwner interface {
+	// Processes returns the process ids of the server and the client; 0 where there is none.
+	Processes() (server, client int)
 }
 
 // Preparer is a consumer that has something to do before each take, which is

@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -124,23 +121,10 @@ func (c *cell) charge(ctx context.Context, conn *pgx.Conn) (cpu, wal float64, ch
 		return 0, 0, false, fmt.Errorf("read the WAL position: %w", err)
 	}
 	if conn != nil {
-		cpu, charged = backendSeconds(conn.PgConn().PID())
+		seconds, err := backendSeconds(int(conn.PgConn().PID()))
+		cpu, charged = seconds, err == nil
 	}
 	return cpu, wal, charged, nil
-}
-
-// backendSeconds is the CPU time of a backend, exact to microseconds; false
-// when it is not a process of this machine.
-func backendSeconds(pid uint32) (float64, bool) {
-	if _, err := processTicks(int32(pid)); err != nil {
-		return 0, false
-	}
-	text, err := os.ReadFile("/proc/" + strconv.FormatUint(uint64(pid), 10) + "/schedstat")
-	if err != nil {
-		return 0, false
-	}
-	nanos, err := strconv.ParseFloat(strings.Fields(string(text) + " ?")[0], 64)
-	return nanos / 1e9, err == nil
 }
 
 // spend takes in what a side has used.

@@ -35,6 +35,7 @@ type Result struct {
 	PostgresCPU   *float64 `json:"postgresCpuSeconds"`
 	PostgresCPUus *float64 `json:"postgresCpuMicrosPerMessage"`
 	ServerCPUus   *float64 `json:"serverCpuMicrosPerMessage"`
+	ClientCPUus   *float64 `json:"clientCpuMicrosPerMessage,omitempty"`
 	PageBytes     int      `json:"pageBytes,omitempty"` // of the largest console page
 	Version       string   `json:"serverVersion"`
 	Bare          *Result  `json:"bare,omitempty"` // the baseline of the same work, or the same calls undisturbed
@@ -51,7 +52,10 @@ func (r *Result) Line() string {
 	for _, f := range []struct {
 		value *float64
 		text  string
-	}{{r.WALBytes, "WAL %.0f B/"}, {r.StoredBytes, "stored %.0f B/"}, {r.PostgresCPUus, "PostgreSQL CPU %.2f µs/"}, {r.ServerCPUus, "server CPU %.2f µs/"}} {
+	}{
+		{r.WALBytes, "WAL %.0f B/"}, {r.StoredBytes, "stored %.0f B/"}, {r.PostgresCPUus, "PostgreSQL CPU %.2f µs/"},
+		{r.ServerCPUus, "server CPU %.2f µs/"}, {r.ClientCPUus, "client CPU %.2f µs/"},
+	} {
 		if f.value != nil {
 			line += fmt.Sprintf(", "+f.text+r.Unit, *f.value)
 		}
@@ -95,10 +99,13 @@ func (r *Result) charge(before, after usage) {
 	}
 	r.WALBytes = each(before.wal, after.wal)
 	r.StoredBytes = each(before.stored, after.stored)
-	if before.server != nil && after.server != nil {
-		micros := round((*after.server-*before.server)*1e6/float64(r.Messages), 3)
-		r.ServerCPUus = &micros
+	micros := func(a, b *float64) *float64 {
+		if a == nil || b == nil {
+			return nil
+		}
+		return new(round((*b-*a)*1e6/float64(r.Messages), 3))
 	}
+	r.ServerCPUus, r.ClientCPUus = micros(before.server, after.server), micros(before.client, after.client)
 	if cpu := after.cpuSince(before); cpu != nil {
 		seconds, micros := round(*cpu, 2), round(*cpu*1e6/float64(r.Messages), 3)
 		r.PostgresCPU, r.PostgresCPUus = &seconds, &micros

@@ -18,7 +18,7 @@ type Kind int
 // Push: producers alone. Take: consumers alone, on a preloaded queue. EndToEnd:
 // both at once. Probe: consumers alone, on what the target has set up. Comparison: the
 // sides of a Comparer. Disturbed: producers while a Disturber works. Backlog:
-// producers first, then a Drainer.
+// producers first, then a Drainer. External: an Application, which has its own workers.
 const (
 	Push Kind = iota
 	Take
@@ -27,9 +27,10 @@ const (
 	Comparison
 	Disturbed
 	Backlog
+	External
 )
 
-// Setup makes the target in the empty database at dsn.
+// Setup makes the target in the database at dsn, which holds only Options.Fixture.
 type Setup func(ctx context.Context, dsn string, o Options) (Target, error)
 
 // Run measures one cell: server, database, target, warm-up, measured part.
@@ -42,7 +43,7 @@ func Run(ctx context.Context, o Options, kind Kind, setup Setup, log *slog.Logge
 		defer func() { _ = stop() }()
 		o.DSN = dsn
 	}
-	own, err := createDatabase(ctx, o.DSN)
+	own, err := o.Fixture.newDatabase(ctx, o.DSN)
 	if err != nil {
 		return nil, err
 	}
@@ -77,6 +78,8 @@ func RunOn(ctx context.Context, o Options, kind Kind, target Target, m *meter) (
 		return result, c.compare(ctx, result)
 	case Backlog:
 		return result, c.backlog(ctx, result)
+	case External:
+		return result, c.application(ctx, result)
 	case Disturbed:
 		return result, c.disturbed(ctx, result)
 	}
@@ -124,7 +127,7 @@ type cell struct {
 // open connects the workers. Take needs producers, too, for its preload.
 func (c *cell) open(ctx context.Context, kind Kind) error {
 	producers := c.Producers
-	if kind == Comparison {
+	if kind == Comparison || kind == External {
 		producers = 0
 	}
 	payloads := NewGenerator(c.Seed, 0, c.Payload)
@@ -161,23 +164,26 @@ func (c *cell) close() {
 	}
 }
 
+// warmUpTime is long enough for each of many connections to plan its statements, or for the snapshot to age.
+func (c *cell) warmUpTime() time.Duration {
+	if c.Snapshot > 0 {
+		return c.Snapshot - c.Duration
+	}
+	return min(max(2*c.Duration/3, 300*time.Millisecond), 2*time.Second)
+}
+
 // prepare fills the queue of a take, warms up, and lets the database rest.
 func (c *cell) prepare(ctx context.Context, kind Kind) error {
-	// Long enough for each of many connections to have made its plans.
-	warm := min(max(2*c.Duration/3, 300*time.Millisecond), 2*time.Second)
-	if c.Snapshot > 0 {
-		warm = c.Snapshot - c.Duration
-		if err := c.holdSnapshot(ctx); err != nil {
-			return fmt.Errorf("hold a snapshot: %w", err)
-		}
+	if err := c.holdSnapshot(ctx); err != nil {
+		return fmt.Errorf("hold a snapshot: %w", err)
 	}
-	if kind == Take {
+	if kind == Take && c.Fixture == nil {
 		if err := c.preload(ctx); err != nil {
 			return fmt.Errorf("preload: %w", err)
 		}
 	}
 	c.share = warmShare
-	if _, err := c.phase(ctx, kind, warm); err != nil {
+	if _, err := c.phase(ctx, kind, c.warmUpTime()); err != nil {
 		return fmt.Errorf("warm up: %w", err)
 	}
 	c.share = takenShare
@@ -187,8 +193,11 @@ func (c *cell) prepare(ctx context.Context, kind Kind) error {
 	return c.meter.settle(ctx, kind == Take || kind == Probe)
 }
 
-// holdSnapshot opens a snapshot that lives as long as the cell.
+// holdSnapshot opens a snapshot that lives as long as the run, if the options ask for one.
 func (c *cell) holdSnapshot(ctx context.Context) error {
+	if c.Snapshot == 0 {
+		return nil
+	}
 	if c.meter == nil {
 		return errors.New("it needs the database of the cell")
 	}
@@ -217,5 +226,14 @@ func (c *cell) read(ctx context.Context) (usage, error) {
 		seconds, err = r.ServerSeconds()
 		u.server = &seconds
 	}
-	return u, err
+	return c.withProcesses(u), err
+}
+
+// withProcesses adds the CPU time of the target's own processes to a reading.
+func (c *cell) withProcesses(u usage) usage {
+	if owner, ok := c.target.(ProcessOwner); ok {
+		server, client := owner.Processes()
+		u.server, u.client = optionalSeconds(server), optionalSeconds(client)
+	}
+	return u
 }

@@ -52,15 +52,15 @@ type database struct {
 	server, name, dsn string
 }
 
-// createDatabase makes an empty database on the server of dsn.
-func createDatabase(ctx context.Context, dsn string) (*database, error) {
+// createDatabase copies a template database on the server of dsn.
+func createDatabase(ctx context.Context, dsn, template string) (*database, error) {
 	name := "bench_" + strings.ReplaceAll(uuid.NewString(), "-", "")[:16]
 	own, err := withDatabase(dsn, name)
 	if err != nil {
 		return nil, err
 	}
 	d := &database{server: dsn, name: name, dsn: own}
-	if err := d.run(ctx, "CREATE DATABASE "+name); err != nil {
+	if err := d.run(ctx, "CREATE DATABASE "+name+" TEMPLATE "+template); err != nil {
 		return nil, fmt.Errorf("create a database for the cell: %w", err)
 	}
 	return d, nil

@@ -2,37 +2,29 @@ package benchkit
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"strconv"
-	"strings"
 
 	"github.com/jackc/pgx/v5"
 )
 
-// clockTicks is how many ticks of /proc/*/stat make a second on Linux.
-const clockTicks = 100
-
 // usage is a reading of what the database has spent so far; nil: not readable.
 type usage struct {
-	wal, stored *float64
-	server      *float64          // seconds of the server, when it is a process of its own
-	cpu         map[int32]float64 // seconds by process
+	wal, stored    *float64
+	server, client *float64        // CPU seconds
+	cpu            map[int]float64 // CPU seconds of each PostgreSQL process
 }
 
-// cpuSince is what the processes of both readings used in between.
+// cpuSince is the CPU time that PostgreSQL used between two readings. A process that started in between, such as a
+// new connection of a pool, counts in full.
 func (u usage) cpuSince(before usage) *float64 {
-	var sum float64
-	var known bool
-	for pid, seconds := range u.cpu {
-		if earlier, was := before.cpu[pid]; was {
-			sum, known = sum+seconds-earlier, true
-		}
-	}
-	if !known {
+	if u.cpu == nil || before.cpu == nil {
 		return nil
+	}
+	var sum float64
+	for pid, seconds := range u.cpu {
+		sum += seconds - before.cpu[pid]
 	}
 	return &sum
 }
@@ -82,64 +74,45 @@ func (m *meter) read(ctx context.Context) (usage, error) {
 	if err != nil {
 		return usage{}, fmt.Errorf("read WAL position and sizes: %w", err)
 	}
-	rows, err := m.conn.Query(ctx, "SELECT pid FROM pg_stat_activity")
-	if err != nil {
-		return usage{}, fmt.Errorf("read the server's processes: %w", err)
-	}
-	pids, err := pgx.CollectRows(rows, pgx.RowTo[int32])
-	if err != nil {
-		return usage{}, fmt.Errorf("read the server's processes: %w", err)
-	}
-	u.cpu = cpuSeconds(pids)
-	return u, nil
+	u.cpu, err = m.readCPU(ctx)
+	return u, err
 }
 
-// ProcessSeconds is the CPU time that a process of this machine has used so far.
-func ProcessSeconds(pid int) (float64, error) {
-	ticks, _, err := readTicks(pid)
-	return ticks / clockTicks, err
-}
-
-// cpuSeconds is what each process has used so far, nil when they are not on
-// this machine, which their names tell.
-func cpuSeconds(pids []int32) map[int32]float64 {
-	used := make(map[int32]float64, len(pids))
+// readCPU returns the CPU seconds of each PostgreSQL process but the meter's own; nil if they run on another machine.
+func (m *meter) readCPU(ctx context.Context) (map[int]float64, error) {
+	rows, _ := m.conn.Query(ctx, "SELECT pid FROM pg_stat_activity WHERE pid <> pg_backend_pid()")
+	pids, err := pgx.CollectRows(rows, pgx.RowTo[int])
+	if err != nil {
+		return nil, fmt.Errorf("read the server's processes: %w", err)
+	}
+	if _, err := backendSeconds(int(m.conn.PgConn().PID())); err != nil {
+		return nil, nil
+	}
+	used := make(map[int]float64, len(pids))
 	for _, pid := range pids {
-		ticks, err := processTicks(pid)
-		switch {
-		case errors.Is(err, fs.ErrNotExist): // ended meanwhile
-		case err != nil:
-			return nil
-		default:
-			used[pid] = ticks / clockTicks
+		if seconds, err := backendSeconds(pid); err == nil { // it fails for a process that has just ended
+			used[pid] = seconds
 		}
 	}
-	return used
+	return used, nil
 }
 
-// processTicks reads a process of PostgreSQL.
-func processTicks(pid int32) (float64, error) {
-	ticks, name, err := readTicks(int(pid))
-	if err == nil && !strings.HasSuffix(name, "(postgres") {
+// backendSeconds is the CPU time of a PostgreSQL process. The name check rejects the process ids of a remote server.
+func backendSeconds(pid int) (float64, error) {
+	name, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/comm")
+	if err != nil {
+		return 0, err
+	}
+	if string(name) != "postgres\n" {
 		return 0, fmt.Errorf("process %d is not a server of this machine", pid)
 	}
-	return ticks, err
+	return ProcessSeconds(pid)
 }
 
-func readTicks(pid int) (ticks float64, name string, err error) {
-	text, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
-	if err != nil {
-		return 0, "", err
+// optionalSeconds is ProcessSeconds, or nil if pid is 0 or the time cannot be read.
+func optionalSeconds(pid int) *float64 {
+	if seconds, err := ProcessSeconds(pid); pid != 0 && err == nil {
+		return &seconds
 	}
-	name, rest, found := strings.Cut(string(text), ") ")
-	fields := strings.Fields(rest)
-	if !found || len(fields) < 13 {
-		return 0, "", fmt.Errorf("process %d is not one of this machine", pid)
-	}
-	user, err := strconv.ParseFloat(fields[11], 64)
-	if err != nil {
-		return 0, "", err
-	}
-	system, err := strconv.ParseFloat(fields[12], 64)
-	return user + system, name, err
+	return nil
 }

@@ -4,156 +4,195 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
-	"os"
-	"os/exec"
-	"strconv"
+	"time"
 
-	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"regent.local/regent/cmd/benchkit"
 )
 
-const queue, consumerGroup = "bench", "workers"
+// progressSteps is the number of progress reports in a complete drain.
+const progressSteps = 10
 
-// application is a Regent binary of any version, used only through the calls that the manual teaches.
-// Its server runs during SQL workloads too, so that maintenance is part of the measurement.
+// application measures a program that uses Regent or a peer through its client library.
 type application struct {
-	binary     string
-	partitions int
-	path       string // the route that a read workload requests
+	applicationFlags
+	options benchkit.Options
+	system  system
+	server  *server // nil for a peer
+	process *process
 
-	op, dsn, url string
-	server       *exec.Cmd
+	steps       int   // progress reports so far
+	history     int64 // messages that the fixture had already acknowledged or stored
+	first, last count // at the ends of the measured part
 }
 
-func (a *application) start(ctx context.Context, dsn string, o benchkit.Options) (benchkit.Target, error) {
-	a.op, a.dsn = o.Op, dsn
-	a.server = exec.Command(a.binary, "serve", "--dsn", dsn, "--migrate", "--port", "0")
-	a.server.Stderr, a.server.Env = os.Stderr, append(os.Environ(), "LOG_LEVEL=error", "QUEEN_STMT_TIMEOUT_MS=300000")
-	out, err := a.server.StdoutPipe()
-	if err != nil {
-		return nil, err
+// count is the number of messages in the database at one time, without those of the history.
+type count struct {
+	messages int64
+	at       time.Time
+}
+
+func (a *application) start(ctx context.Context, dsn string, o benchkit.Options) (_ benchkit.Target, err error) {
+	a.options, a.history = o, a.system.history(a.partitions)
+	cfg := a.processConfig(dsn, o)
+	if a.system.isRegent() {
+		if a.server, err = startServer(a.tree, dsn); err != nil {
+			return nil, err
+		}
+		cfg.URL = a.server.url
 	}
-	if err := a.server.Start(); err != nil {
-		return nil, err
-	}
-	if a.url, err = benchkit.ReadAddress(out); err == nil {
-		err = a.createPartitions(ctx)
-	}
-	if err != nil {
+	if a.process, err = startProcess(ctx, a.command(), cfg); err != nil {
 		a.Close()
 		return nil, err
 	}
 	return a, nil
 }
 
-// createPartitions pushes one message to each partition and subscribes the group after it, as on a queue in use.
-func (a *application) createPartitions(ctx context.Context) error {
-	w, err := a.connect(ctx)
-	if err != nil {
+func (a *application) Close() {
+	if a.process != nil {
+		a.process.kill()
+	}
+	if a.server != nil {
+		a.server.Close()
+	}
+}
+
+func (a *application) Producer(context.Context, int) (benchkit.Producer, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (a *application) Consumer(context.Context, int) (benchkit.Consumer, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (a *application) Processes() (server, client int) {
+	if a.server != nil {
+		server = a.server.cmd.Process.Pid
+	}
+	return server, a.process.cmd.Process.Pid
+}
+
+// WarmUp ends a drain's warm-up after a second, or earlier if a tenth of the backlog is handled.
+func (a *application) WarmUp(ctx context.Context, length time.Duration) error {
+	if err := a.process.send("start"); err != nil {
 		return err
 	}
-	defer w.Close()
-	const step = 500
-	for first := 0; first < a.partitions; first += step {
-		_, err := w.conn.Exec(ctx, `SELECT queen.push_many_v1($1, array_agg('0'::json), array_agg(i::text))
-			FROM generate_series($2::int, $3::int - 1) i`, queue, first, min(first+step, a.partitions))
-		if err != nil {
+	if a.options.Op == "drain" {
+		return a.awaitSteps(ctx, 1, time.Now().Add(min(length, time.Second)))
+	}
+	_, err := a.process.await(ctx, nil, length)
+	return err
+}
+
+func (a *application) Measure(ctx context.Context, conn *pgx.Conn) (err error) {
+	switch a.options.Op {
+	case "push":
+		return a.measurePushes(ctx)
+	case "drain":
+		return a.measureDrain(ctx, conn)
+	}
+	if a.first, err = a.count(ctx, conn, a.system.acknowledged); err != nil {
+		return err
+	}
+	if err := a.measurePushes(ctx); err != nil {
+		return err
+	}
+	a.last, err = a.count(ctx, conn, a.system.acknowledged)
+	return err
+}
+
+func (a *application) measurePushes(ctx context.Context) error {
+	if err := a.process.send("begin"); err != nil {
+		return err
+	}
+	if _, err := a.process.await(ctx, nil, a.options.Duration); err != nil {
+		return err
+	}
+	return a.process.send("end")
+}
+
+// measureDrain runs until the database shows the whole backlog as acknowledged. A drain that would take more than
+// about three times the run's duration is cut off after that duration.
+func (a *application) measureDrain(ctx context.Context, conn *pgx.Conn) (err error) {
+	if a.first, err = a.count(ctx, conn, a.system.acknowledged); err != nil {
+		return err
+	}
+	start, stepsAtStart := time.Now(), a.steps
+	if err := a.awaitSteps(ctx, progressSteps, start.Add(a.options.Duration)); err != nil {
+		return err
+	}
+	limit := start.Add(4 * a.options.Duration)
+	if progressSteps-a.steps > 2*(a.steps-stepsAtStart) {
+		limit = start
+	}
+	if err := a.awaitSteps(ctx, progressSteps, limit); err != nil {
+		return err
+	}
+	// Counting takes CPU time from the drain, so it starts only when the last handler has been called.
+	for {
+		a.last, err = a.count(ctx, conn, a.system.acknowledged)
+		if err != nil || a.last.messages >= int64(a.options.Preload) || time.Now().After(limit) {
 			return err
 		}
+		time.Sleep(5 * time.Millisecond)
 	}
-	_, err = w.conn.Exec(ctx, `SELECT queen.pop_v1($1, 1, $2, p_subscription_mode => 'new')`, queue, consumerGroup)
-	return err
 }
 
-func (a *application) Close() {
-	_ = a.server.Process.Signal(os.Interrupt)
-	_ = a.server.Wait()
-}
-
-func (a *application) Producer(ctx context.Context, _ int) (benchkit.Producer, error) {
-	if a.op == "sdk" {
-		return newSDKProducer(a)
-	}
-	return a.connect(ctx)
-}
-
-func (a *application) Consumer(ctx context.Context, _ int) (benchkit.Consumer, error) {
-	switch a.op {
-	case "sdk":
-		return newSDKConsumer(ctx, a)
-	case "read":
-		return routeReader(a.url + a.path), nil
-	}
-	return a.connect(ctx)
-}
-
-func (a *application) randomPartition() string { return strconv.Itoa(rand.IntN(a.partitions)) }
-
-// sqlWorker calls the SQL functions on its own connection.
-type sqlWorker struct {
-	app  *application
-	conn *pgx.Conn
-}
-
-func (a *application) connect(ctx context.Context) (*sqlWorker, error) {
-	conn, err := pgx.Connect(ctx, a.dsn)
-	return &sqlWorker{a, conn}, err
-}
-
-func (w *sqlWorker) Close() error { return w.conn.Close(context.Background()) }
-
-// Push gives each message a random id. A batch goes to one random partition, unless the queue has more partitions
-// than the batch has messages; then each message goes to a random one.
-func (w *sqlWorker) Push(ctx context.Context, payloads []string) error {
-	partitions, ids := make([]string, len(payloads)), make([]string, len(payloads))
-	for i := range payloads {
-		partitions[i], ids[i] = partitions[0], uuid.NewString()
-		if i == 0 || w.app.partitions > len(payloads) {
-			partitions[i] = w.app.randomPartition()
+// awaitSteps returns when the application has made n progress reports, or at the deadline.
+func (a *application) awaitSteps(ctx context.Context, n int, deadline time.Time) error {
+	for a.steps < n {
+		if reported, err := a.process.await(ctx, a.process.progress, time.Until(deadline)); !reported {
+			return err
 		}
+		a.steps++
 	}
-	call, args := `push_many_v1($1, $2, $3, $4)`, []any{queue, payloads, partitions, ids}
-	if len(payloads) == 1 {
-		call, args = `push_v1($1, $2, $3, $4)`, []any{queue, payloads[0], partitions[0], ids[0]}
-	}
-	var stored int
-	err := w.conn.QueryRow(ctx, `SELECT count(*) FROM queen.`+call+` WHERE status = 'queued'`, args...).Scan(&stored)
-	if err == nil && stored != len(payloads) {
-		return fmt.Errorf("stored %d of %d messages", stored, len(payloads))
-	}
-	return err
+	return nil
 }
 
-// Take pops a batch, and acknowledges it in a second transaction with one ack_v1 call per partition.
-func (w *sqlWorker) Take(ctx context.Context, n int, seen func([]string)) (int, error) {
-	rows, _ := w.conn.Query(ctx, `SELECT partition_id, transaction_id, lease_id, payload
-		FROM queen.pop_v1($1, $2, $3, p_max_partitions => $2)`, queue, n, consumerGroup)
-	var partition [16]byte
-	var id, lease, payload string
-	var payloads []string
-	ids := map[[16]byte][]string{}
-	_, err := pgx.ForEachRow(rows, []any{&partition, &id, &lease, &payload}, func() error {
-		ids[partition], payloads = append(ids[partition], id), append(payloads, payload)
+func (a *application) count(ctx context.Context, conn *pgx.Conn, query string) (c count, err error) {
+	err = conn.QueryRow(ctx, "SELECT statement_timestamp(), ("+query+")::bigint - $1", a.history).Scan(&c.at, &c.messages)
+	return c, err
+}
+
+func (a *application) Finish(ctx context.Context, conn *pgx.Conn) (benchkit.Measurement, error) {
+	r, err := a.process.stop(ctx)
+	if err != nil {
+		return benchkit.Measurement{}, err
+	}
+	m, query := benchkit.Measurement{Latencies: r.Latencies}, a.system.acknowledged
+	if a.options.Op == "push" {
+		m.Messages, m.Elapsed, query = r.MeasuredPushes, r.Elapsed, a.system.stored
+	} else {
+		m.Messages, m.Elapsed = a.last.messages-a.first.messages, a.last.at.Sub(a.first.at)
+	}
+	final, err := a.count(ctx, conn, query)
+	if err != nil {
+		return m, err
+	}
+	if err := r.check(a.options.Op, final.messages); err != nil {
+		return m, err
+	}
+	if m.Messages == 0 {
+		return m, errors.New("no message was processed in the measured part: raise --seconds or --preload")
+	}
+	return m, nil
+}
+
+// check compares the report with the number of messages that the database has stored (after a push) or acknowledged.
+// It follows for a complete drain that each message of the backlog was handled exactly once.
+func (r processReport) check(op string, inDatabase int64) error {
+	switch {
+	case op == "push" && inDatabase != r.Pushed:
+		return fmt.Errorf("%d messages were pushed, but %d are stored", r.Pushed, inDatabase)
+	case op == "push":
 		return nil
-	})
-	if err != nil || len(payloads) == 0 {
-		return 0, err
+	case r.Handled != r.Distinct:
+		return fmt.Errorf("%d messages were delivered again", r.Handled-r.Distinct)
+	case inDatabase != r.Handled:
+		return fmt.Errorf("%d messages were handled, but %d are acknowledged", r.Handled, inDatabase)
+	case op != "drain" && r.Handled != r.Pushed:
+		return fmt.Errorf("%d messages were pushed, but %d were handled", r.Pushed, r.Handled)
 	}
-	seen(payloads)
-	var acks pgx.Batch
-	for partition, ids := range ids {
-		acks.Queue(`SELECT bool_and(success) FROM queen.ack_v1($1, $2, $3, $4)`, partition, ids, lease, consumerGroup).QueryRow(checkAck)
-	}
-	return len(payloads), w.conn.SendBatch(ctx, &acks).Close()
-}
-
-func checkAck(row pgx.Row) error {
-	var success bool
-	if err := row.Scan(&success); err != nil || success {
-		return err
-	}
-	return errors.New("an ack was rejected")
+	return nil
 }

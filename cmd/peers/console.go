@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"html"
 	"io"
-	"log/slog"
 	"net/http"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,21 +19,6 @@ import (
 
 	"regent.local/regent/cmd/benchkit"
 )
-
-const consoleTopic, consoleCell = "console", "console"
-
-var consoleGroups = []group{
-	consoleGroup("10,000 queues", "--queues", "10000"),
-	consoleGroup("100,000 partitions", "--partitions", "100000"),
-}
-
-func consoleGroup(size string, args ...string) group {
-	kilobytes := func(r *benchkit.Result) float64 { return float64(r.PageBytes) / 1e3 }
-	return group{topic: consoleTopic, once: true, cells: []cell{{name: consoleCell, args: args}}, rows: []row{
-		{name: "slowest page, " + size, cell: consoleCell, figure: p50, unit: "ms", target: 1000, atMost: true},
-		{name: "largest page, " + size, cell: consoleCell, figure: kilobytes, unit: "KB", target: 200, atMost: true},
-	}}
-}
 
 // consolePages use the names of testdata/scale/fill.sql. A search that finds nothing is the slowest kind.
 var consolePages = strings.Fields(`./ queues queues?sort=name groups messages dead-letters system search?q=missing
@@ -48,9 +33,9 @@ var (
 
 // consoleTarget is a server whose group lags in every partition. One call loads every page.
 type consoleTarget struct {
-	application
+	sqlTarget
 	queues, partitionsPerQueue int
-	fixture                    string
+	script                     string
 	pages                      []pageLoads
 }
 
@@ -61,41 +46,38 @@ type pageLoads struct {
 }
 
 func newConsoleCmd() *cobra.Command {
-	c, o := &consoleTarget{}, benchkit.DefaultOptions()
-	o.Target, o.Op, o.Unit, o.Producers = "console", "pages", "page", 1
-	cmd := &cobra.Command{
-		Use:   "console",
-		Short: "Measure the time and size of every console page, including its deferred panels",
-		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			if o.Size = c.queues * c.partitionsPerQueue; c.queues < 1 || o.Size < 20 || o.Producers != 1 {
-				return errors.New("--queues times --partitions must be at least 20, and --producers must be 1")
-			}
-			result, err := benchkit.Run(cmd.Context(), o, benchkit.Probe, c.fill, slog.New(slog.DiscardHandler))
-			if err != nil {
-				return err
-			}
-			result.P50ms, result.P99ms = 0, 0
-			for _, page := range c.pages {
-				fmt.Fprintf(cmd.ErrOrStderr(), "%6.0f ms %4d KB  %s\n", median(page.milliseconds), page.bytes/1000, page.path)
-				result.P50ms = max(result.P50ms, median(page.milliseconds))
-				result.P99ms = max(result.P99ms, slices.Max(page.milliseconds))
-				result.PageBytes = max(result.PageBytes, page.bytes)
-			}
-			return printJSON(cmd.OutOrStdout(), result)
-		},
+	c := &consoleTarget{}
+	m := newMeasurement("console", "Measure the time and size of every console page, including its deferred panels", c.fill,
+		map[string]benchkit.Kind{"pages": benchkit.Probe})
+	m.setDefault("producers", "1")
+	m.addTreeFlag(&c.tree)
+	m.Flags().StringVar(&c.script, "fixture", "testdata/scale/fill.sql", "SQL that creates the data, relative to --tree")
+	m.Flags().IntVar(&c.queues, "queues", 1, "number of queues")
+	m.Flags().IntVar(&c.partitionsPerQueue, "partitions", 1, "partitions of each queue")
+	m.complete = func(o *benchkit.Options) error {
+		if o.Unit, o.Size = "page", c.queues*c.partitionsPerQueue; c.queues < 1 || o.Size < 20 || o.Producers != 1 {
+			return errors.New("--queues times --partitions must be at least 20, and --producers must be 1")
+		}
+		return nil
 	}
-	o.AddFlags(cmd.Flags())
-	cmd.Flags().StringVar(&c.binary, "regent", "bin/regent", "binary to measure")
-	cmd.Flags().StringVar(&c.fixture, "fixture", "testdata/scale/fill.sql", "SQL that creates the data")
-	cmd.Flags().IntVar(&c.queues, "queues", 1, "number of queues")
-	cmd.Flags().IntVar(&c.partitionsPerQueue, "partitions", 1, "partitions of each queue")
-	return cmd
+	m.amend = func(result *benchkit.Result) {
+		result.P50ms, result.P99ms = 0, 0
+		for _, page := range c.pages {
+			fmt.Fprintf(m.ErrOrStderr(), "%6.0f ms %4d KB  %s\n", median(page.milliseconds), page.bytes/1000, page.path)
+			result.P50ms = max(result.P50ms, median(page.milliseconds))
+			result.P99ms = max(result.P99ms, slices.Max(page.milliseconds))
+			result.PageBytes = max(result.PageBytes, page.bytes)
+		}
+	}
+	return m.Command
 }
 
 func (c *consoleTarget) fill(ctx context.Context, dsn string, o benchkit.Options) (_ benchkit.Target, err error) {
-	script, err := os.ReadFile(c.fixture)
+	script, err := os.ReadFile(filepath.Join(c.tree, c.script))
 	if err != nil {
+		return nil, err
+	}
+	if err := migrate(ctx, c.tree, dsn); err != nil {
 		return nil, err
 	}
 	if _, err := c.start(ctx, dsn, o); err != nil {
@@ -111,7 +93,7 @@ func (c *consoleTarget) fill(ctx context.Context, dsn string, o benchkit.Options
 		return nil, err
 	}
 	defer w.Close()
-	_, err = w.conn.Exec(ctx, fmt.Sprintf("DELETE FROM queen.queues; %s SELECT pg_temp.fill(%d, %d), queen.log_refresh_all_stats_v1(true)",
+	_, err = w.conn.Exec(ctx, fmt.Sprintf("%s SELECT pg_temp.fill(%d, %d), queen.log_refresh_all_stats_v1(true)",
 		script, c.queues, c.partitionsPerQueue))
 	if err != nil {
 		return nil, err

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"os/exec"
 	"strconv"
 	"strings"
 
@@ -15,23 +14,6 @@ import (
 
 	"regent.local/regent/cmd/benchkit"
 )
-
-const kvTopic, kvCell = "kv", "kv"
-
-// kvGroups compare the key-value functions with bare statements on a plain table of the same keys and values.
-var kvGroups = []group{
-	kvGroup("kv_get_v1", "get", 0.5),
-	kvGroup("kv_put_v1", "put", 0.5),
-	kvGroup("kv_apply_v1, one get", "apply-get", 0),
-	kvGroup("kv_apply_v1, one put", "apply-put", 0),
-}
-
-func kvGroup(name, op string, target float64) group {
-	return group{topic: kvTopic, once: true, cells: []cell{{name: kvCell, args: []string{"--op", op}}}, rows: []row{
-		{name: name, cell: kvCell, peer: baseline, figure: rate, unit: "calls/s", target: target},
-		{name: name, cell: kvCell, peer: baseline, figure: cpuRate, unit: "calls/CPU s"},
-	}}
-}
 
 const (
 	bareGet = `SELECT value FROM plain_kv WHERE namespace = 'bench' AND key = $1`
@@ -53,22 +35,22 @@ func newKVCmd() *cobra.Command {
 		kinds[op] = benchkit.Comparison
 	}
 	k := &kvTarget{}
-	cmd := newCellCmd(kvCell, "Compare a key-value call with a bare statement, over --size keys (default 50,000)", k.start, kinds)
-	cmd.Flags().StringVar(&k.binary, "regent", "bin/regent", "binary to measure")
-	return cmd
+	m := newMeasurement("kv", "Compare a key-value call with a bare statement, over --size keys (default 50,000)", k.start, kinds)
+	m.addTreeFlag(&k.tree)
+	return m.Command
 }
 
 // kvTarget calls each statement on one connection, with a random existing key and one transaction per call.
 type kvTarget struct {
-	benchkit.Target        // it has no producers or consumers
-	binary, dsn, op, value string
-	keys                   int
+	benchkit.Target      // it has no producers or consumers
+	tree, dsn, op, value string
+	keys                 int
 }
 
 func (k *kvTarget) start(ctx context.Context, dsn string, o benchkit.Options) (benchkit.Target, error) {
 	k.dsn, k.op, k.value, k.keys = dsn, o.Op, strconv.Quote(strings.Repeat("x", o.Payload-2)), cmp.Or(o.Size, 50_000)
-	if out, err := exec.CommandContext(ctx, k.binary, "migrate", "up", "--dsn", dsn).CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("migrate: %w: %s", err, out)
+	if err := migrate(ctx, k.tree, dsn); err != nil {
+		return nil, err
 	}
 	conn, err := pgx.Connect(ctx, dsn)
 	if err != nil {

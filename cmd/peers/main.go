@@ -1,20 +1,17 @@
-// Command peers measures what Regent is compared with, and runs the suite that
-// compares them. It is a module of its own, so that the product does not depend
-// on a peer.
+// Command peers compares Regent with its released version and with other queues. It is a module of its own, so that
+// the product does not depend on them. Run it from the root of the repository, after .tools/build-bench.
 //
-// It must never run a cell in another way than regent bench does: flags,
-// payloads, measuring loop and result are those of package benchkit.
+// "peers suite" runs the workloads and prints the tables. Each other command makes one run of one system, with the
+// flags, payloads and result of package benchkit.
 package main
 
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"log/slog"
 	"maps"
 	"os"
+	"os/exec"
 	"os/signal"
 	"slices"
 	"strings"
@@ -28,66 +25,102 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
-	root := &cobra.Command{Use: "peers", Short: "Measure the peers of Regent, and compare", SilenceErrors: true, SilenceUsage: true}
-	root.AddCommand(newRiverCmd(), newKVCmd(), newTimersCmd(), newApplicationCmd(), newConsoleCmd(), newSuiteCmd())
+	root := &cobra.Command{Use: "peers", Short: "Compare Regent with its released version and other queues", SilenceErrors: true, SilenceUsage: true}
+	root.AddCommand(newSuiteCmd(), newApplicationCmd(), newSQLCmd(), newRiverCmd(), newKVCmd(), newTimersCmd(), newConsoleCmd())
 	if err := root.ExecuteContext(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "peers:", err)
 		os.Exit(1)
 	}
 }
 
-func newRiverCmd() *cobra.Command {
-	return newCellCmd("river", "Measure one workload on River", newRiver,
-		map[string]benchkit.Kind{"push": benchkit.Push, "e2e": benchkit.EndToEnd})
+// measurement is a command that makes one run and prints the same JSON as regent bench.
+type measurement struct {
+	*cobra.Command
+	// complete, unless nil, checks the command's own flags and adjusts the options.
+	complete func(*benchkit.Options) error
+	// amend, unless nil, changes the result before it is printed.
+	amend func(*benchkit.Result)
+
+	options     benchkit.Options
+	setup       benchkit.Setup
+	kinds       map[string]benchkit.Kind
+	keepFixture bool
+	profile     string
+	profiler    *exec.Cmd
 }
 
-func newApplicationCmd() *cobra.Command {
-	a := &application{}
-	cmd := newCellCmd("application", "Measure one workload on a Regent binary, through its documented calls", a.start,
-		map[string]benchkit.Kind{"push": benchkit.Push, "take": benchkit.Take, "e2e": benchkit.EndToEnd, "sdk": benchkit.EndToEnd, "read": benchkit.Probe})
-	cmd.Flags().StringVar(&a.binary, "regent", "bin/regent", "binary to measure")
-	cmd.Flags().IntVar(&a.partitions, "partitions", 16, "partitions of the queue")
-	cmd.Flags().StringVar(&a.path, "path", "", "route that --op read requests")
-	cmd.PreRunE = func(*cobra.Command, []string) error {
-		if a.partitions < 1 {
-			return errors.New("--partitions must be at least 1")
+func newMeasurement(name, short string, setup benchkit.Setup, kinds map[string]benchkit.Kind) *measurement {
+	m := &measurement{options: benchkit.DefaultOptions(), setup: setup, kinds: kinds}
+	m.options.Target = name
+	m.Command = &cobra.Command{Use: name, Short: short, Args: cobra.NoArgs, RunE: func(*cobra.Command, []string) error { return m.run() }}
+	m.options.AddFlags(m.Flags())
+	m.Flags().StringVar(&m.options.Op, "op", m.ops()[0], "workload: "+strings.Join(m.ops(), ", "))
+	m.Flags().BoolVar(&m.keepFixture, "keep-fixture", false, "leave the initial data on the --dsn server for later runs")
+	m.Flags().StringVar(&m.profile, "perf", "", "profile the whole machine with perf record into this file, after the set-up")
+	return m
+}
+
+func (m *measurement) ops() []string { return slices.Sorted(maps.Keys(m.kinds)) }
+
+func (m *measurement) addTreeFlag(tree *string) {
+	m.Flags().StringVar(tree, "tree", ".", "built source tree of the Regent version to measure")
+}
+
+// setDefault changes the default of a flag of benchkit.
+func (m *measurement) setDefault(name, value string) {
+	flag := m.Flags().Lookup(name)
+	flag.DefValue = value
+	cobra.CheckErr(flag.Value.Set(value))
+}
+
+func (m *measurement) run() error {
+	o := m.options
+	kind, known := m.kinds[o.Op]
+	if !known {
+		return fmt.Errorf("--op must be one of %s", strings.Join(m.ops(), ", "))
+	}
+	if err := o.Check(); err != nil {
+		return err
+	}
+	if m.complete != nil {
+		if err := m.complete(&o); err != nil {
+			return err
 		}
-		return nil
 	}
-	return cmd
+	if o.Fixture != nil && !m.keepFixture {
+		o.Fixture.Key = ""
+	}
+	defer m.stopProfiler()
+	result, err := benchkit.Run(m.Context(), o, kind, m.setupAndProfile, quiet())
+	if err != nil {
+		return err
+	}
+	if m.amend != nil {
+		m.amend(result)
+	}
+	out := json.NewEncoder(m.OutOrStdout())
+	out.SetIndent("", "  ")
+	return out.Encode(result)
 }
 
-// newCellCmd returns a command that measures one workload and prints the same JSON as regent bench.
-func newCellCmd(target, short string, setup benchkit.Setup, kinds map[string]benchkit.Kind) *cobra.Command {
-	o := benchkit.DefaultOptions()
-	o.Target = target
-	ops := strings.Join(slices.Sorted(maps.Keys(kinds)), ", ")
-	cmd := &cobra.Command{
-		Use:   target,
-		Short: short,
-		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			kind, known := kinds[o.Op]
-			if !known {
-				return fmt.Errorf("--op must be one of %s", ops)
-			}
-			if err := o.Check(); err != nil {
-				return err
-			}
-			result, err := benchkit.Run(cmd.Context(), o, kind, setup, slog.New(slog.DiscardHandler))
-			if err != nil {
-				return err
-			}
-			return printJSON(cmd.OutOrStdout(), result)
-		},
+func (m *measurement) setupAndProfile(ctx context.Context, dsn string, o benchkit.Options) (benchkit.Target, error) {
+	target, err := m.setup(ctx, dsn, o)
+	if err != nil || m.profile == "" {
+		return target, err
 	}
-	o.AddFlags(cmd.Flags())
-	cmd.Flags().StringVar(&o.Op, "op", "push", "workload: "+ops)
-	return cmd
+	profiler := exec.Command("perf", "record", "--all-cpus", "-g", "--freq", "999", "--output", m.profile)
+	profiler.Stderr = os.Stderr
+	if err := profiler.Start(); err != nil {
+		target.Close()
+		return nil, fmt.Errorf("--perf: %w", err)
+	}
+	m.profiler = profiler
+	return target, nil
 }
 
-func printJSON(out io.Writer, doc any) error {
-	enc := json.NewEncoder(out)
-	enc.SetIndent("", "  ")
-	return enc.Encode(doc)
+func (m *measurement) stopProfiler() {
+	if m.profiler != nil {
+		_ = m.profiler.Process.Signal(os.Interrupt)
+		_ = m.profiler.Wait()
+	}
 }

@@ -4,160 +4,78 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"strings"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/riverqueue/river"
 	"github.com/riverqueue/river/riverdriver/riverpgxv5"
 	"github.com/riverqueue/river/rivermigrate"
+	"github.com/spf13/cobra"
 
 	"regent.local/regent/cmd/benchkit"
 )
 
-// payloadJob is a job without work whose arguments are the payload.
+// payloadJob is a job whose arguments are the payload.
 type payloadJob struct{ payload string }
 
 func (payloadJob) Kind() string { return "bench" }
 
 func (j payloadJob) MarshalJSON() ([]byte, error) { return []byte(j.payload), nil }
 
-func (j *payloadJob) UnmarshalJSON(text []byte) error {
-	j.payload = string(text)
-	return nil
-}
-
-// How the workers of an end-to-end workload are tuned: River's defaults are for jobs
-// that take long, and reach a twentieth.
-const (
-	riverWorkers  = 1000
-	riverPool     = 16
-	riverCooldown = time.Millisecond // the least it allows
-	riverPoll     = 20 * time.Millisecond
-	// riverWait is how long a take waits for the first job.
-	riverWait = 50 * time.Millisecond
-	// riverStop bounds the stop of the workers.
-	riverStop = 10 * time.Second
-)
-
-// riverTarget is River with its default job options.
-type riverTarget struct {
-	dsn    string
-	worked chan string // payloads of finished work
-	pool   *pgxpool.Pool
-	client *river.Client[pgx.Tx] // of the workers; nil without consumers
-}
-
-func newRiver(ctx context.Context, dsn string, _ benchkit.Options) (benchkit.Target, error) {
-	pool, err := pgxpool.New(ctx, dsn)
-	if err != nil {
-		return nil, err
-	}
-	defer pool.Close()
-	migrator, err := rivermigrate.New(riverpgxv5.New(pool), &rivermigrate.Config{Logger: quiet()})
-	if err != nil {
-		return nil, err
-	}
-	if _, err := migrator.Migrate(ctx, rivermigrate.DirectionUp, nil); err != nil {
-		return nil, fmt.Errorf("migrate: %w", err)
-	}
-	return &riverTarget{dsn: dsn, worked: make(chan string, 1<<16)}, nil
+// riverFixture installs River with some completed jobs, as in a queue that has been in use, and --preload available ones.
+func riverFixture(completed int, o benchkit.Options) *benchkit.Fixture {
+	return &benchkit.Fixture{Key: fmt.Sprint("river", completed, o.Preload, o.Payload, o.Seed), Fill: func(ctx context.Context, dsn string) error {
+		p, err := newRiverProducer(ctx, dsn)
+		if err != nil {
+			return err
+		}
+		defer p.Close()
+		migrator, err := rivermigrate.New(riverpgxv5.New(p.pool), &rivermigrate.Config{Logger: quiet()})
+		if err != nil {
+			return err
+		}
+		if _, err := migrator.Migrate(ctx, rivermigrate.DirectionUp, nil); err != nil {
+			return fmt.Errorf("migrate: %w", err)
+		}
+		batch := payloads(o, 1000)
+		for left := completed + o.Preload; left > 0; left -= len(batch) {
+			if err := p.Push(ctx, batch[:min(left, len(batch))]); err != nil {
+				return err
+			}
+		}
+		_, err = p.pool.Exec(ctx, `UPDATE river_job SET state = 'completed', finalized_at = now() WHERE id <= $1`, completed)
+		return err
+	}}
 }
 
 func quiet() *slog.Logger { return slog.New(slog.DiscardHandler) }
 
-func (t *riverTarget) Close() {
-	if t.client == nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), riverStop)
-	defer cancel()
-	_ = t.client.StopAndCancel(ctx)
-	t.pool.Close()
+// riverTarget inserts jobs for comparison with the SQL functions. River's workers run in apps/go.
+type riverTarget struct {
+	benchkit.Target // it has no consumers
+	dsn             string
 }
 
-// Consumer sees what the workers have done. All consumers share one client, as
-// the workers of a program do.
-func (t *riverTarget) Consumer(ctx context.Context, _ int) (benchkit.Consumer, error) {
-	if t.client == nil {
-		if err := t.work(ctx); err != nil {
-			return nil, err
-		}
+func newRiverCmd() *cobra.Command {
+	m := newMeasurement("river", "Measure inserts into River, with one connection per producer",
+		func(_ context.Context, dsn string, _ benchkit.Options) (benchkit.Target, error) {
+			return &riverTarget{dsn: dsn}, nil
+		}, map[string]benchkit.Kind{"push": benchkit.Push})
+	m.complete = func(o *benchkit.Options) error {
+		o.Fixture = riverFixture(0, *o)
+		return nil
 	}
-	return &handledMessages{worked: t.worked}, nil
+	return m.Command
 }
 
-// work starts the workers.
-func (t *riverTarget) work(ctx context.Context) error {
-	config, err := pgxpool.ParseConfig(t.dsn)
-	if err != nil {
-		return err
-	}
-	config.MaxConns = riverPool
-	if t.pool, err = pgxpool.NewWithConfig(ctx, config); err != nil {
-		return err
-	}
-	workers := river.NewWorkers()
-	river.AddWorker(workers, &riverWorker{worked: t.worked})
-	t.client, err = river.NewClient(riverpgxv5.New(t.pool), &river.Config{
-		Logger: quiet(), Workers: workers, FetchCooldown: riverCooldown, FetchPollInterval: riverPoll, JobTimeout: -1,
-		Queues: map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: riverWorkers}},
-	})
-	if err != nil {
-		return err
-	}
-	return t.client.Start(context.WithoutCancel(ctx))
-}
-
-// riverWorker only reports the payload. River finishes the job after it.
-type riverWorker struct {
-	river.WorkerDefaults[payloadJob]
-	worked chan string
-}
-
-func (w *riverWorker) Work(_ context.Context, job *river.Job[payloadJob]) error {
-	w.worked <- stampOf(job.Args.payload)
-	return nil
-}
-
-// stampOf brings the time of sending back to where it was in the payload: River
-// stores jsonb, which puts the fields into an order of its own.
-func stampOf(payload string) string {
-	_, rest, _ := strings.Cut(payload, `"sent": `)
-	digits := strings.IndexFunc(rest, func(r rune) bool { return r < '0' || r > '9' })
-	return `{"sent":` + rest[:max(digits, 0)] + "}"
-}
-
-type handledMessages struct{ worked chan string }
-
-func (c *handledMessages) Take(ctx context.Context, n int, seen func([]string)) (int, error) {
-	timer := time.NewTimer(riverWait)
-	defer timer.Stop()
-	var payloads []string
-	select {
-	case p := <-c.worked:
-		payloads = append(payloads, p)
-	case <-timer.C:
-		return 0, nil
-	case <-ctx.Done():
-		return 0, ctx.Err()
-	}
-	for len(payloads) < n {
-		select {
-		case p := <-c.worked:
-			payloads = append(payloads, p)
-			continue
-		default:
-		}
-		break
-	}
-	seen(payloads)
-	return len(payloads), nil
-}
+func (t *riverTarget) Close() {}
 
 func (t *riverTarget) Producer(ctx context.Context, _ int) (benchkit.Producer, error) {
-	config, err := pgxpool.ParseConfig(t.dsn)
+	return newRiverProducer(ctx, t.dsn)
+}
+
+func newRiverProducer(ctx context.Context, dsn string) (*riverProducer, error) {
+	config, err := pgxpool.ParseConfig(dsn)
 	if err != nil {
 		return nil, err
 	}

@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"os"
 	"os/exec"
+	"path"
 	"slices"
-	"strconv"
 	"strings"
+	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -20,158 +20,193 @@ import (
 	"regent.local/regent/cmd/benchkit"
 )
 
-// suite runs the cells of the rows against one server.
+const defaultRounds, defaultSeconds = 3, "1.5"
+
+// suite runs workloads on one PostgreSQL server.
 type suite struct {
-	regent   string // path of the program
-	released string // path of the released version
-	self     string
-	rounds   int
-	seconds  string
-	topics   []string
-	out      io.Writer
-	errOut   io.Writer
-	dsn      string
+	releasedTree          string
+	topics, rows, systems []string
+	rounds                int    // 0: each workload's own
+	seconds               string // empty: each workload's own
+	list                  bool
+	out, log              io.Writer
+	dsn                   string
 }
 
 func newSuiteCmd() *cobra.Command {
 	s := &suite{}
 	cmd := &cobra.Command{
 		Use:   "suite",
-		Short: "Compare Regent with its peers, cell by cell in turns, on one private PostgreSQL",
-		Long: `Suite starts a private PostgreSQL with fsync on and runs the cells of each row in
-turns: A B C A B C ... Rates of a busy or small machine move a lot, so a row
-shows the median of each cell and the median of the ratios of each turn.
-It writes nothing but its output.`,
+		Short: "Run the workloads and print the comparison",
+		Long: `Starts a private PostgreSQL with fsync on, and runs the systems of each workload in alternation.
+Each flag can also be set in the environment: --rows as BENCH_ROWS, and so on.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			s.out, s.errOut = cmd.OutOrStdout(), cmd.ErrOrStderr()
+			for _, name := range []string{"released", "topics", "rows", "systems", "rounds", "seconds", "list"} {
+				variable := "BENCH_" + strings.ToUpper(name)
+				if value := os.Getenv(variable); value != "" && !cmd.Flags().Changed(name) {
+					if err := cmd.Flags().Set(name, value); err != nil {
+						return fmt.Errorf("%s: %w", variable, err)
+					}
+				}
+			}
+			s.out, s.log = cmd.OutOrStdout(), cmd.ErrOrStderr()
 			return s.run(cmd.Context())
 		},
 	}
-	cmd.Flags().StringVar(&s.regent, "regent", "bin/regent", "binary to measure")
-	cmd.Flags().StringVar(&s.released, "released", "", "binary of the released version, to compare with")
-	cmd.Flags().IntVar(&s.rounds, "rounds", envNumber("BENCH_ROUNDS", 3), "turns of each row (default: BENCH_ROUNDS, else 3)")
-	cmd.Flags().StringSliceVar(&s.topics, "topics", strings.FieldsFunc(envOr("BENCH_TOPICS", strings.Join(defaultTopics, ",")), func(r rune) bool { return r == ',' }),
-		"rows of these topics only: "+strings.Join(allTopics, ", ")+" (or set BENCH_TOPICS)")
-	cmd.Flags().StringVar(&s.seconds, "seconds", envOr("BENCH_SECONDS", "1.5"), "length of a cell (default: BENCH_SECONDS, else 1.5)")
+	f := cmd.Flags()
+	f.StringVar(&s.releasedTree, "released", "", "built source tree of the released version; without it that version is left out")
+	f.StringSliceVar(&s.topics, "topics", nil, "run these topics, or all")
+	f.StringSliceVar(&s.rows, "rows", nil, "run the rows with these names, which may contain *")
+	f.StringSliceVar(&s.systems, "systems", nil, "run only these systems, such as regent,released,river")
+	f.IntVar(&s.rounds, "rounds", 0, fmt.Sprintf("runs of each system (default %d, or 1 where that is slow or has no target)", defaultRounds))
+	f.StringVar(&s.seconds, "seconds", "", "measured time of each run (default "+defaultSeconds+" for most)")
+	f.BoolVar(&s.list, "list", false, "print the topics, rows and commands instead of running them")
 	return cmd
 }
 
-func envOr(name, unset string) string {
-	if v := os.Getenv(name); v != "" {
-		return v
-	}
-	return unset
-}
-
-func envNumber(name string, unset int) int {
-	if n, err := strconv.Atoi(os.Getenv(name)); err == nil {
-		return n
-	}
-	return unset
-}
-
 func (s *suite) run(ctx context.Context) (err error) {
-	if s.rounds < 1 || s.rounds > 100 {
+	if s.rounds < 0 || s.rounds > 100 {
 		return errors.New("--rounds must be between 1 and 100")
 	}
-	for _, t := range s.topics {
-		if !slices.Contains(allTopics, t) {
-			return fmt.Errorf("--topics must be of %s", strings.Join(allTopics, ", "))
-		}
+	if s.list {
+		return s.printList()
 	}
-	if s.self, err = os.Executable(); err != nil {
+	workloads, err := s.selected()
+	if err != nil {
 		return err
 	}
-	dsn, stop, err := benchkit.StartServer(ctx, slog.New(slog.DiscardHandler))
+	dsn, stop, err := benchkit.StartServer(ctx, quiet())
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, stop()) }()
 	s.dsn = dsn
 	begin := time.Now()
-	var lines []line
-	defer func() { s.report(lines, time.Since(begin)) }() // an interrupted run keeps its finished rows
-	for _, g := range slices.Concat(everydayGroups, archiveGroups, kvGroups, timerGroups, consoleGroups, groups) {
-		if len(s.topics) > 0 && !slices.Contains(s.topics, cmp.Or(g.topic, messagesTopic)) {
-			continue
-		}
-		if s.released != "" {
-			g = g.besideRelease()
-		} else if g.needsRelease() {
-			fmt.Fprintf(s.errOut, "skipped without --released: %s\n", g.rows[0].name)
-			continue
-		}
-		turns, err := s.turns(ctx, g)
-		if err != nil {
-			return err
-		}
-		for _, r := range g.rows {
-			lines = append(lines, r.judge(turns))
+	var outcomes []outcome
+	for _, w := range workloads {
+		results, failure := s.measure(ctx, w)
+		outcomes, err = append(outcomes, outcome{w, results}), errors.Join(err, failure)
+		if ctx.Err() != nil {
+			break // an interrupted suite still prints what it has
 		}
 	}
-	return nil
+	printReport(s.out, outcomes)
+	fmt.Fprintf(s.out, "\nFigures and ratios are medians over the rounds. The suite took %s.\n", time.Since(begin).Round(time.Second))
+	return err
 }
 
-func (s *suite) report(lines []line, took time.Duration) {
-	printLines(s.out, lines)
-	fmt.Fprintf(s.out, "\n%d turns of %s s a cell, %s in all. Ratios are medians of the ratios of each turn.\n",
-		s.rounds, s.seconds, took.Round(time.Second))
-}
-
-// turns runs the cells of a group one after the other, again and again.
-func (s *suite) turns(ctx context.Context, g group) ([]map[string]*benchkit.Result, error) {
-	var turns []map[string]*benchkit.Result
-	rounds := cmp.Or(g.turns, s.rounds)
-	if g.once {
-		rounds = 1
-	}
-	for n := range rounds {
-		turn := map[string]*benchkit.Result{}
-		for _, c := range g.cells {
-			r, err := s.cell(ctx, c)
-			if err != nil {
-				return nil, err
+// selected returns the workloads that the flags ask for, with only the selected systems.
+func (s *suite) selected() ([]workload, error) {
+	var workloads []workload
+	used := map[string]bool{}
+	matches := func(flag string, patterns []string, names ...string) (found bool) {
+		for _, pattern := range patterns {
+			if slices.ContainsFunc(names, func(name string) bool { ok, _ := path.Match(pattern, name); return ok }) {
+				used[flag+" "+pattern], found = true, true
 			}
-			turn[c.name] = r
-			fmt.Fprintf(s.errOut, "%d/%d  %s: %s\n", n+1, rounds, c.name, r.Line())
 		}
-		turns = append(turns, turn)
+		return found
 	}
-	return turns, nil
+	for _, t := range topics {
+		whole := matches("--topics", s.topics, t.name, "all") || t.byDefault && len(s.topics)+len(s.rows) == 0
+		for _, w := range t.workloads {
+			if !matches("--rows", s.rows, w.name) && !whole {
+				continue
+			}
+			w.runs = slices.DeleteFunc(slices.Clone(w.runs), func(r run) bool {
+				return r.system == released && s.releasedTree == "" || len(s.systems) > 0 && !matches("--systems", s.systems, r.system)
+			})
+			if len(w.runs) > 0 {
+				workloads = append(workloads, w)
+			}
+		}
+	}
+	for _, flag := range []struct {
+		name     string
+		patterns []string
+	}{{"--topics", s.topics}, {"--rows", s.rows}, {"--systems", s.systems}} {
+		for _, pattern := range flag.patterns {
+			if !used[flag.name+" "+pattern] {
+				return nil, fmt.Errorf("%s: nothing matches %q; --list shows the names", flag.name, pattern)
+			}
+		}
+	}
+	return workloads, nil
 }
 
-// cell runs one program once.
-func (s *suite) cell(ctx context.Context, c cell) (*benchkit.Result, error) {
-	program, args := s.regent, []string{"bench", "--output", "json"}
-	switch c.name {
-	case currentCell:
-		program, args = s.self, []string{"application", "--regent", s.regent}
-	case releasedCell:
-		program, args = s.self, []string{"application", "--regent", s.released}
-	case earlierCell:
-		program = s.released
-	case kvCell:
-		program, args = s.self, []string{kvCell, "--regent", s.regent}
-	case consoleCell:
-		program, args = s.self, []string{"console", "--regent", s.regent}
-	case timersCell:
-		program, args = s.self, []string{timersCell, "--regent", s.regent}
-	case riverCell:
-		program, args = s.self, []string{"river"}
+func (s *suite) printList() error {
+	w := tabwriter.NewWriter(s.out, 0, 8, 2, ' ', 0)
+	fmt.Fprintln(w, "Topic\tRow\tSystem\tCommand")
+	for _, t := range topics {
+		for _, workload := range t.workloads {
+			for _, r := range workload.runs {
+				if r.system != released || s.releasedTree != "" {
+					fmt.Fprintf(w, "%s\t%s\t%s\t%s\n", t.name, workload.name, r.system, strings.Join(s.commandLine(r), " "))
+				}
+			}
+		}
 	}
-	args = append(append(args, "--dsn", s.dsn, "--seconds", s.seconds), c.args...)
-	cmd := exec.CommandContext(ctx, program, args...)
+	return w.Flush()
+}
+
+// measure runs each system once per round, so that a change in the machine's speed affects all of them. A system
+// that fails is left out of the results.
+func (s *suite) measure(ctx context.Context, w workload) (results map[string][]*benchkit.Result, err error) {
+	results = map[string][]*benchkit.Result{}
+	rounds := cmp.Or(s.rounds, w.rounds, defaultRounds)
+	for round := range rounds {
+		for _, r := range w.runs {
+			if r.once && round > 0 && s.rounds == 0 || len(results[r.system]) < round || ctx.Err() != nil {
+				continue
+			}
+			start := time.Now()
+			result, failure := s.runOnce(ctx, r)
+			if failure != nil {
+				delete(results, r.system)
+				err = errors.Join(err, fmt.Errorf("%s with %s: %w", w.name, r.system, failure))
+				continue
+			}
+			results[r.system] = append(results[r.system], result)
+			fmt.Fprintf(s.log, "%s %d/%d %s: %s (%.1f s)\n", w.name, round+1, rounds, r.system, summary(result), time.Since(start).Seconds())
+		}
+	}
+	return results, errors.Join(err, ctx.Err())
+}
+
+// commandLine returns the program and arguments of a run.
+func (s *suite) commandLine(r run) []string {
+	tree, args := ".", strings.Fields(r.command)
+	if r.system == released {
+		tree = s.releasedTree
+	}
+	line := slices.Concat([]string{os.Args[0]}, args)
+	if args[0] == "bench" {
+		line[0] = regentBinary(tree)
+	} else if r.system == released {
+		line = append(line, "--tree", tree)
+	}
+	if s.seconds != "" || !slices.Contains(args, "--seconds") {
+		line = append(line, "--seconds", cmp.Or(s.seconds, defaultSeconds))
+	}
+	return line
+}
+
+func (s *suite) runOnce(ctx context.Context, r run) (*benchkit.Result, error) {
+	line := append(s.commandLine(r), "--dsn", s.dsn)
+	if line[1] == "bench" {
+		line = append(line, "--output", "json")
+	} else {
+		line = append(line, "--keep-fixture")
+	}
+	cmd := exec.CommandContext(ctx, line[0], line[1:]...)
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = 30 * time.Second
-	cmd.Stderr = s.errOut
+	cmd.Stderr = s.log
 	text, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("cell %s %v: %w", c.name, c.args, err)
+		return nil, err
 	}
-	var r benchkit.Result
-	if err := json.Unmarshal(text, &r); err != nil {
-		return nil, fmt.Errorf("cell %s: read its result: %w", c.name, err)
-	}
-	return &r, nil
+	var result benchkit.Result
+	return &result, json.Unmarshal(text, &result)
 }

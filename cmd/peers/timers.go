@@ -2,8 +2,9 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"os/exec"
+	"errors"
+	"math/rand/v2"
+	"strconv"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -12,93 +13,47 @@ import (
 	"regent.local/regent/cmd/benchkit"
 )
 
-const timersTopic, timersCell = "timers", "timers"
-
-var timerGroups = []group{{
-	topic: timersTopic, once: true,
-	cells: []cell{{timersCell, []string{"--op", "late", "--size", "1000000", "--rate", "200", "--batch", "1", "--producers", "2", "--seconds", "4"}}},
-	rows:  []row{{name: "timers, 200/s with 1,000,000 pending: due to received, p99", cell: timersCell, figure: p99, unit: "ms", target: 250, atMost: true}},
-}, {
-	topic: timersTopic, once: true,
-	cells: []cell{{timersCell, []string{"--op", "drain", "--size", "100000", "--batch", "1000", "--seconds", "600"}}},
-	rows:  []row{{name: "100,000 timers due at once, against push_many_v1", cell: timersCell, peer: baseline, figure: rate, unit: "msg/s", target: 0.25}},
-}}
-
-// timers measures firing. With --op late, a server fires timers that are due when they are scheduled, while --size
-// others are pending, and the Go client consumes them. With --op drain, --size timers are due at once, and firing steps
-// take turns with push_many_v1 calls of the same size. --ids client gives both sides random transaction ids.
+// timers measures how fast --size timers fire when all are due at once. Firing steps alternate with push_many_v1
+// calls of the same size. --ids client gives both random transaction ids.
 type timers struct {
-	application
-	options benchkit.Options
+	benchkit.Target // it has no producers or consumers
+	tree, dsn       string
+	options         benchkit.Options
 }
 
 func newTimersCmd() *cobra.Command {
 	t := &timers{}
-	cmd := newCellCmd(timersCell, "Measure how late and how fast timers fire", t.start,
-		map[string]benchkit.Kind{"late": benchkit.EndToEnd, "drain": benchkit.Comparison})
-	cmd.Flags().StringVar(&t.binary, "regent", "bin/regent", "binary to measure")
-	return cmd
+	m := newMeasurement("timers", "Measure how fast timers fire", t.start, map[string]benchkit.Kind{"drain": benchkit.Comparison})
+	m.setDefault("size", "100000")
+	m.setDefault("batch", "1000")
+	m.addTreeFlag(&t.tree)
+	return m.Command
 }
 
 func (t *timers) start(ctx context.Context, dsn string, o benchkit.Options) (benchkit.Target, error) {
-	t.options, t.dsn, t.partitions = o, dsn, o.Partitions
-	if out, err := exec.CommandContext(ctx, t.binary, "migrate", "up", "--dsn", dsn).CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("migrate: %w: %s", err, out)
-	}
-	if o.Op == "drain" {
-		return t, t.insert(ctx, "0", t.payloads())
-	}
-	if err := t.insert(ctx, "1 day", []string{"{}"}); err != nil {
+	t.options, t.dsn = o, dsn
+	if err := migrate(ctx, t.tree, dsn); err != nil {
 		return nil, err
 	}
-	_, err := t.application.start(ctx, dsn, o)
-	return t, err
-}
-
-func (t *timers) Close() {
-	if t.server != nil {
-		t.application.Close()
-	}
-}
-
-func (t *timers) payloads() []string {
-	payloads := make([]string, t.options.Batch)
-	benchkit.NewGenerator(t.options.Seed, 0, t.options.Payload).Fill(payloads)
-	return payloads
-}
-
-// insert stores --size timers that are due after delay, in one statement.
-func (t *timers) insert(ctx context.Context, delay string, payloads []string) error {
-	w, err := t.connect(ctx)
+	conn, err := pgx.Connect(ctx, dsn)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	defer w.Close()
-	_, err = w.conn.Exec(ctx, `INSERT INTO queen.log_timers (tenant_id, queue, timer_key, partition, message_id,
+	err = insertTimers(ctx, conn, o, "0", payloads(o, o.Batch))
+	return t, errors.Join(err, conn.Close(ctx))
+}
+
+func (t *timers) Close() {}
+
+// insertTimers stores --size timers that are due after delay, in one statement.
+func insertTimers(ctx context.Context, conn *pgx.Conn, o benchkit.Options, delay string, payloads []string) error {
+	_, err := conn.Exec(ctx, `INSERT INTO queen.log_timers (tenant_id, queue, timer_key, partition, message_id,
 			transaction_id, payload, deliver_at, fire_at, created_at, updated_at)
 		SELECT (SELECT queen._current_tenant()), $1, id, i % $2, id, CASE WHEN $3 THEN gen_random_uuid() ELSE id END,
 			($4::text[])[1 + i % cardinality($4)], at, at, now(), now()
 		FROM (SELECT i, at, queen._id_base(at, i) AS id
 			FROM generate_series(1, $5) i, (SELECT now() + $6::interval AS at) due OFFSET 0) t`,
-		queue, t.partitions, t.options.ClientIDs, payloads, t.options.Size, delay)
-	return err
-}
-
-func (t *timers) Producer(ctx context.Context, _ int) (benchkit.Producer, error) {
-	w, err := t.connect(ctx)
-	return scheduler{w}, err
-}
-
-func (t *timers) Consumer(ctx context.Context, _ int) (benchkit.Consumer, error) {
-	return newSDKConsumer(ctx, &t.application)
-}
-
-// scheduler schedules each message for the current time.
-type scheduler struct{ *sqlWorker }
-
-func (s scheduler) Push(ctx context.Context, payloads []string) error {
-	_, err := s.conn.Exec(ctx, `SELECT queen.schedule_v1($1, p, now(), NULL, $2) FROM unnest($3::json[]) p`,
-		queue, s.app.randomPartition(), payloads)
+		queue, o.Partitions, o.ClientIDs, payloads, o.Size, delay)
 	return err
 }
 
@@ -107,7 +62,7 @@ func (t *timers) Sides(ctx context.Context) ([]benchkit.Side, error) {
 	if err != nil {
 		return nil, err
 	}
-	payloads := t.payloads()
+	payloads := payloads(t.options, t.options.Batch)
 	var partitions, ids []string
 	return []benchkit.Side{{
 		Conn: conn,
@@ -121,7 +76,7 @@ func (t *timers) Sides(ctx context.Context) ([]benchkit.Side, error) {
 		Ready: func(context.Context) error {
 			partitions, ids = nil, nil
 			for range payloads {
-				partitions = append(partitions, t.randomPartition())
+				partitions = append(partitions, strconv.Itoa(rand.IntN(t.options.Partitions)))
 				if t.options.ClientIDs {
 					ids = append(ids, uuid.NewString())
 				}

@@ -1,0 +1,150 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/cmd/benchkit"
+)
+
+// system is a queue that an application can use.
+type system struct {
+	// client is the only client that a peer has; empty for Regent.
+	client string
+	// acknowledged and stored are queries that count messages.
+	acknowledged, stored string
+}
+
+// systems does not list "river-defaults" and the like, which differ only in the application's options.
+var systems = map[string]system{
+	// The cursors are read directly, because the public views take too long to mark the end of a drain.
+	"regent": {"", `SELECT sum(committed + 1) FROM queen.log_consumers`, `SELECT sum(messages) FROM queen.queue_status`},
+	"river":  {"go", `SELECT count(*) FROM river_job WHERE state = 'completed'`, `SELECT count(*) FROM river_job`},
+
+	"pg-boss":       {client: "typescript", acknowledged: `SELECT count(*) FROM pgboss.job WHERE state = 'completed'`},
+	"procrastinate": {client: "asyncio", acknowledged: `SELECT count(*) FROM procrastinate_jobs WHERE status = 'succeeded'`},
+}
+
+func (s system) isRegent() bool { return s.client == "" }
+
+// history is the number of consumed messages in the fixture.
+func (s system) history(partitions int) int64 {
+	if s.isRegent() || s.client == "go" {
+		return int64(partitions)
+	}
+	return 0
+}
+
+type applicationFlags struct {
+	tree, systemName, client, via string
+	partitions, handlers          int
+}
+
+func newApplicationCmd() *cobra.Command {
+	a := &application{}
+	m := newMeasurement("application", "Measure an application that uses a client library", a.start,
+		map[string]benchkit.Kind{"push": benchkit.External, "drain": benchkit.External, "e2e": benchkit.External})
+	m.Long = `Measures a program of cmd/peers/apps. With --op push, --producers callers push one message at a time.
+With drain, --handlers consume a backlog of --preload messages (default: one per partition). With e2e,
+both run at once. --size adds pending timers to Regent's database.`
+	m.setDefault("producers", "32")
+	m.setDefault("batch", "1")
+	m.addTreeFlag(&a.tree)
+	f := m.Flags()
+	f.StringVar(&a.systemName, "system", "regent", "regent, river, pg-boss or procrastinate; add -defaults for a peer without tuning")
+	f.StringVar(&a.client, "client", "go", "Regent's client: go, typescript, python or asyncio")
+	f.StringVar(&a.via, "via", "client", "how to push: client, transaction (in SQL) or timer (due at once)")
+	f.IntVar(&a.partitions, "partitions", 10_000, "partitions of the queue")
+	f.IntVar(&a.handlers, "handlers", 100, "handlers that run at once; 0 for the default of Regent's Go client")
+	m.complete = a.complete
+	return m.Command
+}
+
+// complete checks the flags and chooses the fixture.
+func (a *application) complete(o *benchkit.Options) error {
+	name := strings.TrimSuffix(a.systemName, "-defaults")
+	var known bool
+	a.system, known = systems[name]
+	a.client, o.Target = cmp.Or(a.system.client, a.client), a.systemName
+	if o.Op == "drain" {
+		o.Preload = cmp.Or(o.Preload, a.partitions)
+	}
+	switch {
+	case !known:
+		return fmt.Errorf("--system must be one of %s", strings.Join(slices.Sorted(maps.Keys(systems)), ", "))
+	case !slices.Contains([]string{"go", "typescript", "python", "asyncio"}, a.client):
+		return errors.New("--client must be go, typescript, python or asyncio")
+	case !slices.Contains([]string{"client", "transaction", "timer"}, a.via):
+		return errors.New("--via must be client, transaction or timer")
+	case !a.system.isRegent() && (a.via == "timer" || o.Size > 0):
+		return errors.New("--via timer and --size need --system regent")
+	case a.client != "go" && o.Op != "drain":
+		return errors.New("only the Go application pushes: use --op drain")
+	case a.partitions < 1 || o.Batch != 1:
+		return errors.New("--partitions must be at least 1, and --batch must be 1")
+	case a.handlers < 0 || a.handlers == 0 && (a.client != "go" || !a.system.isRegent()):
+		return errors.New("--handlers must be at least 1")
+	case o.Preload%progressSteps != 0 || o.Preload > 0 && o.Op != "drain":
+		return fmt.Errorf("--preload must be a multiple of %d, and needs --op drain", progressSteps)
+	}
+	o.Fixture = a.fixture(name, *o)
+	return nil
+}
+
+func (a *application) fixture(name string, o benchkit.Options) *benchkit.Fixture {
+	switch name {
+	case "regent":
+		return queueContents{tree: a.tree, partitions: a.partitions, backlog: o.Preload, timers: o.Size}.fixture(o)
+	case "river":
+		return riverFixture(a.partitions, o)
+	}
+	// The other peers can be installed and filled only through their own libraries.
+	return &benchkit.Fixture{Key: fmt.Sprint(name, o.Preload, o.Payload, o.Seed), Fill: func(ctx context.Context, dsn string) error {
+		cfg := a.processConfig(dsn, o)
+		cfg.Fill = o.Preload
+		p, err := startProcess(ctx, a.command(), cfg)
+		if err == nil {
+			_, err = p.stop(ctx)
+		}
+		return err
+	}}
+}
+
+func (f applicationFlags) processConfig(dsn string, o benchkit.Options) processConfig {
+	cfg := processConfig{
+		System: f.systemName, Client: f.client, DSN: dsn, SDK: filepath.Join(f.tree, "bin/bench/sdk/index.js"),
+		Consume: o.Op != "push", Handlers: f.handlers, ReportEvery: o.Preload / progressSteps,
+		Rate: o.Rate, Partitions: f.partitions, Via: f.via,
+	}
+	if o.Op != "drain" {
+		cfg.Callers = o.Producers
+	}
+	for _, payload := range payloads(o, 1000) {
+		cfg.Payloads = append(cfg.Payloads, json.RawMessage(payload))
+	}
+	return cfg
+}
+
+// command returns the application's program, with the client of the tree. .tools/build-bench builds these files.
+func (f applicationFlags) command() *exec.Cmd {
+	switch f.client {
+	case "go":
+		return exec.Command(filepath.Join(f.tree, "bin/bench/go-app"))
+	case "typescript":
+		return exec.Command("node", "cmd/peers/apps/ts/build/cmd/peers/apps/ts/worker.js")
+	}
+	cmd := exec.Command(".cache/bench-python/bin/python", "cmd/peers/apps/python/drain.py")
+	cmd.Env = append(os.Environ(), "PYTHONPATH="+filepath.Join(f.tree, "api/sdk/python"), "PYTHONPYCACHEPREFIX=.cache/bench-python/pycache")
+	return cmd
+}

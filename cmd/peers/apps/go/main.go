@@ -1,0 +1,77 @@
+// Command go is the Go application of the benchmarks. It pushes and consumes through Regent's client or River's.
+// cmd/peers/process.go describes how it is controlled.
+//
+// It is also built against the released version, so it may import nothing of Regent but the client.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log"
+	"os"
+	"strings"
+	"time"
+)
+
+const queue, consumerGroup = "bench", "workers"
+
+type config struct {
+	System, DSN, URL string
+	Payloads         []order
+	Consume          bool
+	Handlers         int // 0: the client's default
+	ReportEvery      int
+	Callers          int
+	Rate             int // pushes per second; 0: no limit
+	Partitions       int
+	Via              string // client, transaction or timer
+}
+
+// order is the payload. Sent is the time of the push, in nanoseconds since 1970.
+type order struct {
+	Sent     int64  `json:"sent"`
+	Type     string `json:"type"`
+	Customer string `json:"customer"`
+	Note     string `json:"note"`
+}
+
+// client is one queue system.
+type client interface {
+	// push returns when the message is committed.
+	push(ctx context.Context, partition string, o order) error
+	// consume calls handle for each message until ctx is done, and returns when all of them are acknowledged.
+	consume(ctx context.Context, handle func(id string, o order)) error
+}
+
+func main() {
+	input := json.NewDecoder(os.Stdin)
+	var cfg config
+	check(input.Decode(&cfg))
+	connect := newRegent
+	if strings.HasPrefix(cfg.System, "river") {
+		connect = newRiver
+	}
+	c, err := connect(cfg)
+	check(err)
+	fmt.Println("ready")
+
+	l := newLoad(cfg, c)
+	for command := ""; input.Decode(&command) == nil; {
+		switch command {
+		case "start":
+			l.start()
+		case "begin":
+			l.begin.Store(time.Now().UnixNano())
+		case "end":
+			l.end.Store(time.Now().UnixNano())
+		}
+	}
+	check(json.NewEncoder(os.Stdout).Encode(l.stop()))
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}

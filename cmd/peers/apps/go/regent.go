@@ -1,0 +1,53 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	regent "regent.local/regent/api/sdk/go"
+)
+
+// regentClient sets no option but the group and the concurrency.
+type regentClient struct {
+	config
+	client *regent.Client
+	pool   *pgxpool.Pool // connects only for pushes in SQL
+}
+
+func newRegent(cfg config) (client, error) {
+	c, err := regent.New(cfg.URL)
+	if err != nil {
+		return nil, err
+	}
+	pool, err := pgxpool.New(context.Background(), cfg.DSN)
+	return &regentClient{cfg, c, pool}, err
+}
+
+func (c *regentClient) push(ctx context.Context, partition string, o order) error {
+	switch c.Via {
+	case "transaction":
+		return pgx.BeginFunc(ctx, c.pool, func(tx pgx.Tx) error {
+			_, err := tx.Exec(ctx, `SELECT queen.push_v1($1, $2, $3)`, queue, o, partition)
+			return err
+		})
+	case "timer":
+		_, err := c.pool.Exec(ctx, `SELECT queen.schedule_v1($1, $2, now(), NULL, $3)`, queue, o, partition)
+		return err
+	}
+	results, err := regent.Push(ctx, c.client, queue, regent.Item[order]{Value: o, Partition: partition})
+	if err == nil && results[0].Status != "queued" {
+		return fmt.Errorf("a message is %s", results[0].Status)
+	}
+	return err
+}
+
+func (c *regentClient) consume(ctx context.Context, handle func(string, order)) error {
+	return regent.Consume(ctx, c.client, queue, regent.Consumer{Group: consumerGroup, Concurrency: c.Handlers},
+		func(_ context.Context, m regent.Message[order]) error {
+			handle(m.TransactionID, m.Value)
+			return nil
+		})
+}

@@ -1,0 +1,82 @@
+package main
+
+import (
+	"context"
+	"log/slog"
+	"os"
+	"strconv"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/riverqueue/river"
+	"github.com/riverqueue/river/riverdriver/riverpgxv5"
+)
+
+// tuneRiver is all that the system "river" changes from "river-defaults". River's manual says that FetchCooldown
+// limits throughput; this is the lowest value that it accepts. The poll interval is that of River's own benchmark.
+func tuneRiver(c *river.Config, pool *pgxpool.Config) {
+	c.FetchCooldown = time.Millisecond
+	c.FetchPollInterval = 20 * time.Millisecond
+	pool.MaxConns = 16
+}
+
+// Kind implements river.JobArgs.
+func (order) Kind() string { return "bench" }
+
+type riverClient struct {
+	river.WorkerDefaults[order]
+	via    string
+	pool   *pgxpool.Pool
+	client *river.Client[pgx.Tx]
+	handle func(string, order)
+}
+
+func newRiver(cfg config) (client, error) {
+	c := &riverClient{via: cfg.Via}
+	options := &river.Config{
+		Logger:  slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError})),
+		Queues:  map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: max(cfg.Handlers, 1)}},
+		Workers: river.NewWorkers(),
+	}
+	river.AddWorker(options.Workers, c)
+	pool, err := pgxpool.ParseConfig(cfg.DSN)
+	if err != nil {
+		return nil, err
+	}
+	if cfg.System == "river" {
+		tuneRiver(options, pool)
+	}
+	if c.pool, err = pgxpool.NewWithConfig(context.Background(), pool); err != nil {
+		return nil, err
+	}
+	c.client, err = river.NewClient(riverpgxv5.New(c.pool), options)
+	return c, err
+}
+
+// push ignores the partition, because River does not order jobs by key.
+func (c *riverClient) push(ctx context.Context, _ string, o order) error {
+	if c.via == "transaction" {
+		return pgx.BeginFunc(ctx, c.pool, func(tx pgx.Tx) error {
+			_, err := c.client.InsertTx(ctx, tx, o, nil)
+			return err
+		})
+	}
+	_, err := c.client.Insert(ctx, o, nil)
+	return err
+}
+
+func (c *riverClient) consume(ctx context.Context, handle func(string, order)) error {
+	c.handle = handle
+	if err := c.client.Start(context.Background()); err != nil {
+		return err
+	}
+	<-ctx.Done()
+	return c.client.Stop(context.Background())
+}
+
+// Work implements river.Worker.
+func (c *riverClient) Work(_ context.Context, job *river.Job[order]) error {
+	c.handle(strconv.FormatInt(job.ID, 10), job.Args)
+	return nil
+}

@@ -1,0 +1,136 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"regent.local/regent/cmd/benchkit"
+)
+
+const queue, consumerGroup = "bench", "workers"
+
+// regentBinary returns the program that was built from a source tree.
+func regentBinary(tree string) string { return filepath.Join(tree, "bin/regent") }
+
+func migrate(ctx context.Context, tree, dsn string) error {
+	if out, err := exec.CommandContext(ctx, regentBinary(tree), "migrate", "up", "--dsn", dsn).CombinedOutput(); err != nil {
+		return fmt.Errorf("migrate: %w: %s", err, out)
+	}
+	return nil
+}
+
+// server is a running "regent serve" of any version.
+type server struct {
+	cmd *exec.Cmd
+	url string
+}
+
+func startServer(tree, dsn string) (*server, error) {
+	s := &server{cmd: exec.Command(regentBinary(tree), "serve", "--dsn", dsn, "--port", "0")}
+	s.cmd.Stderr, s.cmd.Env = os.Stderr, append(os.Environ(), "LOG_LEVEL=error", "QUEEN_STMT_TIMEOUT_MS=300000")
+	out, err := s.cmd.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	if err := s.cmd.Start(); err != nil {
+		return nil, err
+	}
+	if s.url, err = benchkit.ReadAddress(out); err != nil {
+		s.Close()
+		return nil, err
+	}
+	return s, nil
+}
+
+func (s *server) Close() {
+	_ = s.cmd.Process.Signal(os.Interrupt)
+	_ = s.cmd.Wait()
+}
+
+// payloads returns the first n payloads of a run.
+func payloads(o benchkit.Options, n int) []string {
+	p := make([]string, n)
+	benchkit.NewGenerator(o.Seed, 0, o.Payload).Fill(p)
+	return p
+}
+
+// queueContents describes a queue that has been in use: the group has consumed one message of each partition.
+type queueContents struct {
+	tree       string
+	partitions int
+	backlog    int // messages that the group has not consumed, spread evenly
+	timers     int // due tomorrow
+}
+
+func (q queueContents) fixture(o benchkit.Options) *benchkit.Fixture {
+	return &benchkit.Fixture{Key: fmt.Sprint(q, o.Payload, o.Seed), Fill: func(ctx context.Context, dsn string) error {
+		if err := migrate(ctx, q.tree, dsn); err != nil {
+			return err
+		}
+		conn, err := pgx.Connect(ctx, dsn)
+		if err != nil {
+			return err
+		}
+		err = q.fill(ctx, conn, o)
+		if err = errors.Join(err, conn.Close(ctx)); err != nil {
+			return err
+		}
+		// A server runs its rare maintenance tasks when it first sees a database. They should not fall into each run.
+		s, err := startServer(q.tree, dsn)
+		if err == nil {
+			time.Sleep(time.Second)
+			s.Close()
+		}
+		return err
+	}}
+}
+
+func (q queueContents) fill(ctx context.Context, conn *pgx.Conn, o benchkit.Options) error {
+	if err := q.push(ctx, conn, q.partitions, 1, payloads(o, 1000)); err != nil {
+		return err
+	}
+	for left := q.partitions; left > 0; {
+		tag, err := conn.Exec(ctx, `SELECT FROM queen.pop_v1($1, 1000, $2, p_auto_ack => true, p_max_partitions => 1000)`, queue, consumerGroup)
+		if err != nil {
+			return err
+		}
+		if tag.RowsAffected() == 0 {
+			return fmt.Errorf("%d of the first messages were not delivered", left)
+		}
+		left -= int(tag.RowsAffected())
+	}
+	// As in the push workloads, a batch of 100 goes to one partition unless there are more partitions than that.
+	var err error
+	if q.partitions > 100 {
+		err = q.push(ctx, conn, q.backlog, 1, payloads(o, 1000))
+	} else {
+		err = q.push(ctx, conn, q.backlog, 100, payloads(o, 100))
+	}
+	if err != nil || q.timers == 0 {
+		return err
+	}
+	return insertTimers(ctx, conn, o, "1 day", []string{"{}"})
+}
+
+// push stores n messages with random ids, and moves to the next partition after every stride messages.
+func (q queueContents) push(ctx context.Context, conn *pgx.Conn, n, stride int, batch []string) error {
+	for first := 0; first < n; first += len(batch) {
+		var partitions, ids []string
+		for i := first; i < min(first+len(batch), n); i++ {
+			partitions, ids = append(partitions, strconv.Itoa(i/stride%q.partitions)), append(ids, uuid.NewString())
+		}
+		if _, err := conn.Exec(ctx, `SELECT FROM queen.push_many_v1($1, $2, $3, $4)`, queue, batch[:len(ids)], partitions, ids); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,121 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+)
+
+// topic is a group of workloads.
+type topic struct {
+	name      string
+	byDefault bool
+	workloads []workload
+}
+
+// topics is everything that the suite can run, in the order of its table.
+var topics = []topic{
+	{"applications", true, applicationWorkloads},
+	{"sql", true, sqlWorkloads},
+	{"status", true, statusWorkloads("10k", "10,000", 10_000)},
+	{"kv", true, kvWorkloads},
+	{"timers", true, timerWorkloads},
+	{"archive", false, archiveWorkloads},
+	{"console", false, consoleWorkloads},
+	{"cost", false, costWorkloads},
+	{"scale", false, slices.Concat(statusWorkloads("100k", "100,000", 100_000), scaleWorkloads)},
+	{"messages", false, messageWorkloads},
+	{"upkeep", false, upkeepWorkloads},
+	{"counters", false, counterWorkloads},
+}
+
+const (
+	// wideDrain has more than the usual 10,000 partitions, so that it lasts a second at 20,000 messages a second.
+	wideDrain = "application --op drain --partitions 25000"
+	// deepBacklog is shared by several workloads, which then copy the same database.
+	deepBacklog = " --partitions 16 --preload 200000"
+	steadyLoad  = "application --op e2e --partitions 1000 --rate 200 --seconds 3"
+)
+
+var applicationWorkloads = []workload{
+	besidePeer("go-push", "Go: push", "application --op push", "river").peerRow(rate, 1.5),
+	besidePeer("go-drain", "Go: drain, 1 message per partition", wideDrain, "river").peerRow(rate, 1.25),
+	besidePeer("go-both", "Go: push and consume at once", "application --op e2e", "river").peerRow(rate, 1.3),
+	besidePeer("go-delay", "Go: delay at 200/s", steadyLoad, "river").peerRow(p50, 1.5).peerRow(p99, 0),
+	besidePeer("go-delay-sql", "Go: delay from an SQL transaction", steadyLoad+" --via transaction", "river").
+		peerRow(p50, 0, comparison{absolute, 25}).peerRow(p99, 0),
+	newWorkload("go-drain-defaults", "Go: drain with default options", wideDrain+" --handlers 0").row(rate, comparison{released, 10}),
+	newWorkload("go-drain-16", "Go: drain 16 partitions, 16 handlers", "application --op drain --handlers 16"+deepBacklog).
+		row(rate, comparison{released, 2}),
+	besidePeer("ts-drain", "TypeScript: drain", wideDrain+" --client typescript", "pg-boss").peerRow(rate, 1.5),
+	besidePeer("py-drain", "Python: drain", wideDrain+" --client python", "procrastinate").peerRow(rate, 1.5),
+	besidePeer("py-drain-asyncio", "Python asyncio: drain", wideDrain+" --client asyncio", "procrastinate").peerRow(rate, 1.5),
+}
+
+// besidePeer runs an application with both versions of Regent and with a peer, tuned and at its defaults.
+func besidePeer(name, title, command, peer string) workload {
+	untuned := command + " --system " + peer + "-defaults"
+	if peer == "pg-boss" {
+		untuned += " --seconds 4" // a multiple of its polling interval
+	}
+	return newWorkload(name, title, command).beside(peer, command+" --system "+peer).beside(peer+"-defaults", untuned).
+		once(released, peer+"-defaults")
+}
+
+// peerRow adds a row to a workload of besidePeer, with a target over the tuned peer.
+func (w workload) peerRow(f figure, target float64, others ...comparison) workload {
+	tuned, untuned := w.runs[2].system, w.runs[3].system
+	return w.row(f, append(others, comparison{tuned, target}, comparison{untuned, 0}, comparison{released, 0})...)
+}
+
+var sqlWorkloads = []workload{
+	newWorkload("sql-push-100-wide", "SQL: push 100, 10,000 partitions", "sql --op push --partitions 10000").
+		row(rate, comparison{released, 1.6}),
+	newWorkload("sql-pop-100-wide", "SQL: pop and ack 100, 10,000 partitions", "sql --op take --partitions 10000 --preload 30000").
+		row(rate, comparison{released, 2.5}),
+	newWorkload("sql-push-1", "SQL: push 1, 16 partitions", "sql --op push --batch 1").
+		beside("river", "river --batch 1").beside("plain", plain+"push --batch 1").once("river", "plain").
+		row(rate, comparison{released, 1.3}, comparison{"river", 0}, comparison{"plain", 0}),
+	newWorkload("sql-push-1-wide", "SQL: push 1, 10,000 partitions", "sql --op push --batch 1 --partitions 10000").
+		row(rate, comparison{released, 1.3}),
+	newWorkload("sql-pop-1", "SQL: pop and ack 1, 16 partitions", "sql --op take --batch 1"+deepBacklog).
+		beside("plain", plain+"take --batch 1").once("plain").row(rate, comparison{released, 1.5}, comparison{"plain", 0}),
+	newWorkload("sql-pop-1-wide", "SQL: pop and ack 1, 10,000 partitions", "sql --op take --batch 1 --partitions 10000 --preload 30000").
+		row(rate, comparison{released, 1.5}),
+	newWorkload("sql-push-100", "SQL: push 100, 16 partitions", "sql --op push").
+		beside("river", "river").beside("plain", plain+"push").once("river", "plain").
+		guardedRow(rate, comparison{"river", 0}, comparison{"plain", 0}),
+	newWorkload("sql-pop-100", "SQL: pop and ack 100, 16 partitions", "sql --op take"+deepBacklog).
+		beside("plain", plain+"take --preload 200000").once("plain").guardedRow(rate, comparison{"plain", 0}),
+	newWorkload("sql-pop-100-by-id", "SQL: the same with ack_v1", "sql --op take --ack id"+deepBacklog).guardedRow(rate),
+	newWorkload("sql-both-wide", "SQL: 4 producers, 4 consumers, 10,000 partitions", "sql --op e2e --producers 4 --batch 1 --partitions 10000").
+		guardedRow(rate),
+}
+
+// plain starts a command that uses an ordinary table.
+const plain = "bench --target plain --op "
+
+const (
+	costBase = "application --op e2e --rate 200 --seconds 10"
+	costFast = "application --op e2e --rate 2000 --seconds 10"
+)
+
+var costWorkloads = []workload{
+	costWorkload("cost-partitions", "100,000 over 10,000 partitions, 200/s", costBase+" --partitions 100000", costBase),
+	costWorkload("cost-rate", "2,000/s over 200/s", costFast, costBase),
+	costWorkload("cost-backlog", "drain of 250,000 over 25,000 partitions", "application --op drain --partitions 250000 --seconds 20", wideDrain+" --seconds 20"),
+	costWorkload("cost-snapshot", "snapshot of 60 s over none, 2,000/s", costFast+" --old-snapshot 60", costFast).inRounds(1),
+}
+
+// costWorkload compares the CPU time per message under a heavier condition with Regent's own base figure.
+func costWorkload(name, title, command, base string) workload {
+	w := workload{name: name, title: "Cost: " + title}
+	return w.beside(current, command).beside("base", base).row(cost, comparison{"base", 1.5})
+}
+
+func statusWorkloads(suffix, size string, partitions int) []workload {
+	command := fmt.Sprintf("sql --op read --producers 1 --batch 1 --partitions %d --path ", partitions)
+	return []workload{
+		newWorkload("queue-detail-"+suffix, "Queue detail, "+size+" partitions", command+"/api/v1/resources/queues/"+queue).inRounds(1).guardedRow(p50),
+		newWorkload("queue-status-"+suffix, "Queue status, "+size+" partitions", command+"/api/v1/status/queues/"+queue).inRounds(1).guardedRow(p50),
+	}
+}

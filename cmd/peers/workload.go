@@ -1,0 +1,125 @@
+package main
+
+import (
+	"slices"
+
+	"regent.local/regent/cmd/benchkit"
+)
+
+// Names of systems that have a meaning to the suite.
+const (
+	current  = "regent"
+	released = "released"
+	// baseline is not run by the suite. It is the comparison that Regent's own result contains.
+	baseline = "baseline"
+	// absolute marks a target for the figure itself.
+	absolute = ""
+)
+
+// noRegression is the target over the released version, for rows that have no other.
+const noRegression = 0.9
+
+// workload is one task for several systems, and the rows of the table that compare them.
+type workload struct {
+	name  string // selects it
+	title string
+	runs  []run
+	rows  []row
+	// rounds, unless 0, replaces the suite's default. It is 1 where the set-up is slow.
+	rounds int
+}
+
+// run is how one system does a workload.
+type run struct {
+	system string
+	// command is a command line of peers, or of regent if it starts with "bench".
+	command string
+	// once is set for a system that no target refers to. It runs only in the first round, to save time.
+	once bool
+}
+
+// row compares one of Regent's figures with those of other systems.
+type row struct {
+	figure      figure
+	comparisons []comparison
+}
+
+// comparison is a target for Regent's figure divided by another system's. A target of 0 is none.
+type comparison struct {
+	system string
+	target float64
+}
+
+// newWorkload runs a command with the current and the released version.
+func newWorkload(name, title, command string) workload {
+	return workload{name: name, title: title, runs: []run{{system: current, command: command}, {system: released, command: command}}}
+}
+
+// beside adds another system.
+func (w workload) beside(system, command string) workload {
+	w.runs = append(slices.Clone(w.runs), run{system: system, command: command})
+	return w
+}
+
+// once makes the systems run only in the first round.
+func (w workload) once(systems ...string) workload {
+	w.runs = slices.Clone(w.runs)
+	for i, r := range w.runs {
+		w.runs[i].once = r.once || slices.Contains(systems, r.system)
+	}
+	return w
+}
+
+func (w workload) inRounds(n int) workload {
+	w.rounds = n
+	return w
+}
+
+// row adds a row with exactly these comparisons.
+func (w workload) row(f figure, comparisons ...comparison) workload {
+	w.rows = append(slices.Clone(w.rows), row{f, comparisons})
+	return w
+}
+
+// guardedRow adds a row that, besides the comparisons, must not fall behind the released version.
+func (w workload) guardedRow(f figure, comparisons ...comparison) workload {
+	guard := comparison{released, noRegression}
+	if f.lowerIsBetter {
+		guard.target = 1 / noRegression
+	}
+	return w.row(f, append([]comparison{guard}, comparisons...)...)
+}
+
+// figure is one number of a result.
+type figure struct {
+	unit          string
+	lowerIsBetter bool
+	read          func(*benchkit.Result) float64
+}
+
+// in returns the figure with another unit.
+func (f figure) in(unit string) figure {
+	f.unit = unit
+	return f
+}
+
+var (
+	rate    = figure{"messages/s", false, func(r *benchkit.Result) float64 { return r.MessagesPerS }}
+	cpuRate = figure{"messages/CPU s", false, func(r *benchkit.Result) float64 { return 1e6 / orZero(r.PostgresCPUus) }}
+	p50     = figure{"median ms", true, func(r *benchkit.Result) float64 { return r.P50ms }}
+	p99     = figure{"p99 ms", true, func(r *benchkit.Result) float64 { return r.P99ms }}
+	wal     = figure{"WAL B/message", true, func(r *benchkit.Result) float64 { return orZero(r.WALBytes) }}
+	stored  = figure{"stored B/message", true, func(r *benchkit.Result) float64 { return orZero(r.StoredBytes) }}
+	memory  = figure{"memory MB", true, func(r *benchkit.Result) float64 { return orZero(r.ServerBytes) / 1e6 }}
+	page    = figure{"largest KB", true, func(r *benchkit.Result) float64 { return float64(r.PageBytes) / 1e3 }}
+	cpu     = figure{"CPU ms", true, func(r *benchkit.Result) float64 { return orZero(r.PostgresCPUus) / 1e3 }}
+	// cost is the CPU time of PostgreSQL and the server.
+	cost = figure{"CPU µs/message", true, func(r *benchkit.Result) float64 { return orZero(r.PostgresCPUus) + orZero(r.ServerCPUus) }}
+)
+
+func orZero(v *float64) float64 {
+	if v == nil {
+		return 0
+	}
+	return *v
+}
