@@ -13,6 +13,8 @@ PREFIX  ?= $(HOME)/.local
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 # Modules beside the root one.
 MODULES := $(patsubst %/go.mod,%,$(wildcard cmd/peers/go.mod))
+# The pattern ./... leaves out testdata.
+COMPAT_PROGRAMS := $(dir $(wildcard ./testdata/compat/*/*/main.go))
 SPECTRAL := @stoplight/spectral-cli@6.16.3
 MATRIX  := 16 17 18
 
@@ -48,12 +50,13 @@ test: ## Run the tests; they start their own PostgreSQL
 test-race: ## Run the tests of concurrent Go code with the race detector
 	$(if $(RACE),$(GO) test -race -vet=off -timeout 20m $(RACE_PACKAGES),@echo 'skipped: the race detector needs a C compiler')
 
-test-compat: build extension ## Check that programs and data of the released version still work
-	dir=$$(GO='$(GO)' .tools/released f5c5c15) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -count=1 ./cmd/internal/compat
+# These tests mostly wait for leases and archive windows, so more of them run at once than there are cores.
+test-compat: build extension ## Check that programs and data of every release still work (needs npm and python3)
+	GO='$(GO)' REGENT_TEST_COMPAT=1 $(GO) test -vet=off -timeout 20m -count=1 -parallel 8 ./cmd/internal/compat
 
 test-cluster: build ## Fail over a Patroni cluster under load and account for every message (Linux)
 	.tools/install-cluster
-	dir=$$(GO='$(GO)' .tools/released f5c5c15) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/cluster
+	dir=$$(GO='$(GO)' .tools/released) && REGENT_RELEASED_DIR=$$dir $(GO) test -vet=off -timeout 90m -count=1 -v ./cmd/internal/cluster
 
 test-dist: ## Check make install and this platform's archive outside the checkout
 	GO='$(GO)' .tools/test-dist
@@ -106,8 +109,8 @@ verify: ## Check that generated files and module files are current; changes noth
 
 lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the function rules, ruff, mypy, eslint, tsc and spectral
 	@bad=$$(find . -name '*.go' -not -path './.[a-z]*/*' -exec gofmt -l {} +); test -z "$$bad" || { echo "gofmt: $$bad" >&2; exit 1; }
-	$(GO) vet ./... ./testdata/compat/client
-	$(TOOL) staticcheck ./... ./testdata/compat/client
+	$(GO) vet ./... $(COMPAT_PROGRAMS)
+	$(TOOL) staticcheck ./... $(COMPAT_PROGRAMS)
 	@for m in $(MODULES); do \
 		echo "vet and staticcheck in $$m"; \
 		(cd "$$m" && $(GO) vet ./... && $(TOOL) staticcheck ./...) || exit 1; \

@@ -1,28 +1,34 @@
 -- Returns one line for each property of the public SQL interface that a caller can depend on.
 -- Appending a column, or a parameter with a default, only adds lines.
 WITH routine AS (
-    SELECT * FROM pg_proc
-    WHERE pronamespace = 'queen'::regnamespace AND proname NOT LIKE '\_%' AND prorettype <> 'trigger'::regtype
+    SELECT *, format('%s.%s', pronamespace::regnamespace, proname) AS name FROM pg_proc
+    WHERE pronamespace::regnamespace::text IN ('queen', 'queen_streams')
+        AND proname NOT LIKE '\_%' AND prorettype <> 'trigger'::regtype
 ), public_view AS (
     -- A row-shape view is public only if a public function returns it.
-    SELECT * FROM pg_class
-    WHERE relnamespace = 'queen'::regnamespace AND relkind = 'v' AND relname NOT LIKE '\_%'
+    SELECT *, oid::regclass::text AS name FROM pg_class
+    WHERE relnamespace::regnamespace::text IN ('queen', 'queen_streams') AND relkind = 'v' AND relname NOT LIKE '\_%'
         AND (reltype IN (SELECT prorettype FROM routine) OR pg_get_viewdef(oid) NOT LIKE '%WHERE false;')
+), public_table AS (
+    -- The manual tells administrators to change these tables directly.
+    SELECT to_regclass(name) AS oid, name
+    FROM unnest('{queen.tenant_roles,queen.kv_quota,queen.maintenance_leases,queen_streams.quota}'::text[]) name
 )
-SELECT format('%s (%s) returns %s', proname, prokind, pg_get_function_result(oid)) FROM routine
+SELECT format('%s (%s) returns %s', name, prokind, pg_get_function_result(oid)) FROM routine
 UNION ALL
-SELECT format('%s accepts %s arguments', proname, n)
+SELECT format('%s accepts %s arguments', name, n)
 FROM routine, generate_series(pronargs - pronargdefaults, pronargs::int) n
 UNION ALL
-SELECT format('%s argument %s: %s %s default %s', proname, n, proargnames[n], proargtypes[n - 1]::regtype,
+SELECT format('%s argument %s: %s %s default %s', name, n, proargnames[n], proargtypes[n - 1]::regtype,
     pg_get_function_arg_default(oid, n))
 FROM routine, generate_series(1, pronargs) n
 UNION ALL
-SELECT format('%s column %s: %s %s', relname, attnum, attname, atttypid::regtype)
-FROM public_view v JOIN pg_attribute ON attrelid = v.oid
+SELECT format('%s column %s: %s %s', name, attnum, attname, atttypid::regtype)
+FROM (SELECT oid, name FROM public_view UNION ALL TABLE public_table) v
+JOIN pg_attribute ON attrelid = v.oid AND attnum > 0
 UNION ALL
-SELECT format('%s may call %s', rolname, proname)
+SELECT format('%s may call %s', rolname, name)
 FROM routine f, pg_roles r WHERE rolname LIKE 'queen\_%' AND has_function_privilege(r.oid, f.oid, 'EXECUTE')
 UNION ALL
-SELECT format('%s may read %s', rolname, relname)
+SELECT format('%s may read %s', rolname, name)
 FROM public_view v, pg_roles r WHERE rolname LIKE 'queen\_%' AND has_table_privilege(r.oid, v.oid, 'SELECT')

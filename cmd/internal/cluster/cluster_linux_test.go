@@ -103,7 +103,7 @@ func TestCluster(t *testing.T) {
 	d.run("verify")
 }
 
-// deploy starts the cluster, two servers of the released version and the clients.
+// deploy starts the cluster, two servers of the latest release and the clients.
 func deploy(t *testing.T, released string) *deployment {
 	binary, err := filepath.Abs(root + "/bin/regent")
 	require.NoError(t, err)

@@ -1,4 +1,4 @@
-// Package compat tests that programs and data of the released version work with the current one.
+// Package compat tests that programs and data of each release work with the current version.
 //
-// "make test-compat" builds both versions and runs the tests. The package has no production code.
+// "make test-compat" runs the tests, which build the releases from git history. The package has no production code.
 package compat

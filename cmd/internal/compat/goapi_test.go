@@ -20,7 +20,8 @@ const module = "regent.local/regent/"
 // The test compares declarations itself, because apidiff reports every type that moved behind an alias as changed
 // and does not compare its fields.
 func TestGoAPIIsKept(t *testing.T) {
-	requireKept(t, func(r tree) (items []string) {
+	t.Parallel()
+	requireKept(t, func(r *tree) (items []string) {
 		for _, pkg := range publicPackages(t, r) {
 			for _, name := range pkg.Scope().Names() {
 				if token.IsExported(name) {
@@ -34,8 +35,8 @@ func TestGoAPIIsKept(t *testing.T) {
 	})
 }
 
-func publicPackages(t *testing.T, r tree) (packages []*types.Package) {
-	list := output(t, exec.Command("go", "-C", string(r), "list", "-export", "-f", "{{.Name}} {{.ImportPath}} {{.Export}}", "./..."))
+func publicPackages(t *testing.T, r *tree) (packages []*types.Package) {
+	list := output(t, exec.Command("go", "-C", r.dir, "list", "-export", "-f", "{{.Name}} {{.ImportPath}} {{.Export}}", "./..."))
 	for line := range strings.Lines(list) {
 		fields := strings.SplitN(strings.TrimSpace(line), " ", 3)
 		if len(fields) < 3 || fields[0] == "main" || strings.Contains(fields[1], "/internal/") {

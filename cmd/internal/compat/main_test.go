@@ -2,43 +2,107 @@ package compat
 
 import (
 	"bytes"
-	"io"
-	"net"
-	"net/http"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
-	"sync"
-	"syscall"
 	"testing"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
 )
 
-func TestMain(m *testing.M) { dbtest.Main(m) }
+// releases lists the released commits, oldest first. The fixtures of release N are in testdata/compat/releaseN.
+var releases = []*tree{{name: "f5c5c15", release: 1}, {name: "e9ead55", release: 2}}
 
-// tree is the root of a source tree in which bin/regent and bin/extension have been built.
-type tree string
+// current is the working tree.
+var current = &tree{name: "current", release: len(releases) + 1}
 
-func (r tree) path(name string) string { return filepath.Join(string(r), name) }
-func (r tree) binary() string          { return r.path("bin/regent") }
+// patience limits every wait for a condition.
+const patience = time.Minute
 
-// trees returns the two versions under test.
-func trees(t *testing.T) (released, current tree) {
-	t.Helper()
-	dir := os.Getenv("REGENT_RELEASED_DIR")
-	if dir == "" {
-		t.Skip("run make test-compat")
+func TestMain(m *testing.M) {
+	if os.Getenv("REGENT_TEST_COMPAT") == "" {
+		fmt.Println("skipped: run make test-compat")
+		return
 	}
-	root, err := filepath.Abs("../../..")
+	if err := buildTrees(); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	dbtest.Main(m)
+}
+
+// tree is a source tree in which bin/regent, bin/extension and the clients have been built.
+type tree struct {
+	name, dir string
+	release   int
+}
+
+func (r *tree) path(name string) string { return filepath.Join(r.dir, name) }
+func (r *tree) binary() string          { return r.path("bin/regent") }
+
+// fixture returns the path of a file that was written for this release.
+func (r *tree) fixture(name string) string {
+	return current.path(fmt.Sprintf("testdata/compat/release%d/%s", r.release, name))
+}
+
+func allTrees() []*tree { return append([]*tree{current}, releases...) }
+
+// buildTrees builds the releases and all clients. The Makefile builds the current binary and extension.
+func buildTrees() (err error) {
+	if current.dir, err = filepath.Abs("../../.."); err != nil {
+		return err
+	}
+	for _, r := range releases {
+		if r.dir, err = runTool("released", r.name); err != nil {
+			return err
+		}
+	}
+	for _, r := range allTrees() {
+		if _, err = runTool("build-clients", r.dir); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func runTool(name, argument string) (string, error) {
+	cmd := exec.Command(current.path(".tools/"+name), argument)
+	cmd.Stderr = os.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("%s: %w\n%s", cmd, err, out)
+	}
+	return strings.TrimSpace(string(out)), nil
+}
+
+// forEachRelease runs test as a parallel subtest for each release.
+func forEachRelease(t *testing.T, test func(t *testing.T, released *tree)) {
+	for _, released := range releases {
+		t.Run(released.name, func(t *testing.T) {
+			t.Parallel()
+			test(t, released)
+		})
+	}
+}
+
+// await calls done until it returns true. Unlike require.Eventually, it allows done to fail the test.
+func await(t *testing.T, what string, done func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(patience); !done(); time.Sleep(100 * time.Millisecond) {
+		require.True(t, time.Now().Before(deadline), "timed out waiting for %s", what)
+	}
+}
+
+func readFile(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
 	require.NoError(t, err)
-	return tree(dir), tree(root)
+	return string(text)
 }
 
 // output runs cmd, requires it to succeed and returns its standard output.
@@ -49,89 +113,4 @@ func output(t *testing.T, cmd *exec.Cmd) string {
 	out, err := cmd.Output()
 	require.NoError(t, err, "%s\n%s%s", cmd, out, &stderr)
 	return string(out)
-}
-
-func lines(t *testing.T, conn *pgx.Conn, query string) []string {
-	t.Helper()
-	rows, err := conn.Query(t.Context(), query)
-	require.NoError(t, err)
-	out, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	require.NoError(t, err, query)
-	return out
-}
-
-// installation is a database with the files and settings of its server and command-line client.
-type installation struct {
-	t                     *testing.T
-	conn                  *pgx.Conn
-	dsn, dir, port, token string
-}
-
-func newInstallation(t *testing.T, dsn string) *installation {
-	t.Helper()
-	conn, err := pgx.Connect(t.Context(), dsn)
-	require.NoError(t, err)
-	t.Cleanup(func() { _ = conn.Close(t.Context()) })
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	defer listener.Close()
-	return &installation{t: t, conn: conn, dsn: dsn, dir: t.TempDir(), port: strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)}
-}
-
-func (in *installation) url() string { return "http://127.0.0.1:" + in.port }
-
-func (in *installation) exec(query string) {
-	in.t.Helper()
-	_, err := in.conn.Exec(in.t.Context(), query)
-	require.NoError(in.t, err)
-}
-
-func (in *installation) command(r tree, args ...string) *exec.Cmd {
-	cmd := exec.Command(r.binary(), args...)
-	cmd.Dir = in.dir
-	cmd.Env = []string{
-		"HOME=" + in.dir, "DATABASE_URL=" + in.dsn, "PORT=" + in.port, "DB_POOL_SIZE=8", "REGENT_API_KEYS=true",
-		"FILE_BUFFER_DIR=spool", "QUEEN_ENCRYPTION_KEY=" + strings.Repeat("5a", 32), "LOG_LEVEL=warn",
-	}
-	return cmd
-}
-
-func (in *installation) run(r tree, stdin string, args ...string) string {
-	in.t.Helper()
-	cmd := in.command(r, args...)
-	cmd.Stdin = strings.NewReader(stdin)
-	return output(in.t, cmd)
-}
-
-// serve starts the server of r and returns a function that stops it.
-func (in *installation) serve(r tree) (stop func()) {
-	in.t.Helper()
-	cmd := in.command(r, "serve")
-	cmd.Stderr = in.t.Output()
-	require.NoError(in.t, cmd.Start())
-	stop = sync.OnceFunc(func() {
-		_ = cmd.Process.Signal(syscall.SIGTERM)
-		_ = cmd.Wait()
-	})
-	in.t.Cleanup(stop)
-	require.Eventually(in.t, func() bool {
-		res, err := http.Get(in.url() + "/readyz")
-		return err == nil && res.Body.Close() == nil && res.StatusCode == http.StatusOK
-	}, time.Minute, 20*time.Millisecond)
-	return stop
-}
-
-// request calls a route below /api/v1, requires success and returns the response body.
-func (in *installation) request(method, path, body string) string {
-	in.t.Helper()
-	req, err := http.NewRequest(method, in.url()+"/api/v1"+path, strings.NewReader(body))
-	require.NoError(in.t, err)
-	req.Header.Set("Authorization", "Bearer "+in.token)
-	res, err := http.DefaultClient.Do(req)
-	require.NoError(in.t, err)
-	defer res.Body.Close()
-	text, err := io.ReadAll(res.Body)
-	require.NoError(in.t, err)
-	require.Less(in.t, res.StatusCode, 300, "%s: %s", path, text)
-	return string(text)
 }

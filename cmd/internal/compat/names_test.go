@@ -16,21 +16,16 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// requireKept fails if list returns an item for the released version that it does not return for the current one.
-func requireKept(t *testing.T, list func(tree) []string) {
+// requireKept fails if list returns an item for a release that it does not return for the current version.
+func requireKept(t *testing.T, list func(*tree) []string) {
 	t.Helper()
-	released, current := trees(t)
-	before, after := list(released), list(current)
-	require.NotEmpty(t, before)
-	lost := slices.DeleteFunc(before, func(item string) bool { return slices.Contains(after, item) })
-	require.Empty(t, strings.Join(lost, "\n"), "removed or changed since the release")
-}
-
-func readFile(t *testing.T, path string) string {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	require.NoError(t, err)
-	return string(text)
+	after := list(current)
+	for _, released := range releases {
+		before := list(released)
+		require.NotEmpty(t, before)
+		lost := slices.DeleteFunc(before, func(item string) bool { return slices.Contains(after, item) })
+		require.Empty(t, strings.Join(lost, "\n"), "removed or changed since %s", released.name)
+	}
 }
 
 // search returns the first group of each match in the non-test files with the given extension below dir.
@@ -49,31 +44,33 @@ func search(t *testing.T, dir, extension, pattern string) (found []string) {
 }
 
 func TestReleasedMigrationsAreUnchanged(t *testing.T) {
-	released, current := trees(t)
-	entries, err := os.ReadDir(released.path("sql/migrations"))
-	require.NoError(t, err)
-	for _, e := range entries {
-		name := "sql/migrations/" + e.Name()
-		require.Equal(t, readFile(t, released.path(name)), readFile(t, current.path(name)), name)
-	}
+	forEachRelease(t, func(t *testing.T, released *tree) {
+		entries, err := os.ReadDir(released.path("sql/migrations"))
+		require.NoError(t, err)
+		for _, e := range entries {
+			name := "sql/migrations/" + e.Name()
+			require.Equal(t, readFile(t, released.path(name)), readFile(t, current.path(name)), name)
+		}
+	})
 }
 
+// The test is not parallel, because it creates roles, which all databases share.
 func TestSQLSignaturesAreKept(t *testing.T) {
-	_, current := trees(t)
-	requireKept(t, func(r tree) []string {
+	requireKept(t, func(r *tree) []string {
 		in := newInstallation(t, dbtest.NewEmpty(t).DSN)
 		in.run(r, "", "migrate", "--roles")
 		in.run(r, "", "migrate", "up")
-		return lines(t, in.conn, readFile(t, current.path("testdata/compat/signatures.sql")))
+		return in.query(readFile(t, current.path("testdata/compat/signatures.sql")))
 	})
 }
 
 func TestCommandsAndFlagsAreKept(t *testing.T) {
-	requireKept(t, func(r tree) []string { return commandLine(t, r) })
+	t.Parallel()
+	requireKept(t, func(r *tree) []string { return commandLine(t, r) })
 }
 
 // commandLine lists the flags and subcommands of a command, recursively.
-func commandLine(t *testing.T, r tree, command ...string) (items []string) {
+func commandLine(t *testing.T, r *tree, command ...string) (items []string) {
 	help := output(t, exec.Command(r.binary(), append(slices.Clone(command), "--help")...))
 	name := "regent " + strings.Join(command, " ")
 	_, flags, _ := strings.Cut(help, "\nFlags:\n")
@@ -92,7 +89,7 @@ func commandLine(t *testing.T, r tree, command ...string) (items []string) {
 }
 
 func TestEnvironmentVariablesAreKept(t *testing.T) {
-	requireKept(t, func(r tree) (names []string) {
+	requireKept(t, func(r *tree) (names []string) {
 		for _, dir := range []string{"api", "cmd", "db", "workers"} {
 			names = append(names, search(t, r.path(dir), ".go", `"(PORT|[A-Z]+(?:_[A-Z]+)+)[",]`)...)
 		}
@@ -101,17 +98,17 @@ func TestEnvironmentVariablesAreKept(t *testing.T) {
 }
 
 func TestGeneratedSDKNamesAreKept(t *testing.T) {
-	requireKept(t, func(r tree) []string {
+	requireKept(t, func(r *tree) []string {
 		return search(t, r.path("api/sdk/ts/src"), ".ts", `(?m)^export (?:async )?(?:type|const|class|function|interface) (\w+)`)
 	})
-	requireKept(t, func(r tree) []string {
+	requireKept(t, func(r *tree) []string {
 		return search(t, r.path("api/sdk/python/regent"), ".py", `(?m)^(?:class|def) ([A-Za-z]\w*)`)
 	})
 }
 
 // The fields of a generated Python model are also the positional arguments of its constructor.
 func TestPythonFieldPositionsAreKept(t *testing.T) {
-	requireKept(t, func(r tree) (items []string) {
+	requireKept(t, func(r *tree) (items []string) {
 		models, err := filepath.Glob(r.path("api/sdk/python/regent/rest/models/*.py"))
 		require.NoError(t, err)
 		for _, model := range models {
@@ -125,10 +122,31 @@ func TestPythonFieldPositionsAreKept(t *testing.T) {
 	})
 }
 
+func TestTypeScriptSignaturesAreKept(t *testing.T) {
+	t.Parallel()
+	lister := compileTypeScript(t, current, current.path("testdata/compat/signatures.ts"))[0]
+	requireKept(t, func(r *tree) []string {
+		return strings.Split(output(t, lister.command(t, r.path("api/sdk/ts/dist/index.d.ts"))), "\n")
+	})
+}
+
+func TestPythonSignaturesAreKept(t *testing.T) {
+	t.Parallel()
+	requireKept(t, func(r *tree) []string {
+		lister := preparePython(t, r, current.path("testdata/compat/signatures.py"))[0]
+		// Release 2 made this default None, with which a push still makes 8 attempts.
+		return slices.DeleteFunc(strings.Split(output(t, lister.command(t)), "\n"), func(item string) bool {
+			return r.release == 1 && item == "Regent.__init__ default tries=8"
+		})
+	})
+}
+
 func TestHTTPAPIIsKept(t *testing.T) {
-	released, current := trees(t)
-	output(t, exec.Command("go", "-C", current.path(".tools/compat"), "tool", "oasdiff", "breaking",
-		released.path("api/openapi.yaml"), current.path("api/openapi.yaml"), "--fail-on", "WARN", "--format", "singleline",
-		"--severity-levels", current.path("testdata/compat/oasdiff-levels.txt"),
-		"--err-ignore", current.path("testdata/compat/oasdiff-accepted.txt")))
+	t.Parallel()
+	forEachRelease(t, func(t *testing.T, released *tree) {
+		output(t, exec.Command("go", "-C", current.path(".tools/compat"), "tool", "oasdiff", "breaking",
+			released.path("api/openapi.yaml"), current.path("api/openapi.yaml"), "--fail-on", "WARN", "--format", "singleline",
+			"--severity-levels", current.path("testdata/compat/oasdiff-levels.txt"),
+			"--err-ignore", current.path("testdata/compat/oasdiff-accepted.txt")))
+	})
 }

@@ -1,14 +1,12 @@
 package compat
 
 import (
-	"encoding/json"
+	"encoding/base64"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -17,88 +15,116 @@ import (
 )
 
 func TestUpgradeByMigration(t *testing.T) {
-	released, current := trees(t)
-	in := newInstallation(t, dbtest.NewEmpty(t).DSN)
-	in.run(released, "", "migrate", "up")
-	testUpgrade(t, in, func() { in.run(current, "", "migrate", "up") })
-}
-
-func TestUpgradeByExtension(t *testing.T) {
-	released, current := trees(t)
-	server := overlay.Start(t, dbtest.NewEmpty(t).Conn(t))
-	in := newInstallation(t, server.DSN)
-	require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(released.path("bin/extension"))))
-	in.exec(`CREATE EXTENSION regent`)
-	testUpgrade(t, in, func() {
-		require.NoError(t, os.Remove(filepath.Join(server.ExtensionDir, "regent.control")))
-		require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(current.path("bin/extension"))))
-		in.exec(`ALTER EXTENSION regent UPDATE`)
+	t.Parallel()
+	forEachRelease(t, func(t *testing.T, released *tree) {
+		in := install(t, released)
+		testUpgrade(t, in, released, func() { in.run(current, "", "migrate", "up") })
 	})
 }
 
-// During a rolling upgrade, a released server keeps running on the new schema.
-func TestReleasedServerSurvivesMigration(t *testing.T) {
-	released, current := trees(t)
-	in := newInstallation(t, dbtest.NewEmpty(t).DSN)
-	in.run(released, "", "migrate", "up")
-	in.logIn(released)
-	in.serve(released)
-	in.useCLI(released, "before")
-	in.run(current, "", "migrate", "up")
-	in.useCLI(released, "after")
+func TestUpgradeByExtension(t *testing.T) {
+	t.Parallel()
+	forEachRelease(t, func(t *testing.T, released *tree) {
+		server := overlay.Start(t, dbtest.NewEmpty(t).Conn(t))
+		in := newInstallation(t, server.DSN)
+		require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(released.path("bin/extension"))))
+		in.exec(`CREATE EXTENSION regent`)
+		in.logIn(released)
+		testUpgrade(t, in, released, func() {
+			require.NoError(t, os.Remove(filepath.Join(server.ExtensionDir, "regent.control")))
+			require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(current.path("bin/extension"))))
+			in.exec(`ALTER EXTENSION regent UPDATE`)
+		})
+	})
 }
 
-func testUpgrade(t *testing.T, in *installation, upgrade func()) {
-	released, current := trees(t)
-	in.exec(readFile(t, current.path("testdata/compat/before.sql")))
+// testUpgrade stores every kind of data with a release, upgrades, and uses the data with the current version.
+func testUpgrade(t *testing.T, in *installation, released *tree, upgrade func()) {
+	in.runFixtures(released, "before.sql")
 	for range 3 {
 		in.exec(`CALL queen.run_maintenance_v1()`)
 	}
-	in.logIn(released)
+	in.releaseBehindScan()
+	if released.release >= 2 {
+		in.writeArchives(released)
+	}
 	stop := in.serve(released)
 	in.request("POST", "/push", `{"items":[{"queue":"vault","payload":{"card": "4111"}}]}`)
 	in.interruptFilePush(released)
-	in.request("POST", "/system/maintenance", `{"enabled":true}`)
-	spooled := in.request("POST", "/push", `{"items":[{"queue":"vault","payload":"spooled"},
-		{"queue":"late","payload":1.50},{"queue":"late","payload":2,"transactionId":"two"}]}`)
-	require.Equal(t, 3, strings.Count(spooled, `"buffered"`))
+	tenant := in.storeForTenant(released)
+	if released.release >= 2 {
+		in.scheduleTimers()
+	}
+	in.spoolMessages()
 	stop()
 
-	const snapshot = `SELECT stored FROM pg_temp.snapshot() stored ORDER BY 1`
-	before := lines(t, in.conn, snapshot)
+	before := in.snapshot(released)
 	upgrade()
-	require.Equal(t, before, lines(t, in.conn, snapshot))
-	in.exec(readFile(t, current.path("testdata/compat/after.sql")))
+	require.Equal(t, before, in.snapshot(released))
+	in.runFixtures(released, "after.sql")
 
-	in.serve(current)
-	in.request("POST", "/system/maintenance", `{"enabled":false}`)
-	require.Eventually(t, func() bool {
-		return strings.Contains(in.request("GET", "/system/maintenance", ""), `"bufferedMessages":0`)
-	}, time.Minute, 50*time.Millisecond)
+	stop = in.serve(current)
+	in.drainSpool()
 	require.Equal(t, []string{`{"card": "4111"}`, `"spooled"`}, in.pop("vault"))
-	require.Equal(t, []string{"1.50", "2"}, in.pop("late"))
+	require.Equal(t, []string{`"held"`}, in.popAs("courier", "parcels"))
+	require.Equal(t, []string{`"of the tenant"`}, tenant.pop("vault"))
 	in.resumeFilePush(current)
 	require.Contains(t, in.run(current, "", "kv", "delete", "app", strings.Repeat("é", 1024), "--yes"), `"applied": true`)
-
 	in.useCLI(released, "by-http")
 	in.useCLI(released, "by-sql", "--dsn", in.dsn)
-	sdk := exec.Command("go", "run", "-trimpath", current.path("testdata/compat/client/main.go"), in.url(), in.token)
-	sdk.Dir = string(released)
-	require.Equal(t, "1\n2\n2\n3\n", output(t, sdk), "the handler fails once on message 2")
+	if released.release >= 2 {
+		in.requireEnvelopesAreBound()
+		in.fireTimers()
+		stop()
+		in.continueArchives()
+	}
 	in.run(current, "", "verify")
 }
 
-// logIn creates an API key and saves it in the context that later commands use.
-func (in *installation) logIn(r tree) {
-	var created struct{ Key string }
-	require.NoError(in.t, json.Unmarshal([]byte(in.run(r, "", "key", "create", "ops", "--role", "admin")), &created))
-	in.token = created.Key
-	in.run(r, in.token, "context", "set", "test", "--url", in.url(), "--token", "-")
-	in.run(r, "", "context", "use", "test")
+// runFixtures runs an SQL file of a release and of all earlier ones.
+func (in *installation) runFixtures(released *tree, name string) {
+	in.t.Helper()
+	for _, r := range releases[:released.release] {
+		in.exec(readFile(in.t, r.fixture(name)))
+	}
+}
+
+// snapshot returns the stored data as the functions in before.sql describe it.
+func (in *installation) snapshot(released *tree) (rows []string) {
+	for _, r := range releases[:released.release] {
+		rows = append(rows, in.query(fmt.Sprintf(`SELECT stored FROM pg_temp.snapshot%d() stored ORDER BY 1`, r.release))...)
+	}
+	return rows
+}
+
+// releaseBehindScan leaves pending messages that a release finds only through the list in the group's watermark row.
+// A version that reads this row differently must still deliver them.
+func (in *installation) releaseBehindScan() {
+	await(in.t, "the scan to pass the leased partitions", func() bool {
+		in.exec(`CALL queen.run_maintenance_v1()`)
+		require.Empty(in.t, in.query(`SELECT partition FROM queen.pop_v1('parcels', 1, 'courier')`))
+		return len(in.query(`SELECT '' FROM queen.consumer_watermarks WHERE consumer_group = 'courier' AND cardinality(held) = 2`)) > 0
+	})
+	in.exec(`SELECT queen.ack_v1(partition_id, ARRAY[transaction_id], lease_id, 'courier', 'retry') FROM parcels WHERE partition = 'returned'`)
+}
+
+func (in *installation) spoolMessages() {
+	in.request("POST", "/system/maintenance", `{"enabled":true}`)
+	spooled := in.request("POST", "/push", `{"items":[{"queue":"vault","payload":"spooled"},
+		{"queue":"late","payload":1.50},{"queue":"late","payload":2,"transactionId":"two"}]}`)
+	require.Equal(in.t, 3, strings.Count(spooled, `"buffered"`))
+}
+
+func (in *installation) drainSpool() {
+	in.request("POST", "/system/maintenance", `{"enabled":false}`)
+	await(in.t, "an empty spool", func() bool {
+		return strings.Contains(in.request("GET", "/system/maintenance", ""), `"bufferedMessages":0`)
+	})
+	require.Equal(in.t, []string{"1.50", "2"}, in.pop("late"))
 }
 
 // interruptFilePush leaves a progress file: the push stops at the invalid third line.
-func (in *installation) interruptFilePush(r tree) {
+func (in *installation) interruptFilePush(r *tree) {
 	// Without deduplication, only the progress file prevents a second copy of the first lines.
 	in.exec(`SELECT queen.configure_queue_v1('file', '{"dedupWindowSeconds": 0}')`)
 	require.NoError(in.t, os.WriteFile(filepath.Join(in.dir, "input.ndjson"), []byte("1\n2\nbad\n4\n"), 0o600))
@@ -107,36 +133,58 @@ func (in *installation) interruptFilePush(r tree) {
 	require.FileExists(in.t, filepath.Join(in.dir, "input.ndjson.regent-progress"), "%s", out)
 }
 
-func (in *installation) resumeFilePush(r tree) {
+func (in *installation) resumeFilePush(r *tree) {
 	in.run(r, "", "push", "file", "input.ndjson", "--skip-bad", "--yes")
 	require.Equal(in.t, []string{"1", "2", "4"}, in.pop("file"))
 }
 
-func (in *installation) pop(queue string) (payloads []string) {
-	var res struct {
-		Messages []struct{ Data json.RawMessage }
-	}
-	body := in.request("GET", fmt.Sprintf("/pop/queue/%s?consumerGroup=check&subscriptionMode=all&batch=10", queue), "")
-	require.NoError(in.t, json.Unmarshal([]byte(body), &res))
-	for _, m := range res.Messages {
-		payloads = append(payloads, string(m.Data))
-	}
-	return payloads
+const otherTenant = "b0000000-0000-4000-8000-000000000001"
+
+// storeForTenant pushes an encrypted message as a second tenant, and returns that tenant's view of the installation.
+func (in *installation) storeForTenant(r *tree) *installation {
+	tenant := *in
+	tenant.token = in.createKey(r, "shop", "--tenant", otherTenant)
+	tenant.request("POST", "/configure", `{"queue":"vault","options":{"encryptionEnabled":true}}`)
+	tenant.request("POST", "/push", `{"items":[{"queue":"vault","payload":"of the tenant","transactionId":"only"}]}`)
+	return &tenant
 }
 
-// useCLI takes a new queue through the everyday commands.
-func (in *installation) useCLI(r tree, queue string, target ...string) {
-	run := func(stdin string, args ...string) string { return in.run(r, stdin, append(args, target...)...) }
-	run("", "queue", "configure", queue, "--lease-time", "90s")
-	run("\"completed\"\n\"dlq\"\n", "push", queue, "-")
-	for _, status := range []string{"completed", "dlq"} {
-		message := run("", "pop", queue, "--group", "cli", "--from", "all", "--batch", "1", "-o", "ndjson")
-		require.Contains(in.t, message, `"`+status+`"`)
-		run(message, "ack", "--status", status, "--error", "out of stock", "-")
+// requireEnvelopesAreBound copies an envelope of each tenant into a queue of the default tenant, which can decrypt only
+// its own.
+func (in *installation) requireEnvelopesAreBound() {
+	envelopes := in.query(`SELECT payload::text FROM queen.read_v1('vault', p_from_offset => 0, p_max_rows => 1)
+		UNION ALL
+		SELECT m.payload FROM json_array_elements(queen.get_queue_v1('vault', $1) -> 'partitions') p,
+			LATERAL queen.get_message_v1((p ->> 'id')::uuid, 'only', $1) m`, otherTenant)
+	require.Len(in.t, envelopes, 2)
+	in.exec(`SELECT queen.configure_queue_v1('copies', '{"encryptionEnabled": true}')`)
+	for _, envelope := range envelopes {
+		in.exec(`SELECT queen.push_v1('copies', $1::text::json)`, envelope)
 	}
-	require.Contains(in.t, run("", "dlq", "list", queue), "out of stock")
-	require.Contains(in.t, run("", "queue", "list"), queue)
-	require.Contains(in.t, run("", "queue", "show", queue), queue)
-	require.Contains(in.t, run("", "group", "show", "cli"), queue)
-	run("", "queue", "delete", queue, "--yes")
+	require.Equal(in.t, []string{`{"card": "4111"}`, envelopes[1]}, in.pop("copies"))
+}
+
+// scheduleTimers leaves three encrypted timers: one has fired, and two are due but wait because firing is switched off.
+func (in *installation) scheduleTimers() {
+	schedule := func(key string) {
+		in.request("POST", "/timers", fmt.Sprintf(`{"operations":[{"op":"schedule","queue":"secrets","timerKey":%q,"delayMs":0,"payload":%q}]}`,
+			key, base64.StdEncoding.EncodeToString([]byte(`"`+key+`"`))))
+	}
+	in.request("POST", "/configure", `{"queue":"secrets","options":{"encryptionEnabled":true}}`)
+	schedule("fired")
+	in.awaitRow("the timer to fire", `SELECT WHERE queen.count_timers_v1('secrets') = 0`)
+	in.request("POST", "/system/kv-timers", `{"timersFire":false}`)
+	schedule("due first")
+	schedule("and then")
+	in.exec(`CREATE TEMP TABLE due AS SELECT message_id, deliver_at FROM queen.list_timers_v1('secrets') WHERE encrypted`)
+}
+
+func (in *installation) fireTimers() {
+	promised := in.query(`SELECT message_id::text FROM due ORDER BY deliver_at`)
+	require.Len(in.t, promised, 2)
+	require.Contains(in.t, in.request("GET", "/system/kv-timers", ""), `"timersFireEnabled":false`)
+	in.request("POST", "/system/kv-timers", `{"timersFire":true}`)
+	in.awaitRow("the timers to fire", `SELECT WHERE queen.count_timers_v1('secrets') = 0`)
+	require.Equal(in.t, promised, in.query(`SELECT id::text FROM queen.read_v1('secrets', p_from_offset => 1)`))
+	require.Equal(in.t, []string{`"fired"`, `"due first"`, `"and then"`}, in.pop("secrets"))
 }

@@ -1,4 +1,4 @@
--- Runs on the released schema and stores the data that after.sql checks, in the same session.
+-- Runs on the schema of release 1 or later and stores the data that after.sql checks, in the same session.
 SELECT queen.configure_queue_v1('orders', '{"leaseTime": 3600, "dedupWindowSeconds": 3600, "deadLetterQueue": true}');
 SELECT queen.configure_queue_v1('rates', '{"cleanupPolicy": "compact"}');
 SELECT queen.configure_queue_v1('vault', '{"encryptionEnabled": true}');
@@ -19,13 +19,22 @@ SELECT count(*) FROM queen.pop_v1('orders', 1, 'billing', 'p1') m,
     LATERAL queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'billing', 'dlq', 'card declined');
 CREATE TEMP TABLE leased AS SELECT * FROM queen.pop_v1('orders', 3, 'billing', 'p2');
 
+-- Group courier holds a lease on two partitions, and has finished enough newer ones to get a scan watermark. The test
+-- then pops until the watermark has passed both leases, and releases the one on 'returned'.
+SELECT count(*) FROM unnest('{held,returned}'::text[]) n, LATERAL queen.push_v1('parcels', to_json(n), n);
+SELECT count(*) FROM generate_series(1, 70) i, LATERAL queen.push_v1('parcels', '0', 'done-' || i);
+SELECT count(*) FROM generate_series(1, 70) i,
+    LATERAL queen.pop_v1('parcels', 1, 'courier', 'done-' || i, p_auto_ack => true);
+CREATE TEMP TABLE parcels AS
+SELECT m.* FROM unnest('{held,returned}'::text[]) n, LATERAL queen.pop_v1('parcels', 1, 'courier', n, 3600) m;
+
 SELECT count(*) FROM generate_series(1, 6) i, LATERAL queen.push_v1('rates', to_json(i), p_key => 'k' || i % 2);
 
 CREATE TEMP TABLE stored_keys AS
 SELECT * FROM queen.kv_put_v1('app', 'count', '41.50', 3600)
 UNION ALL SELECT * FROM queen.kv_put_v1('app', repeat('é', 1024), 'null');
 
-CREATE FUNCTION pg_temp.snapshot() RETURNS SETOF text LANGUAGE sql AS $$
+CREATE FUNCTION pg_temp.snapshot1() RETURNS SETOF text LANGUAGE sql AS $$
     SELECT (q.name, p.id, p.name, m."offset", m.id, m.transaction_id, m.key, m.payload, m.created_at)::text
     FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id, LATERAL queen.read_v1(q.name, p.name) m
     UNION ALL

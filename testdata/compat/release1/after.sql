@@ -9,7 +9,8 @@ BEGIN
 
     ASSERT NOT EXISTS (SELECT FROM queen.pop_v1('orders', 1, 'billing', 'p2')), 'the lease is still held';
     ASSERT 3 = (
-        SELECT count(*) FROM leased m, LATERAL queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'billing') a
+        SELECT count(*) FROM leased m,
+            LATERAL queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'billing') a
         WHERE a.success), 'the leased messages can be acknowledged';
 
     FOR i IN 1..8 LOOP
@@ -21,10 +22,19 @@ BEGIN
         ORDER BY 1), 'the group receives exactly the unacknowledged messages';
 
     ASSERT (SELECT "offset" FROM queen.push_v1('orders', '0', 'p0', 'new')) = 10, 'offsets continue';
-    ASSERT (SELECT error FROM queen.log_dlq) = 'card declined', 'the dead letter is kept';
+    ASSERT (SELECT error FROM queen.list_dead_letters_v1('orders')) = 'card declined', 'the dead letter is kept';
     ASSERT ARRAY(SELECT payload::text FROM queen.read_v1('rates')) = '{5,6}', 'the queue is compacted';
     ASSERT (SELECT payload::text FROM queen.get_latest_v1('rates', 'k1')) = '5', 'the key index is kept';
     ASSERT (SELECT payload->>'authTag' IS NOT NULL FROM queen.read_v1('vault')), 'the payload is encrypted';
+END
+$$;
+
+DO $$
+BEGIN
+    ASSERT ARRAY(SELECT partition FROM queen.pop_v1('parcels', 10, 'courier', p_max_partitions => 10)) = '{returned}',
+        'a partition that was released behind the scan is found';
+    PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'courier', 'retry')
+    FROM parcels m WHERE m.partition = 'held';
 END
 $$;
 

@@ -1,0 +1,81 @@
+package compat
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/stretchr/testify/require"
+)
+
+// Each format has a sink of that name, which archives a plain and an encrypted queue of that name.
+var archiveFormats = []string{"jsonl", "parquet"}
+
+func sinkSettings(format string) []string {
+	return []string{
+		"REGENT_SINK_DIR=archive", "QUEEN_S3_SINK=" + format, "QUEEN_S3_PREFIX=" + format, "QUEEN_S3_FORMAT=" + format,
+		"QUEEN_S3_QUEUES=" + format + "," + format + "-encrypted", "QUEEN_S3_MAX_WINDOW_MS=1000", "QUEEN_S3_DISCOVERY_INTERVAL_MS=100",
+	}
+}
+
+// writeArchives archives messages in each format and restores them once.
+func (in *installation) writeArchives(released *tree) {
+	for _, format := range archiveFormats {
+		in.exec(`SELECT queen.configure_queue_v1($1, jsonb_build_object('retentionSinkHold', $1::text))`, format)
+		in.exec(`SELECT queen.configure_queue_v1($1, '{"encryptionEnabled": true}')`, format+"-encrypted")
+		stop := in.serve(released, sinkSettings(format)...)
+		in.archiveMessages(format, "old")
+		stop()
+		require.Equal(in.t, 3, in.restore(released, format, format, format+"-resumed"))
+	}
+}
+
+// continueArchives adds windows to the archives of writeArchives, verifies them and restores old and new messages.
+func (in *installation) continueArchives() {
+	const messages = `SELECT (p, m."offset", m.transaction_id, m.key, m.payload)::text
+		FROM unnest('{a,b}'::text[]) p, LATERAL queen.read_v1($1, p) m ORDER BY p, m."offset"`
+	for _, format := range archiveFormats {
+		in.runSink(current, format, "verify")
+		stop := in.serve(current, sinkSettings(format)...)
+		in.archiveMessages(format, "new")
+		in.runSink(current, format, "verify")
+
+		require.Equal(in.t, 3, in.restore(current, format, format, format+"-resumed"), "the release's restore is continued")
+		require.Equal(in.t, 6, in.restore(current, format, format, format+"-whole"))
+		want := in.query(messages, format)
+		require.Len(in.t, want, 6)
+		require.Equal(in.t, want, in.query(messages, format+"-resumed"))
+		require.Equal(in.t, want, in.query(messages, format+"-whole"))
+
+		in.restore(current, format, format+"-encrypted", format+"-envelopes")
+		require.Equal(in.t, []string{`"old"`, `"new"`}, in.pop(format+"-envelopes"))
+		stop()
+	}
+}
+
+// archiveMessages pushes three plain messages and an encrypted one, and waits until the sink has written them.
+func (in *installation) archiveMessages(format, label string) {
+	in.t.Helper()
+	in.request("POST", "/push", fmt.Sprintf(`{"items":[
+		{"queue":%[1]q,"partition":"a","transactionId":%[2]q,"key":"k","payload":{"n": 1.50, "text": "\u0000 é"}},
+		{"queue":%[1]q,"partition":"a","payload":null},
+		{"queue":%[1]q,"partition":"b","payload":%[2]q},
+		{"queue":"%[1]s-encrypted","payload":%[2]q}]}`, format, label))
+	pushed := in.query(`SELECT clock_timestamp()::text`)[0]
+	in.awaitRow("sink "+format, `SELECT FROM queen.sink_status
+		WHERE sink = $1 AND state = 'ok' AND archived_until > $2::text::timestamptz HAVING count(*) = 2`, format, pushed)
+}
+
+func (in *installation) runSink(r *tree, format string, args ...string) string {
+	in.t.Helper()
+	cmd := in.command(r, append([]string{"sink"}, args...)...)
+	cmd.Env = append(cmd.Env, sinkSettings(format)...)
+	return output(in.t, cmd)
+}
+
+// restore returns the number of messages that it stored.
+func (in *installation) restore(r *tree, format, queue, to string) int {
+	in.t.Helper()
+	var result struct{ Restored int }
+	require.NoError(in.t, json.Unmarshal([]byte(in.runSink(r, format, "restore", queue, "--to", to)), &result))
+	return result.Restored
+}

@@ -1,0 +1,53 @@
+package compat
+
+import (
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// frequentLoops lists, by the release that introduced them, the maintenance loops that can run every ten seconds.
+var frequentLoops = [][]string{
+	{"settle", "retention", "compaction", "reclaim", "stats", "retained bytes", "metrics"},
+	{"timers", "dead letters", "kv expiry", "kv usage", "stream expiry"},
+}
+
+// During a rolling upgrade, a released server keeps running on the new schema. It does all its work before the
+// migration too, so that its connections hold statements that were prepared for the old functions.
+func TestReleasedServerSurvivesMigration(t *testing.T) {
+	t.Parallel()
+	forEachRelease(t, func(t *testing.T, released *tree) {
+		in := install(t, released)
+		in.runFixtures(released, "before.sql") // gives maintenance something to do
+		in.exec(`SELECT queen.configure_queue_v1('jsonl-encrypted', '{"encryptionEnabled": true}')`)
+		in.serve(released, append(sinkSettings("jsonl"), "LOG_LEVEL=debug", "RETENTION_INTERVAL=1000", "STATS_INTERVAL_MS=1000",
+			"RETAINED_BYTES_INTERVAL_MS=1000", "METRICS_FLUSH_MS=1000", "REGENT_COMPACTION_INTERVAL_MS=1000", "QUEEN_KV_USAGE_EVERY_MS=1000")...)
+		programs := golang.programs(t, released, released)
+		work := func(label string) {
+			in.useCLI(released, label)
+			for _, p := range programs {
+				in.runProgram(p)
+			}
+			if released.release >= 2 {
+				in.archiveMessages("jsonl", label)
+			}
+		}
+
+		work("before")
+		running := in.startWorker(compileGo(t, released, released.fixture("worker/main.go"))[0])
+		in.run(current, "", "migrate", "up")
+		migrated := len(readFile(t, in.logPath()))
+		running.finish()
+		work("after")
+
+		for _, loops := range frequentLoops[:released.release] {
+			for _, loop := range loops {
+				ran := regexp.MustCompile(`maintenance ran\W+loop\W+` + loop + `\W+worked`)
+				await(t, "the loop "+loop, func() bool { return ran.MatchString(readFile(t, in.logPath())[migrated:]) })
+			}
+		}
+		require.Empty(t, warnings(readFile(t, in.logPath())[migrated:]))
+		in.run(current, "", "verify")
+	})
+}

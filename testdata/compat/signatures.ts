@@ -1,0 +1,65 @@
+// Prints one line for each property of the hand-written TypeScript client that a caller can depend on. The argument is
+// the path of its index.d.ts. Types are expanded, so that naming or moving one changes nothing. Adding a name, a member
+// or an optional parameter only adds lines.
+import ts from 'typescript';
+
+const entry = process.argv[2];
+const program = ts.createProgram([entry], { strict: true, target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.NodeNext });
+const checker = program.getTypeChecker();
+const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(entry)!)!);
+
+function resolve(symbol: ts.Symbol): ts.Symbol {
+  return symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
+}
+
+function isHandWritten(symbol: ts.Symbol | undefined): boolean {
+  return symbol?.declarations?.some((d) => !/\/(gen|node_modules)\//.test(d.getSourceFile().fileName)) ?? false;
+}
+
+function isPublic(member: ts.Symbol): boolean {
+  const modifiers = member.valueDeclaration ? ts.getCombinedModifierFlags(member.valueDeclaration) : 0;
+  return !(modifiers & ts.ModifierFlags.NonPublicAccessibilityModifier) && !member.name.startsWith('#');
+}
+
+/** Describes a type that the caller supplies if input is true, and otherwise one that it receives. */
+function describe(path: string, type: ts.Type, input: boolean): void {
+  const isClass = ((type.getSymbol()?.flags ?? 0) & ts.SymbolFlags.Class) !== 0;
+  if (type.isUnion() && input) {
+    for (const member of type.types) describe(path, member, input); // an input may accept more
+  } else if (type.isIntersection() || (type.flags & ts.TypeFlags.Object && !isClass && isHandWritten(type.getSymbol()))) {
+    describeMembers(path, type, input);
+  } else {
+    console.log(`${path}: ${checker.typeToString(type, undefined, ts.TypeFormatFlags.NoTruncation)}`);
+  }
+}
+
+function describeMembers(path: string, type: ts.Type, input: boolean): void {
+  const members = checker.getPropertiesOfType(type).filter(isPublic);
+  for (const member of members) describe(`${path}.${member.name}`, checker.getTypeOfSymbol(member), input);
+  if (input) describeRequired(path, members.filter((m) => !(m.flags & ts.SymbolFlags.Optional)).length, members.length);
+  for (const signature of type.getCallSignatures()) describeSignature(path, signature, input);
+}
+
+function describeSignature(path: string, signature: ts.Signature, input: boolean): void {
+  signature.parameters.forEach((p, i) => describe(`${path}(${i})`, checker.getTypeOfSymbol(p), !input));
+  describe(`${path}()`, signature.getReturnType(), input);
+  const required = signature.getDeclaration()?.parameters.filter((p) => !p.dotDotDotToken && !checker.isOptionalParameter(p));
+  if (!input) describeRequired(path, required?.length ?? 0, signature.parameters.length);
+}
+
+function describeRequired(path: string, required: number, total: number): void {
+  for (let count = required; count <= total; count++) console.log(`${path} requires at most ${count}`);
+}
+
+for (const symbol of exported) {
+  const target = resolve(symbol);
+  console.log(symbol.name);
+  if (!isHandWritten(target)) continue;
+  if (target.flags & ts.SymbolFlags.Type) describeMembers(symbol.name, checker.getDeclaredTypeOfSymbol(target), false);
+  // A class that is exported only as a type has no public constructor.
+  if (target.flags & ts.SymbolFlags.Value && !symbol.declarations?.some(ts.isTypeOnlyExportDeclaration)) {
+    const value = checker.getTypeOfSymbol(target);
+    for (const signature of value.getCallSignatures()) describeSignature(symbol.name, signature, false);
+    for (const signature of value.getConstructSignatures()) describeSignature(`new ${symbol.name}`, signature, false);
+  }
+}
