@@ -14,11 +14,19 @@ import (
 )
 
 // tuneRiver is all that the system "river" changes from "river-defaults". River's manual says that FetchCooldown
-// limits throughput; this is the lowest value that it accepts. The poll interval is that of River's own benchmark.
-func tuneRiver(c *river.Config, pool *pgxpool.Config) {
-	c.FetchCooldown = time.Millisecond
-	c.FetchPollInterval = 20 * time.Millisecond
+// limits throughput, but a short one also makes more inserts send a notification. Each load therefore gets the
+// cooldown that suits it. The poll interval is that of River's own benchmark.
+func tuneRiver(cfg config, c *river.Config, pool *pgxpool.Config) {
 	pool.MaxConns = 16
+	if !cfg.Consume {
+		return
+	}
+	c.FetchPollInterval = 20 * time.Millisecond
+	c.FetchCooldown = river.FetchCooldownMin
+	if cfg.Callers > 0 && cfg.Rate == 0 {
+		// Inserts are the limit here, and 100 handlers can still fetch 10,000 jobs a second.
+		c.FetchCooldown = 10 * time.Millisecond
+	}
 }
 
 // Kind implements river.JobArgs.
@@ -45,7 +53,7 @@ func newRiver(cfg config) (client, error) {
 		return nil, err
 	}
 	if cfg.System == "river" {
-		tuneRiver(options, pool)
+		tuneRiver(cfg, options, pool)
 	}
 	if c.pool, err = pgxpool.NewWithConfig(context.Background(), pool); err != nil {
 		return nil, err

@@ -20,12 +20,13 @@ QUEUE, GROUP = "bench", "workers"
 Config = dict[str, Any]
 
 
-def tune_procrastinate(handlers: int) -> tuple[dict[str, Any], dict[str, Any]]:
-    """Return the pool and worker options that the system "procrastinate" changes from "procrastinate-defaults".
+def tune_procrastinate() -> dict[str, Any]:
+    """Return the pool options, which are all that the system "procrastinate" changes from "procrastinate-defaults".
 
-    For short jobs, the manual advises a pool with a connection for each concurrent job and one more.
+    For short jobs, the manual advises a pool large enough that no job waits for a connection. A worker fetches one job
+    at a time, so few run at once, and a connection for each of 100 handlers only costs more CPU time.
     """
-    return {"min_size": 4, "max_size": handlers + 1}, {"concurrency": handlers}
+    return {"min_size": 16, "max_size": 16}
 
 
 class Counter:
@@ -87,10 +88,7 @@ async def run_async_regent(config: Config, counter: Counter) -> None:
 
 
 async def run_procrastinate(config: Config, counter: Counter) -> None:
-    pool_options: dict[str, Any] = {}
-    worker_options = {"concurrency": config["handlers"]}
-    if config["system"] == "procrastinate":
-        pool_options, worker_options = tune_procrastinate(config["handlers"])
+    pool_options = tune_procrastinate() if config["system"] == "procrastinate" else {}
     # Procrastinate warns about an app in the main module, which matters only if another module imports it.
     logging.getLogger("procrastinate.blueprints").setLevel(logging.ERROR)
     app = procrastinate.App(connector=procrastinate.PsycopgConnector(conninfo=config["dsn"], **pool_options))
@@ -105,7 +103,8 @@ async def run_procrastinate(config: Config, counter: Counter) -> None:
         for left in range(config["fill"], 0, -len(config["payloads"])):
             await handle.batch_defer_async(*config["payloads"][:left])
         if await_start():
-            worker = asyncio.create_task(app.run_worker_async(install_signal_handlers=False, **worker_options))
+            work = app.run_worker_async(concurrency=config["handlers"], install_signal_handlers=False)
+            worker = asyncio.create_task(work)
             await stop_event().wait()
             worker.cancel()  # the documented way to stop gracefully
             with contextlib.suppress(asyncio.CancelledError):

@@ -27,7 +27,8 @@ type Consume = (handle: (id: string) => void, stop: AbortSignal) => Promise<void
 
 /**
  * All that the system "pg-boss" changes from "pg-boss-defaults". By default each handler fetches one job every two
- * seconds. For a backlog, the manual advises batches and fetching without a pause while they are full.
+ * seconds. For a backlog, the manual advises batches and fetching without a pause while they are full. A few
+ * handlers with batches of 500 cost the least CPU time per job; larger batches gain nothing.
  */
 function tunePgBoss(handlers: number): WorkOptions {
   return { localConcurrency: Math.min(handlers, 4), batchSize: 500, burstWhenBatchFull: true, pollingIntervalSeconds: 0.5 };
