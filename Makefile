@@ -46,6 +46,7 @@ test test-race test-compat test-cluster test-browser test-long test-model test-m
 
 test: ## Run the tests; they start their own PostgreSQL
 	$(GO) test -vet=off -timeout 20m ./...
+	$(GO) -C cmd/peers test -vet=off .
 
 test-race: ## Run the tests of concurrent Go code with the race detector
 	$(if $(RACE),$(GO) test -race -vet=off -timeout 20m $(RACE_PACKAGES),@echo 'skipped: the race detector needs a C compiler')

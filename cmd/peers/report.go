@@ -66,13 +66,17 @@ func printReport(out io.Writer, outcomes []outcome) {
 	for _, o := range outcomes {
 		label := o.name
 		for _, r := range o.runs {
-			if results := o.results[r.system]; len(results) > 0 && results[0].ClientCPUus != nil && results[0].Op != "read" && results[0].Unit == "message" {
+			if results := o.results[r.system]; len(results) > 0 && movesMessages(results[0]) {
 				fmt.Fprintf(w, "%s\t%s\t%s\n", label, r.system, strings.Join(cpuColumns(results), "\t"))
 				label = ""
 			}
 		}
 	}
 	_ = w.Flush()
+}
+
+func movesMessages(r *benchkit.Result) bool {
+	return r.ClientCPUus != nil && slices.Contains([]string{"push", "take", "drain", "e2e"}, r.Op)
 }
 
 // comparisonLines returns the last five columns for each comparison of a row, and at least one line.

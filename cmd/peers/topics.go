@@ -18,7 +18,7 @@ var topics = []topic{
 	{"sql", true, sqlWorkloads},
 	{"status", true, statusWorkloads("10k", "10,000", 10_000)},
 	{"kv", true, kvWorkloads},
-	{"timers", true, timerWorkloads},
+	{"timers", false, timerWorkloads},
 	{"archive", false, archiveWorkloads},
 	{"console", false, consoleWorkloads},
 	{"cost", false, costWorkloads},
