@@ -39,11 +39,11 @@ func newSuiteCmd() *cobra.Command {
 		Use:   "suite",
 		Short: "Run the workloads and print the comparison",
 		Long: `Starts a private PostgreSQL with fsync on, and runs the systems of each workload in alternation.
-Each flag can also be set in the environment: --rows as BENCH_ROWS, and so on.`,
+The flags other than --released can also be set in the environment: --rows as BENCH_ROWS, and so on.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			for _, name := range []string{"released", "topics", "rows", "systems", "rounds", "seconds", "list"} {
-				variable := "BENCH_" + strings.ToUpper(name)
+			for _, variable := range []string{"BENCH_TOPICS", "BENCH_ROWS", "BENCH_SYSTEMS", "BENCH_ROUNDS", "BENCH_SECONDS", "BENCH_LIST"} {
+				name := strings.ToLower(strings.TrimPrefix(variable, "BENCH_"))
 				if value := os.Getenv(variable); value != "" && !cmd.Flags().Changed(name) {
 					if err := cmd.Flags().Set(name, value); err != nil {
 						return fmt.Errorf("%s: %w", variable, err)
@@ -109,7 +109,11 @@ func (s *suite) selected() ([]workload, error) {
 		return found
 	}
 	for _, t := range topics {
-		whole := matches("--topics", s.topics, t.name, "all") || t.byDefault && len(s.topics)+len(s.rows) == 0
+		names := []string{t.name, "all"}
+		if slices.Contains(everydayTopics, t.name) {
+			names = append(names, "everyday")
+		}
+		whole := matches("--topics", s.topics, names...) || t.byDefault && len(s.topics)+len(s.rows) == 0
 		for _, w := range t.workloads {
 			if !matches("--rows", s.rows, w.name) && !whole {
 				continue

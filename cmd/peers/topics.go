@@ -28,6 +28,9 @@ var topics = []topic{
 	{"counters", false, counterWorkloads},
 }
 
+// everydayTopics are also selected by the name everyday, which they had together in the released version.
+var everydayTopics = []string{"applications", "sql", "status"}
+
 const (
 	// wideDrain has more than the usual 10,000 partitions, so that it lasts a second at 20,000 messages a second.
 	wideDrain = "application --op drain --partitions 25000"
