@@ -32,6 +32,10 @@ sql:
           - {column: queen.pop_row.keys, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.pop_row.trace_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.pop_row.producer_subs, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.slice_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.slice_row.keys, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.slice_row.trace_ids, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.slice_row.producer_subs, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.sink_segment_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.sink_segment_row.keys, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.sink_segment_row.trace_ids, go_type: {type: string, pointer: true, slice: true}}
@@ -60,6 +64,12 @@ sql:
           queen_verify_range_row: VerifyRangeRow
           queen_push_row: PushRow
           queen_pop_row: PopRow
+          queen_slice_row: SliceRow
+          queen_subscription_row: SubscriptionRow
+          queen_pending_partition_row: PendingPartitionRow
+          queen_changes_row: ChangesRow
+          queen_completion_row: CompletionRow
+          queen_extension_row: ExtensionRow
           queen_pop_fill_row: PopFillRow
           queen_ack_row: AckRow
           queen_transaction_row: TransactionRow

@@ -40,12 +40,12 @@ var logInvariants = []invariant{
 		WHERE (p.last_write_at, p.id) <= (w.last_empty_scan_at - interval '1 second', w.last_empty_scan_id) AND p.head_offset > coalesce(c.committed, -1)
 		  AND p.id <> ALL (w.held)`},
 	{"pending state: the scan agrees with the partition head", `
-		SELECT concat_ws(' ', g.consumer_group, o.id, o.pending, o.committed, h.head_offset, c.committed)
+		SELECT concat_ws(' ', g.consumer_group, o.id, o.head_offset, o.committed, h.head_offset, c.committed)
 		FROM (SELECT DISTINCT c.consumer_group FROM queen.log_consumers c) g
-		CROSS JOIN LATERAL queen._pending(g.consumer_group) o
+		CROSS JOIN LATERAL queen._group_partitions(g.consumer_group) o
 		JOIN queen.partition_head h ON h.id = o.id
 		LEFT JOIN queen.log_consumers c ON c.partition_id = o.id AND c.consumer_group = g.consumer_group
-		WHERE o.pending <> (h.head_offset > coalesce(c.committed, -1))
+		WHERE o.head_offset <> h.head_offset
 		   OR (o.blocked_until, o.committed) IS DISTINCT FROM (coalesce(c.lease_expires_at, c.retry_at), c.committed)`},
 	{"lease ownership: a lease id belongs to one group", `
 		SELECT worker_id FROM queen.log_consumers WHERE worker_id IS NOT NULL

@@ -138,6 +138,140 @@ func (q *Queries) AckUpto(ctx context.Context, arg AckUptoParams) ([]AckRow, err
 	return items, nil
 }
 
+const claim = `-- name: Claim :many
+SELECT partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets FROM queen.log_claim_v1(
+    p_queue => $1::text,
+    p_consumer_group => $2::text,
+    p_partition_ids => $3::uuid[],
+    p_ready_seconds => $4::double precision[],
+    p_batch => $5::integer,
+    p_max_partitions => nullif($6::integer, -1),
+    p_lease_mode => $7::text,
+    p_lease_seconds => $8::integer,
+    p_may_wait => $9::boolean,
+    p_tenant_id => $10::uuid)
+`
+
+type ClaimParams struct {
+	Queue         string
+	ConsumerGroup string
+	PartitionIds  []uuid.UUID
+	ReadySeconds  []float64
+	Batch         int32
+	MaxPartitions int32
+	LeaseMode     string
+	LeaseSeconds  *int32
+	MayWait       bool
+	TenantID      uuid.UUID
+}
+
+// Claim leases messages for a registered group from the given partitions, or from any if there are none.
+// MaxPartitions -1 selects the default.
+func (q *Queries) Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error) {
+	rows, err := q.db.Query(ctx, claim,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.PartitionIds,
+		arg.ReadySeconds,
+		arg.Batch,
+		arg.MaxPartitions,
+		arg.LeaseMode,
+		arg.LeaseSeconds,
+		arg.MayWait,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []SliceRow
+	for rows.Next() {
+		var i SliceRow
+		if err := rows.Scan(
+			&i.PartitionID,
+			&i.Partition,
+			&i.HeadOffset,
+			&i.Skipped,
+			&i.LeaseID,
+			&i.LeaseExpiresAt,
+			&i.DeliveryAttempt,
+			&i.CreatedAt,
+			&i.IDBase,
+			&i.SegmentBase,
+			&i.MessageIds,
+			&i.FirstOffset,
+			&i.LastOffset,
+			&i.Payloads,
+			&i.TransactionIds,
+			&i.Keys,
+			&i.TraceIds,
+			&i.ProducerSubs,
+			&i.Offsets,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const complete = `-- name: Complete :many
+SELECT item, error, lease_released, noop, completed, conflated FROM queen.log_complete_v1(
+    p_partition_ids => $1::uuid[],
+    p_consumer_groups => $2::text[],
+    p_lease_ids => $3::text[],
+    p_offsets => $4::bigint[],
+    p_skip_locked => $5::boolean,
+    p_tenant_id => $6::uuid)
+`
+
+type CompleteParams struct {
+	PartitionIds   []uuid.UUID
+	ConsumerGroups []string
+	LeaseIds       []string
+	Offsets        []int64
+	SkipLocked     bool
+	TenantID       uuid.UUID
+}
+
+// Complete completes the messages of each lease up to an offset. With SkipLocked, a locked cursor has no row.
+func (q *Queries) Complete(ctx context.Context, arg CompleteParams) ([]CompletionRow, error) {
+	rows, err := q.db.Query(ctx, complete,
+		arg.PartitionIds,
+		arg.ConsumerGroups,
+		arg.LeaseIds,
+		arg.Offsets,
+		arg.SkipLocked,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []CompletionRow
+	for rows.Next() {
+		var i CompletionRow
+		if err := rows.Scan(
+			&i.Item,
+			&i.Error,
+			&i.LeaseReleased,
+			&i.Noop,
+			&i.Completed,
+			&i.Conflated,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const extendLease = `-- name: ExtendLease :one
 SELECT renewed, expires_at FROM queen.log_extend_lease_v1(
     p_lease_id => $1::text,
@@ -157,6 +291,45 @@ func (q *Queries) ExtendLease(ctx context.Context, arg ExtendLeaseParams) (Lease
 	var i LeaseRow
 	err := row.Scan(&i.Renewed, &i.ExpiresAt)
 	return i, err
+}
+
+const extendLeases = `-- name: ExtendLeases :many
+SELECT item, renewed, expires_at, locked FROM queen.log_extend_leases_v1(
+    p_lease_ids => $1::text[],
+    p_seconds => $2::integer,
+    p_tenant_id => $3::uuid)
+`
+
+type ExtendLeasesParams struct {
+	LeaseIds []string
+	Seconds  int32
+	TenantID uuid.UUID
+}
+
+// ExtendLeases extends the given leases without waiting for locks.
+func (q *Queries) ExtendLeases(ctx context.Context, arg ExtendLeasesParams) ([]ExtensionRow, error) {
+	rows, err := q.db.Query(ctx, extendLeases, arg.LeaseIds, arg.Seconds, arg.TenantID)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []ExtensionRow
+	for rows.Next() {
+		var i ExtensionRow
+		if err := rows.Scan(
+			&i.Item,
+			&i.Renewed,
+			&i.ExpiresAt,
+			&i.Locked,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
 }
 
 const fetch = `-- name: Fetch :many
@@ -753,6 +926,56 @@ func (q *Queries) SearchMessages(ctx context.Context, arg SearchMessagesParams) 
 	var result []byte
 	err := row.Scan(&result)
 	return result, err
+}
+
+const subscribe = `-- name: Subscribe :many
+SELECT queue_id, conflation, min_pop_wait_time FROM queen.log_subscribe_v1(
+    p_queue => $1::text,
+    p_consumer_group => $2::text,
+    p_subscription_mode => $3::text,
+    p_subscription_from => $4::text,
+    p_conflation => $5::boolean,
+    p_waited_ms => $6::integer,
+    p_tenant_id => $7::uuid)
+`
+
+type SubscribeParams struct {
+	Queue            string
+	ConsumerGroup    string
+	SubscriptionMode string
+	SubscriptionFrom *string
+	Conflation       bool
+	WaitedMs         *int32
+	TenantID         uuid.UUID
+}
+
+// Subscribe registers a group on a queue. It returns one row, or none if that is not possible now.
+func (q *Queries) Subscribe(ctx context.Context, arg SubscribeParams) ([]SubscriptionRow, error) {
+	rows, err := q.db.Query(ctx, subscribe,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.SubscriptionMode,
+		arg.SubscriptionFrom,
+		arg.Conflation,
+		arg.WaitedMs,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []SubscriptionRow
+	for rows.Next() {
+		var i SubscriptionRow
+		if err := rows.Scan(&i.QueueID, &i.Conflation, &i.MinPopWaitTime); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
 }
 
 const transaction = `-- name: Transaction :many

@@ -47,6 +47,17 @@ type ChangedRow struct {
 	Error            *string
 }
 
+// What was committed since an earlier position: new segments in the first three arrays, and queues whose options or groups changed in the last two. If complete is false, anything may have changed.
+type ChangesRow struct {
+	Position         string
+	Complete         bool
+	QueueIds         []uuid.UUID
+	PartitionIds     []uuid.UUID
+	EndOffsets       []int64
+	ChangedTenantIds []uuid.UUID
+	ChangedQueues    []string
+}
+
 // Lifetime totals of all servers, with the dead letter count and retained bytes as last refreshed. updated_at is the time of the latest metrics flush, or null before the first.
 type ClusterMetricsRow struct {
 	PushRequests  int64
@@ -71,6 +82,16 @@ type CompactRow struct {
 	Done       bool
 	FramesRead int64
 	FramesKept int64
+}
+
+// The result of completing a lease up to an offset; item is its position in the call, from 0. completed counts the delivered messages that the call completed, and conflated the offsets that it completed without their delivery.
+type CompletionRow struct {
+	Item          int32
+	Error         *string
+	LeaseReleased bool
+	Noop          bool
+	Completed     int64
+	Conflated     *int64
 }
 
 // A dead letter. payload is a copy taken when the message failed, or null if the message had already been deleted. id identifies the dead letter and message_id the original message.
@@ -102,6 +123,14 @@ type DoctorRow struct {
 type EncryptedQueueRow struct {
 	TenantID uuid.UUID
 	Queue    string
+}
+
+// The result of extending one lease; item is its position in the call, from 0. renewed counts the partitions in which it was extended. locked means that another transaction prevented this in at least one.
+type ExtensionRow struct {
+	Item      int32
+	Renewed   int32
+	ExpiresAt *time.Time
+	Locked    bool
 }
 
 // A slice of one segment for the request entry with the zero-based index entry. The first row of each entry has no payloads, only the log bounds or an error. Message i has offset first_offset + i (offsets[i] after compaction) and id id_base + (offset - segment_base).
@@ -248,6 +277,15 @@ type MessageRow struct {
 	HasQueueMode   bool
 	Groups         []byte
 	Options        []byte
+}
+
+// A partition with messages that a group has not completed. ready_in_seconds is the time until its lease, back-off or delay ends. If it is ready now, the value is negative and gives the time of its last delivery or, without one, write.
+type PendingPartitionRow struct {
+	Item           int32
+	PartitionID    uuid.UUID
+	HeadOffset     int64
+	Leased         bool
+	ReadyInSeconds float64
 }
 
 // Milliseconds a queue asks a pop to wait for a full batch, and the messages it could take now.
@@ -550,6 +588,29 @@ type SinkWindowRow struct {
 	Manifest    string
 }
 
+// Delivered messages of one segment. Message i has the offset first_offset + i, or offsets[i] after compaction. With k = offset - segment_base, its id is message_ids[k], or id_base + k if that array is NULL. Both count from 0. lease_id is empty with autoAck. skipped, on the first slice of a partition, counts the offsets that retention deleted unread.
+type SliceRow struct {
+	PartitionID     uuid.UUID
+	Partition       string
+	HeadOffset      int64
+	Skipped         *int64
+	LeaseID         string
+	LeaseExpiresAt  *time.Time
+	DeliveryAttempt int32
+	CreatedAt       time.Time
+	IDBase          uuid.UUID
+	SegmentBase     int64
+	MessageIds      []uuid.UUID
+	FirstOffset     int64
+	LastOffset      int64
+	Payloads        []string
+	TransactionIds  []*string
+	Keys            []*string
+	TraceIds        []*string
+	ProducerSubs    []*string
+	Offsets         []int64
+}
+
 // The result of replaying part of a spool file. replayed is false if the file was at a different position and nothing was stored. position is the current position. groups lists the zero-based push groups that stored messages, and frames the number stored by each.
 type SpoolStepRow struct {
 	Replayed bool
@@ -589,6 +650,13 @@ type StreamStateRow struct {
 	Key       string
 	Value     []byte
 	UpdatedAt time.Time
+}
+
+// The settings that apply to the pops of a consumer group on a queue.
+type SubscriptionRow struct {
+	QueueID        uuid.UUID
+	Conflation     bool
+	MinPopWaitTime int32
 }
 
 // A successful task claim: the fencing token needed to renew and release it, and the lease duration in milliseconds.

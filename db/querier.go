@@ -28,6 +28,11 @@ type Querier interface {
 	ApplyTimers(ctx context.Context, arg ApplyTimersParams) ([]TimerResultRow, error)
 	// CancelTimer deletes a timer of the session's tenant.
 	CancelTimer(ctx context.Context, queue string, timerKey string) (TimerResultRow, error)
+	// CheckPartitions returns the (partition, group) pairs that have pending messages, and when each will be ready.
+	CheckPartitions(ctx context.Context, partitionIds []uuid.UUID, consumerGroups []string) ([]PendingPartitionRow, error)
+	// Claim leases messages for a registered group from the given partitions, or from any if there are none.
+	// MaxPartitions -1 selects the default.
+	Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error)
 	// ClaimTask tries to claim a task and returns no row if it is unavailable. The caller must renew the claim.
 	ClaimTask(ctx context.Context, task string, holder string) ([]TaskClaimRow, error)
 	// CleanupPartitionsStep deletes empty partitions that have been unused for the given number of days.
@@ -39,6 +44,8 @@ type Querier interface {
 	CompactDue(ctx context.Context, maxRows int32, after uuid.UUID) ([]uuid.UUID, error)
 	// CompactStep runs one bounded compaction step on a partition.
 	CompactStep(ctx context.Context, partitionID uuid.UUID, maxFrames int32) (CompactRow, error)
+	// Complete completes the messages of each lease up to an offset. With SkipLocked, a locked cursor has no row.
+	Complete(ctx context.Context, arg CompleteParams) ([]CompletionRow, error)
 	// ConfigureQueue creates a queue or changes its options, and returns the full configuration.
 	ConfigureQueue(ctx context.Context, arg ConfigureQueueParams) (json.RawMessage, error)
 	// CountPushed pushes messages like PushMany and returns only the number stored.
@@ -75,6 +82,8 @@ type Querier interface {
 	ExpireStreamStateStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// ExtendLease extends all active leases with the given lease id.
 	ExtendLease(ctx context.Context, arg ExtendLeaseParams) (LeaseRow, error)
+	// ExtendLeases extends the given leases without waiting for locks.
+	ExtendLeases(ctx context.Context, arg ExtendLeasesParams) ([]ExtensionRow, error)
 	// Fetch reads messages by offset. The first row of each entry has the bounds of its log.
 	Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error)
 	// FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
@@ -172,6 +181,8 @@ type Querier interface {
 	LimitTransaction(ctx context.Context, milliseconds int64) error
 	// ListAPIKeys returns a tenant's API keys, including revoked ones, without their secrets.
 	ListAPIKeys(ctx context.Context, tenantID *uuid.UUID) ([]APIKeyRow, error)
+	// ListChanges returns the segments and queue changes that were committed since the position of an earlier call.
+	ListChanges(ctx context.Context, arg ListChangesParams) (ChangesRow, error)
 	// ListConsumerGroups returns the consumer groups as JSON, one entry per group and queue.
 	ListConsumerGroups(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
 	// ListDeadLetters returns dead letters, newest first, optionally for one queue or group.
@@ -200,6 +211,8 @@ type Querier interface {
 	ListNamespaces(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
 	// ListPartitions returns a page of a queue's partitions with the position of one group.
 	ListPartitions(ctx context.Context, arg ListPartitionsParams) ([]byte, error)
+	// ListPending returns the partitions in which a group has pending messages.
+	ListPending(ctx context.Context, arg ListPendingParams) ([]PendingPartitionRow, error)
 	// ListQueueMetrics returns the most recent minute of metrics for each recently active queue.
 	ListQueueMetrics(ctx context.Context) ([]QueueMetricsRow, error)
 	// ListQueueStats returns a page of queues with their stored counts.
@@ -364,6 +377,8 @@ type Querier interface {
 	// StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,
 	// and a nil LeaseID means no ack.
 	StreamCycle(ctx context.Context, arg StreamCycleParams) ([]byte, error)
+	// Subscribe registers a group on a queue. It returns one row, or none if that is not possible now.
+	Subscribe(ctx context.Context, arg SubscribeParams) ([]SubscriptionRow, error)
 	// SummarizeDeadLetters counts matching dead letters and groups them by error.
 	SummarizeDeadLetters(ctx context.Context, arg SummarizeDeadLettersParams) ([]byte, error)
 	// TimerBacklog measures the due timers of all tenants.

@@ -49,6 +49,32 @@ SELECT * FROM queen.log_pop_v1(
     p_hold => @hold::boolean,
     p_apart => @apart::boolean);
 
+-- name: Subscribe :many
+-- Subscribe registers a group on a queue. It returns one row, or none if that is not possible now.
+SELECT * FROM queen.log_subscribe_v1(
+    p_queue => @queue::text,
+    p_consumer_group => @consumer_group::text,
+    p_subscription_mode => @subscription_mode::text,
+    p_subscription_from => sqlc.narg('subscription_from')::text,
+    p_conflation => @conflation::boolean,
+    p_waited_ms => sqlc.narg('waited_ms')::integer,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: Claim :many
+-- Claim leases messages for a registered group from the given partitions, or from any if there are none.
+-- MaxPartitions -1 selects the default.
+SELECT * FROM queen.log_claim_v1(
+    p_queue => @queue::text,
+    p_consumer_group => @consumer_group::text,
+    p_partition_ids => @partition_ids::uuid[],
+    p_ready_seconds => @ready_seconds::double precision[],
+    p_batch => @batch::integer,
+    p_max_partitions => nullif(@max_partitions::integer, -1),
+    p_lease_mode => @lease_mode::text,
+    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
+    p_may_wait => @may_wait::boolean,
+    p_tenant_id => @tenant_id::uuid);
+
 -- name: PopLanes :many
 -- PopLanes leases the next messages of the given partitions, with a separate lease for each partition.
 SELECT * FROM queen.log_pop_lanes_v1(
@@ -128,6 +154,23 @@ SELECT * FROM queen.log_ack_upto_v1(
     p_lease_ids => @lease_ids::text[],
     p_offsets => @offsets::bigint[],
     p_ok => @ok::boolean);
+
+-- name: Complete :many
+-- Complete completes the messages of each lease up to an offset. With SkipLocked, a locked cursor has no row.
+SELECT * FROM queen.log_complete_v1(
+    p_partition_ids => @partition_ids::uuid[],
+    p_consumer_groups => @consumer_groups::text[],
+    p_lease_ids => @lease_ids::text[],
+    p_offsets => @offsets::bigint[],
+    p_skip_locked => @skip_locked::boolean,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: ExtendLeases :many
+-- ExtendLeases extends the given leases without waiting for locks.
+SELECT * FROM queen.log_extend_leases_v1(
+    p_lease_ids => @lease_ids::text[],
+    p_seconds => @seconds::integer,
+    p_tenant_id => @tenant_id::uuid);
 
 -- name: ExtendLease :one
 -- ExtendLease extends all active leases with the given lease id.

@@ -102,10 +102,10 @@ BEGIN
     -- A batch that spans segments is also completed in one step, if acknowledged in delivery order.
     PERFORM queen.log_push_v1(ARRAY['parts'], ARRAY['a'], ARRAY[cardinality(x)], x, x) FROM (VALUES ('{1}'::text[]), ('{2,3}'), ('{4,5}')) v (x);
     PERFORM queen.log_pop_v1('parts', p_consumer_group => 'g', p_batch => 4, p_subscription_mode => 'all');
-    SELECT queen._complete_batches('00000000-0000-0000-0000-000000000001', ARRAY[c.partition_id], '{g}', ARRAY[c.worker_id], '{4}', '{1,3,2,4}', array_fill('completed'::text, ARRAY[4])) AS swapped,
-           queen._complete_batches('00000000-0000-0000-0000-000000000001', ARRAY[c.partition_id], '{g}', ARRAY[c.worker_id], '{4}', '{1,2,3,4}', array_fill('completed'::text, ARRAY[4])) AS whole
+    SELECT queen._whole_batches(ARRAY[c.partition_id], '{g}', ARRAY[c.worker_id], '{4}', '{1,3,2,4}', '{completed}') AS swapped,
+           queen._whole_batches(ARRAY[c.partition_id], '{g}', ARRAY[c.worker_id], '{4}', '{1,2,3,4}', '{completed}') AS whole, c.worker_id
     INTO r FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'parts';
-    ASSERT r.swapped = '{}' AND r.whole = '{1}', 'got ' || r;
+    ASSERT r.swapped = '{NULL}' AND r.whole = ARRAY[r.worker_id], 'got ' || r;
 
     -- A batched ack does not find a deleted queue or that of another tenant.
     CREATE TEMP TABLE work ON COMMIT DROP AS SELECT t.* FROM pg_temp.take('together') t;

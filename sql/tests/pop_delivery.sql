@@ -22,6 +22,12 @@ CREATE FUNCTION pg_temp.pop(p_queue text, p_batch integer, p_group text DEFAULT 
 RETURNS queen.pop_row[] LANGUAGE sql AS $$
     SELECT coalesce(array_agg(r), '{}') FROM queen.log_pop_v1(p_queue, p_partition, p_group, p_batch, p_max, p_lease, p_auto, 'all') r
 $$;
+-- Claims from the given partitions, each under its own lease.
+CREATE FUNCTION pg_temp.claim(r_queue queen.queues, p_batch integer, p_max integer, p_ids uuid[]) RETURNS SETOF queen.slice_row LANGUAGE sql AS $$
+    INSERT INTO queen.consumer_groups_metadata (consumer_group, queue_id, subscription_mode, subscription_timestamp)
+    VALUES ('g', r_queue.id, 'all', 'epoch') ON CONFLICT DO NOTHING;
+    SELECT * FROM queen.log_claim_v1(r_queue.name, 'g', p_ids, NULL, p_batch, p_max, 'separate', 30)
+$$;
 CREATE FUNCTION pg_temp.cursor(p_queue text, p_group text DEFAULT 'g', p_partition text DEFAULT 'p') RETURNS queen.log_consumers LANGUAGE sql AS $$
     SELECT * FROM queen.log_consumers c WHERE c.partition_id = pg_temp.partition_id(p_queue, p_partition) AND c.consumer_group = p_group
 $$;
@@ -298,7 +304,7 @@ BEGIN
     ASSERT (SELECT count(DISTINCT v.partition_id) = 2 FROM unnest(r) v), 'the two that are left';
     ASSERT NOT EXISTS (
         SELECT FROM queen.queues q
-        CROSS JOIN LATERAL queen._pop_queue(q, 'g', 4, 50, 30, false, 'all', NULL, false, true, ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = q.id))
+        CROSS JOIN LATERAL pg_temp.claim(q, 4, 50, ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = q.id))
         WHERE q.name = 'apart'), 'what is leased is not claimed, whoever proposes it';
 END $$;
 
@@ -313,27 +319,27 @@ BEGIN
     PERFORM pg_temp.push('twice', 1, 3, i::text) FROM generate_series(1, 4) i;
     SELECT q.* INTO r_queue FROM queen.queues q WHERE q.name = 'twice';
     v_ids := ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = r_queue.id ORDER BY p.name);
-    ASSERT (SELECT count(*) = 1 AND min(v.first_offset) = 0 FROM queen._pop_queue(r_queue, 'g', 1, 9, 30, false, 'all', NULL, false, true, v_ids[1:1] || v_ids[1:1] || v_ids[1:1]) v), 'first contact';
+    ASSERT (SELECT count(*) = 1 AND min(v.first_offset) = 0 FROM pg_temp.claim(r_queue, 1, 9, v_ids[1:1] || v_ids[1:1] || v_ids[1:1]) v), 'first contact';
     PERFORM pg_temp.pop('twice', 1, p_auto => true, p_partition => i::text) FROM generate_series(2, 4) i;
     ASSERT (SELECT count(*) = 2 AND count(DISTINCT v.partition_id) = 2 AND bool_and(v.first_offset = 1)
-            FROM queen._pop_queue(r_queue, 'g', 1, 9, 30, false, 'all', NULL, false, true, v_ids[2:3] || v_ids[2:3] || v_ids[2:2]) v), 'one batch in flight a partition';
+            FROM pg_temp.claim(r_queue, 1, 9, v_ids[2:3] || v_ids[2:3] || v_ids[2:2]) v), 'one batch in flight a partition';
     ASSERT (SELECT bool_and(c.batch_end = 1) FROM queen.log_consumers c WHERE c.partition_id = ANY (v_ids[2:3]));
     v_full := v_ids[4];
 
     PERFORM pg_temp.push('emptied', 1, 1, i::text) FROM generate_series(1, 3) i;
     v_empty := ARRAY(SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'emptied');
     PERFORM pg_temp.pop('emptied', 1, p_auto => true, p_partition => i::text) FROM generate_series(1, 3) i;
-    ASSERT (SELECT count(*) = 1 AND min(v.partition_id::text) = v_full::text FROM queen._pop_queue(r_queue, 'g', 1, 1, 30, false, 'all', NULL, false, true, v_empty || v_full) v);
+    ASSERT (SELECT count(*) = 1 AND min(v.partition_id::text) = v_full::text FROM pg_temp.claim(r_queue, 1, 1, v_empty || v_full) v);
 
     PERFORM pg_temp.push('gone', 2, 2);
     v_ids := ARRAY[pg_temp.partition_id('gone')];
     SELECT q.* INTO r_queue FROM queen.queues q WHERE q.name = 'gone';
     PERFORM pg_temp.pop('gone', 1, p_auto => true);
     UPDATE queen.log_segments s SET payloads = '{0}', offsets = '{0}', frames = 1 WHERE s.partition_id = v_ids[1] AND s.base_offset = 0;
-    ASSERT (SELECT count(*) = 1 AND min(v.first_offset) = 2 FROM queen._pop_queue(r_queue, 'g', 1, 1, 30, false, 'all', NULL, false, true, v_ids) v), 'compacted behind the cursor';
+    ASSERT (SELECT count(*) = 1 AND min(v.first_offset) = 2 FROM pg_temp.claim(r_queue, 1, 1, v_ids) v), 'compacted behind the cursor';
     UPDATE queen.log_consumers c SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL WHERE c.partition_id = v_ids[1];
     UPDATE queen.log_segments s SET payloads = '{0,NULL}', offsets = NULL, frames = 2 WHERE s.partition_id = v_ids[1] AND s.base_offset = 0;
-    ASSERT (SELECT count(*) = 1 AND min(v.first_offset) = 2 FROM queen._pop_queue(r_queue, 'g', 1, 1, 30, false, 'all', NULL, false, true, v_ids) v), 'a lost frame';
+    ASSERT (SELECT count(*) = 1 AND min(v.first_offset) = 2 FROM pg_temp.claim(r_queue, 1, 1, v_ids) v), 'a lost frame';
 END $$;
 
 -- With p_apart, a call stops after 16 MiB.
@@ -344,7 +350,7 @@ BEGIN
     PERFORM queen.push_v1('large', to_json(repeat('a', 1000000)), i::text) FROM generate_series(1, 24) i;
     SELECT q.* INTO r_queue FROM queen.queues q WHERE q.name = 'large';
     INSERT INTO queen.log_consumers (partition_id, consumer_group) SELECT p.id, 'g' FROM queen.log_partitions p WHERE p.queue_id = r_queue.id;
-    ASSERT (SELECT count(*) = 17 FROM queen._pop_queue(r_queue, 'g', 1, 24, 30, false, 'all', NULL, false, true, ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = r_queue.id)));
+    ASSERT (SELECT count(*) = 17 FROM pg_temp.claim(r_queue, 1, 24, ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = r_queue.id)));
     ASSERT (SELECT count(*) = 17 FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id WHERE p.queue_id = r_queue.id AND c.worker_id IS NOT NULL), 'and leased';
 END $$;
 

@@ -29,6 +29,7 @@ BEGIN
             offsets = CASE WHEN s.base_offset = 3 THEN '{}' ELSE ARRAY[s.base_offset, s.base_offset + 2] END
         FROM queen.log_partitions p WHERE p.id = v_id AND s.partition_id = v_id AND p.name = 'compacted' AND s.base_offset IN (0, 3);
         UPDATE queen.log_partitions p SET log_start = 3 WHERE p.id = v_id AND p.name = 'cut';
+        UPDATE queen.log_partitions p SET removed_frames = 4 WHERE p.id = v_id AND p.name = 'compacted';
         DELETE FROM queen.log_segments s USING queen.log_partitions p WHERE p.id = v_id AND s.partition_id = v_id AND p.name = 'hole' AND s.base_offset IN (0, 2);
     END LOOP;
 END $$;
@@ -75,7 +76,10 @@ BEGIN
         PERFORM pg_temp.free();
     END LOOP;
 
-    -- The batch size and the cap apply to the whole call; the last slice is shortened.
+    -- The batch size and the cap apply to the whole call; the last slice is shortened. Messages that were
+    -- removed by hand count toward the batch size, so the group moves past them first.
+    UPDATE queen.log_consumers c SET committed = CASE p.name WHEN 'hole' THEN 2 ELSE 3 END
+    FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.name IN ('lost', 'hole', 'cut');
     FOR r IN SELECT * FROM (VALUES (5, 100, NULL, 5), (4, 9, NULL, 4), (100, 3, 3, NULL), (100, 0, 8, NULL), (1, 5, 1, 1)) v (batch, cap, parts, frames) LOOP
         SELECT count(DISTINCT t.partition_id) AS parts, sum(cardinality(t.payloads)) AS frames, count(DISTINCT t.lease_id) AS leases, min(t.lease_id) AS lease_id INTO r_got
         FROM queen.log_pop_v1('together', NULL, 'g', r.batch, r.cap, 30, false, 'all') t;
@@ -86,7 +90,7 @@ BEGIN
 
     -- A lease of one partition is found by its id alone, whatever the call looked at first.
     SELECT t.lease_id, count(*) AS parts INTO r_got
-    FROM queen._pop_queue((SELECT q FROM queen.queues q WHERE q.name = 'together'), 'g', 9, 9, 30, false, 'all', NULL, false, false, ARRAY(
+    FROM queen.log_claim_v1('together', 'g', p_batch => 9, p_max_partitions => 9, p_partition_ids => ARRAY(
         SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
         WHERE q.name = 'together' AND p.name IN ('leased', 'done', 'one') ORDER BY p.name)) t
     GROUP BY 1;

@@ -128,3 +128,27 @@ SELECT
     0::bigint AS available
 WHERE false;
 COMMENT ON VIEW queen.pop_fill_row IS 'Milliseconds a queue asks a pop to wait for a full batch, and the messages it could take now.';
+
+CREATE OR REPLACE VIEW queen.completion_row AS
+SELECT
+    0::integer AS item,
+    NULL::text AS error,
+    false AS lease_released,
+    false AS noop,
+    0::bigint AS completed,
+    NULL::bigint AS conflated
+WHERE false;
+COMMENT ON VIEW queen.completion_row IS
+'The result of completing a lease up to an offset; item is its position in the call, from 0. completed counts the '
+'delivered messages that the call completed, and conflated the offsets that it completed without their delivery.';
+
+CREATE OR REPLACE VIEW queen.extension_row AS
+SELECT
+    0::integer AS item,
+    0::integer AS renewed,
+    NULL::timestamptz AS expires_at,
+    false AS locked
+WHERE false;
+COMMENT ON VIEW queen.extension_row IS
+'The result of extending one lease; item is its position in the call, from 0. renewed counts the partitions in which '
+'it was extended. locked means that another transaction prevented this in at least one.';

@@ -45,26 +45,25 @@ REVOKE ALL ON FUNCTION queen._touch_group(uuid, text, integer) FROM PUBLIC;
  * Isolation: READ COMMITTED.
  * Bounds:    two index lookups per distinct partition and group.
  */
-CREATE OR REPLACE FUNCTION queen._touch_lanes(
+CREATE OR REPLACE FUNCTION queen._touch_partition_groups(
     p_partition_ids uuid[],
-    p_groups text[],
-    p_lease_seconds integer DEFAULT NULL
+    p_groups text[]
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     IF cardinality(p_partition_ids) = 1 THEN
-        PERFORM queen._touch_group(p.queue_id, p_groups[1], p_lease_seconds)
+        PERFORM queen._touch_group(p.queue_id, p_groups[1])
         FROM queen.log_partitions p WHERE p.id = p_partition_ids[1] AND p_groups[1] IS NOT NULL;
         RETURN;
     END IF;
-    PERFORM queen._touch_group(g.queue_id, g.grp, p_lease_seconds)
+    PERFORM queen._touch_group(g.queue_id, g.grp)
     FROM (
         SELECT DISTINCT o.queue_id, u.grp
         FROM (SELECT DISTINCT i.id, i.grp FROM unnest(p_partition_ids, p_groups) i (id, grp) WHERE i.grp IS NOT NULL) u
         CROSS JOIN LATERAL queen._owner(u.id) o
     ) g;
 END $$;
-REVOKE ALL ON FUNCTION queen._touch_lanes(uuid[], text[], integer) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._touch_partition_groups(uuid[], text[]) FROM PUBLIC;
 
 /*
  * Reports whether a group has been inactive on a queue since p_before. A group with no activity row, or with a row

@@ -1,9 +1,9 @@
 /*
  * Records a clock mark (see _mark_clock). Marks are a lower bound for new timestamps if the clock steps back, and
- * provide the safe time when session activity is not visible. Also deletes marks older than a day and the member rows
- * of leases that expired over an hour ago.
+ * provide the safe time when session activity is not visible. Also deletes marks older than a day, the member rows
+ * of leases that expired over an hour ago, and queue_changes older than an hour.
  *
- * Locks:     rows of marks and leases, SKIP LOCKED.
+ * Locks:     the deleted rows, SKIP LOCKED.
  * Isolation: READ COMMITTED.
  * Bounds:    one row written; at most 1000 old rows of each kind removed.
  */
@@ -21,6 +21,9 @@ BEGIN
     DELETE FROM queen.log_lease_members m WHERE m.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.log_lease_members x WHERE x.expires_at < v_at - interval '1 hour'
         ORDER BY x.expires_at LIMIT 1000 FOR UPDATE SKIP LOCKED));
+    DELETE FROM queen.queue_changes c WHERE c.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.queue_changes x WHERE x.changed_at < v_at - interval '1 hour'
+        ORDER BY x.changed_at LIMIT 1000 FOR UPDATE SKIP LOCKED));
     r_out.worked := 1;
     r_out.done := true;
     RETURN NEXT r_out;

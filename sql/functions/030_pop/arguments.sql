@@ -1,18 +1,41 @@
--- Raises QN400 for an invalid group name, an invalid use of conflation or an isolation level other than READ COMMITTED.
-CREATE OR REPLACE FUNCTION queen._check_pop(
+-- Builds a request from the arguments that every pop has. A NULL group means queue mode.
+CREATE OR REPLACE FUNCTION queen._new_pop(
+    p_tenant_id uuid,
     p_group text,
+    p_batch integer,
+    p_max_partitions integer,
+    p_lease_seconds integer,
     p_auto_ack boolean,
-    p_conflation boolean
-) RETURNS void
+    p_subscription_mode text DEFAULT NULL,
+    p_subscription_from text DEFAULT NULL
+) RETURNS queen._pop_request
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r_pop queen._pop_request;
+BEGIN
+    r_pop.tenant_id := queen._tenant(p_tenant_id);
+    r_pop.consumer_group := coalesce(p_group, '__QUEUE_MODE__');
+    r_pop.batch := greatest(p_batch, 1);
+    r_pop.max_partitions := p_max_partitions;
+    r_pop.lease_seconds := p_lease_seconds;
+    r_pop.auto_ack := p_auto_ack;
+    r_pop.subscription_mode := p_subscription_mode;
+    r_pop.subscription_from := p_subscription_from;
+    RETURN r_pop;
+END $$;
+REVOKE ALL ON FUNCTION queen._new_pop(uuid, text, integer, integer, integer, boolean, text, text) FROM PUBLIC;
+
+-- Raises QN400 for an invalid group name, an invalid use of conflation or an isolation level other than READ COMMITTED.
+CREATE OR REPLACE FUNCTION queen._check_pop(r_pop queen._pop_request, p_conflation boolean) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     PERFORM queen._require_read_committed();
-    PERFORM queen._check_name(p_group, 'consumerGroup');
-    IF p_conflation AND (p_auto_ack OR p_group COLLATE "C" = '__QUEUE_MODE__') THEN
+    PERFORM queen._check_name(r_pop.consumer_group, 'consumerGroup');
+    IF p_conflation AND (r_pop.auto_ack OR r_pop.consumer_group COLLATE "C" = '__QUEUE_MODE__') THEN
         PERFORM queen._raise('QN400', 'conflation needs a consumer group, and no autoAck', 'conflation');
     END IF;
 END $$;
-REVOKE ALL ON FUNCTION queen._check_pop(text, boolean, boolean) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._check_pop(queen._pop_request, boolean) FROM PUBLIC;
 
 -- Returns the lease duration: the caller's, otherwise the queue's, otherwise a minute.
 CREATE OR REPLACE FUNCTION queen._lease_seconds(p_asked integer, p_lease_time integer) RETURNS integer
@@ -22,8 +45,17 @@ $$;
 REVOKE ALL ON FUNCTION queen._lease_seconds(integer, integer) FROM PUBLIC;
 
 -- Returns the partition limit of a pop. The default is 1, or for a conflating group the batch size, up to 64.
-CREATE OR REPLACE FUNCTION queen._partition_cap(p_asked integer, p_conflates boolean, p_budget integer) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._partition_limit(p_asked integer, p_conflates boolean, p_batch integer) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT coalesce(p_asked, CASE WHEN p_conflates THEN least(p_budget, 64) ELSE 1 END)
+    SELECT coalesce(p_asked, CASE WHEN p_conflates THEN least(p_batch, 64) ELSE 1 END)
 $$;
-REVOKE ALL ON FUNCTION queen._partition_cap(integer, boolean, integer) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._partition_limit(integer, boolean, integer) FROM PUBLIC;
+
+-- Sends a NOTICE if a pop asked for the opposite of its group's conflation setting.
+CREATE OR REPLACE FUNCTION queen._report_conflation_conflict(p_group text, p_conflates boolean) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RAISE NOTICE 'group "%" was registered % conflation, and keeps to it', p_group,
+        CASE WHEN p_conflates THEN 'with' ELSE 'without' END;
+END $$;
+REVOKE ALL ON FUNCTION queen._report_conflation_conflict(text, boolean) FROM PUBLIC;

@@ -68,34 +68,3 @@ BEGIN
     RETURN v_found;
 END $$;
 REVOKE ALL ON FUNCTION queen._last_visible(uuid, bigint, bigint, timestamptz) FROM PUBLIC;
-
--- Returns the row without payloads that reports a group's conflation setting. Also sends a NOTICE if the caller asked
--- for the opposite.
-CREATE OR REPLACE FUNCTION queen._pop_policy(
-    p_group text,
-    p_policy boolean,
-    p_asked boolean
-) RETURNS queen.pop_row
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    r_out queen.pop_row;
-BEGIN
-    IF p_policy <> p_asked THEN
-        RAISE NOTICE 'group "%" was registered % conflation, and keeps to it', p_group, CASE WHEN p_policy THEN 'with'
-            ELSE 'without' END;
-    END IF;
-    r_out.partition_id := '00000000-0000-0000-0000-000000000000';
-    r_out.partition := '';
-    r_out.lease_id := '';
-    r_out.delivery_attempt := 0;
-    r_out.created_at := 'epoch';
-    r_out.id_base := r_out.partition_id;
-    r_out.segment_base := 0;
-    r_out.first_offset := 0;
-    r_out.last_offset := 0;
-    r_out.payloads := '{}'::text[];
-    r_out.conflation := p_policy;
-    r_out.conflation_conflict := p_policy <> p_asked;
-    RETURN r_out;
-END $$;
-REVOKE ALL ON FUNCTION queen._pop_policy(text, boolean, boolean) FROM PUBLIC;

@@ -1,16 +1,17 @@
 /*
- * Clears an expired lease on a queue with maxDeliveries and returns the updated cursor. The unfinished messages become
- * isolated: each is redelivered under a lease of its own. A message that has reached the limit is dead-lettered only if
- * it was alone in the expired lease, because otherwise another message may have been the cause.
+ * Clears an expired lease on a queue with maxDeliveries. The unfinished messages become isolated: each is redelivered
+ * under a lease of its own. A message that has reached the limit is dead-lettered only if it was alone in the expired
+ * lease, because otherwise another message may have been the cause.
+ *
+ * The same holds for a lease that was taken ahead and never extended, since its consumer may not have started it. Such
+ * a consumer extends the lease of a redelivered message before it starts, so only the first of these expiries counts.
  *
  * Locks:     the caller holds the cursor.
  */
-CREATE OR REPLACE FUNCTION queen._expire_lease(
-    r_cur queen.log_consumers,
-    r_queue queen.queues
-) RETURNS queen.log_consumers
+CREATE OR REPLACE FUNCTION queen._expire_lease(r_cur queen.log_consumers, p_queue_id uuid) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = p_queue_id);
     v_single boolean := r_cur.lease_conflated OR r_cur.attempt_offset = r_cur.batch_end;
     v_offset bigint := CASE WHEN v_single THEN r_cur.batch_end ELSE r_cur.committed + 1 END;
     v_count integer := CASE
@@ -18,8 +19,11 @@ DECLARE
         WHEN v_offset <= r_cur.isolated_to THEN 2 -- it first expired as part of a batch
         ELSE 1 END;
 BEGIN
+    IF r_cur.lease_ahead AND v_count > 1 THEN
+        v_offset := r_cur.expired_offset;
+        v_count := r_cur.expired_count;
     -- The members of a lease are known for an hour after it expires.
-    IF v_count >= r_queue.max_deliveries AND v_single
+    ELSIF v_count >= r_queue.max_deliveries AND v_single AND NOT r_cur.lease_ahead
        AND (v_offset <= r_cur.isolated_to OR r_cur.lease_expires_at > clock_timestamp() - interval '59 minutes')
        AND NOT EXISTS (SELECT FROM queen.log_lease_members m WHERE m.lease_id = r_cur.worker_id) THEN
         IF (r_queue.dead_letter_queue OR r_queue.dlq_after_max_retries) IS NOT FALSE THEN
@@ -35,8 +39,6 @@ BEGIN
     UPDATE queen.log_consumers c
     SET isolated_to = greatest(c.isolated_to, c.batch_end), expired_offset = v_offset, expired_count = v_count,
         batch_end = NULL, worker_id = NULL, lease_expires_at = NULL
-    WHERE c.partition_id = r_cur.partition_id AND c.consumer_group = r_cur.consumer_group
-    RETURNING c.* INTO r_cur;
-    RETURN r_cur;
+    WHERE c.partition_id = r_cur.partition_id AND c.consumer_group = r_cur.consumer_group;
 END $$;
-REVOKE ALL ON FUNCTION queen._expire_lease(queen.log_consumers, queen.queues) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._expire_lease(queen.log_consumers, uuid) FROM PUBLIC;

@@ -2,7 +2,7 @@
  * Tells waiting pops which (queue, partition or NULL, group) entries may have messages to deliver now. It may report
  * false positives.
  *
- * Bounds:    per entry, the held partitions and those above the scan watermark, up to the first that is ready.
+ * Bounds:    per entry, the partitions that a round visits, up to the first that is ready.
  * Raises:    QN400 for mismatched arrays.
  */
 CREATE OR REPLACE FUNCTION queen.log_pending_v1(
@@ -37,22 +37,22 @@ BEGIN
     ) m ON true
     WHERE (
         SELECT true FROM (
-            (SELECT o.* FROM queen._pending(w.grp) o
+            (SELECT o.* FROM queen._group_partitions(w.grp) o
              WHERE o.queue_id = q.id AND o.name COLLATE "C" BETWEEN w.part AND w.part ORDER BY o.name COLLATE "C")
             UNION ALL
-            (SELECT o.* FROM queen._pending(w.grp) o
+            (SELECT o.* FROM queen._group_partitions(w.grp) o
              WHERE w.part IS NULL AND o.queue_id = q.id
                AND o.last_write_at >= queen._watermark_bound(m.last_empty_scan_at)
              ORDER BY o.last_write_at DESC)
             UNION ALL
             SELECT o.* FROM unnest(m.held) u (id)
-            CROSS JOIN LATERAL (SELECT * FROM queen._pending(w.grp) x WHERE x.id = u.id OFFSET 0) o
+            CROSS JOIN LATERAL (SELECT * FROM queen._group_partitions(w.grp) x WHERE x.id = u.id OFFSET 0) o
             WHERE w.part IS NULL
             OFFSET 0
         ) s
-        WHERE CASE WHEN s.pending AND coalesce(s.blocked_until <= clock_timestamp(), true) THEN
-            queen._is_due(q.window_buffer, q.delayed_processing, s.id, s.log_start, s.committed)
-            AND (SELECT h.head_offset >= h.log_start FROM queen.partition_head h WHERE h.id = s.id) END
+        WHERE CASE WHEN s.head_offset > coalesce(s.committed, -1) AND s.head_offset >= s.log_start
+                    AND coalesce(s.blocked_until <= clock_timestamp(), true) THEN
+            queen._is_due(q.window_buffer, q.delayed_processing, s.id, s.log_start, s.committed) END
         LIMIT 1)
     ORDER BY w.ord;
 END $$;

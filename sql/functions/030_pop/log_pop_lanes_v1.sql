@@ -1,11 +1,9 @@
 /*
- * Works like log_pop_v1 with p_apart, on partitions that the caller expects to be ready. Returns nothing for a queue
- * with a delay, window or minPopWaitTime, or for a group that is unregistered or conflates. The caller then uses
- * log_pop_v1.
+ * Works like log_pop_v1 with p_apart, on the first 1024 given partitions. Returns nothing for a queue with a delay,
+ * window or minPopWaitTime, or for a group that is unregistered or conflates; log_claim_v1 has no such limits.
  *
- * Locks:     as _touch_group and _pop_queue. Never waits.
+ * Locks:     as _pop.
  * Isolation: READ COMMITTED only.
- * Bounds:    the first 1024 partitions given; 1 to 10,000 frames from each; stops after 16 MiB.
  * Raises:    QN400 for a malformed array or another isolation level; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_pop_lanes_v1(
@@ -26,26 +24,18 @@ SET enable_sort = off
 SET jit = off
 AS $$
 DECLARE
-    r_queue queen.queues;
-    v_tenant uuid := queen._tenant(p_tenant_id);
-    v_group text := coalesce(p_consumer_group, '__QUEUE_MODE__');
-    v_budget integer := least(greatest(p_batch, 1), 10000);
+    r_pop queen._pop_request := queen._load_queue(queen._new_pop(p_tenant_id, p_consumer_group,
+        least(greatest(p_batch, 1), 10000), greatest(p_max_partitions, 1), p_lease_seconds, false), p_queue);
+    v_slices queen.slice_row[];
 BEGIN
     PERFORM queen._require_read_committed();
     IF NOT queen._is_list(p_partition_ids) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_partition_ids');
     END IF;
-    SELECT * INTO r_queue FROM queen.queues q
-    WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL
-      AND greatest(q.window_buffer, q.delayed_processing, q.min_pop_wait_time) <= 0
-      AND NOT (SELECT m.conflation FROM queen.consumer_groups_metadata m
-               WHERE m.tenant_id = v_tenant AND m.consumer_group = v_group AND m.queue_id = q.id
-                 AND m.partition_name = '' AND m.namespace = '' AND m.task = '');
-    IF FOUND AND p_partition_ids IS NOT NULL THEN
-        p_lease_seconds := queen._lease_seconds(p_lease_seconds, r_queue.lease_time);
-        PERFORM queen._touch_group(r_queue.id, v_group, p_lease_seconds);
-        RETURN QUERY SELECT * FROM queen._pop_queue(r_queue, v_group, v_budget, greatest(p_max_partitions, 1),
-            p_lease_seconds, false, 'registered', NULL, false, true, p_partition_ids[: 1024]);
+    IF NOT r_pop.conflates AND greatest(r_pop.window_seconds, r_pop.delay_seconds, r_pop.min_pop_wait_time) <= 0 THEN
+        r_pop.separate_leases := true;
+        v_slices := queen._pop(r_pop, coalesce(p_partition_ids[: 1024], '{}'));
+        RETURN QUERY SELECT * FROM queen._pop_rows(v_slices);
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.log_pop_lanes_v1(text, uuid[], text, integer, integer, integer, uuid) IS

@@ -20,39 +20,45 @@ EXCEPTION WHEN data_exception OR statement_too_complex THEN
 END $$;
 REVOKE ALL ON FUNCTION queen._as_json_array(text[]) FROM PUBLIC;
 
--- Expands a slice to one row per message, in offset order. The function is inlined.
+-- Expands the arrays of a segment or slice to one row per message, in offset order. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._messages(
-    p_partition_id uuid,
-    p_partition text,
-    p_lease_id text,
-    p_lease_expires_at timestamptz,
-    p_attempt integer,
-    p_created_at timestamptz,
     p_id_base uuid,
+    p_message_ids uuid[],
     p_segment_base bigint,
     p_first_offset bigint,
     p_payloads text[],
     p_transaction_ids text[],
     p_keys text[],
     p_offsets bigint[]
-) RETURNS SETOF queen.popped_message
+) RETURNS TABLE (id uuid, transaction_id text, at bigint, payload json, key text)
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT m.id::uuid, coalesce(m.txn, m.id), p_partition, p_partition_id, m.off, m.payload, m.key, p_created_at,
-           p_lease_id, p_lease_expires_at, p_attempt
+    SELECT coalesce(p_message_ids[m.at - p_segment_base + 1], m.id::uuid), coalesce(m.transaction_id, m.id), m.at,
+           m.payload, m.key
     FROM (
-        SELECT u.payload, u.txn, u.key, coalesce(u.given, u.counted) AS off,
+        SELECT u.payload, u.transaction_id, u.key, coalesce(u.kept, u.counted) AS at,
                (SELECT left(p_id_base::text, 31))
-                   || lpad(to_hex(coalesce(u.given, u.counted) - p_segment_base), 5, '0') AS id
+                   || lpad(to_hex(coalesce(u.kept, u.counted) - p_segment_base), 5, '0') AS id
         FROM (
-            SELECT unnest(queen._as_json_array(p_payloads)) AS payload, unnest(p_transaction_ids) AS txn,
-                   unnest(p_keys) AS key, unnest(p_offsets) AS given,
+            SELECT unnest(queen._as_json_array(p_payloads)) AS payload, unnest(p_transaction_ids) AS transaction_id,
+                   unnest(p_keys) AS key, unnest(p_offsets) AS kept,
                    generate_series(p_first_offset, p_first_offset + cardinality(p_payloads) - 1) AS counted
         ) u
         OFFSET 0 -- computes each id once
     ) m
 $$;
-REVOKE ALL ON FUNCTION queen._messages(uuid, text, text, timestamptz, integer, timestamptz, uuid, bigint, bigint,
-    text[], text[], text[], bigint[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._messages(uuid, uuid[], bigint, bigint, text[], text[], text[], bigint[]) FROM PUBLIC;
+
+-- Returns the messages of a pop, and sends a NOTICE about those that were deleted unread. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._popped_messages(p_slices queen.slice_row[]) RETURNS SETOF queen.popped_message
+LANGUAGE sql STABLE AS $$
+    SELECT m.id, m.transaction_id, s.partition, s.partition_id, m.at, m.payload, m.key, s.created_at, s.lease_id,
+           s.lease_expires_at, s.delivery_attempt
+    FROM unnest(p_slices) s
+    CROSS JOIN LATERAL queen._messages(s.id_base, s.message_ids, s.segment_base, s.first_offset, s.payloads,
+        s.transaction_ids, s.keys, s.offsets) m
+    WHERE s.skipped IS NULL OR queen._report_skipped(s.partition, s.skipped)
+$$;
+REVOKE ALL ON FUNCTION queen._popped_messages(queen.slice_row[]) FROM PUBLIC;
 
 -- Sends a NOTICE about messages that were deleted unread, and returns true.
 CREATE OR REPLACE FUNCTION queen._report_skipped(p_partition text, p_skipped bigint) RETURNS boolean

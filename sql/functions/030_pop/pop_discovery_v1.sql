@@ -1,4 +1,4 @@
--- Calls log_pop_discovery_v1 and returns one row per message.
+-- Calls _pop_labelled and returns one row per message.
 CREATE OR REPLACE FUNCTION queen.pop_discovery_v1(
     p_namespace text DEFAULT NULL,
     p_task text DEFAULT NULL,
@@ -14,19 +14,19 @@ CREATE OR REPLACE FUNCTION queen.pop_discovery_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
 SET jit = off
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
+    v_slices queen.slice_row[] := (queen._pop_labelled(
+        queen._new_pop(NULL, p_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack, p_subscription_mode,
+            p_subscription_from),
+        p_namespace, p_task, p_conflation, NULL)).slices;
 BEGIN
-    RETURN QUERY
-    SELECT m.*
-    FROM queen.log_pop_discovery_v1(p_namespace, p_task, p_group, p_batch, p_max_partitions, p_lease_seconds,
-        p_auto_ack,
-        p_subscription_mode, p_subscription_from, NULL, p_conflation) r
-    CROSS JOIN LATERAL queen._messages(r.partition_id, r.partition, r.lease_id, r.lease_expires_at, r.delivery_attempt,
-        r.created_at, r.id_base, r.segment_base, r.first_offset, r.payloads, r.transaction_ids, r.keys, r.offsets) m
-    WHERE r.skipped IS NULL OR queen._report_skipped(r.partition, r.skipped);
+    RETURN QUERY SELECT * FROM queen._popped_messages(v_slices);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.pop_discovery_v1(text, text, integer, text, integer, boolean, integer, text, text, boolean) IS

@@ -1,5 +1,9 @@
--- Calls log_pop_v1 and returns one row per message. If the transaction rolls back, so does the lease. A caller that
--- polls passes the time since its first call as p_waited_ms.
+/*
+ * Leases messages in the caller's transaction and returns one row for each. If the transaction rolls back, so does the
+ * lease. A caller that polls passes the time since its first call as p_waited_ms.
+ *
+ * Locks, isolation, bounds and errors are those of log_pop_v1.
+ */
 CREATE OR REPLACE FUNCTION queen.pop_v1(
     p_queue text,
     p_batch integer DEFAULT 1,
@@ -16,18 +20,20 @@ CREATE OR REPLACE FUNCTION queen.pop_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
 SET jit = off
 AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
+    r_pop queen._pop_request := queen._subscribe(
+        queen._new_pop(NULL, p_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack, p_subscription_mode,
+            p_subscription_from),
+        p_queue, p_partition IS NOT NULL, p_conflation, p_waited_ms);
+    v_slices queen.slice_row[] := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
 BEGIN
-    RETURN QUERY
-    SELECT m.*
-    FROM queen.log_pop_v1(p_queue, p_partition, p_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack,
-        p_subscription_mode, p_subscription_from, NULL, p_conflation, p_waited_ms) r
-    CROSS JOIN LATERAL queen._messages(r.partition_id, r.partition, r.lease_id, r.lease_expires_at, r.delivery_attempt,
-        r.created_at, r.id_base, r.segment_base, r.first_offset, r.payloads, r.transaction_ids, r.keys, r.offsets) m
-    WHERE r.skipped IS NULL OR queen._report_skipped(r.partition, r.skipped);
+    RETURN QUERY SELECT * FROM queen._popped_messages(v_slices);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.pop_v1(text, integer, text, text, integer, boolean, integer, text, text, boolean, integer) IS

@@ -38,16 +38,16 @@ BEGIN
              ELSE r_head.head_offset - v_max + 1 END);
     v_from := greatest(v_from, r_head.log_start);
     RETURN QUERY
-    SELECT coalesce(s.message_ids[m."offset" - s.base_offset + 1], m.id), m.transaction_id, m.partition, m.partition_id,
-           m."offset", m.payload, m.key, m.created_at, m.lease_id, m.lease_expires_at, m.delivery_attempt
+    SELECT m.id, m.transaction_id, r_head.name, r_head.id, m.at, m.payload, m.key, s.created_at,
+           ''::text, NULL::timestamptz, 0
     FROM queen.log_segments s
-    CROSS JOIN LATERAL queen._messages(r_head.id, r_head.name, '', NULL, 0, s.created_at, s.id_base, s.base_offset,
-        s.base_offset, s.payloads, s.transaction_ids, s.keys, s.offsets) m
+    CROSS JOIN LATERAL queen._messages(s.id_base, s.message_ids, s.base_offset, s.base_offset, s.payloads,
+        s.transaction_ids, s.keys, s.offsets) m
     WHERE s.partition_id = r_head.id
       AND s.base_offset >= greatest(r_head.log_start, v_from - 1000)
       AND s.end_offset >= v_from
-      AND m."offset" >= v_from
-    ORDER BY s.base_offset, m."offset"
+      AND m.at >= v_from
+    ORDER BY s.base_offset, m.at
     LIMIT v_max;
 END $$;
 COMMENT ON FUNCTION queen.read_v1(text, text, bigint, integer, timestamptz) IS

@@ -12,35 +12,35 @@ REVOKE ALL ON FUNCTION queen._is_free(text, timestamptz, timestamptz, timestampt
 
 /*
  * Returns every partition with a group's state in it, for the caller to filter; the function is inlined. committed is
- * NULL without a cursor. blocked_until is the end of the lease or retry back-off. locker is the last transaction that
- * locked the cursor without updating it, or without a cursor, the partition.
+ * NULL without a cursor. The partition is pending if head_offset is higher. blocked_until is the end of the lease or
+ * retry back-off. locker is the last transaction that locked the cursor without updating it, or without a cursor, the
+ * partition.
  *
- * Bounds:    one index lookup per row, and a second if the partition row does not tell whether messages are pending.
+ * Bounds:    one index lookup per row, and a second if the partition row does not have the head.
  */
-CREATE OR REPLACE FUNCTION queen._pending(p_group text) RETURNS TABLE (
-    id uuid, queue_id uuid, name text, created_at timestamptz, last_write_at timestamptz, last_stamp timestamptz,
-    log_start bigint, committed bigint, claimed_at timestamptz, blocked_until timestamptz, pending boolean, locker xid
+CREATE OR REPLACE FUNCTION queen._group_partitions(p_group text) RETURNS TABLE (
+    id uuid, queue_id uuid, name text, last_write_at timestamptz, last_stamp timestamptz, log_start bigint,
+    head_offset bigint, compacted boolean, committed bigint, claimed_at timestamptz, leased boolean,
+    blocked_until timestamptz, locker xid
 )
 LANGUAGE sql STABLE AS $$
-    SELECT p.id, p.queue_id, p.name, p.created_at, p.last_write_at, p.last_stamp, p.log_start,
-           c.committed, c.claimed_at, c.blocked_until,
-           CASE WHEN p.last_offset > coalesce(c.committed, -1) THEN true
-                WHEN p.settled THEN false
-                ELSE coalesce((
-                    SELECT s.end_offset FROM queen.log_segments s
-                    WHERE s.partition_id = p.id AND s.base_offset >= greatest(p.last_offset + 1, p.log_start)
-                    ORDER BY s.base_offset DESC LIMIT 1) > coalesce(c.committed, -1), false) END,
+    SELECT p.id, p.queue_id, p.name, p.last_write_at, p.last_stamp, p.log_start,
+           CASE WHEN p.settled THEN p.last_offset ELSE coalesce((
+               SELECT s.end_offset FROM queen.log_segments s
+               WHERE s.partition_id = p.id AND s.base_offset >= greatest(p.last_offset + 1, p.log_start)
+               ORDER BY s.base_offset DESC LIMIT 1), p.last_offset) END,
+           p.removed_frames > 0, c.committed, c.claimed_at, c.leased, c.blocked_until,
            nullif(CASE WHEN c.committed IS NULL THEN p.xmax ELSE c.locker END, '0')
     FROM queen.log_partitions p
     LEFT JOIN LATERAL (
-        SELECT x.committed, x.claimed_at, nullif(x.xmax, x.xmin) AS locker,
+        SELECT x.committed, x.claimed_at, nullif(x.xmax, x.xmin) AS locker, x.worker_id IS NOT NULL AS leased,
                CASE WHEN x.worker_id IS NULL THEN x.retry_at ELSE x.lease_expires_at END AS blocked_until
         FROM queen.log_consumers x
         WHERE x.partition_id = p.id AND x.consumer_group = p_group
         OFFSET 0 -- one lookup per partition, whatever the statistics say
     ) c ON true
 $$;
-REVOKE ALL ON FUNCTION queen._pending(text) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._group_partitions(text) FROM PUBLIC;
 
 -- Returns when the first message after a cursor was written, or NULL.
 CREATE OR REPLACE FUNCTION queen._first_unread_at(p_partition_id uuid, p_log_start bigint, p_committed bigint)
@@ -62,25 +62,42 @@ LANGUAGE sql VOLATILE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._seconds_ago(integer) FROM PUBLIC;
 
--- Reports whether a timestamp lies within windowBuffer. One that is more than 5 s ahead of the clock counts as old.
-CREATE OR REPLACE FUNCTION queen._is_in_window(
-    p_window integer,
-    p_newest timestamptz
-) RETURNS boolean
-LANGUAGE sql VOLATILE AS $$
-    SELECT p_window > 0
-       AND p_newest > queen._seconds_ago(p_window)
-       AND p_newest <= queen._seconds_ago(-5)
-$$;
-REVOKE ALL ON FUNCTION queen._is_in_window(integer, timestamptz) FROM PUBLIC;
-
 /*
- * Reports whether delayedProcessing and windowBuffer allow delivery from a partition. The window applies only while
- * both the newest and the oldest unread segment lie in it, so continuous writes cannot starve a partition.
+ * Returns when delayedProcessing and windowBuffer allow delivery from a partition, or NULL if they do not hold it back.
+ * The window applies only while both the newest and the oldest unread segment lie in it, so continuous writes cannot
+ * starve a partition. A timestamp that is more than 5 s ahead of the clock lies outside the window.
  *
- * A partition without a cursor is due, so that a pop creates the cursor and retention waits for the group. An emptied
- * partition is due, so that a pop advances its cursor.
+ * A partition without a cursor is not held back, so that a pop creates the cursor and retention waits for the group.
+ * Neither is an emptied partition, so that a pop advances its cursor.
  */
+CREATE OR REPLACE FUNCTION queen._due_at(
+    p_window integer,
+    p_delay integer,
+    p_partition_id uuid,
+    p_log_start bigint,
+    p_committed bigint
+) RETURNS timestamptz
+LANGUAGE plpgsql VOLATILE STRICT COST 1000 AS $$
+DECLARE
+    v_oldest timestamptz;
+    v_newest timestamptz;
+BEGIN
+    -- No segment spans more than 1000 offsets.
+    SELECT s.created_at INTO v_oldest FROM queen.log_segments s
+    WHERE s.partition_id = p_partition_id AND s.base_offset >= greatest(p_log_start, p_committed - 999)
+      AND s.end_offset > p_committed AND queen._last_offset(s) > p_committed
+    ORDER BY s.base_offset LIMIT 1;
+    IF p_window > 0 AND v_oldest IS NOT NULL THEN
+        SELECT h.head_stamp INTO v_newest FROM queen.partition_head h WHERE h.id = p_partition_id;
+    END IF;
+    RETURN greatest(
+        CASE WHEN p_delay > 0 THEN v_oldest + make_interval(secs => p_delay) END,
+        CASE WHEN v_newest IS NOT NULL AND greatest(v_oldest, v_newest) <= queen._seconds_ago(-5)
+            THEN least(v_oldest, v_newest) + make_interval(secs => p_window) END);
+END $$;
+REVOKE ALL ON FUNCTION queen._due_at(integer, integer, uuid, bigint, bigint) FROM PUBLIC;
+
+-- Reports whether the time of _due_at has come. The function is inlined, and reads nothing for other queues.
 CREATE OR REPLACE FUNCTION queen._is_due(
     p_window integer,
     p_delay integer,
@@ -88,23 +105,9 @@ CREATE OR REPLACE FUNCTION queen._is_due(
     p_log_start bigint,
     p_committed bigint
 ) RETURNS boolean
-LANGUAGE plpgsql VOLATILE COST 1000 AS $$
-DECLARE
-    v_oldest timestamptz;
-BEGIN
-    IF p_committed IS NULL OR coalesce(p_window, 0) <= 0 AND coalesce(p_delay, 0) <= 0 THEN
-        RETURN true;
-    END IF;
-    -- No segment spans more than 1000 offsets.
-    SELECT s.created_at INTO v_oldest FROM queen.log_segments s
-    WHERE s.partition_id = p_partition_id AND s.base_offset >= greatest(p_log_start, p_committed - 999)
-      AND s.end_offset > p_committed AND queen._last_offset(s) > p_committed
-    ORDER BY s.base_offset LIMIT 1;
-    IF p_delay > 0 AND v_oldest > queen._seconds_ago(p_delay) THEN
-        RETURN false;
-    END IF;
-    RETURN (queen._is_in_window(p_window, v_oldest)
-            AND queen._is_in_window(p_window,
-                (SELECT h.head_stamp FROM queen.partition_head h WHERE h.id = p_partition_id))) IS NOT TRUE;
-END $$;
+LANGUAGE sql VOLATILE AS $$
+    SELECT CASE WHEN p_window > 0 OR p_delay > 0
+        THEN queen._due_at(p_window, p_delay, p_partition_id, p_log_start, p_committed) > clock_timestamp()
+    END IS NOT TRUE
+$$;
 REVOKE ALL ON FUNCTION queen._is_due(integer, integer, uuid, bigint, bigint) FROM PUBLIC;

@@ -33,21 +33,22 @@ REVOKE ALL ON FUNCTION queen._rolled_back(xid) FROM PUBLIC;
  * Returns p_include and a sample of a group's pending partitions, in random order. A rollback also undoes the scan
  * position, so without this a message whose transaction always fails would block every other partition.
  *
- * Locks:     as _scan_position.
- * Bounds:    the held partitions, and those above the watermark until 256 are ready.
+ * Locks:     as _round_position.
+ * Bounds:    the pending partitions below the watermark, and those above it until 256 are ready.
  */
-CREATE OR REPLACE FUNCTION queen._shuffled_partitions(r_queue queen.queues, p_group text, p_include uuid) RETURNS uuid[]
+CREATE OR REPLACE FUNCTION queen._shuffled_partitions(r_pop queen._pop_request, p_include uuid) RETURNS uuid[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_pos record := queen._scan_position(r_queue.id, p_group, true);
+    r_round record := queen._round_position(r_pop.queue_id, r_pop.consumer_group, true);
     v_ids uuid[];
 BEGIN
     v_ids := ARRAY(
-        SELECT o.id FROM queen._pending(p_group) o
-        WHERE o.queue_id = r_queue.id AND o.last_write_at >= r_pos.write_at
-          AND (o.blocked_until > clock_timestamp()) IS NOT TRUE AND o.pending
-          AND queen._is_due(r_queue.window_buffer, r_queue.delayed_processing, o.id, o.log_start, o.committed)
+        SELECT o.id FROM queen._group_partitions(r_pop.consumer_group) o
+        WHERE o.queue_id = r_pop.queue_id AND o.last_write_at >= r_round.write_at
+          AND (o.blocked_until > clock_timestamp()) IS NOT TRUE AND o.head_offset > coalesce(o.committed, -1)
+          AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, o.id, o.log_start, o.committed)
         ORDER BY o.last_write_at LIMIT 256);
-    RETURN ARRAY(SELECT u.id FROM unnest(v_ids || r_pos.held || p_include) u (id) GROUP BY u.id ORDER BY random());
+    RETURN ARRAY(
+        SELECT u.id FROM unnest(v_ids || r_round.still_pending || p_include) u (id) GROUP BY u.id ORDER BY random());
 END $$;
-REVOKE ALL ON FUNCTION queen._shuffled_partitions(queen.queues, text, uuid) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._shuffled_partitions(queen._pop_request, uuid) FROM PUBLIC;

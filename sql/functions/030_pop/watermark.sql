@@ -1,7 +1,8 @@
 /*
  * Advances a group's scan watermark to the newest clock mark that precedes every running transaction. A push that is
  * still invisible has a later timestamp, so its partition stays above the watermark. Partitions below it with pending
- * messages are listed in held. The watermark stops early at 1000 held partitions, or after p_rows partitions.
+ * messages are listed in the column held. The watermark stops early when that list has 1000 entries, or after p_rows
+ * partitions.
  *
  * Locks:     as _mark_clock; the group's watermark lock, which a seek also takes; then the watermark row, or the queue
  *            row if there is none. Never waits.
@@ -21,7 +22,7 @@ DECLARE
     v_low_id uuid;
     v_high timestamptz;
     v_high_id uuid := c_first;
-    v_held uuid[] := '{}'::uuid[];
+    v_still_pending uuid[] := '{}'::uuid[];
     v_stopped boolean;
     v_mark timestamptz := queen._quiet_mark(); -- first, while this transaction may still have no id
     r record;
@@ -47,9 +48,10 @@ BEGIN
     v_low_id := coalesce(r_mark.last_empty_scan_id, c_first);
     v_high := queen._watermark_bound(greatest(r_mark.last_empty_scan_at, v_mark, 'epoch'));
     IF r_mark.held <> '{}' THEN
-        v_held := ARRAY(
+        v_still_pending := ARRAY(
             SELECT u.id FROM unnest(r_mark.held) u (id)
-            WHERE (SELECT s.pending FROM queen._pending(p_group) s WHERE s.id = u.id));
+            WHERE (SELECT s.head_offset > coalesce(s.committed, -1) FROM queen._group_partitions(p_group) s
+                   WHERE s.id = u.id));
     END IF;
     SELECT p.last_write_at, p.id INTO r FROM queen.log_partitions p
     WHERE p_rows IS NOT NULL
@@ -62,28 +64,28 @@ BEGIN
         v_high := r.last_write_at;
         v_high_id := r.id;
     END IF;
-    -- A loop, so that it can stop when held is full.
+    -- A loop, so that it can stop when the list is full.
     FOR r IN
         SELECT s.id, s.last_write_at
-        FROM queen._pending(p_group) s
+        FROM queen._group_partitions(p_group) s
         WHERE s.queue_id = p_queue_id AND (s.last_write_at, s.id) > (v_low, v_low_id)
-            AND (s.last_write_at, s.id) <= (v_high, v_high_id) AND s.pending
+            AND (s.last_write_at, s.id) <= (v_high, v_high_id) AND s.head_offset > coalesce(s.committed, -1)
         ORDER BY s.last_write_at, s.id
     LOOP
-        CONTINUE WHEN r.id = ANY (v_held);
-        IF cardinality(v_held) >= 1000 THEN
-            v_high := v_low; -- stop after the last held partition
+        CONTINUE WHEN r.id = ANY (v_still_pending);
+        IF cardinality(v_still_pending) >= 1000 THEN
+            v_high := v_low; -- stop after the last listed partition
             v_high_id := v_low_id;
             v_stopped := false;
             EXIT;
         END IF;
-        v_held := v_held || r.id;
+        v_still_pending := v_still_pending || r.id;
         v_low := r.last_write_at;
         v_low_id := r.id;
     END LOOP;
     INSERT INTO queen.consumer_watermarks AS w (queue_id, consumer_group, last_empty_scan_at, last_empty_scan_id, held,
         updated_at)
-    VALUES (p_queue_id, p_group, v_high + interval '1 second', v_high_id, v_held,
+    VALUES (p_queue_id, p_group, v_high + interval '1 second', v_high_id, v_still_pending,
         clock_timestamp() - make_interval(secs => v_stopped::integer))
     ON CONFLICT (queue_id, consumer_group) DO UPDATE
     SET last_empty_scan_at = excluded.last_empty_scan_at, last_empty_scan_id = excluded.last_empty_scan_id,

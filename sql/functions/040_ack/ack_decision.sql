@@ -1,7 +1,7 @@
 /*
  * Decides what an ack does to a cursor. The lowest item that is not completed decides; at one offset, dlq precedes
- * failed, which precedes retry. Completed items below it advance the cursor. Other statuses have no effect without a
- * leased batch.
+ * failed, retry and unstarted, in this order. Completed items below it advance the cursor. Other statuses have no
+ * effect without a leased batch.
  *
  * finished means that the batch is complete or its failing message is disposed of, so the counters reset. poison is
  * that message's offset and poison_item its position, from 1. backoff_ms is the queue's delay before the retry: it
@@ -16,7 +16,7 @@ CREATE OR REPLACE FUNCTION queen._ack_decision(
     OUT released boolean,
     OUT finished boolean,
     OUT retries integer,
-    OUT filed boolean,
+    OUT dead_lettered boolean,
     OUT poison bigint,
     OUT poison_item integer,
     OUT backoff_ms integer
@@ -24,16 +24,16 @@ CREATE OR REPLACE FUNCTION queen._ack_decision(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_rule record;
-    v_signal text;
+    v_status text;
 BEGIN
     released := false;
     finished := false;
-    filed := false;
+    dead_lettered := false;
     retries := r_cur.batch_retry_count;
-    SELECT u.at, u.status, u.ord INTO poison, v_signal, poison_item
+    SELECT u.at, u.status, u.ord INTO poison, v_status, poison_item
     FROM unnest(p_at, p_statuses) WITH ORDINALITY u (at, status, ord)
-    WHERE u.status IN ('dlq', 'failed', 'retry') AND u.at IS NOT NULL
-    ORDER BY u.at, array_position(ARRAY['dlq', 'failed', 'retry'], u.status), u.ord
+    WHERE u.status IN ('dlq', 'failed', 'retry', 'unstarted') AND u.at IS NOT NULL
+    ORDER BY u.at, array_position(ARRAY['dlq', 'failed', 'retry', 'unstarted'], u.status), u.ord
     LIMIT 1;
     SELECT greatest(r_cur.committed, max(u.at)) INTO cursor
     FROM unnest(p_at, p_statuses) u (at, status)
@@ -48,9 +48,9 @@ BEGIN
         RETURN;
     END IF;
     released := true;
-    IF v_signal = 'retry' THEN
+    IF v_status IN ('retry', 'unstarted') THEN
         RETURN;
-    ELSIF v_signal = 'failed' THEN
+    ELSIF v_status = 'failed' THEN
         SELECT coalesce(q.retry_limit, 3) AS budget, q.retry_backoff_ms AS base,
                greatest(coalesce(nullif(q.retry_backoff_max_ms, 0), 2147483647), q.retry_backoff_ms) AS most,
                coalesce(q.dead_letter_queue, true) OR coalesce(q.dlq_after_max_retries, true) AS files
@@ -67,9 +67,9 @@ BEGIN
             retries := retries + 1;
             RETURN;
         END IF;
-        filed := r_rule.files;
+        dead_lettered := r_rule.files;
     ELSE
-        filed := true;
+        dead_lettered := true;
     END IF;
     cursor := poison;
     finished := true;

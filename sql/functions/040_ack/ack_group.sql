@@ -22,9 +22,10 @@ CREATE OR REPLACE FUNCTION queen._ack_group(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_cur queen.log_consumers;
-    r_do record;
-    r_next record;
+    r_resolved record;
+    r_decision record;
     v_error text;
+    v_status text;
 BEGIN
     IF p_skip_locked THEN
         SELECT * INTO r_cur FROM queen.log_consumers c
@@ -57,34 +58,39 @@ BEGIN
     END IF;
 
     IF r_cur.lease_conflated AND r_cur.batch_end IS NOT NULL THEN
-        r_do := queen._resolve_latest(p_partition_id, r_cur.committed, r_cur.batch_end, p_ids);
+        r_resolved := queen._resolve_latest(p_partition_id, r_cur.committed, r_cur.batch_end, p_ids);
     ELSE
-        r_do := queen._resolve_ids(p_partition_id, r_cur.committed, r_cur.batch_end, p_ids);
+        r_resolved := queen._resolve_ids(p_partition_id, r_cur.committed, r_cur.batch_end, p_ids);
     END IF;
-    r_next := queen._ack_decision(r_cur, r_do.at, p_statuses, 0 <= ANY (p_retry_after_ms || p_default_retry_after_ms));
-    IF r_next.filed THEN
-        PERFORM queen._file_dead_letter(p_partition_id, p_group, r_next.poison, p_ids[r_next.poison_item],
-            coalesce(nullif(p_errors[r_next.poison_item], ''),
+    r_decision := queen._ack_decision(r_cur, r_resolved.at, p_statuses,
+        0 <= ANY (p_retry_after_ms || p_default_retry_after_ms));
+    v_status := p_statuses[r_decision.poison_item];
+    IF r_decision.dead_lettered THEN
+        PERFORM queen._file_dead_letter(p_partition_id, p_group, r_decision.poison, p_ids[r_decision.poison_item],
+            coalesce(nullif(p_errors[r_decision.poison_item], ''),
                 (SELECT e.t FROM unnest(p_errors) WITH ORDINALITY e (t, ord) WHERE e.t <> '' ORDER BY e.ord LIMIT 1)),
             r_cur.batch_retry_count);
     END IF;
-    IF r_next.cursor > r_cur.committed OR r_next.released THEN
+    IF r_decision.cursor > r_cur.committed OR r_decision.released THEN
         UPDATE queen.log_consumers c
-        SET committed = greatest(c.committed, r_next.cursor),
-            total_consumed = c.total_consumed + greatest(r_next.cursor - c.committed, 0),
-            batch_end = CASE WHEN NOT r_next.released THEN c.batch_end END,
-            worker_id = CASE WHEN NOT r_next.released THEN c.worker_id END,
-            lease_expires_at = CASE WHEN NOT r_next.released THEN c.lease_expires_at END,
-            completed_lease_id = CASE WHEN r_next.finished AND r_next.poison IS NULL
+        SET committed = greatest(c.committed, r_decision.cursor),
+            total_consumed = c.total_consumed + greatest(r_decision.cursor - c.committed, 0),
+            batch_end = CASE WHEN NOT r_decision.released THEN c.batch_end END,
+            worker_id = CASE WHEN NOT r_decision.released THEN c.worker_id END,
+            lease_expires_at = CASE WHEN NOT r_decision.released THEN c.lease_expires_at END,
+            completed_lease_id = CASE WHEN r_decision.finished AND r_decision.poison IS NULL
                 THEN nullif(p_lease_id, '') ELSE c.completed_lease_id END,
             -- Consumers return unprocessed messages with retry, so those do not count as attempted.
-            attempt_end = CASE WHEN p_statuses[r_next.poison_item] IS DISTINCT FROM 'retry' THEN c.attempt_end END,
-            retry_at = CASE WHEN r_next.released AND NOT r_next.finished THEN clock_timestamp() + interval '1 ms'
-                * nullif(coalesce(nullif(p_retry_after_ms[r_next.poison_item], -1), nullif(r_next.backoff_ms, 0),
-                                  greatest(p_default_retry_after_ms[r_next.poison_item], 0)), 0) END,
-            batch_retry_count = r_next.retries,
-            attempt_offset = CASE WHEN NOT r_next.finished THEN c.attempt_offset END,
-            attempt_count = CASE WHEN NOT r_next.finished THEN c.attempt_count ELSE 0 END
+            attempt_end = CASE WHEN (v_status IN ('retry', 'unstarted')) IS NOT TRUE THEN c.attempt_end END,
+            retry_at = CASE WHEN r_decision.released AND NOT r_decision.finished THEN clock_timestamp()
+                + interval '1 ms' * nullif(coalesce(nullif(p_retry_after_ms[r_decision.poison_item], -1),
+                    nullif(r_decision.backoff_ms, 0), greatest(p_default_retry_after_ms[r_decision.poison_item], 0)), 0)
+                END,
+            batch_retry_count = r_decision.retries,
+            attempt_offset = CASE WHEN NOT r_decision.finished THEN c.attempt_offset END,
+            attempt_count = CASE WHEN r_decision.finished THEN 0
+                WHEN v_status = 'unstarted' AND r_decision.cursor < c.attempt_offset THEN c.attempt_count - 1
+                ELSE c.attempt_count END
         WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group;
     END IF;
 
@@ -92,12 +98,12 @@ BEGIN
     SELECT (u.ord - 1)::integer,
            v.error IS NULL,
            v.error,
-           r_next.released,
-           coalesce(r_next.filed AND u.at = r_next.poison, false),
+           r_decision.released,
+           coalesce(r_decision.dead_lettered AND u.at = r_decision.poison, false),
            u.at IS NULL AND u.below AND u.status = 'completed',
-           CASE WHEN r_cur.lease_conflated AND r_next.finished AND r_next.poison IS NULL AND u.at = r_cur.batch_end
-                THEN r_cur.batch_end - r_cur.committed - 1 END
-    FROM unnest(r_do.at, r_do.below, p_statuses) WITH ORDINALITY u (at, below, status, ord)
+           CASE WHEN r_cur.lease_conflated AND r_decision.finished AND r_decision.poison IS NULL
+                AND u.at = r_cur.batch_end THEN r_cur.batch_end - r_cur.committed - 1 END
+    FROM unnest(r_resolved.at, r_resolved.below, p_statuses) WITH ORDINALITY u (at, below, status, ord)
     CROSS JOIN LATERAL (SELECT CASE
         WHEN u.at IS NULL AND NOT u.below
             THEN 'unresolvable: no delivered message has this transactionId; if it is leased it comes again'

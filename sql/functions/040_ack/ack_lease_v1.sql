@@ -1,5 +1,5 @@
 /*
- * Completes a lease in all its partitions, with one update each.
+ * Completes a lease in all its partitions.
  *
  * Locks:     cursors in partition order; waits as ack_v1.
  * Isolation: READ COMMITTED only.
@@ -14,44 +14,25 @@ SET jit = off
 SET enable_bitmapscan = off
 AS $$
 DECLARE
+    r_row queen.completion_row;
     v_timeout text := queen._limit_lock_wait();
+    v_ids uuid[] := queen._lease_partitions(p_lease_id);
+    v_size integer[] := ARRAY[cardinality(v_ids)];
     v_tenant uuid := queen._current_tenant();
-    v_group text := coalesce(p_group, '__QUEUE_MODE__');
     v_item integer := 0;
-    v_id uuid;
-    v_queue_id uuid;
-    v_touched uuid;
-    v_conflated bigint;
 BEGIN
-    PERFORM queen._require_read_committed();
-    FOR v_id, v_queue_id IN
-        SELECT u.id, o.queue_id FROM unnest(queen._lease_partitions(p_lease_id)) u (id)
-        CROSS JOIN LATERAL queen._owner(u.id) o
-        WHERE o.tenant_id = v_tenant
+    IF current_setting('transaction_isolation') <> 'read committed' THEN
+        PERFORM queen._require_read_committed();
+    END IF;
+    FOREACH r_row IN ARRAY queen._complete_leases(v_tenant, v_ids,
+        array_fill(coalesce(p_group, '__QUEUE_MODE__'), v_size), array_fill(p_lease_id, v_size), NULL, false)
     LOOP
-        UPDATE queen.log_consumers c
-        SET committed = greatest(c.committed, c.batch_end),
-            total_consumed = c.total_consumed + greatest(c.batch_end - c.committed, 0),
-            completed_lease_id = c.worker_id, batch_end = NULL, worker_id = NULL, lease_expires_at = NULL,
-            batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0
-        WHERE c.partition_id = v_id AND c.consumer_group = v_group AND c.worker_id = p_lease_id
-          AND c.lease_expires_at > clock_timestamp()
-        RETURNING CASE WHEN c.lease_conflated THEN c.committed - 1 - (
-            -- The subquery sees the row as it was before the update.
-            SELECT k.committed FROM queen.log_consumers k WHERE k.partition_id = v_id AND k.consumer_group = v_group
-        ) END INTO v_conflated;
-        IF FOUND THEN
-            RETURN NEXT ROW(v_item, true, NULL, true, false, false, v_conflated)::queen.ack_row;
-            IF v_touched IS DISTINCT FROM v_queue_id THEN
-                PERFORM queen._touch_group(v_queue_id, v_group);
-                v_touched := v_queue_id;
-            END IF;
-        ELSE
-            PERFORM FROM queen.log_consumers c
-            WHERE c.partition_id = v_id AND c.consumer_group = v_group AND c.completed_lease_id = p_lease_id;
-            RETURN NEXT ROW(v_item, FOUND, CASE WHEN NOT FOUND THEN 'invalid or expired lease' END,
-                false, false, FOUND, NULL)::queen.ack_row;
+        IF r_row.error IS NOT NULL THEN
+            CONTINUE WHEN queen._owns_partition(v_tenant, v_ids[r_row.item + 1]) IS NOT TRUE;
+            r_row.error := 'invalid or expired lease';
         END IF;
+        RETURN NEXT ROW(v_item, r_row.error IS NULL, r_row.error, r_row.lease_released, false, r_row.noop,
+            r_row.conflated)::queen.ack_row;
         v_item := v_item + 1;
     END LOOP;
     IF v_item = 0 THEN

@@ -28,8 +28,9 @@ DECLARE
 BEGIN
     IF (p_status = 'completed') IS TRUE AND v_count > 0 AND queen._is_list(p_transaction_ids)
        AND current_setting('transaction_isolation') = 'read committed'
-       AND queen._complete_batch(queen._current_tenant(), p_partition_id, v_group, p_lease_id, p_transaction_ids,
-           false) THEN
+       AND queen._advance_cursors(queen._current_tenant(), ARRAY[p_partition_id], ARRAY[v_group],
+           queen._whole_batches(ARRAY[p_partition_id], ARRAY[v_group], ARRAY[p_lease_id], ARRAY[v_count],
+               p_transaction_ids, '{completed}'), NULL) <> '{}' THEN
         FOR i IN 0..v_count - 1 LOOP
             RETURN NEXT ROW(i, true, NULL, true, false, false, NULL)::queen.ack_row;
         END LOOP;
@@ -42,5 +43,5 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.ack_v1(uuid, text[], text, text, text, text) IS
 'Acknowledges delivered messages of one partition by transaction id: completed, failed (counts against retryLimit), '
-'retry (does not count) or dlq. Returns one result per id.';
+'retry (does not count), unstarted (does not count as a delivery either) or dlq. Returns one result per id.';
 REVOKE ALL ON FUNCTION queen.ack_v1(uuid, text[], text, text, text, text) FROM PUBLIC;

@@ -29,8 +29,9 @@ BEGIN
         PERFORM queen._raise('QN400', 'a consumer group must not be null', 'p_consumer_groups');
     ELSIF array_position(p_transaction_ids, NULL) IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'a transaction id must not be null', 'p_transaction_ids');
-    ELSIF NOT p_statuses <@ '{completed}' AND NOT queen._lower_all(p_statuses) <@ '{completed,failed,retry,dlq}' THEN
-        PERFORM queen._raise('QN400', 'a status must be completed, failed, retry or dlq', 'p_statuses');
+    ELSIF NOT p_statuses <@ '{completed}'
+       AND NOT queen._lower_all(p_statuses) <@ '{completed,failed,retry,unstarted,dlq}' THEN
+        PERFORM queen._raise('QN400', 'a status must be completed, failed, retry, unstarted or dlq', 'p_statuses');
     END IF;
 END $$;
 REVOKE ALL ON FUNCTION queen._check_ack(uuid[], text[], text[], integer[], text[], text[], text[]) FROM PUBLIC;

@@ -1,20 +1,21 @@
--- Returns the hashes of transaction ids in a partition, in input order.
+-- Returns the hashes of transaction ids in a partition, in input order: of all, or of elements p_from to p_to.
 CREATE OR REPLACE FUNCTION queen._id_hashes(
     p_partition_id uuid,
-    p_ids text[]
+    p_ids text[],
+    p_from integer DEFAULT 1,
+    p_to integer DEFAULT NULL
 ) RETURNS bigint[]
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
     v_seed bigint := queen._id_seed(p_partition_id);
     v_hashes bigint[];
-    v_id text;
 BEGIN
-    FOREACH v_id IN ARRAY p_ids LOOP
-        v_hashes := array_append(v_hashes, hashtextextended(v_id COLLATE "C", v_seed));
+    FOR i IN p_from..coalesce(p_to, cardinality(p_ids)) LOOP
+        v_hashes := array_append(v_hashes, hashtextextended(p_ids[i] COLLATE "C", v_seed));
     END LOOP;
     RETURN v_hashes;
 END $$;
-REVOKE ALL ON FUNCTION queen._id_hashes(uuid, text[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._id_hashes(uuid, text[], integer, integer) FROM PUBLIC;
 
 -- Returns the hashes of offsets p_from to p_to in order, or fewer if sidecar rows have been purged. The function is
 -- inlined.

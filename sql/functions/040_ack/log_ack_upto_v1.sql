@@ -18,69 +18,56 @@ SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 SET enable_bitmapscan = off
+SET enable_sort = off
+SET jit = off
 AS $$
 DECLARE
-    v_order integer[] := ARRAY[1];
-    v_i integer;
-    v_upto bigint;
-    r_cur queen.log_consumers;
-    r_out queen.ack_row;
-    v_done boolean;
-    v_queue_id uuid;
+    v_rows queen.completion_row[];
 BEGIN
-    PERFORM queen._require_read_committed();
-    IF NOT (queen._is_list(p_partition_ids) AND queen._is_list(p_consumer_groups) AND queen._is_list(p_lease_ids)
-        AND queen._is_list(p_offsets)) THEN
-        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_offsets');
-    ELSIF cardinality(p_consumer_groups) IS DISTINCT FROM cardinality(p_partition_ids)
-        OR cardinality(p_lease_ids) IS DISTINCT FROM cardinality(p_partition_ids)
-       OR cardinality(p_offsets) IS DISTINCT FROM cardinality(p_partition_ids)
-       OR array_position(p_offsets, NULL) IS NOT NULL THEN
-        PERFORM queen._raise('QN400', 'the arrays must be equally long, and no offset null', 'p_offsets');
+    PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
+    IF p_ok THEN
+        v_rows := queen._complete_leases(NULL, coalesce(p_partition_ids, '{}'), p_consumer_groups, p_lease_ids,
+            p_offsets, false);
+    ELSE
+        v_rows := queen._release_leases(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
     END IF;
-    IF cardinality(p_partition_ids) IS DISTINCT FROM 1 THEN
-        v_order := ARRAY(
-            SELECT u.ord FROM unnest(p_partition_ids, p_consumer_groups) WITH ORDINALITY u (id, grp, ord)
-            ORDER BY u.id, u.grp COLLATE "C", u.ord);
-    END IF;
-    FOREACH v_i IN ARRAY v_order LOOP
-        SELECT * INTO r_cur FROM queen.log_consumers c
-        WHERE c.partition_id = p_partition_ids[v_i] AND c.consumer_group = p_consumer_groups[v_i]
-        FOR UPDATE;
-        SELECT o.queue_id INTO v_queue_id FROM queen._owner(p_partition_ids[v_i]) o WHERE o.tenant_id IS NOT NULL;
-        IF NOT FOUND THEN
-            r_cur := NULL;
-        ELSIF p_consumer_groups[v_i] IS NOT NULL THEN
-            PERFORM queen._touch_group(v_queue_id, p_consumer_groups[v_i]);
-        END IF;
-        v_upto := p_offsets[v_i];
-        r_out.item := v_i - 1;
-        r_out.error := coalesce(
-            queen._lease_error(r_cur, coalesce(nullif(p_lease_ids[v_i], ''), '-'), true),
-            CASE WHEN r_cur.batch_end IS NULL THEN 'no leased batch'
-                 WHEN v_upto > r_cur.batch_end THEN 'position beyond leased batch' END);
-        r_out.success := r_out.error IS NULL;
-        v_done := r_out.success AND p_ok AND v_upto >= r_cur.batch_end;
-        r_out.lease_released := r_out.success AND (v_done OR NOT p_ok);
-        r_out.dlq := false;
-        r_out.conflated := CASE WHEN v_done AND r_cur.lease_conflated THEN r_cur.batch_end - r_cur.committed - 1 END;
-        r_out.noop := r_out.success AND p_ok AND v_upto <= r_cur.committed;
-        IF r_out.lease_released OR (r_out.success AND NOT r_out.noop) THEN
-            UPDATE queen.log_consumers c
-            SET committed = CASE WHEN p_ok THEN greatest(c.committed, v_upto) ELSE c.committed END,
-                total_consumed = c.total_consumed + CASE WHEN p_ok THEN greatest(v_upto - c.committed, 0) ELSE 0 END,
-                batch_end = CASE WHEN NOT r_out.lease_released THEN c.batch_end END,
-                worker_id = CASE WHEN NOT r_out.lease_released THEN c.worker_id END,
-                lease_expires_at = CASE WHEN NOT r_out.lease_released THEN c.lease_expires_at END,
-                completed_lease_id = CASE WHEN v_done THEN c.worker_id ELSE c.completed_lease_id END,
-                batch_retry_count = CASE WHEN v_done THEN 0 ELSE c.batch_retry_count END,
-                attempt_offset = CASE WHEN NOT v_done THEN c.attempt_offset END,
-                attempt_count = CASE WHEN v_done THEN 0 ELSE c.attempt_count END
-            WHERE c.partition_id = p_partition_ids[v_i] AND c.consumer_group = p_consumer_groups[v_i];
-        END IF;
-        RETURN NEXT r_out;
-    END LOOP;
+    -- Unlike log_complete_v1, this function rejects a lease that has been completed.
+    RETURN QUERY
+    SELECT r.item, e.error IS NULL, e.error, r.lease_released, false, r.noop AND e.error IS NULL, r.conflated
+    FROM unnest(v_rows) r
+    CROSS JOIN LATERAL (
+        SELECT CASE WHEN NOT r.noop THEN r.error ELSE (
+            SELECT 'invalid or expired lease' FROM queen.log_consumers c
+            WHERE c.partition_id = p_partition_ids[r.item + 1] AND c.consumer_group = p_consumer_groups[r.item + 1]
+              AND c.completed_lease_id = p_lease_ids[r.item + 1]) END AS error
+    ) e;
 END $$;
 COMMENT ON FUNCTION queen.log_ack_upto_v1(uuid[], text[], text[], bigint[], boolean) IS
 'Completes all leased messages up to the given offsets, for consumers that track offsets instead of transaction ids.';
 REVOKE ALL ON FUNCTION queen.log_ack_upto_v1(uuid[], text[], text[], bigint[], boolean) FROM PUBLIC;
+
+-- Ends leases without moving their cursors, and returns a row for each element.
+CREATE OR REPLACE FUNCTION queen._release_leases(
+    p_partition_ids uuid[],
+    p_groups text[],
+    p_lease_ids text[],
+    p_offsets bigint[]
+) RETURNS queen.completion_row[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_rows queen.completion_row[];
+    v_error text;
+BEGIN
+    PERFORM queen._lock_leases(p_partition_ids, p_groups, p_lease_ids);
+    FOR i IN 1..coalesce(cardinality(p_partition_ids), 0) LOOP
+        v_error := (queen._check_completion(NULL, p_partition_ids[i], p_groups[i], p_lease_ids[i], p_offsets[i])).error;
+        UPDATE queen.log_consumers c SET batch_end = NULL, worker_id = NULL, lease_expires_at = NULL
+        WHERE c.partition_id = p_partition_ids[i] AND c.consumer_group = p_groups[i] AND c.worker_id = p_lease_ids[i]
+          AND v_error IS NULL;
+        v_rows := array_append(v_rows, ROW(i - 1, v_error, FOUND, NOT FOUND AND v_error IS NULL, 0,
+            NULL)::queen.completion_row);
+    END LOOP;
+    PERFORM queen._touch_partition_groups(p_partition_ids, p_groups);
+    RETURN v_rows;
+END $$;
+REVOKE ALL ON FUNCTION queen._release_leases(uuid[], text[], text[], bigint[]) FROM PUBLIC;

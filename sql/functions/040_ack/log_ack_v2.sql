@@ -26,9 +26,12 @@ SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 SET enable_bitmapscan = off
+SET jit = off
 AS $$
 DECLARE
     r_grp record;
+    r_done queen.completion_row;
+    v_leases text[];
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_items integer := cardinality(p_transaction_ids);
     v_ends integer[];
@@ -46,20 +49,22 @@ BEGIN
                 queen._check_delays(p_default_retry_after_ms, v_items, 'p_default_retry_after_ms');
     END IF;
     v_ends := queen._running_sums(p_counts);
-    IF cardinality(p_partition_ids) = 1 AND v_items > 0 AND 'completed' = ALL (p_statuses) THEN
-        IF queen._complete_batch(v_tenant, p_partition_ids[1], p_consumer_groups[1], p_lease_ids[1],
-            p_transaction_ids, p_skip_locked) THEN
-            RETURN QUERY SELECT g, true, NULL::text, true, false, false, NULL::bigint
-                FROM generate_series(0, v_items - 1) g;
-            RETURN;
-        END IF;
-    ELSIF p_skip_locked AND cardinality(p_partition_ids) > 1 THEN
-        v_done := queen._complete_batches(v_tenant, p_partition_ids, p_consumer_groups, p_lease_ids, p_counts,
-            p_transaction_ids, p_statuses);
-        RETURN QUERY
-        SELECT generate_series(v_ends[d] - p_counts[d], v_ends[d] - 1), true, NULL::text, true, false, false,
-            NULL::bigint
-        FROM unnest(v_done) d;
+    -- Whole batches are completed together. Without p_skip_locked, that could lock cursors out of order. Only the first
+    -- group of a partition takes part, so that a later one cannot overtake it.
+    IF v_items > 0 AND (cardinality(p_partition_ids) = 1 OR p_skip_locked) THEN
+        v_leases := queen._whole_batches(p_partition_ids, p_consumer_groups, p_lease_ids, v_ends, p_transaction_ids,
+            p_statuses);
+        FOR i IN 2..cardinality(p_partition_ids) LOOP
+            IF array_position(p_partition_ids, p_partition_ids[i]) < i THEN
+                v_leases[i] := NULL;
+            END IF;
+        END LOOP;
+        FOREACH r_done IN ARRAY queen._advance_cursors(v_tenant, p_partition_ids, p_consumer_groups, v_leases, NULL) LOOP
+            v_done := array_append(v_done, r_done.item + 1);
+            FOR i IN v_ends[r_done.item + 1] - p_counts[r_done.item + 1]..v_ends[r_done.item + 1] - 1 LOOP
+                RETURN NEXT ROW(i, true, NULL, true, false, false, NULL)::queen.ack_row;
+            END LOOP;
+        END LOOP;
         IF cardinality(v_done) = cardinality(p_partition_ids) THEN
             RETURN;
         END IF;
@@ -96,11 +101,12 @@ BEGIN
             v_busy_group := r_grp.grp;
         END IF;
     END LOOP;
-    PERFORM queen._touch_lanes(v_touched_ids, v_touched_groups);
+    PERFORM queen._touch_partition_groups(v_touched_ids, v_touched_groups);
 END $$;
 COMMENT ON FUNCTION queen.log_ack_v2(uuid[], text[], text[], integer[], text[], text[], text[], boolean, uuid, boolean,
     integer[], integer[]) IS
-'Acknowledges delivered messages by transaction id as completed, failed, retry or dlq. Returns one result per item. '
+'Acknowledges delivered messages by transaction id as completed, failed, retry, unstarted or dlq. Returns one '
+'result per item. '
 'p_retry_after_ms gives each item''s delay before redelivery; NULL or -1 uses the queue''s back-off, or '
 'p_default_retry_after_ms if that does not apply.';
 REVOKE ALL ON FUNCTION queen.log_ack_v2(uuid[], text[], text[], integer[], text[], text[], text[], boolean, uuid,

@@ -69,6 +69,7 @@ BEGIN
     GET DIAGNOSTICS v_count = ROW_COUNT;
     DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = ANY (v_queue_ids) AND w.consumer_group = p_group;
     PERFORM queen._delete_activity(u.id, p_group) FROM unnest(v_queue_ids) u (id);
+    PERFORM queen._record_queue_changes(v_queue_ids);
     IF p_queue IS NOT NULL THEN
         RETURN json_build_object(
             'success', true, 'consumerGroup', p_group, 'queueName', p_queue, 'deletedPartitions', v_count,

@@ -64,6 +64,7 @@ BEGIN
             PERFORM queen._start_watermark(p_queue_id, p_group, v_watermark);
         END IF;
     END IF;
+    PERFORM queen._record_queue_changes(ARRAY[p_queue_id]);
     RETURN v_count;
 END $$;
 REVOKE ALL ON FUNCTION queen._seek(uuid, text, timestamptz, text, bigint, bigint) FROM PUBLIC;

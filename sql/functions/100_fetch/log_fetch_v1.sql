@@ -25,7 +25,7 @@ AS $$
 DECLARE
     r_head record;
     r_seg queen.log_segments;
-    r_slice queen.pop_row;
+    r_slice queen.slice_row;
     r_out queen.fetch_row;
     v_max integer;
     v_left integer;
@@ -64,7 +64,7 @@ BEGIN
             v_stored := pg_column_size(r_seg.payloads);
             EXIT WHEN v_response_bytes > 0 AND (v_entry + v_stored > v_max OR v_call + v_stored > 67108864
                 OR v_response_bytes + r_seg.bytes + 150 * r_seg.frames > 67108864);
-            r_slice := queen._slice(r_slice, r_seg, p_offsets[v_i], v_left);
+            r_slice := queen._slice(r_seg, p_offsets[v_i], v_left);
             CONTINUE WHEN r_slice.payloads IS NULL;
             r_out.created_at := r_slice.created_at;
             r_out.id_base := r_slice.id_base;
@@ -84,7 +84,7 @@ BEGIN
                 RETURN QUERY
                 SELECT r_out.entry, r_out.high_watermark, r_out.log_start, r_out.error, s.created_at, s.id_base,
                        s.segment_base, s.first_offset, s.payloads, s.transaction_ids, s.offsets, s.keys
-                FROM unnest(queen._split_slice(r_slice, r_seg.message_ids)) s;
+                FROM unnest(queen._split_slice(r_slice)) s;
             END IF;
         END LOOP;
     END LOOP;

@@ -55,8 +55,8 @@ BEGIN
         RETURN;
     END IF;
     RETURN QUERY
-    SELECT m.id, m.transaction_id, m.partition, m.partition_id, m."offset", m.payload, m.key, m.created_at
-    FROM queen._messages(r_part.id, r_part.name, '', NULL, 0, r_seg.created_at, r_seg.id_base, r_seg.base_offset,
+    SELECT m.id, m.transaction_id, r_part.name, r_part.id, m.at, m.payload, m.key, r_seg.created_at
+    FROM queen._messages(r_seg.id_base, r_seg.message_ids, r_seg.base_offset,
         r_seg.base_offset + v_pos - 1, r_seg.payloads[v_pos : v_pos], r_seg.transaction_ids[v_pos : v_pos],
         r_seg.keys[v_pos : v_pos], r_seg.offsets[v_pos : v_pos]) m;
 END $$;

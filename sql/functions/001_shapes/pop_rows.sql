@@ -1,0 +1,112 @@
+-- Row types of pops. Those that start with an underscore are passed between the private functions of 030_pop.
+CREATE OR REPLACE VIEW queen.slice_row AS
+SELECT
+    '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
+    ''::text AS partition,
+    0::bigint AS head_offset,
+    NULL::bigint AS skipped,
+    ''::text AS lease_id,
+    NULL::timestamptz AS lease_expires_at,
+    0::integer AS delivery_attempt,
+    'epoch'::timestamptz AS created_at,
+    '00000000-0000-0000-0000-000000000000'::uuid AS id_base,
+    0::bigint AS segment_base,
+    NULL::uuid[] AS message_ids,
+    0::bigint AS first_offset,
+    0::bigint AS last_offset,
+    ARRAY[]::text[] AS payloads,
+    NULL::text[] AS transaction_ids,
+    NULL::text[] AS keys,
+    NULL::text[] AS trace_ids,
+    NULL::text[] AS producer_subs,
+    NULL::bigint[] AS offsets
+WHERE false;
+COMMENT ON VIEW queen.slice_row IS
+'Delivered messages of one segment. Message i has the offset first_offset + i, or offsets[i] after compaction. With k '
+'= offset - segment_base, its id is message_ids[k], or id_base + k if that array is NULL. Both count from 0. lease_id '
+'is empty with autoAck. skipped, on the first slice of a partition, counts the offsets that retention deleted unread.';
+
+CREATE OR REPLACE VIEW queen.subscription_row AS
+SELECT
+    '00000000-0000-0000-0000-000000000000'::uuid AS queue_id,
+    false AS conflation,
+    0::integer AS min_pop_wait_time
+WHERE false;
+COMMENT ON VIEW queen.subscription_row IS 'The settings that apply to the pops of a consumer group on a queue.';
+
+CREATE OR REPLACE VIEW queen.pending_partition_row AS
+SELECT
+    0::integer AS item,
+    '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
+    0::bigint AS head_offset,
+    false AS leased,
+    0::double precision AS ready_in_seconds
+WHERE false;
+COMMENT ON VIEW queen.pending_partition_row IS
+'A partition with messages that a group has not completed. ready_in_seconds is the time until its lease, back-off or '
+'delay ends. If it is ready now, the value is negative and gives the time of its last delivery or, without one, write.';
+
+CREATE OR REPLACE VIEW queen.changes_row AS
+SELECT
+    ''::text AS position,
+    false AS complete,
+    ARRAY[]::uuid[] AS queue_ids,
+    ARRAY[]::uuid[] AS partition_ids,
+    ARRAY[]::bigint[] AS end_offsets,
+    ARRAY[]::uuid[] AS changed_tenant_ids,
+    ARRAY[]::text[] AS changed_queues
+WHERE false;
+COMMENT ON VIEW queen.changes_row IS
+'What was committed since an earlier position: new segments in the first three arrays, and queues whose options or '
+'groups changed in the last two. If complete is false, anything may have changed.';
+
+-- The arguments of a pop, with the settings of its queue and group. NULL in a boolean means false.
+CREATE OR REPLACE VIEW queen._pop_request AS
+SELECT
+    NULL::uuid AS tenant_id,
+    NULL::text AS consumer_group,
+    NULL::text AS subscription_mode,   -- where the group starts if it is new; NULL if it must already be registered
+    NULL::text AS subscription_from,
+    NULL::integer AS batch,            -- messages in total, or per partition with separate_leases
+    NULL::integer AS max_partitions,   -- 0 or less means no limit; see _partition_limit for NULL
+    NULL::integer AS lease_seconds,    -- see _lease_seconds
+    NULL::boolean AS auto_ack,
+    NULL::boolean AS separate_leases,  -- each partition gets its own lease
+    NULL::boolean AS lease_ahead,      -- the consumer may not start the batches at once; see _expire_lease
+    NULL::text AS lease_id,            -- continues a lease that began on another queue
+    -- _load_queue sets the remaining columns.
+    NULL::uuid AS queue_id,
+    NULL::boolean AS conflates,        -- NULL if the group is not registered
+    NULL::integer AS delay_seconds,
+    NULL::integer AS window_seconds,
+    NULL::integer AS min_pop_wait_time,
+    NULL::integer AS max_deliveries,
+    NULL::boolean AS random_order      -- the previous pop rolled back; see _shuffled_partitions
+WHERE false;
+
+-- The range of offsets that a pop is about to deliver from one partition.
+CREATE OR REPLACE VIEW queen._batch AS
+SELECT
+    NULL::uuid AS partition_id,
+    NULL::text AS partition,
+    NULL::bigint AS log_start,
+    NULL::bigint AS head_offset,
+    NULL::boolean AS compacted,
+    NULL::bigint AS first_offset,
+    NULL::bigint AS last_offset,
+    NULL::integer AS messages,        -- fewer than the offsets in a compacted partition
+    NULL::boolean AS isolated,        -- the message must be alone in its lease; see _expire_lease
+    -- The group's locked cursor, or NULL if it has none in this partition.
+    NULL::tid AS cursor_tid,
+    NULL::bigint AS committed,
+    NULL::bigint AS skipped,
+    NULL::bigint AS attempt_offset,
+    NULL::bigint AS attempt_end,
+    NULL::integer AS attempt_count,
+    NULL::xid AS previous_locker,
+    -- Where the scan found the partition. last_write_at and last_stamp are NULL in a scan of a list.
+    NULL::timestamptz AS round_started_at, -- NULL in a new round
+    NULL::integer AS visited,              -- partitions read so far, including this one
+    NULL::timestamptz AS last_write_at,
+    NULL::timestamptz AS last_stamp
+WHERE false;

@@ -1,0 +1,68 @@
+-- Returns how many frames of a segment have an offset up to p_offset, which must not lie beyond the segment's end.
+CREATE OR REPLACE FUNCTION queen._frames_up_to(p_base_offset bigint, p_offsets bigint[], p_offset bigint)
+RETURNS integer
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT coalesce(width_bucket(p_offset, p_offsets), greatest(p_offset - p_base_offset + 1, 0)::integer)
+$$;
+REVOKE ALL ON FUNCTION queen._frames_up_to(bigint, bigint[], bigint) FROM PUBLIC;
+
+-- Reports whether a slice that spans p_span offsets lacks a payload, which only a manual edit can cause.
+CREATE OR REPLACE FUNCTION queen._is_damaged(p_payloads text[], p_offsets bigint[], p_span bigint) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT cardinality(p_payloads) <> coalesce(cardinality(p_offsets), p_span)
+        OR array_position(p_payloads, NULL) IS NOT NULL
+$$;
+REVOKE ALL ON FUNCTION queen._is_damaged(text[], bigint[], bigint) FROM PUBLIC;
+
+-- Removes the messages without a payload from a slice and warns about them. The result has explicit offsets, as after
+-- compaction. Its payloads are NULL if no message is left.
+CREATE OR REPLACE FUNCTION queen._without_lost(r_slice queen.slice_row) RETURNS queen.slice_row
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_lost bigint[];
+BEGIN
+    SELECT array_agg(f.at) FILTER (WHERE f.payload IS NULL),
+           array_agg(f.payload) FILTER (WHERE f.payload IS NOT NULL),
+           array_agg(f.id) FILTER (WHERE f.payload IS NOT NULL),
+           array_agg(f.key) FILTER (WHERE f.payload IS NOT NULL),
+           array_agg(f.trace_id) FILTER (WHERE f.payload IS NOT NULL),
+           array_agg(f.producer_sub) FILTER (WHERE f.payload IS NOT NULL),
+           array_agg(f.at) FILTER (WHERE f.payload IS NOT NULL)
+    INTO v_lost, r_slice.payloads, r_slice.transaction_ids, r_slice.keys, r_slice.trace_ids, r_slice.producer_subs,
+        r_slice.offsets
+    FROM unnest(r_slice.payloads, r_slice.transaction_ids, r_slice.keys, r_slice.trace_ids, r_slice.producer_subs,
+        coalesce(r_slice.offsets, ARRAY(SELECT generate_series(r_slice.first_offset, r_slice.last_offset))))
+        f (payload, id, key, trace_id, producer_sub, at);
+    RAISE WARNING 'messages at offsets % of partition % are lost and passed over', v_lost, r_slice.partition_id;
+    r_slice.first_offset := r_slice.offsets[1];
+    r_slice.last_offset := r_slice.offsets[cardinality(r_slice.offsets)];
+    RETURN r_slice;
+END $$;
+REVOKE ALL ON FUNCTION queen._without_lost(queen.slice_row) FROM PUBLIC;
+
+-- Divides a slice that has message_ids into one slice per message, for results without that column. Each has the
+-- message's id as id_base and its offset as segment_base, so readers derive the id as they do for any other slice.
+CREATE OR REPLACE FUNCTION queen._split_slice(r_slice queen.slice_row) RETURNS queen.slice_row[]
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    r_one queen.slice_row := r_slice;
+    v_slices queen.slice_row[];
+BEGIN
+    r_one.message_ids := NULL;
+    r_one.offsets := NULL;
+    FOR i IN 1..cardinality(r_slice.payloads) LOOP
+        r_one.first_offset := coalesce(r_slice.offsets[i], r_slice.first_offset + i - 1);
+        r_one.last_offset := r_one.first_offset;
+        r_one.segment_base := r_one.first_offset;
+        r_one.id_base := r_slice.message_ids[r_one.first_offset - r_slice.segment_base + 1];
+        r_one.payloads := ARRAY[r_slice.payloads[i]];
+        r_one.transaction_ids := ARRAY[r_slice.transaction_ids[i]];
+        r_one.keys := nullif(ARRAY[r_slice.keys[i]], '{NULL}');
+        r_one.trace_ids := nullif(ARRAY[r_slice.trace_ids[i]], '{NULL}');
+        r_one.producer_subs := nullif(ARRAY[r_slice.producer_subs[i]], '{NULL}');
+        v_slices := array_append(v_slices, r_one);
+        r_one.skipped := NULL;
+    END LOOP;
+    RETURN v_slices;
+END $$;
+REVOKE ALL ON FUNCTION queen._split_slice(queen.slice_row) FROM PUBLIC;

@@ -1,0 +1,54 @@
+/*
+ * Fetches partitions from a scan and appends a batch for each, until the pop is full or the scan ends. Closes the scan.
+ * This is a loop so that the scan locks no more cursors than the pop needs. It runs no statement for an ordinary
+ * partition.
+ *
+ * Locks:     as the scan and _prepare_batch.
+ * Bounds:    1024 partitions, which limits the advisory locks for new cursors. With separate leases, stops at 10,000
+ *            messages.
+ */
+CREATE OR REPLACE FUNCTION queen._choose_batches(
+    r_pop queen._pop_request,
+    p_scan refcursor,
+    INOUT batches queen._batch[] DEFAULT NULL,
+    OUT is_full boolean
+)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_batch queen._batch;
+    v_ids uuid[];
+    v_limit integer := queen._partition_limit(r_pop.max_partitions, r_pop.conflates, r_pop.batch);
+    v_left integer := CASE WHEN r_pop.separate_leases THEN greatest(r_pop.batch, 10000) ELSE r_pop.batch END;
+    v_has_options boolean := r_pop.conflates OR greatest(r_pop.delay_seconds, r_pop.max_deliveries) > 0;
+BEGIN
+    IF batches IS NOT NULL THEN
+        SELECT array_agg(b.partition_id), v_left - sum(b.messages) INTO v_ids, v_left FROM unnest(batches) b;
+    END IF;
+    FOR v_try IN 1..1024 LOOP
+        FETCH p_scan INTO r_batch;
+        is_full := FOUND;
+        EXIT WHEN NOT FOUND;
+        -- A transaction can lock a cursor again, so a second scan may return a partition that is already chosen.
+        CONTINUE WHEN r_batch.partition_id = ANY (v_ids);
+        IF v_has_options OR r_batch.compacted OR (r_batch.committed + 1 >= r_batch.log_start) IS NOT TRUE THEN
+            r_batch := queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_left));
+        ELSE
+            r_batch.messages := least(r_batch.head_offset - r_batch.committed, r_pop.batch, v_left);
+            r_batch.last_offset := r_batch.committed + r_batch.messages;
+        END IF;
+        CONTINUE WHEN (r_batch.messages > 0) IS NOT TRUE;
+        IF r_batch.isolated AND r_pop.separate_leases IS NOT TRUE THEN
+            -- If the lease already has other messages, the next pop begins with this one.
+            IF batches IS NULL AND r_pop.lease_id IS NULL THEN
+                batches := ARRAY[r_batch];
+            END IF;
+            EXIT;
+        END IF;
+        batches := array_append(batches, r_batch);
+        v_ids := array_append(v_ids, r_batch.partition_id);
+        v_left := v_left - r_batch.messages;
+        EXIT WHEN v_left = 0 OR cardinality(v_ids) = v_limit;
+    END LOOP;
+    CLOSE p_scan;
+END $$;
+REVOKE ALL ON FUNCTION queen._choose_batches(queen._pop_request, refcursor, queen._batch[]) FROM PUBLIC;

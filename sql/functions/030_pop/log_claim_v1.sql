@@ -1,0 +1,66 @@
+/*
+ * Leases messages for a server's registered group: from the given partitions in order, or from any if there are none.
+ * p_ready_seconds tells for how long the server has known each partition to be ready. One that another server has
+ * served since then is left out, so that it waits for its next turn.
+ *
+ * p_lease_mode is shared (one lease and p_batch messages in total), separate (a lease and p_batch messages for each
+ * partition), ahead (like separate; see _expire_lease) or none (like shared, with autoAck). With p_may_wait, a queue
+ * with minPopWaitTime delivers nothing, so that the server can wait for a fuller batch.
+ *
+ * Locks:     as _pop.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    as _choose_batches and _deliver.
+ * Raises:    QN400 for mismatched arrays, an unknown mode or another isolation level; QN403 as _tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.log_claim_v1(
+    p_queue text,
+    p_consumer_group text,
+    p_partition_ids uuid[] DEFAULT NULL,
+    p_ready_seconds double precision[] DEFAULT NULL,
+    p_batch integer DEFAULT 200,
+    p_max_partitions integer DEFAULT NULL,
+    p_lease_mode text DEFAULT 'shared',
+    p_lease_seconds integer DEFAULT NULL,
+    p_may_wait boolean DEFAULT false,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.slice_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
+SET jit = off
+AS $$
+DECLARE
+    r_pop queen._pop_request := queen._load_queue(queen._new_pop(p_tenant_id, p_consumer_group, p_batch,
+        p_max_partitions, p_lease_seconds, p_lease_mode = 'none'), p_queue);
+    v_now timestamptz := clock_timestamp();
+    v_listed_at timestamptz[];
+    v_slices queen.slice_row[];
+BEGIN
+    IF (p_lease_mode IN ('shared', 'separate', 'ahead', 'none')) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'p_lease_mode must be shared, separate, ahead or none', 'p_lease_mode');
+    ELSIF NOT (queen._is_list(p_partition_ids) AND queen._is_list(p_ready_seconds)) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_partition_ids');
+    ELSIF cardinality(p_ready_seconds) <> coalesce(cardinality(p_partition_ids), 0) THEN
+        PERFORM queen._raise('QN400', 'p_ready_seconds must have one element per partition', 'p_ready_seconds');
+    ELSIF current_setting('transaction_isolation') <> 'read committed' THEN
+        PERFORM queen._require_read_committed();
+    ELSIF p_may_wait AND r_pop.min_pop_wait_time > 0 THEN
+        RETURN;
+    END IF;
+    FOR i IN 1..coalesce(cardinality(p_ready_seconds), 0) LOOP
+        v_listed_at[i] := v_now - make_interval(secs => p_ready_seconds[i]);
+    END LOOP;
+    r_pop.separate_leases := p_lease_mode IN ('separate', 'ahead');
+    r_pop.lease_ahead := p_lease_mode = 'ahead';
+    v_slices := queen._pop(r_pop, nullif(p_partition_ids, '{}'), v_listed_at);
+    RETURN QUERY SELECT * FROM unnest(v_slices);
+END $$;
+COMMENT ON FUNCTION queen.log_claim_v1(text, text, uuid[], double precision[], integer, integer, text, integer,
+    boolean, uuid) IS
+'Leases the next messages of the given partitions, or of any, for a group that log_subscribe_v1 has registered. '
+'Returns slices of segments, in offset order within each partition.';
+REVOKE ALL ON FUNCTION queen.log_claim_v1(text, text, uuid[], double precision[], integer, integer, text, integer,
+    boolean, uuid) FROM PUBLIC;

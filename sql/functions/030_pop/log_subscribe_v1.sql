@@ -1,0 +1,33 @@
+-- Calls _subscribe for a server, which then pops with log_claim_v1. Returns no row if the group could not be registered
+-- now. Locks, isolation and errors are those of log_pop_v1.
+CREATE OR REPLACE FUNCTION queen.log_subscribe_v1(
+    p_queue text,
+    p_consumer_group text,
+    p_subscription_mode text DEFAULT NULL,
+    p_subscription_from text DEFAULT NULL,
+    p_conflation boolean DEFAULT false,
+    p_waited_ms integer DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.subscription_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
+SET jit = off
+AS $$
+DECLARE
+    r_pop queen._pop_request := queen._subscribe(
+        queen._new_pop(p_tenant_id, p_consumer_group, NULL, NULL, NULL, false, p_subscription_mode,
+            p_subscription_from),
+        p_queue, false, p_conflation, p_waited_ms);
+BEGIN
+    IF r_pop.conflates IS NOT NULL THEN
+        PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group);
+        RETURN QUERY SELECT r_pop.queue_id, r_pop.conflates, r_pop.min_pop_wait_time;
+    END IF;
+END $$;
+COMMENT ON FUNCTION queen.log_subscribe_v1(text, text, text, text, boolean, integer, uuid) IS
+'Registers a consumer group on a queue as its first pop would, and returns the settings that apply to its pops.';
+REVOKE ALL ON FUNCTION queen.log_subscribe_v1(text, text, text, text, boolean, integer, uuid) FROM PUBLIC;

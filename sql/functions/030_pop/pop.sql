@@ -1,0 +1,57 @@
+/*
+ * Delivers to a group from the given partitions in order, or from any ready partitions if p_ids is NULL. For
+ * p_listed_at, see _scan_list. The request must have passed _load_queue.
+ *
+ * Locks:     as _touch_group, _search and _choose_batches. Never waits.
+ */
+CREATE OR REPLACE FUNCTION queen._pop(r_pop queen._pop_request, p_ids uuid[], p_listed_at timestamptz[] DEFAULT NULL)
+RETURNS queen.slice_row[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_batches queen._batch[];
+    v_slices queen.slice_row[];
+BEGIN
+    IF r_pop.queue_id IS NULL OR r_pop.conflates IS NULL AND (p_ids IS NULL OR r_pop.subscription_mode IS NULL) THEN
+        RETURN NULL;
+    END IF;
+    PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group,
+        CASE WHEN r_pop.auto_ack IS NOT TRUE THEN r_pop.lease_seconds END);
+    IF p_ids IS NULL THEN
+        v_slices := (queen._search(r_pop)).slices;
+    ELSE
+        -- If no batch was readable, _deliver has moved the cursors past them.
+        LOOP
+            v_batches := (queen._choose_batches(r_pop, queen._scan_list(r_pop, p_ids, p_listed_at))).batches;
+            v_slices := queen._deliver(r_pop, v_batches);
+            EXIT WHEN v_slices IS NOT NULL OR v_batches IS NULL;
+        END LOOP;
+    END IF;
+    IF r_pop.separate_leases IS NOT TRUE AND v_slices[1].partition_id <> v_slices[cardinality(v_slices)].partition_id THEN
+        PERFORM queen._record_lease_members(v_slices);
+    END IF;
+    RETURN v_slices;
+END $$;
+REVOKE ALL ON FUNCTION queen._pop(queen._pop_request, uuid[], timestamptz[]) FROM PUBLIC;
+
+-- Returns the id of a named partition as an array for _pop: empty if it does not exist, and NULL for a NULL name.
+CREATE OR REPLACE FUNCTION queen._partition_list(p_queue_id uuid, p_partition text) RETURNS uuid[]
+LANGUAGE plpgsql VOLATILE STRICT AS $$
+BEGIN
+    PERFORM queen._check_name(p_partition, 'partition');
+    RETURN ARRAY(
+        SELECT p.id FROM queen.log_partitions p
+        WHERE p.queue_id = p_queue_id AND p.name BETWEEN p_partition AND p_partition
+        ORDER BY p.name); -- an ordered range forces the name index
+END $$;
+REVOKE ALL ON FUNCTION queen._partition_list(uuid, text) FROM PUBLIC;
+
+-- Records the partitions of a lease that covers several. A lease on one partition is found by its id alone.
+CREATE OR REPLACE FUNCTION queen._record_lease_members(p_slices queen.slice_row[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.log_lease_members (lease_id, partition_ids, expires_at)
+    SELECT p_slices[1].lease_id, array_agg(DISTINCT s.partition_id), max(s.lease_expires_at)
+    FROM unnest(p_slices) s
+    HAVING p_slices[1].lease_id <> '' AND count(DISTINCT s.partition_id) > 1;
+END $$;
+REVOKE ALL ON FUNCTION queen._record_lease_members(queen.slice_row[]) FROM PUBLIC;

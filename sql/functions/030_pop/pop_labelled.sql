@@ -1,0 +1,72 @@
+/*
+ * Delivers from all queues with the given labels, in random order, under one lease and one batch size. An empty label
+ * matches any. Creates no queue. conflates tells whether the group conflates on any of the queues, and conflict whether
+ * p_conflation differs from its setting on any.
+ *
+ * Locks:     as _register_unless_busy, in queue id order; then as _pop.
+ * Raises:    QN400 if both labels are empty or one is invalid, and as _check_pop.
+ */
+CREATE OR REPLACE FUNCTION queen._pop_labelled(
+    r_pop queen._pop_request,
+    p_namespace text,
+    p_task text,
+    p_conflation boolean,
+    p_waited_ms integer,
+    OUT slices queen.slice_row[],
+    OUT conflates boolean,
+    OUT conflict boolean
+)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_queue queen._pop_request;
+    r_found record;
+    v_queues queen._pop_request[] := '{}';
+    v_name text;
+    v_limit integer;
+BEGIN
+    PERFORM queen._check_pop(r_pop, p_conflation);
+    IF coalesce(p_namespace, '') = '' AND coalesce(p_task, '') = '' THEN
+        PERFORM queen._raise('QN400', 'namespace or task is required', 'namespace');
+    END IF;
+    PERFORM queen._check_name(coalesce(p_namespace, ''), 'namespace'), queen._check_name(coalesce(p_task, ''), 'task');
+    conflict := false;
+    -- Registration can wait briefly, so it follows id order.
+    FOR v_name IN SELECT q.name FROM queen._labelled(r_pop.tenant_id, p_namespace, p_task) q ORDER BY q.id LOOP
+        r_queue := queen._subscribe(r_pop, v_name, false, p_conflation, coalesce(p_waited_ms, 0));
+        CONTINUE WHEN r_queue.conflates IS NULL;
+        PERFORM queen._touch_group(r_queue.queue_id, r_pop.consumer_group,
+            CASE WHEN r_pop.auto_ack IS NOT TRUE THEN r_queue.lease_seconds END);
+        conflates := conflates IS TRUE OR r_queue.conflates;
+        conflict := conflict OR r_queue.conflates <> (p_conflation IS TRUE);
+        v_queues := array_append(v_queues, r_queue);
+    END LOOP;
+    conflates := coalesce(conflates, p_conflation, false);
+
+    v_limit := queen._partition_limit(r_pop.max_partitions, conflates, r_pop.batch);
+    FOR r_queue IN SELECT q.* FROM unnest(v_queues) q ORDER BY random() LOOP
+        r_queue.max_partitions := v_limit;
+        IF slices IS NOT NULL THEN
+            SELECT slices[1].lease_id, r_pop.batch - sum(cardinality(s.payloads)),
+                   CASE WHEN v_limit > 0 THEN v_limit - count(DISTINCT s.partition_id) ELSE 0 END
+            INTO r_queue.lease_id, r_queue.batch, r_queue.max_partitions
+            FROM unnest(slices) s;
+        END IF;
+        r_found := queen._search(r_queue);
+        slices := slices || r_found.slices;
+        EXIT WHEN r_found.is_full AND slices IS NOT NULL;
+    END LOOP;
+    IF slices IS NOT NULL THEN
+        PERFORM queen._record_lease_members(slices);
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._pop_labelled(queen._pop_request, text, text, boolean, integer) FROM PUBLIC;
+
+-- Returns a tenant's queues with the given labels. An empty label matches any.
+CREATE OR REPLACE FUNCTION queen._labelled(p_tenant_id uuid, p_namespace text, p_task text) RETURNS SETOF queen.queues
+LANGUAGE sql STABLE AS $$
+    SELECT q.* FROM queen.queues q
+    WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
+      AND (coalesce(p_namespace, '') = '' OR q.namespace = p_namespace)
+      AND (coalesce(p_task, '') = '' OR q.task = p_task)
+$$;
+REVOKE ALL ON FUNCTION queen._labelled(uuid, text, text) FROM PUBLIC;

@@ -1,0 +1,53 @@
+/*
+ * Determines a batch of up to p_messages when it is not simply the offsets after the cursor: the group has no cursor
+ * yet, retention or compaction has removed messages, the queue has maxDeliveries or a delay, or the group conflates.
+ * In the result, messages is NULL or 0 if there is nothing to deliver.
+ *
+ * Locks:     the caller holds the cursor if there is one; otherwise as _create_cursor.
+ */
+CREATE OR REPLACE FUNCTION queen._prepare_batch(r_pop queen._pop_request, r_batch queen._batch, p_messages integer)
+RETURNS queen._batch
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_cursor queen.log_consumers;
+    v_visible timestamptz := CASE WHEN r_pop.delay_seconds > 0 THEN queen._seconds_ago(r_pop.delay_seconds) END;
+BEGIN
+    IF r_batch.committed IS NULL THEN
+        r_batch := queen._create_cursor(r_pop, r_batch);
+        IF r_batch.committed IS NULL OR NOT queen._is_due(r_pop.window_seconds, r_pop.delay_seconds,
+            r_batch.partition_id, r_batch.log_start, r_batch.committed) THEN
+            RETURN r_batch;
+        END IF;
+    ELSIF r_pop.max_deliveries > 0 AND r_pop.auto_ack IS NOT TRUE THEN
+        SELECT * INTO r_cursor FROM queen.log_consumers c WHERE c.ctid = r_batch.cursor_tid;
+        IF r_cursor.worker_id IS NOT NULL AND r_cursor.batch_end >= r_batch.first_offset THEN
+            PERFORM queen._expire_lease(r_cursor, r_pop.queue_id);
+            SELECT c.ctid, c.committed, c.attempt_offset, c.attempt_count, c.isolated_to
+            INTO r_batch.cursor_tid, r_batch.committed, r_batch.attempt_offset, r_batch.attempt_count,
+                r_cursor.isolated_to
+            FROM queen.log_consumers c
+            WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_pop.consumer_group;
+        END IF;
+    END IF;
+    r_batch.first_offset := greatest(r_batch.committed + 1, r_batch.log_start);
+    r_batch.isolated := r_cursor.isolated_to >= r_batch.first_offset;
+    p_messages := CASE WHEN r_batch.isolated THEN 1 ELSE p_messages END;
+
+    IF r_batch.log_start > r_batch.head_offset THEN
+        r_batch.last_offset := r_batch.head_offset;
+        PERFORM queen._skip_unreadable(r_pop, r_batch);
+    ELSIF r_pop.conflates THEN
+        r_batch.last_offset := queen._latest_offset(r_batch.partition_id, r_batch.first_offset, v_visible);
+        r_batch.first_offset := r_batch.last_offset;
+        r_batch.messages := num_nonnulls(r_batch.last_offset);
+    ELSIF r_batch.compacted OR v_visible IS NOT NULL THEN
+        SELECT min(m.at), max(m.at), count(*) INTO r_batch.first_offset, r_batch.last_offset, r_batch.messages
+        FROM queen._message_offsets(r_batch.partition_id, r_batch.first_offset, p_messages) m
+        WHERE (m.created_at > v_visible) IS NOT TRUE;
+    ELSE
+        r_batch.messages := greatest(least(r_batch.head_offset - r_batch.first_offset + 1, p_messages), 0);
+        r_batch.last_offset := r_batch.first_offset + r_batch.messages - 1;
+    END IF;
+    RETURN r_batch;
+END $$;
+REVOKE ALL ON FUNCTION queen._prepare_batch(queen._pop_request, queen._batch, integer) FROM PUBLIC;

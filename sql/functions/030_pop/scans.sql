@@ -1,0 +1,87 @@
+-- A scan is a SQL cursor that returns a _batch for each partition that is ready for a group, and locks the group's
+-- cursor in it. Partitions whose cursor another transaction has locked are left out. A scan reads and locks only as
+-- much as its caller fetches, with two to four index lookups for each partition that it visits.
+
+-- Scans the given partitions in order. If p_listed_at is given, a partition is left out if it has been served since
+-- its element of that array.
+CREATE OR REPLACE FUNCTION queen._scan_list(
+    r_pop queen._pop_request,
+    p_ids uuid[],
+    p_listed_at timestamptz[] DEFAULT NULL
+) RETURNS refcursor
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_scan refcursor;
+    v_now timestamptz := clock_timestamp();
+BEGIN
+    OPEN v_scan NO SCROLL FOR
+    SELECT s.id, s.name, s.log_start, s.head_offset, s.compacted,
+           greatest(c.committed + 1, s.log_start) AS first_offset, NULL::bigint AS last_offset,
+           NULL::integer AS messages, false AS isolated,
+           c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
+           s.listed_at, s.visited, NULL::timestamptz AS last_write_at, NULL::timestamptz AS last_stamp
+    FROM (
+        SELECT o.*, u.listed_at, u.visited
+        FROM (
+            SELECT unnest(p_ids) AS id, unnest(p_listed_at) AS listed_at,
+                   generate_series(1, cardinality(p_ids)) AS visited
+        ) u
+        CROSS JOIN LATERAL (SELECT * FROM queen._group_partitions(r_pop.consumer_group) x WHERE x.id = u.id OFFSET 0) o
+        WHERE o.queue_id = r_pop.queue_id AND o.head_offset > coalesce(o.committed, -1)
+          AND (o.blocked_until > v_now OR o.claimed_at BETWEEN u.listed_at AND v_now) IS NOT TRUE
+          AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, o.id, o.log_start, o.committed)
+        OFFSET 0
+    ) s
+    LEFT JOIN LATERAL (
+        SELECT x.ctid, x.* FROM queen.log_consumers x
+        WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group
+          AND queen._is_free(x.worker_id, x.lease_expires_at, x.retry_at, v_now)
+        FOR UPDATE SKIP LOCKED
+    ) c ON true
+    WHERE c.committed IS NOT NULL OR s.committed IS NULL;
+    RETURN v_scan;
+END $$;
+REVOKE ALL ON FUNCTION queen._scan_list(queen._pop_request, uuid[], timestamptz[]) FROM PUBLIC;
+
+-- Scans the partitions of a queue in the order of their last write, from (p_write_at, p_stamp) on. A partition is left
+-- out if it has been served since p_round_started_at, or if all its pending messages are newer.
+CREATE OR REPLACE FUNCTION queen._scan_queue(
+    r_pop queen._pop_request,
+    p_round_started_at timestamptz,
+    p_write_at timestamptz,
+    p_stamp timestamptz
+) RETURNS refcursor
+LANGUAGE plpgsql VOLATILE
+SET enable_incremental_sort = off
+AS $$
+DECLARE
+    v_scan refcursor;
+    v_now timestamptz := clock_timestamp();
+BEGIN
+    OPEN v_scan NO SCROLL FOR
+    SELECT s.id, s.name, s.log_start, s.head_offset, s.compacted,
+           greatest(c.committed + 1, s.log_start) AS first_offset, NULL::bigint AS last_offset,
+           NULL::integer AS messages, false AS isolated,
+           c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
+           p_round_started_at, s.visited::integer, s.last_write_at, s.last_stamp
+    FROM (
+        SELECT o.*, row_number() OVER (ORDER BY o.last_write_at, o.last_stamp ROWS CURRENT ROW) AS visited
+        FROM queen._group_partitions(r_pop.consumer_group) o
+        WHERE o.queue_id = r_pop.queue_id AND (o.last_write_at, o.last_stamp) >= (p_write_at, p_stamp)
+    ) s
+    LEFT JOIN LATERAL (
+        SELECT x.ctid, x.* FROM queen.log_consumers x
+        WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group
+          AND queen._is_free(x.worker_id, x.lease_expires_at, x.retry_at, v_now)
+        FOR UPDATE SKIP LOCKED
+    ) c ON true
+    WHERE s.head_offset > coalesce(s.committed, -1)
+      AND (s.blocked_until > v_now OR s.claimed_at BETWEEN p_round_started_at AND v_now) IS NOT TRUE
+      AND CASE WHEN s.last_write_at >= queen._watermark_bound(p_round_started_at) AND p_round_started_at <= v_now
+          THEN queen._first_unread_at(s.id, s.log_start, s.committed) <@ tstzrange(p_round_started_at, v_now)
+          END IS NOT TRUE
+      AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, s.id, s.log_start, s.committed)
+      AND (c.committed IS NOT NULL OR s.committed IS NULL);
+    RETURN v_scan;
+END $$;
+REVOKE ALL ON FUNCTION queen._scan_queue(queen._pop_request, timestamptz, timestamptz, timestamptz) FROM PUBLIC;

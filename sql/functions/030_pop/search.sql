@@ -1,0 +1,74 @@
+/*
+ * Delivers from any ready partitions of a queue. is_full tells whether the pop reached one of its limits.
+ *
+ * Partitions are served in rounds, oldest write first, and at most once per round. A write only moves a partition later
+ * in that order, so a round misses none that was ready at its start. With P ready partitions and one consumer, each is
+ * therefore served within 2P pops. When a round has nothing left, the pop starts the next one, which covers all
+ * partitions.
+ *
+ * Locks:     as _round_position, _choose_batches and _save_round_position. Never waits.
+ */
+CREATE OR REPLACE FUNCTION queen._search(r_pop queen._pop_request, OUT slices queen.slice_row[], OUT is_full boolean)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_saved record := queen._round_position(r_pop.queue_id, r_pop.consumer_group, false);
+    r_round record := r_saved;
+    r_chosen record;
+    r_last queen._batch;
+    v_batches queen._batch[];
+    v_started_at timestamptz;
+BEGIN
+    LOOP
+        v_started_at := coalesce(r_round.started_at, clock_timestamp());
+        IF r_round.still_pending <> '{}' THEN
+            r_chosen := queen._choose_batches(r_pop, queen._scan_list(r_pop, r_round.still_pending,
+                array_fill(r_round.started_at, ARRAY[cardinality(r_round.still_pending)])), v_batches);
+            v_batches := r_chosen.batches;
+            is_full := r_chosen.is_full;
+        END IF;
+        IF is_full IS NOT TRUE THEN
+            r_chosen := queen._choose_batches(r_pop,
+                queen._scan_queue(r_pop, r_round.started_at, r_round.write_at, r_round.stamp), v_batches);
+            v_batches := r_chosen.batches;
+            is_full := r_chosen.is_full;
+        END IF;
+        EXIT WHEN is_full OR r_round.started_at IS NULL;
+        r_round := queen._round_position(r_pop.queue_id, r_pop.consumer_group, true);
+    END LOOP;
+
+    IF v_batches IS NOT NULL AND (r_pop.random_order OR queen._rolled_back(v_batches[1].previous_locker)) THEN
+        r_chosen := queen._choose_batches(r_pop,
+            queen._scan_list(r_pop, queen._shuffled_partitions(r_pop, v_batches[1].partition_id)));
+        slices := queen._deliver(r_pop, r_chosen.batches);
+        is_full := r_chosen.is_full;
+        RETURN;
+    END IF;
+    slices := queen._deliver(r_pop, v_batches);
+    IF slices IS NULL AND v_batches IS NOT NULL THEN
+        SELECT s.slices, s.is_full INTO slices, is_full FROM queen._search(r_pop) s; -- the batches were unreadable
+        RETURN;
+    END IF;
+
+    -- The size limit may have ended the pop before its last batch.
+    FOR i IN REVERSE coalesce(cardinality(v_batches), 0)..1 LOOP
+        r_last := v_batches[i];
+        EXIT WHEN r_last.partition_id = slices[cardinality(slices)].partition_id;
+        is_full := true;
+    END LOOP;
+    IF is_full AND slices IS NOT NULL THEN
+        -- Within a round, passing a few served partitions again is cheaper than saving the position on every pop.
+        IF r_last.round_started_at IS NULL OR r_last.visited > 8
+           OR r_saved.still_pending <> '{}' AND r_last.last_write_at IS NOT NULL THEN
+            PERFORM queen._save_round_position(r_pop, coalesce(r_saved.version, 0) + 1,
+                coalesce(r_last.round_started_at, v_started_at),
+                CASE WHEN r_last.last_write_at IS NOT NULL THEN NULL
+                     WHEN r_last.round_started_at IS NULL THEN r_last.visited - 1
+                     ELSE r_saved.list_position + r_last.visited - 1 END,
+                r_last.last_write_at, r_last.last_stamp);
+        END IF;
+    ELSIF r_saved.started_at < v_started_at - interval '1 second' THEN
+        -- Nothing is left. Forget an old round, so that further pops scan only once.
+        PERFORM queen._save_round_position(r_pop, r_saved.version + 1, NULL, NULL, NULL, NULL);
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._search(queen._pop_request) FROM PUBLIC;

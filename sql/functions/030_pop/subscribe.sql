@@ -1,0 +1,65 @@
+-- Adds the settings of a queue and of the group's registration to a request. queue_id is NULL if the queue does not
+-- exist.
+CREATE OR REPLACE FUNCTION queen._load_queue(r_pop queen._pop_request, p_queue text) RETURNS queen._pop_request
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_lease_time integer;
+BEGIN
+    SELECT q.id, q.lease_time, q.delayed_processing, q.window_buffer, q.min_pop_wait_time, q.max_deliveries, (
+               SELECT m.conflation FROM queen.consumer_groups_metadata m
+               WHERE m.tenant_id = q.tenant_id AND m.consumer_group = r_pop.consumer_group AND m.queue_id = q.id
+                 AND m.partition_name = '' AND m.namespace = '' AND m.task = '')
+    INTO r_pop.queue_id, v_lease_time, r_pop.delay_seconds, r_pop.window_seconds, r_pop.min_pop_wait_time,
+        r_pop.max_deliveries, r_pop.conflates
+    FROM queen.queues q
+    WHERE q.tenant_id = r_pop.tenant_id AND q.name = p_queue AND q.deleted_at IS NULL;
+    r_pop.lease_seconds := queen._lease_seconds(r_pop.lease_seconds, v_lease_time);
+    RETURN r_pop;
+END $$;
+REVOKE ALL ON FUNCTION queen._load_queue(queen._pop_request, text) FROM PUBLIC;
+
+/*
+ * Validates a request and calls _load_queue. On the group's first pop it registers the group, after creating the queue
+ * if necessary. A pop of one partition does neither, except that it registers a group that asks for conflation.
+ *
+ * p_waited_ms marks a repeated attempt of a waiting pop. It does not create a deleted queue again, and the messages
+ * pushed since the wait began count as new.
+ *
+ * Locks:     as _register_unless_busy.
+ * Raises:    QN400 for an invalid name, and as _check_pop.
+ */
+CREATE OR REPLACE FUNCTION queen._subscribe(
+    r_pop queen._pop_request,
+    p_queue text,
+    p_one_partition boolean,
+    p_conflation boolean,
+    p_waited_ms integer
+) RETURNS queen._pop_request
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_loaded queen._pop_request := queen._load_queue(r_pop, p_queue);
+BEGIN
+    -- The names of a registered group were checked when it registered.
+    IF r_loaded.conflates IS FALSE AND p_conflation IS NOT TRUE
+       AND current_setting('transaction_isolation') = 'read committed' THEN
+        RETURN r_loaded;
+    END IF;
+    PERFORM queen._check_name(p_queue, 'queue'), queen._check_pop(r_pop, p_conflation);
+    r_pop.subscription_mode := coalesce(r_pop.subscription_mode, 'all');
+    r_pop.subscription_from := queen._since_wait(r_pop.subscription_mode, r_pop.subscription_from, p_waited_ms);
+    IF r_loaded.conflates IS NULL AND (CASE WHEN r_loaded.queue_id IS NULL
+        THEN NOT p_one_partition AND p_waited_ms IS NULL ELSE NOT p_one_partition OR p_conflation END) THEN
+        -- A first pop that rolled back left no cursor, but its registration locked the queue row.
+        r_pop.random_order := (SELECT queen._rolled_back(q.xmax) FROM queen.queues q WHERE q.id = r_loaded.queue_id);
+        PERFORM queen._register_unless_busy(p_queue, r_pop.tenant_id, r_pop.consumer_group, r_pop.subscription_mode,
+            r_pop.subscription_from, p_conflation IS TRUE, r_loaded.queue_id);
+        r_loaded := queen._load_queue(r_pop, p_queue);
+    END IF;
+    IF r_loaded.conflates <> (p_conflation IS TRUE) THEN
+        PERFORM queen._report_conflation_conflict(r_pop.consumer_group, r_loaded.conflates);
+    END IF;
+    r_loaded.subscription_mode := r_pop.subscription_mode;
+    r_loaded.subscription_from := r_pop.subscription_from;
+    RETURN r_loaded;
+END $$;
+REVOKE ALL ON FUNCTION queen._subscribe(queen._pop_request, text, boolean, boolean, integer) FROM PUBLIC;

@@ -1,0 +1,53 @@
+/*
+ * Lists the pending partitions of a group for a server, which then follows log_list_changes_v1 instead of searching.
+ * Because that server's pops no longer do so, this also advances the scan watermark and records the group's activity.
+ *
+ * Locks:     as _advance_watermark and _touch_group. Never waits.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    the partitions that a round of _search visits, until p_max_rows are found.
+ * Raises:    QN400 at another isolation level; QN403 as _tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.log_list_pending_v1(
+    p_queue text,
+    p_consumer_group text,
+    p_max_rows integer,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.pending_partition_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
+SET jit = off
+AS $$
+DECLARE
+    r_pop queen._pop_request := queen._load_queue(
+        queen._new_pop(p_tenant_id, p_consumer_group, NULL, NULL, NULL, false), p_queue);
+    r_round record;
+    v_now timestamptz;
+BEGIN
+    PERFORM queen._require_read_committed();
+    IF r_pop.conflates IS NULL THEN
+        RETURN;
+    END IF;
+    r_round := queen._round_position(r_pop.queue_id, r_pop.consumer_group, true);
+    PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group);
+    v_now := clock_timestamp();
+    RETURN QUERY
+    SELECT (row_number() OVER () - 1)::integer, c.id, s.*
+    FROM (
+        SELECT u.id FROM unnest(r_round.still_pending) u (id)
+        UNION ALL
+        (SELECT o.id FROM queen._group_partitions(r_pop.consumer_group) o
+         WHERE o.queue_id = r_pop.queue_id AND o.last_write_at > r_round.write_at
+           AND o.head_offset > coalesce(o.committed, -1)
+           AND (o.id = ANY (r_round.still_pending)) IS NOT TRUE
+         ORDER BY o.last_write_at)
+    ) c
+    CROSS JOIN LATERAL queen._pending_state(c.id, r_pop.consumer_group, v_now) s
+    LIMIT greatest(p_max_rows, 0);
+END $$;
+COMMENT ON FUNCTION queen.log_list_pending_v1(text, text, integer, uuid) IS
+'Returns up to p_max_rows partitions in which a registered group has pending messages, and when each will be ready.';
+REVOKE ALL ON FUNCTION queen.log_list_pending_v1(text, text, integer, uuid) FROM PUBLIC;

@@ -1,0 +1,57 @@
+/*
+ * Extends a lease in all its partitions. It never shortens a lease or revives an expired one. An extension also shows
+ * that the consumer has started the batch; see _expire_lease.
+ *
+ * Locks:     cursors in (partition, group) order, FOR UPDATE, or with p_skip_locked SKIP LOCKED.
+ */
+CREATE OR REPLACE FUNCTION queen._extend_lease(
+    p_tenant_id uuid,
+    p_lease_id text,
+    p_seconds integer,
+    p_skip_locked boolean,
+    OUT renewed integer,
+    OUT expires_at timestamptz,
+    OUT locked boolean
+)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r record;
+    v_ids uuid[] := queen._lease_partitions(p_lease_id);
+    v_until timestamptz;
+BEGIN
+    renewed := 0;
+    locked := false;
+    FOR r IN
+        SELECT c.partition_id, c.consumer_group, o.queue_id
+        FROM queen.log_consumers c
+        CROSS JOIN LATERAL queen._owner(c.partition_id) o
+        WHERE c.partition_id = ANY (v_ids) AND c.worker_id = p_lease_id AND o.tenant_id = p_tenant_id
+        ORDER BY 1, 2
+    LOOP
+        IF p_skip_locked THEN
+            PERFORM FROM queen.log_consumers c
+            WHERE c.partition_id = r.partition_id AND c.consumer_group = r.consumer_group FOR UPDATE SKIP LOCKED;
+            locked := locked OR NOT FOUND;
+            CONTINUE WHEN NOT FOUND;
+        ELSE
+            PERFORM FROM queen.log_consumers c
+            WHERE c.partition_id = r.partition_id AND c.consumer_group = r.consumer_group FOR UPDATE;
+        END IF;
+        UPDATE queen.log_consumers c
+        SET lease_ahead = false, lease_expires_at = greatest(c.lease_expires_at,
+            clock_timestamp() + make_interval(secs => greatest(p_seconds, 1)))
+        WHERE c.partition_id = r.partition_id AND c.consumer_group = r.consumer_group
+          AND c.worker_id = p_lease_id AND c.lease_expires_at > clock_timestamp()
+        RETURNING c.lease_expires_at INTO v_until;
+        IF FOUND THEN
+            PERFORM queen._touch_group(r.queue_id, r.consumer_group, p_seconds);
+            renewed := renewed + 1;
+            expires_at := least(expires_at, v_until);
+        END IF;
+    END LOOP;
+    IF renewed > 0 AND cardinality(v_ids) > 1 THEN
+        v_until := expires_at;
+        UPDATE queen.log_lease_members m SET expires_at = greatest(m.expires_at, v_until) WHERE m.lease_id = p_lease_id;
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._extend_lease(uuid, text, integer, boolean) FROM PUBLIC;

@@ -1,0 +1,37 @@
+/*
+ * Completes leases up to the given offsets for a server. Repeating a completion is a no-op, until the
+ * partition has completed another lease. With p_skip_locked, an element whose cursor is locked, or appears earlier in
+ * the call, has no row and must be sent again.
+ *
+ * Locks:     as _complete_leases.
+ * Isolation: READ COMMITTED only.
+ * Raises:    as _check_positions; QN403 as _tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.log_complete_v1(
+    p_partition_ids uuid[],
+    p_consumer_groups text[],
+    p_lease_ids text[],
+    p_offsets bigint[],
+    p_skip_locked boolean DEFAULT false,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.completion_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
+SET jit = off
+AS $$
+DECLARE
+    v_rows queen.completion_row[];
+BEGIN
+    PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
+    v_rows := queen._complete_leases(queen._tenant(p_tenant_id), coalesce(p_partition_ids, '{}'), p_consumer_groups,
+        p_lease_ids, p_offsets, p_skip_locked IS TRUE);
+    RETURN QUERY SELECT * FROM unnest(v_rows);
+END $$;
+COMMENT ON FUNCTION queen.log_complete_v1(uuid[], text[], text[], bigint[], boolean, uuid) IS
+'Completes the messages of each lease up to an offset, without their transaction ids. An offset below the end of the '
+'batch keeps the lease for the rest.';
+REVOKE ALL ON FUNCTION queen.log_complete_v1(uuid[], text[], text[], bigint[], boolean, uuid) FROM PUBLIC;

@@ -1,0 +1,30 @@
+-- Calls _extend_lease for each lease, without waiting for locks. Needs READ COMMITTED.
+CREATE OR REPLACE FUNCTION queen.log_extend_leases_v1(
+    p_lease_ids text[],
+    p_seconds integer DEFAULT 60,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.extension_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
+SET jit = off
+AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+BEGIN
+    PERFORM queen._require_read_committed();
+    IF NOT queen._is_list(p_lease_ids) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_lease_ids');
+    END IF;
+    RETURN QUERY
+    SELECT (u.ord - 1)::integer, e.renewed, e.expires_at, e.locked
+    FROM unnest(p_lease_ids) WITH ORDINALITY u (id, ord)
+    CROSS JOIN LATERAL queen._extend_lease(v_tenant, u.id, p_seconds, true) e;
+END $$;
+COMMENT ON FUNCTION queen.log_extend_leases_v1(text[], integer, uuid) IS
+'Extends active leases to at least p_seconds from now, and returns one row for each. A lease whose cursor another '
+'transaction has locked is reported as locked.';
+REVOKE ALL ON FUNCTION queen.log_extend_leases_v1(text[], integer, uuid) FROM PUBLIC;

@@ -1,0 +1,36 @@
+-- Returns up to p_limit messages of a segment, from offset p_from on. payloads is NULL if there are none. A slice with
+-- fewer messages reaches the end of its segment, so that the caller can continue with the next one.
+CREATE OR REPLACE FUNCTION queen._slice(r_seg queen.log_segments, p_from bigint, p_limit integer)
+RETURNS queen.slice_row
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r_slice queen.slice_row;
+    v_lo integer := queen._frames_up_to(r_seg.base_offset, r_seg.offsets, p_from - 1) + 1;
+    v_hi integer := queen._frames_up_to(r_seg.base_offset, r_seg.offsets, r_seg.end_offset);
+BEGIN
+    IF v_hi - v_lo >= p_limit THEN
+        v_hi := coalesce((
+            SELECT u.i FROM unnest(r_seg.payloads) WITH ORDINALITY u (payload, i)
+            WHERE u.i >= v_lo AND u.payload IS NOT NULL
+            OFFSET p_limit - 1 LIMIT 1), v_hi);
+    ELSIF v_hi < v_lo THEN
+        RETURN r_slice;
+    END IF;
+    r_slice.partition_id := r_seg.partition_id;
+    r_slice.created_at := r_seg.created_at;
+    r_slice.id_base := r_seg.id_base;
+    r_slice.segment_base := r_seg.base_offset;
+    r_slice.message_ids := r_seg.message_ids;
+    r_slice.first_offset := coalesce(r_seg.offsets[v_lo], r_seg.base_offset + v_lo - 1);
+    r_slice.last_offset := coalesce(r_seg.offsets[v_hi], r_seg.base_offset + v_hi - 1);
+    r_slice.payloads := CASE WHEN cardinality(r_seg.offsets) <> r_seg.frames THEN '{}'
+        ELSE r_seg.payloads[v_lo : v_hi] END;
+    r_slice.transaction_ids := r_seg.transaction_ids[v_lo : v_hi];
+    r_slice.keys := r_seg.keys[v_lo : v_hi];
+    r_slice.offsets := r_seg.offsets[v_lo : v_hi];
+    IF queen._is_damaged(r_slice.payloads, r_slice.offsets, v_hi - v_lo + 1) THEN
+        RETURN queen._without_lost(r_slice);
+    END IF;
+    RETURN r_slice;
+END $$;
+REVOKE ALL ON FUNCTION queen._slice(queen.log_segments, bigint, integer) FROM PUBLIC;

@@ -1,0 +1,20 @@
+-- name: ListChanges :one
+-- ListChanges returns the segments and queue changes that were committed since the position of an earlier call.
+SELECT * FROM queen.log_list_changes_v1(
+    p_position => @position::text,
+    p_queue_ids => @queue_ids::uuid[],
+    p_max_rows => @max_rows::integer);
+
+-- name: ListPending :many
+-- ListPending returns the partitions in which a group has pending messages.
+SELECT * FROM queen.log_list_pending_v1(
+    p_queue => @queue::text,
+    p_consumer_group => @consumer_group::text,
+    p_max_rows => @max_rows::integer,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: CheckPartitions :many
+-- CheckPartitions returns the (partition, group) pairs that have pending messages, and when each will be ready.
+SELECT * FROM queen.log_check_partitions_v1(
+    p_partition_ids => @partition_ids::uuid[],
+    p_consumer_groups => @consumer_groups::text[]);
