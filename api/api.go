@@ -27,6 +27,7 @@ import (
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/internal/quota"
+	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/api/internal/spool"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
@@ -47,6 +48,7 @@ type Server struct {
 	spool       *spool.Spool // nil without FILE_BUFFER_DIR
 	pause       *pause.Flags
 	waiters     *longpoll.Registry
+	ready       *ready.Tracker
 	watcher     *longpoll.Watcher
 	notifier    *notify.Notifier
 	producer    *produce.Producer

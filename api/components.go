@@ -15,6 +15,7 @@ import (
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/produce"
+	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/api/internal/spool"
 )
 
@@ -67,9 +68,10 @@ func (s *Server) buildMessagePath() {
 		DatabaseUnavailable: func() bool { return s.producer.DatabaseUnavailable() },
 		PopChanged:          func() { s.waiters.Notified("") },
 	}, s.pool, s.log)
+	s.ready = ready.New(ready.Deps{Pool: s.pool, Waiters: s.waiters, Counters: s.counters, Log: s.log, Tasks: &s.tasks})
 	s.watcher = longpoll.NewWatcher(longpoll.WatcherConfig{
 		Initial: c.PopWaitInitial, Max: c.PopWaitMax, Threshold: c.PopWaitThreshold, Factor: c.PopWaitFactor,
-		BeforePoll: s.pause.RefreshOn,
+		BeforePoll: s.pause.Refresh, Skip: s.ready.IsListed,
 	}, s.waiters, s.pool, s.log)
 	batching := batch.Config{
 		Flushers: c.Flushers, WaitSlots: s.pool.WaitSlots(), Timeout: c.AcquireTimeout,
@@ -82,13 +84,13 @@ func (s *Server) buildMessagePath() {
 			MaxOperations: c.TimerMaxOps, MaxPayloadBytes: c.TimerMaxPayloadBytes, MaxTotalBytes: c.MaxBodyBytes, Horizon: c.TimerHorizon,
 		},
 	}, produce.Deps{
-		KV: s.kv, Quota: s.quota,
+		KV: s.kv, Quota: s.quota, Ready: s.ready,
 		Pool: s.pool, Batch: batching, Keyring: s.keyring, Spool: s.spool, Pause: s.pause, Waiters: s.waiters,
 		Notifier: s.notifier, Counters: s.counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping,
 	})
 	s.consumer = consume.New(consume.Config{AcquireTimeout: c.AcquireTimeout, AckRequireLease: c.AckRequireLease}, consume.Deps{
 		Pool: s.pool, Batch: batching, Keyring: s.keyring, Pause: s.pause, Waiters: s.waiters,
-		Counters: s.counters, Log: s.log, Stopping: s.stopping,
+		Ready: s.ready, Counters: s.counters, Log: s.log, Stopping: s.stopping,
 	})
 }
 
@@ -125,7 +127,10 @@ func (s *Server) listen(ctx context.Context) {
 			s.pause.Invalidate()
 			s.producer.ListenerConnected()
 		},
-		Pushed:    s.waiters.Notified,
+		Pushed: func(hash string) {
+			s.ready.Poke()
+			s.waiters.Notified(hash)
+		},
 		Deleted:   s.waiters.Deleted,
 		Encrypted: func(hash string) { s.producer.QueueEncrypted(ctx, hash) },
 	})

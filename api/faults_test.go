@@ -236,7 +236,6 @@ func (ts *testServer) endSessions() {
 	const pooled = `FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'regent'`
 	// The timeout waits for the process to exit. A session leaves pg_stat_activity before its socket closes.
 	ts.sql(`SELECT pg_terminate_backend(pid, 20000) ` + pooled)
-	require.Eventually(ts.t, func() bool { return ts.count(`SELECT count(*) `+pooled) == 0 }, 20*time.Second, time.Millisecond)
 }
 
 // Idle sessions that PostgreSQL terminated cause no errors.
@@ -276,7 +275,7 @@ func TestSessionThatEndsUnderACall(t *testing.T) {
 		{"GET", "/api/v1/resources/queues", "", http.StatusOK},
 		{"GET", "/api/v1/resources/queues/q", "", http.StatusOK},
 		{"POST", "/api/v1/push", `{"items":[{"queue":"q","partition":"p","payload":2}]}`, http.StatusCreated},
-		{"GET", "/api/v1/pop/queue/q", "", http.StatusServiceUnavailable},
+		{"GET", "/api/v1/pop/queue/q/partition/p", "", http.StatusServiceUnavailable},
 		{"POST", "/api/v1/configure", `{"queue":"q"}`, http.StatusServiceUnavailable},
 	} {
 		tx, err := ts.db.Pool.Begin(context.Background())

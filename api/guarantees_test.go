@@ -449,9 +449,8 @@ func TestDamageAtTheTailIsNoHotLoop(t *testing.T) {
 	ts := newTestServer(t)
 	ts.pushOne("q", "bad", "1")
 	ts.sql(`UPDATE queen.log_segments SET payloads = '{}'`)
-	before := ts.pool.Pgx().Stat().AcquireCount()
 	require.Empty(t, ts.pop("q", "wait=true&timeout=3000").Messages)
-	require.Less(t, ts.pool.Pgx().Stat().AcquireCount()-before, int64(40), "rechecks grow rare")
+	require.Less(t, ts.popCalls(), int64(5))
 	ts.pushOne("q", "bad", "2")
 	require.Equal(t, []string{"2"}, payloads(ts.pop("q", "")))
 }
@@ -497,7 +496,7 @@ func TestAbsentArgumentsMeanTheDefaults(t *testing.T) {
 	require.InDelta(t, 7700, time.Until(*rows[0].LeaseExpiresAt).Seconds(), 600, "not zero: the queue's own")
 	require.Equal(t, 1, ts.count(`SELECT count(*) FROM queen.log_consumers WHERE consumer_group = '__QUEUE_MODE__'`), "not the empty name")
 	verdicts, err := db.New(ts.db.Pool).Ack(t.Context(), db.AckParams{PartitionIds: []uuid.UUID{rows[0].PartitionID}, ConsumerGroups: []string{ident.QueueMode},
-		LeaseIds: []*string{nil}, Counts: []int32{1}, TransactionIds: []string{consume.TransactionID(&rows[0], 0)}, Statuses: []string{"completed"}, Errors: []*string{nil}, TenantID: ident.DefaultTenant})
+		LeaseIds: []*string{nil}, Counts: []int32{1}, TransactionIds: []string{consume.TransactionID(new(consume.SliceOf(&rows[0])), 0)}, Statuses: []string{"completed"}, Errors: []*string{nil}, TenantID: ident.DefaultTenant})
 	require.NoError(t, err)
 	require.True(t, verdicts[0].Success, "no lease id is no lease id")
 }

@@ -13,10 +13,10 @@ import (
 // wire and the components listed for it.
 func TestImportRules(t *testing.T) {
 	t.Parallel()
-	const services = "codec pool batch encryption longpoll notify pause metrics quota kv"
+	const services = "codec pool batch encryption longpoll notify pause metrics quota kv ready"
 	layers := map[string]string{"cmd": "cmd api workers db sql", "api": "api db", "workers": "workers db", "db": "db sql", "sql": "sql"}
 	components := map[string]string{
-		"quota": "pool", "kv": "codec pool quota",
+		"quota": "pool", "ready": "pool metrics", "kv": "codec pool quota",
 		"longpoll": "pool", "notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
 		"consume": services, "produce": services + " spool", "httpapi": services + " spool auth admission produce consume",
 	}

@@ -15,6 +15,7 @@ import (
 func (s *Server) Start(ctx context.Context) {
 	ctx, s.cancel = context.WithCancel(ctx)
 	s.tasks.Go(func() { s.collector.Run(ctx) })
+	s.tasks.Go(func() { s.ready.Run(ctx) })
 	s.tasks.Go(func() { s.watcher.Run(ctx) })
 	if s.cfg.Listen && !s.cfg.ReadOnly { // a standby does not support LISTEN
 		s.tasks.Go(func() { s.listen(ctx) })

@@ -87,6 +87,11 @@ components:
           type:
             - string
             - "null"
+        offset:
+          description: The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+          format: int64
+          minimum: 0
+          type: integer
         partitionId:
           description: The value from the popped message.
           examples:
@@ -110,6 +115,9 @@ components:
             - order-4711
           maxLength: 65535
           type: string
+        unstarted:
+          description: "With status retry: the consumer has not started this message, so the delivery does not count toward deliveryAttempt."
+          type: boolean
       type: object
     AckRequest:
       properties:
@@ -136,6 +144,11 @@ components:
           type:
             - string
             - "null"
+        offset:
+          description: The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+          format: int64
+          minimum: 0
+          type: integer
         partitionId:
           description: The value from the popped message.
           examples:
@@ -159,6 +172,9 @@ components:
             - order-4711
           maxLength: 65535
           type: string
+        unstarted:
+          description: "With status retry: the consumer has not started this message, so the delivery does not count toward deliveryAttempt."
+          type: boolean
       type: object
     AckResult:
       properties:
@@ -1493,6 +1509,35 @@ components:
         - "n"
         - share
       type: object
+    ExtendLeasesRequest:
+      properties:
+        leaseIds:
+          description: The values from the popped messages.
+          items:
+            type: string
+          maxItems: 10000
+          type: array
+        seconds:
+          description: New duration from now. A lease is never shortened.
+          examples:
+            - 120
+          format: int32
+          maximum: 2147483647
+          minimum: 1
+          type: integer
+      required:
+        - leaseIds
+        - seconds
+      type: object
+    ExtendLeasesResponse:
+      properties:
+        results:
+          items:
+            $ref: "#/components/schemas/LeaseExtension"
+          type: array
+      required:
+        - results
+      type: object
     ExtendRequest:
       properties:
         seconds:
@@ -2446,6 +2491,28 @@ components:
         - min
         - max
         - last
+      type: object
+    LeaseExtension:
+      properties:
+        expiresAt:
+          description: When the lease now ends.
+          format: date-time
+          type:
+            - string
+            - "null"
+        leaseId:
+          type: string
+        locked:
+          description: An open transaction prevented the extension. The lease has not ended, so try again.
+          type: boolean
+        success:
+          description: Whether the lease was extended.
+          type: boolean
+      required:
+        - leaseId
+        - success
+        - locked
+        - expiresAt
       type: object
     LetterError:
       properties:
@@ -3601,8 +3668,27 @@ components:
         - idleConnections
         - waitingRequests
       type: object
+    PopAutopilot:
+      properties:
+        batch:
+          format: int64
+          type: integer
+        partitions:
+          format: int64
+          type: integer
+        waitMs:
+          description: Advised pause before the next pop; always 0.
+          format: int64
+          type: integer
+      required:
+        - partitions
+        - batch
+        - waitMs
+      type: object
     PopResponse:
       properties:
+        autopilot:
+          $ref: "#/components/schemas/PopAutopilot"
         conflation:
           description: Whether the group receives only the newest message of each partition. Also present when there are no messages.
           type: boolean
@@ -3612,7 +3698,7 @@ components:
         consumerGroup:
           type: string
         leaseId:
-          description: Empty with autoAck. One lease covers every partition of the response.
+          description: Empty with autoAck. One lease covers every partition of the response, unless separateLeases is set.
           type: string
         messages:
           description: In offset order inside each partition.
@@ -3630,6 +3716,9 @@ components:
           type: integer
         queue:
           type: string
+        separateLeases:
+          description: Each partition has its own leaseId, as the parameter leases asked.
+          type: boolean
         skipped:
           description: Number of messages that retention deleted from these partitions before the group read them. Reported once; absent if 0.
           format: int64
@@ -3693,6 +3782,10 @@ components:
           type:
             - string
             - "null"
+        skipped:
+          description: "On the first message of a partition: that partition's part of the response's skipped."
+          format: int64
+          type: integer
         traceId:
           type:
             - string
@@ -13638,6 +13731,122 @@ paths:
       tags:
         - messages
       x-access-level: read-write
+  /api/v1/leases/extend:
+    post:
+      description: Returns a result for each lease, in request order. It is safe to retry.
+      operationId: extend-leases
+      requestBody:
+        content:
+          application/json:
+            example:
+              leaseIds:
+                - 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+              seconds: 120
+            schema:
+              $ref: "#/components/schemas/ExtendLeasesRequest"
+        description: The leases.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                results:
+                  - leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+                    success: true
+                    locked: false
+                    expiresAt: "2026-07-30T09:00:00Z"
+              schema:
+                $ref: "#/components/schemas/ExtendLeasesResponse"
+          description: What was extended.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Extend several leases
+      tags:
+        - messages
+      x-access-level: read-write
   /api/v1/messages:
     get:
       description: Lists the last hour by default. The status refers to consumers without a group, but is dead_letter if any group has a dead letter for the message. Searches the 10000 most recently written partitions.
@@ -14925,7 +15134,7 @@ paths:
           schema:
             default: false
             type: boolean
-        - description: Accepted and ignored.
+        - description: Without partitions, let the server choose their number, up to 64. Applies to a pop from a whole queue with a consumerGroup.
           in: query
           name: autopilot
           schema:
@@ -15102,9 +15311,20 @@ paths:
           schema:
             default: false
             type: boolean
-        - description: Accepted and ignored.
+        - description: Without partitions, let the server choose their number, up to 64. Applies to a pop from a whole queue with a consumerGroup.
           in: query
           name: autopilot
+          schema:
+            default: false
+            type: boolean
+        - description: Take up to this many partitions (at most 1000), each with its own lease and up to batch messages. Overrides partitions. Not for a named partition.
+          in: query
+          name: leases
+          schema:
+            type: integer
+        - description: "With leases: some may wait before they are started. A lease then counts toward maxDeliveries only after it has been extended, so extend it before starting a message whose deliveryAttempt is above 1."
+          in: query
+          name: leaseAhead
           schema:
             default: false
             type: boolean
@@ -15279,9 +15499,20 @@ paths:
           schema:
             default: false
             type: boolean
-        - description: Accepted and ignored.
+        - description: Without partitions, let the server choose their number, up to 64. Applies to a pop from a whole queue with a consumerGroup.
           in: query
           name: autopilot
+          schema:
+            default: false
+            type: boolean
+        - description: Take up to this many partitions (at most 1000), each with its own lease and up to batch messages. Overrides partitions. Not for a named partition.
+          in: query
+          name: leases
+          schema:
+            type: integer
+        - description: "With leases: some may wait before they are started. A lease then counts toward maxDeliveries only after it has been extended, so extend it before starting a message whose deliveryAttempt is above 1."
+          in: query
+          name: leaseAhead
           schema:
             default: false
             type: boolean

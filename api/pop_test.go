@@ -19,6 +19,7 @@ import (
 
 	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/db/dbtest"
 )
 
@@ -351,14 +352,10 @@ func TestPushByPsqlWakesWithin500ms(t *testing.T) {
 	}
 }
 
-// waitUntilIdle waits until the server asks the database no more than its watcher does.
-func (ts *testServer) waitUntilIdle() {
+// waitUntilListed waits until the server has a list of the group's pending partitions.
+func (ts *testServer) waitUntilListed(queue, group string) {
 	ts.t.Helper()
-	require.Eventually(ts.t, func() bool {
-		before := ts.pool.Pgx().Stat().AcquireCount()
-		time.Sleep(longpoll.PollInterval)
-		return ts.pool.Pgx().Stat().AcquireCount()-before <= 2
-	}, 20*time.Second, time.Millisecond)
+	require.Eventually(ts.t, func() bool { return ts.ready.IsListed(queueKey(queue), group) }, time.Minute, time.Millisecond)
 }
 
 // Many wait, one message comes: one of them gets it, and the rest cost the
@@ -371,12 +368,11 @@ func TestOneMessageWakesOnePop(t *testing.T) {
 		waiting = append(waiting, ts.popLater("/api/v1/pop/queue/q?wait=true&timeout=60000&consumerGroup=g"))
 	}
 	ts.waitForWaiters(50)
-	ts.waitUntilIdle()
-	began, before, claims := time.Now(), ts.pool.Pgx().Stat().AcquireCount(), ts.counters.Get(metrics.PopWildcard)
+	ts.waitUntilListed("q", "g")
+	calls, claims := ts.popCalls(), ts.counters.Get(metrics.PopWildcard)
 	ts.pushOne("q", "p", `1`)
 	ts.waitForWaiters(49)
-	cost := ts.pool.Pgx().Stat().AcquireCount() - before
-	require.Less(t, cost, int64(8+time.Since(began)/longpoll.PollInterval))
+	require.EqualValues(t, 1, ts.popCalls()-calls)
 	require.Less(t, int(ts.counters.Get(metrics.PopWildcard)-claims), 10, "a herd may share its calls, so the claims count too")
 	ts.drain()
 	served := 0
@@ -447,11 +443,11 @@ func TestDelayedMessageAppearsByItself(t *testing.T) {
 	inTime(t, 2750*time.Millisecond, func() time.Duration {
 		ts.pushOne("q", "p", `1`)
 		began := time.Now()
-		before := ts.pool.Pgx().Stat().AcquireCount()
+		before := ts.popCalls()
 		require.Len(t, ts.pop("q", "wait=true&timeout=10000&autoAck=true").Messages, 1)
 		took := time.Since(began)
 		require.Greater(t, took, 1900*time.Millisecond, "not before 2 s")
-		require.Less(t, ts.pool.Pgx().Stat().AcquireCount()-before, int64(5+took/longpoll.PollInterval), "no busy loop of empty claims")
+		require.Less(t, ts.popCalls()-before, int64(5), "no busy loop of empty claims")
 		return took
 	})
 }
@@ -551,20 +547,22 @@ func TestIdleWaitingPopsCostNextToNothing(t *testing.T) {
 		waiting = append(waiting, ts.popUntil(ctx, fmt.Sprintf("/api/v1/pop/queue/idle%d?wait=true&timeout=60000&consumerGroup=g", i)))
 	}
 	ts.waitForWaiters(10)
-	ts.waitUntilIdle()
+	for i := range 10 {
+		ts.waitUntilListed(fmt.Sprint("idle", i), "g")
+	}
 	began, before := time.Now(), ts.pool.Pgx().Stat().AcquireCount()
 	time.Sleep(2 * time.Second)
 	cost := ts.pool.Pgx().Stat().AcquireCount() - before
-	require.LessOrEqual(t, cost, int64(2+time.Since(began)/longpoll.PollInterval), "one watcher query every 250 ms for all of them")
+	require.LessOrEqual(t, cost, int64(30+time.Since(began)/ready.PollInterval), "one query every 20 ms for all of them")
 	leave()
 	for _, w := range waiting {
 		require.ErrorIs(t, (<-w).err, context.Canceled)
 	}
 	ts.waitForWaiters(0)
-	require.Eventually(t, func() bool { // the watcher may have been on its way
+	require.Eventually(t, func() bool { // until the server has forgotten the groups
 		before = ts.pool.Pgx().Stat().AcquireCount()
-		time.Sleep(longpoll.PollInterval)
-		return ts.pool.Pgx().Stat().AcquireCount() == before
+		time.Sleep(4 * longpoll.PollInterval)
+		return !ts.ready.IsSubscribed(queueKey("idle0"), "g") && ts.pool.Pgx().Stat().AcquireCount() == before
 	}, time.Minute, time.Millisecond)
 	time.Sleep(600 * time.Millisecond)
 	require.Equal(t, before, ts.pool.Pgx().Stat().AcquireCount(), "nothing while nobody is parked")

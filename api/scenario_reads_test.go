@@ -117,7 +117,7 @@ func (f sqlDriver) fetch(a scenarioArgs) any {
 		bounds, records := rows[i], []any{}
 		for i++; i < len(rows) && rows[i].Entry == bounds.Entry; i++ {
 			row := rows[i]
-			slice := &db.PopRow{IDBase: row.IDBase, SegmentBase: row.SegmentBase, FirstOffset: row.FirstOffset, TransactionIds: row.TransactionIds, Offsets: row.Offsets}
+			slice := &db.SliceRow{IDBase: row.IDBase, SegmentBase: row.SegmentBase, FirstOffset: row.FirstOffset, TransactionIds: row.TransactionIds, Offsets: row.Offsets}
 			for k, text := range row.Payloads {
 				payload := any(nil)
 				reply{Body: []byte(text)}.into(f.t, &payload)

@@ -124,7 +124,7 @@ var walkBodies = map[string]string{
 	"commit-stream-cycle":   `{"query_id":"{queryId}","partition_id":"{partitionId}","state_ops":[{"type":"delete","key":"kk7"}]}`,
 
 	"push":                `{"items":[{"queue":"{queue}","partition":"{partition}","transactionId":"{transactionId}","payload":1}]}`,
-	"ack":                 `{"transactionId":"{transactionId}","partitionId":"{partitionId}","consumerGroup":"{group}","leaseId":"{leaseId}"}`,
+	"ack":                 `{"transactionId":"{transactionId}","partitionId":"{partitionId}","consumerGroup":"{group}","leaseId":"{leaseId}","offset":1}`,
 	"ack-batch":           `{"consumerGroup":"{group}","acknowledgments":[{"transactionId":"{transactionId}","partitionId":"{partitionId}","status":"failed"},{"transactionId":"{transactionId}","partitionId":"{partitionId}","leaseId":"{leaseId}","status":"dlq"}]}`,
 	"transaction":         `{"operations":[{"type":"ack","transactionId":"{transactionId}","partitionId":"{partitionId}","consumerGroup":"{group}"}],"requiredLeases":["{leaseId}"]}`,
 	"apply-kv":            `[{"op":"incr","ns":"{ns}","key":"{key}","delta":1,"forever":true},{"op":"getPrefix","ns":"{ns}","prefix":"k"},{"op":"getMany","ns":"{ns}","keys":["{key}"]}]`,
@@ -133,6 +133,7 @@ var walkBodies = map[string]string{
 	"list-kv":             `{"namespace":"{ns}"}`,
 	"apply-timers":        `[{"op":"cancel","queue":"{queue}","timerKey":"{timerKey}"},{"op":"schedule","queue":"{queue}","timerKey":"k","delayMs":1,"payload":"MQ=="}]`,
 	"extend-lease":        `{}`,
+	"extend-leases":       `{"leaseIds":["{leaseId}"],"seconds":900}`,
 	"configure-queue":     `{"queue":"{queue}","options":{"retryLimit":7}}`,
 	"replay-dead-letter":  `{"queue":"{queue}"}`,
 	"fetch":               `{"entries":[{"queue":"{queue}","partition":"{partition}","offset":0}]}`,

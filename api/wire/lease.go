@@ -16,3 +16,22 @@ type ExtendResponse struct {
 	ExpiresAt      *time.Time `json:"expiresAt" nullable:"true" doc:"The same expiry time."`
 	LeaseExpiresAt *time.Time `json:"lease_expires_at" nullable:"true" doc:"The same expiry time."`
 }
+
+// ExtendLeasesRequest is the body of an extension of several leases.
+type ExtendLeasesRequest struct {
+	LeaseIDs []string `json:"leaseIds" maxItems:"10000" doc:"The values from the popped messages."`
+	Seconds  int32    `json:"seconds" minimum:"1" maximum:"2147483647" doc:"New duration from now. A lease is never shortened." example:"120"`
+}
+
+// ExtendLeasesResponse has a result for each lease, in request order.
+type ExtendLeasesResponse struct {
+	Results []LeaseExtension `json:"results"`
+}
+
+// LeaseExtension is the result of extending one lease.
+type LeaseExtension struct {
+	LeaseID   string     `json:"leaseId"`
+	Success   bool       `json:"success" doc:"Whether the lease was extended."`
+	Locked    bool       `json:"locked" doc:"An open transaction prevented the extension. The lease has not ended, so try again."`
+	ExpiresAt *time.Time `json:"expiresAt" nullable:"true" doc:"When the lease now ends."`
+}

@@ -8,13 +8,22 @@ type PopResponse struct {
 	Queue             string          `json:"queue"`
 	Partition         string          `json:"partition" doc:"Of the first message."`
 	PartitionID       string          `json:"partitionId" doc:"Of the first message."`
-	LeaseID           string          `json:"leaseId" doc:"Empty with autoAck. One lease covers every partition of the response."`
+	LeaseID           string          `json:"leaseId" doc:"Empty with autoAck. One lease covers every partition of the response, unless separateLeases is set."`
 	ConsumerGroup     string          `json:"consumerGroup"`
 	Messages          []PoppedMessage `json:"messages" doc:"In offset order inside each partition."`
 	PartitionsClaimed int             `json:"partitionsClaimed"`
 	Conflation        bool            `json:"conflation,omitempty" doc:"Whether the group receives only the newest message of each partition. Also present when there are no messages."`
 	Conflict          bool            `json:"conflationConflict,omitempty" doc:"The pop asked for another policy than the one that the group's first pop stored."`
 	Skipped           int64           `json:"skipped,omitempty" doc:"Number of messages that retention deleted from these partitions before the group read them. Reported once; absent if 0."`
+	SeparateLeases    bool            `json:"separateLeases,omitempty" doc:"Each partition has its own leaseId, as the parameter leases asked."`
+	Autopilot         *PopAutopilot   `json:"autopilot,omitempty"`
+}
+
+// PopAutopilot is what the server chose for a pop with autopilot.
+type PopAutopilot struct {
+	Partitions int `json:"partitions"`
+	Batch      int `json:"batch"`
+	WaitMs     int `json:"waitMs" doc:"Advised pause before the next pop; always 0."`
 }
 
 // PoppedMessage is one delivered message.
@@ -32,4 +41,5 @@ type PoppedMessage struct {
 	ConsumerGroup   string    `json:"consumerGroup"`
 	DeliveryAttempt int       `json:"deliveryAttempt" minimum:"1" doc:"Number of deliveries of the first message of this partition's batch."`
 	Offset          int64     `json:"offset" required:"false" doc:"Position in the partition, from 0."`
+	Skipped         int64     `json:"skipped,omitempty" doc:"On the first message of a partition: that partition's part of the response's skipped."`
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/wire"
@@ -41,7 +42,7 @@ func (c *Consumer) Ack(ctx context.Context, r *AckRequest, tenant uuid.UUID, des
 	}
 	for _, entry := range entries {
 		switch {
-		case entry.Err == nil:
+		case entry.Err == nil, entry.Work.rows != nil:
 		case errors.Is(entry.Err, pool.ErrNoConnection), errors.Is(entry.Err, batch.ErrBusy):
 			entry.Work.failure = "pool"
 		default:
@@ -52,11 +53,54 @@ func (c *Consumer) Ack(ctx context.Context, r *AckRequest, tenant uuid.UUID, des
 	return nil
 }
 
-// sendAck makes one call. The entries of a batch stay separate groups, so each is applied as if it
-// had come alone, in arrival order.
+// sameKind keeps groups that are completed by offset apart from the others, which need another call.
+func sameKind(b *ackBatch, next *ackEntry) bool {
+	return b.Entries[0].Work.byOffset == next.Work.byOffset
+}
+
+// sendAck applies batches. The entries of a batch stay separate groups, so each is applied as if it
+// had come alone, in arrival order. It returns the batches whose cursor was locked.
 func (c *Consumer) sendAck(batches []*ackBatch, wait bool) (map[*ackBatch]batch.Retry, error) {
-	args := c.ackArguments(batches)
-	args.SkipLocked = !wait
+	tenant := batches[0].Key.Tenant
+	var byOffset, byID []*ackGroup
+	for _, b := range batches {
+		for _, entry := range b.Entries {
+			switch g := entry.Work; {
+			case g.rows != nil: // an earlier call for the batch has applied it
+			case g.byOffset:
+				byOffset = append(byOffset, g)
+			default:
+				byID = append(byID, g)
+			}
+		}
+	}
+	if len(byOffset) > 0 {
+		if err := c.complete(tenant, byOffset, wait); err != nil {
+			return nil, err
+		}
+	}
+	if len(byID) > 0 {
+		if err := c.ackByID(tenant, byID, wait); err != nil {
+			return nil, err
+		}
+	}
+	retry := map[*ackBatch]batch.Retry{}
+	for _, b := range batches {
+		for _, entry := range b.Entries {
+			if entry.Work.rows == nil && wait {
+				entry.Work.failure = "no verdict"
+			} else if entry.Work.rows == nil {
+				retry[b] = batch.RetryWaiting
+			}
+		}
+	}
+	return retry, nil
+}
+
+// ackByID applies groups by transaction id. It sets the rows of each, unless its cursor was skipped.
+func (c *Consumer) ackByID(tenant uuid.UUID, groups []*ackGroup, wait bool) error {
+	args := ackArguments(groups)
+	args.RequireLease, args.TenantID, args.SkipLocked = c.cfg.AckRequireLease, tenant, !wait
 	var rows []db.AckRow
 	began := time.Now()
 	err := c.pool.CallConn(context.Background(), func(ctx context.Context, conn *pgx.Conn) (err error) {
@@ -67,68 +111,52 @@ func (c *Consumer) sendAck(batches []*ackBatch, wait bool) (map[*ackBatch]batch.
 		return err
 	})
 	if err != nil {
-		return nil, err
+		return err
 	}
 	c.counters.ObserveCall(metrics.AckCall, began, len(args.TransactionIds))
-	return c.readAck(batches, rows, !wait), nil
+	slices.SortFunc(rows, func(a, b db.AckRow) int { return int(a.Item - b.Item) })
+	first := int32(0)
+	for _, g := range groups {
+		if n := len(g.items); len(rows) >= n && rows[0].Item == first {
+			g.rows, rows = rows[:n], rows[n:]
+		}
+		first += int32(len(g.items))
+	}
+	return nil
 }
 
-func (c *Consumer) ackArguments(batches []*ackBatch) db.AckParams {
-	args := db.AckParams{RequireLease: c.cfg.AckRequireLease, TenantID: batches[0].Key.Tenant}
-	for _, b := range batches {
-		for _, entry := range b.Entries {
-			g := entry.Work
-			args.PartitionIds = append(args.PartitionIds, g.partition)
-			args.ConsumerGroups = append(args.ConsumerGroups, g.request.group)
-			args.LeaseIds = append(args.LeaseIds, &g.lease)
-			args.Counts = append(args.Counts, int32(len(g.items)))
-			for _, at := range g.items {
-				item := &g.request.items[at]
-				args.RetryAfterMs = appendDelay(args.RetryAfterMs, len(args.Statuses), item.retryAfter)
-				args.DefaultRetryAfterMs = appendDelay(args.DefaultRetryAfterMs, len(args.Statuses), item.defaultRetryAfter)
-				args.TransactionIds = append(args.TransactionIds, item.id)
-				args.Statuses = append(args.Statuses, item.status)
-				args.Errors = append(args.Errors, item.reason)
-			}
+func ackArguments(groups []*ackGroup) (args db.AckParams) {
+	for _, g := range groups {
+		args.PartitionIds = append(args.PartitionIds, g.partition)
+		args.ConsumerGroups = append(args.ConsumerGroups, g.request.group)
+		args.LeaseIds = append(args.LeaseIds, &g.lease)
+		args.Counts = append(args.Counts, int32(len(g.items)))
+		for _, at := range g.items {
+			item := &g.request.items[at]
+			args.RetryAfterMs = appendDelay(args.RetryAfterMs, len(args.Statuses), item.retryAfter)
+			args.DefaultRetryAfterMs = appendDelay(args.DefaultRetryAfterMs, len(args.Statuses), item.defaultRetryAfter)
+			args.TransactionIds = append(args.TransactionIds, item.id)
+			args.Statuses = append(args.Statuses, item.status)
+			args.Errors = append(args.Errors, item.reason)
 		}
 	}
 	return args
 }
 
-// readAck gives the groups their results and wakes the pops that wait for a released lease. An item
-// without a result has failed, unless locked cursors were skipped; then its batch is returned for a
-// retry.
-func (c *Consumer) readAck(batches []*ackBatch, rows []db.AckRow, skipped bool) map[*ackBatch]batch.Retry {
-	total := 0
-	for _, b := range batches {
-		total += b.Items
-	}
-	missing := "no verdict"
-	results := make([]db.AckRow, total)
-	for i := range results {
-		results[i].Error = &missing
-	}
-	for _, row := range rows {
-		if row.Item >= 0 && int(row.Item) < total {
-			results[row.Item] = row
+// finishAck counts the results of a batch and reports the leases that it ended.
+func (c *Consumer) finishAck(b *ackBatch) {
+	c.countAcked(b)
+	queue, known := c.waiters.Owner(b.Key.Partition)
+	for _, entry := range b.Entries {
+		if g := entry.Work; known && len(g.rows) > 0 && g.rows[0].LeaseReleased {
+			c.released(queue, b.Key.Name, b.Key.Partition, g.lease, g.allCompleted)
 		}
 	}
-	retry := map[*ackBatch]batch.Retry{}
-	for _, b := range batches {
-		released := false
-		for _, entry := range b.Entries {
-			entry.Work.rows, results = results[:entry.Items], results[entry.Items:]
-			for i := range entry.Work.rows {
-				released = released || entry.Work.rows[i].LeaseReleased
-				if skipped && entry.Work.rows[i].Error == &missing {
-					retry[b] = batch.RetryWaiting
-				}
-			}
-		}
-		if queue, known := c.waiters.Owner(b.Key.Partition); known && released {
-			c.waiters.Hint(queue, b.Key.Name, b.Key.Partition)
-			c.waiters.Released(queue, b.Key.Name)
-		}
+}
+
+// released wakes the pops that can now have a partition whose lease has ended.
+func (c *Consumer) released(queue ident.QueueKey, group string, partition uuid.UUID, lease string, completed bool) {
+	if c.ready.Released(queue, group, partition, lease, completed) {
+		c.waiters.Released(queue, group)
 	}
-	return retry
 }

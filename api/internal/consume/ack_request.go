@@ -46,6 +46,11 @@ type ackGroup struct {
 	bytes   int
 	rows    []db.AckRow // one per item
 	failure string      // why no item was applied
+
+	allCompleted bool  // every item has the status completed
+	byOffset     bool  // they also name their lease and offset, so the ids need not be resolved
+	upto         int64 // the highest of those offsets
+	completed    int   // the number of messages completed by offset
 }
 
 // ParseAck parses the body of a single ack.
@@ -117,18 +122,23 @@ func (r *AckRequest) setGroup(group codec.OptionalText) {
 // place adds an acknowledgment to its group.
 func (r *AckRequest) place(f *ackFields) {
 	item := ackItem{id: f.ID.Text, status: f.Status(), reason: f.Reason()}
+	if f.unstarted && item.status == "retry" {
+		item.status = statusUnstarted
+	}
 	item.retryAfter, item.defaultRetryAfter = delayOf(f.retryAfter), delayOf(f.defaultRetryAfter)
 	if partition, err := uuid.Parse(f.Partition.Text); err == nil {
 		key := ackKey{partition, f.Lease.Text}
 		g := r.open[key]
 		if g == nil {
-			g = &ackGroup{ackKey: key, request: r}
+			g = &ackGroup{ackKey: key, request: r, allCompleted: true, byOffset: key.lease != ""}
 			if r.open == nil {
 				r.open = map[ackKey]*ackGroup{}
 			}
 			r.open[key] = g
 			r.groups = append(r.groups, g)
 		}
+		g.allCompleted = g.allCompleted && item.status == "completed"
+		g.byOffset, g.upto = g.byOffset && g.allCompleted && f.offset.Present, max(g.upto, f.offset.N)
 		item.group, item.slot = g, len(g.items)
 		g.items = append(g.items, int32(len(r.items)))
 		g.bytes += len(item.id) + len(codec.Deref(item.reason)) + ident.ItemOverhead

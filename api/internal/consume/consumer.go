@@ -14,6 +14,7 @@ import (
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/internal/ready"
 )
 
 // Config configures a Consumer.
@@ -29,6 +30,7 @@ type Deps struct {
 	Keyring  *encryption.Keyring
 	Pause    *pause.Flags
 	Waiters  *longpoll.Registry
+	Ready    *ready.Tracker
 	Counters *metrics.Counters
 	Log      *slog.Logger
 	Stopping <-chan struct{} // closing it ends the waiting pops
@@ -41,37 +43,37 @@ type Consumer struct {
 	keyring  *encryption.Keyring
 	pause    *pause.Flags
 	waiters  *longpoll.Registry
+	ready    *ready.Tracker
 	counters *metrics.Counters
 	log      *slog.Logger
 	stopping <-chan struct{}
 
 	acks    *batch.Dispatcher[*ackGroup]
-	pops    *batch.Batcher[*claim]
+	pops    *batch.Batcher[*turn]
 	popTurn atomic.Uint32
 }
 
 // New returns a Consumer.
 func New(cfg Config, deps Deps) *Consumer {
 	c := &Consumer{
-		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, pause: deps.Pause, waiters: deps.Waiters,
+		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, pause: deps.Pause, waiters: deps.Waiters, ready: deps.Ready,
 		counters: deps.Counters, log: deps.Log, stopping: deps.Stopping,
 	}
-	c.acks = batch.NewDispatcher(deps.Batch, batch.Handler[*ackGroup]{Send: c.sendAck, CanJoin: always[*ackGroup], Finished: c.countAcked})
+	c.acks = batch.NewDispatcher(deps.Batch, batch.Handler[*ackGroup]{Send: c.sendAck, CanJoin: sameKind, Finished: c.finishAck})
 	// Pops may use the whole pool, and each enforces its own timeout.
 	pops := deps.Batch
 	pops.Flushers, pops.Timeout = 4*pops.WaitSlots, math.MaxInt64
-	c.pops = batch.New(pops, batch.Limits{Keys: 1, Items: maxShared, Bytes: maxShared}, c.popTogether, always[*claim])
+	c.pops = batch.New(pops, batch.Limits{Keys: 1, Items: maxShared, Bytes: maxShared}, c.serveLines,
+		func(*turnBatch, *turnEntry) bool { return true })
 	return c
 }
-
-func always[W any](*batch.Batch[W], *batch.Entry[W]) bool { return true }
 
 // QueuedPops returns the number of pops that are queued for a shared call, and how many of them
 // still have a client.
 func (c *Consumer) QueuedPops() (queued, open int) {
-	for _, cl := range c.pops.Waiting() {
+	for _, t := range c.pops.Waiting() {
 		queued++
-		if cl.state.Load() == claimOpen {
+		if t.state.Load() == turnOpen {
 			open++
 		}
 	}

@@ -4,11 +4,12 @@ import (
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/db"
 )
 
 func (c *Consumer) countClaim(r *PopRequest) {
-	if r.Args.Partition != nil {
+	if r.Partition != nil {
 		c.counters.Add(metrics.PopTargeted, 1)
 	} else {
 		c.counters.Add(metrics.PopWildcard, 1)
@@ -16,30 +17,30 @@ func (c *Consumer) countClaim(r *PopRequest) {
 }
 
 // countPop counts an empty pop, or the messages that autoAck acknowledged, delivered or not.
-func (c *Consumer) countPop(r *PopRequest, rows []db.PopRow) {
+func (c *Consumer) countPop(r *PopRequest, rows []db.SliceRow) {
 	if len(rows) == 0 && !r.byLabels() {
-		c.counters.Queue(metrics.ByName(r.queue())).Add(metrics.QueuePopEmpty, 1)
+		c.counters.Queue(metrics.ByName(r.Queue)).Add(metrics.QueuePopEmpty, 1)
 	}
-	if !r.Args.AutoAck {
+	if !r.AutoAck {
 		return
 	}
-	c.eachQueue(r, rows, func(key metrics.Key, rows []db.PopRow) {
-		c.counters.AddAcks(key, metrics.AckTotals{Success: messages(rows)})
+	c.eachQueue(r, rows, func(key metrics.Key, rows []db.SliceRow) {
+		c.counters.AddAcks(key, metrics.AckTotals{Success: ready.Messages(rows)})
 	})
 }
 
 // eachQueue calls do with all rows, or for a pop by labels with the rows of each partition.
-func (c *Consumer) eachQueue(r *PopRequest, rows []db.PopRow, do func(metrics.Key, []db.PopRow)) {
+func (c *Consumer) eachQueue(r *PopRequest, rows []db.SliceRow, do func(metrics.Key, []db.SliceRow)) {
 	if len(rows) == 0 {
 		return
 	}
 	if !r.byLabels() {
-		do(metrics.ByName(r.queue()), rows)
+		do(metrics.ByName(r.Queue), rows)
 		return
 	}
 	for len(rows) > 0 {
-		n := samePartition(rows)
-		do(metrics.ByPartition(c.waiters.Owner, r.Args.TenantID, rows[0].PartitionID), rows[:n])
+		n := ready.SamePartition(rows)
+		do(metrics.ByPartition(c.waiters.Owner, r.Queue.Tenant, rows[0].PartitionID), rows[:n])
 		rows = rows[n:]
 	}
 }
@@ -63,13 +64,16 @@ func (c *Consumer) countAck(tenant uuid.UUID, r *AckRequest) {
 func (c *Consumer) countAcked(b *ackBatch) {
 	var totals metrics.AckTotals
 	for _, entry := range b.Entries {
+		totals.Success += entry.Work.completed
 		for i, at := range entry.Work.items {
-			if entry.Err != nil || i >= len(entry.Work.rows) {
+			if i >= len(entry.Work.rows) {
 				totals.Failed++
 				continue
 			}
 			row := &entry.Work.rows[i]
-			totals.Add(row.Success && entry.Work.request.items[at].status == "completed", row.Dlq)
+			if !entry.Work.byOffset || !row.Success {
+				totals.Add(row.Success && entry.Work.request.items[at].status == "completed", row.Dlq)
+			}
 			if row.Conflated != nil {
 				totals.Conflated += int(*row.Conflated)
 			}

@@ -5,68 +5,91 @@ import (
 
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/longpoll"
+	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/db"
 )
 
-// DefaultPartitions as MaxPartitions means 1, or for a group with conflation the batch size, up to
-// 64.
-const DefaultPartitions = -1
+// DefaultPartitions as Partitions means 1, or for a group with conflation the batch size, up to 64.
+const DefaultPartitions = ready.DefaultPartitions
 
-// PopRequest is a validated pop and its state across claims.
+// PopOptions are the options that pops must have in common to share a database call.
+type PopOptions struct {
+	Queue            ident.QueueKey // Queue is ident.DiscoveryQueue for a pop by labels
+	Group            string
+	SubscriptionMode string
+	SubscriptionFrom string // empty if absent
+	Conflation       bool
+	Batch            int32
+	Partitions       int32 // the most partitions under one lease; 0 is unlimited
+	LeaseSeconds     int32 // 0 selects the queue's
+	AutoAck          bool
+	LeaseAhead       bool // the consumer may not start all Leases at once
+	Autopilot        bool // the server chooses Partitions
+	Wait             bool
+}
+
+// PopRequest is a validated pop.
 type PopRequest struct {
-	Args    db.PopParams // ConsumerGroup and SubscriptionMode must be set
-	Labels  ident.Labels // set if Args.Queue is ident.DiscoveryQueue
-	Wait    bool
+	PopOptions
+	Partition *string      // set for a pop of one partition
+	Labels    ident.Labels // set for a pop by labels
+	// Leases, if not 0, is the most partitions to return, each with its own lease and batch.
+	Leases  int32
 	Timeout time.Duration
 
 	began    time.Time // start of the wait
-	repeated bool      // an earlier claim succeeded and found nothing
-
-	// From the header row of the last claim.
-	conflation, conflict bool
-	held                 bool // the queue asks to wait for a fuller batch
+	repeated bool      // an earlier attempt succeeded and found nothing
+	held     bool      // it has waited for a fuller batch
 }
 
-func (r *PopRequest) group() string { return *r.Args.ConsumerGroup }
+// PopResult is the outcome of a pop, or of one attempt.
+type PopResult struct {
+	Rows []db.SliceRow
+
+	conflation bool  // the group conflates
+	conflict   bool  // the pop asked for the opposite
+	partitions int32 // the limit that autopilot chose, or 0
+	hold       bool  // the queue has minPopWaitTime, and nothing was claimed
+}
+
+// HasBody reports whether there is anything to tell the client.
+func (p *PopResult) HasBody() bool { return len(p.Rows) > 0 || p.conflation || p.conflict }
 
 func (r *PopRequest) byLabels() bool { return r.Labels != ident.Labels{} }
 
-func (r *PopRequest) queue() ident.QueueKey {
-	return ident.QueueKey{Tenant: r.Args.TenantID, Queue: r.Args.Queue}
-}
+// wholeQueue reports whether the pop takes any partition of one queue.
+func (r *PopRequest) wholeQueue() bool { return r.Partition == nil && !r.byLabels() }
 
-// ReportsConflation reports whether the response has a body even without messages.
-func (r *PopRequest) ReportsConflation() bool { return r.conflation || r.conflict }
+// immediate reports whether the pop makes only one attempt.
+func (r *PopRequest) immediate() bool { return !r.Wait || r.Timeout == 0 }
+
+// mayHold reports whether the pop would wait for a fuller batch on a queue with minPopWaitTime.
+func (r *PopRequest) mayHold() bool { return r.Wait && r.Batch > 1 && !r.held }
 
 // waitKey returns what the pop waits for.
 func (r *PopRequest) waitKey() longpoll.Key {
-	key := longpoll.Key{QueueKey: r.queue(), Labels: r.Labels, Group: r.group()}
-	if r.Args.Partition != nil {
-		key.Pinned, key.Partition = true, *r.Args.Partition
+	key := longpoll.Key{QueueKey: r.Queue, Labels: r.Labels, Group: r.Group}
+	if r.Partition != nil {
+		key.Pinned, key.Partition = true, *r.Partition
 	}
 	return key
 }
 
-// takeHeader records and removes the header: a first row without payloads.
-func (r *PopRequest) takeHeader(rows []db.PopRow) []db.PopRow {
-	r.conflation, r.conflict, r.held = false, false, false
+// waitedMs returns nil for a pop's first attempt. Later attempts pass the time since it began, which
+// keeps them from creating a deleted queue again and makes messages since then count as new.
+func (r *PopRequest) waitedMs() *int32 {
 	switch {
-	case len(rows) == 0 || len(rows[0].Payloads) > 0:
-		return rows
-	case rows[0].Conflation == nil:
-		r.held = true
-	default:
-		r.conflation, r.conflict = *rows[0].Conflation, *rows[0].ConflationConflict
+	case r.repeated:
+		return new(int32(time.Since(r.began).Milliseconds() + 1))
+	case r.held:
+		return new(int32)
 	}
-	return rows[1:]
+	return nil
 }
 
-// discovery returns the arguments of a pop by labels.
-func (r *PopRequest) discovery() db.PopDiscoveryParams {
-	return db.PopDiscoveryParams{
-		Namespace: r.Labels.Namespace, Task: r.Labels.Task, ConsumerGroup: r.Args.ConsumerGroup, Batch: r.Args.Batch,
-		MaxPartitions: r.Args.MaxPartitions, LeaseSeconds: r.Args.LeaseSeconds, AutoAck: r.Args.AutoAck,
-		SubscriptionMode: r.Args.SubscriptionMode, SubscriptionFrom: r.Args.SubscriptionFrom, TenantID: r.Args.TenantID,
-		Conflation: r.Args.Conflation, WaitedMs: r.Args.WaitedMs,
+func (r *PopRequest) leaseSeconds() *int32 {
+	if r.LeaseSeconds == 0 {
+		return nil
 	}
+	return new(r.LeaseSeconds)
 }

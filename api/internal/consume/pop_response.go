@@ -1,6 +1,7 @@
 package consume
 
 import (
+	"fmt"
 	"strconv"
 
 	"regent.local/regent/api/internal/codec"
@@ -9,17 +10,17 @@ import (
 )
 
 // Deliver decrypts and counts the messages of a pop, and returns the response body.
-func (c *Consumer) Deliver(r *PopRequest, rows []db.PopRow) []byte {
-	for i := range rows {
-		c.keyring.For(r.Args.TenantID).DecryptAll(rows[i].Payloads)
+func (c *Consumer) Deliver(r *PopRequest, result *PopResult) []byte {
+	for i := range result.Rows {
+		c.keyring.For(r.Queue.Tenant).DecryptAll(result.Rows[i].Payloads)
 	}
-	c.eachQueue(r, rows, c.counters.AddDelivered)
-	return renderPop(r, rows)
+	c.eachQueue(r, result.Rows, c.counters.AddDelivered)
+	return renderPop(r, result)
 }
 
 // renderPop builds the response body. It copies payloads unchanged.
-func renderPop(r *PopRequest, rows []db.PopRow) []byte {
-	group := codec.AppendText(nil, r.group())
+func renderPop(r *PopRequest, result *PopResult) []byte {
+	rows, group := result.Rows, codec.AppendText(nil, r.Group)
 	size := 512
 	for i := range rows {
 		size += 64 * len(rows[i].Payloads)
@@ -27,15 +28,15 @@ func renderPop(r *PopRequest, rows []db.PopRow) []byte {
 			size += len(payload) + 340 + len(group)
 		}
 	}
-	first := &db.PopRow{}
+	first := &db.SliceRow{}
 	if len(rows) > 0 {
 		first = &rows[0]
 	}
 	out := append(make([]byte, 0, size), `{"success":true,"queue":`...)
-	if r.Args.Queue == ident.DiscoveryQueue {
+	if r.Queue.Queue == ident.DiscoveryQueue {
 		out = append(out, `""`...)
 	} else {
-		out = codec.AppendText(out, r.Args.Queue)
+		out = codec.AppendText(out, r.Queue.Queue)
 	}
 	out = append(out, `,"partition":`...)
 	out = codec.AppendText(out, first.Partition)
@@ -63,17 +64,28 @@ func renderPop(r *PopRequest, rows []db.PopRow) []byte {
 	if skipped > 0 {
 		out = strconv.AppendInt(append(out, `,"skipped":`...), skipped, 10)
 	}
-	if r.conflation {
+	return append(appendSettings(out, r, result), '}')
+}
+
+// appendSettings appends the members that tell how the pop was served.
+func appendSettings(out []byte, r *PopRequest, result *PopResult) []byte {
+	if r.Leases > 0 {
+		out = append(out, `,"separateLeases":true`...)
+	}
+	if result.conflation {
 		out = append(out, `,"conflation":true`...)
 	}
-	if r.conflict {
+	if result.conflict {
 		out = append(out, `,"conflationConflict":true`...)
 	}
-	return append(out, '}')
+	if result.partitions > 0 {
+		out = fmt.Appendf(out, `,"autopilot":{"partitions":%d,"batch":%d,"waitMs":0}`, result.partitions, r.Batch)
+	}
+	return out
 }
 
 // appendSlice appends the messages of one row, which share most of their members.
-func appendSlice(out []byte, row *db.PopRow, group []byte, comma bool) []byte {
+func appendSlice(out []byte, row *db.SliceRow, group []byte, comma bool) []byte {
 	created := row.CreatedAt.UTC().AppendFormat(nil, codec.TimeLayout)
 	tail := append([]byte(`,"createdAt":"`), created...)
 	tail = append(tail, `","partitionId":"`...)
@@ -103,6 +115,9 @@ func appendSlice(out []byte, row *db.PopRow, group []byte, comma bool) []byte {
 		out = codec.AppendData(append(out, `,"data":`...), payload)
 		out = codec.AppendOptional(append(out, `,"producerSub":`...), codec.At(row.ProducerSubs, i))
 		out = codec.AppendKey(out, codec.At(row.Keys, i))
+		if i == 0 && row.Skipped != nil {
+			out = strconv.AppendInt(append(out, `,"skipped":`...), *row.Skipped, 10)
+		}
 		out = append(out, tail...)
 		out = append(strconv.AppendInt(out, OffsetOf(row, i), 10), '}')
 	}

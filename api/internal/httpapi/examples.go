@@ -19,6 +19,7 @@ import (
 const (
 	exampleQueueID     = "0198c0de-0000-7000-8000-000000000001"
 	examplePartitionID = "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"
+	exampleLeaseID     = "01890a5d-ac96-7000-8000-7d9f3b1e4a52"
 	exampleLetterID    = "0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"
 )
 

@@ -162,7 +162,7 @@ func (r *fetchRequest) appendEntry(out []byte, entry int, rows []db.FetchRow) []
 }
 
 func appendRecords(out []byte, row *db.FetchRow, comma bool) []byte {
-	slice := db.PopRow{IDBase: row.IDBase, SegmentBase: row.SegmentBase, FirstOffset: row.FirstOffset, TransactionIds: row.TransactionIds, Offsets: row.Offsets}
+	slice := db.SliceRow{IDBase: row.IDBase, SegmentBase: row.SegmentBase, FirstOffset: row.FirstOffset, TransactionIds: row.TransactionIds, Offsets: row.Offsets}
 	tail := append(row.CreatedAt.UTC().AppendFormat([]byte(`,"ts":"`), codec.TimeLayout), `"}`...)
 	for i, payload := range row.Payloads {
 		if comma || i > 0 {

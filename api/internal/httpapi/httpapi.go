@@ -99,7 +99,7 @@ func resources(b *base, d Deps) []resource {
 		&pushHandler{b, d.Producer},
 		&popHandler{b, d.Consumer},
 		&ackHandler{b, d.Consumer},
-		&leaseHandler{b},
+		&leaseHandler{b, d.Consumer},
 		&transactionHandler{b, d.Producer},
 		&timerHandler{b, d.Producer, d.Counters},
 		&healthHandler{b, d.Producer, d.Stopping},

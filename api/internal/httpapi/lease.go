@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"strconv"
 
@@ -9,11 +10,15 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
-type leaseHandler struct{ *base }
+type leaseHandler struct {
+	*base
+	consumer *consume.Consumer
+}
 
 // defaultExtension is the default length of an extension, in seconds.
 const defaultExtension = 60
@@ -34,6 +39,32 @@ func (h *leaseHandler) register(api huma.API) {
 			"leaseId": "01890a5d-ac96-7000-8000-7d9f3b1e4a52", "success": true, "renewed": 1, "newExpiresAt": end, "expiresAt": end, "lease_expires_at": end})},
 	}), h.extendLease)
 	body.Required = false // an empty body is as good as any
+	route(api, auth.ReadWrite, h.op(huma.Operation{
+		OperationID: "extend-leases", Method: http.MethodPost, Path: "/api/v1/leases/extend", Tags: []string{"messages"},
+		Summary: "Extend several leases", Description: "Returns a result for each lease, in request order. It is safe to retry.",
+		RequestBody: jsonBody[wire.ExtendLeasesRequest](api, "The leases.", wire.ExtendLeasesRequest{LeaseIDs: []string{exampleLeaseID}, Seconds: 120}),
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.ExtendLeasesResponse](api, "What was extended.",
+			wire.ExtendLeasesResponse{Results: []wire.LeaseExtension{{LeaseID: exampleLeaseID, Success: true, ExpiresAt: exampleTime()}}})},
+	}), h.extendLeases)
+}
+
+type extendLeasesInput struct{ Body wire.ExtendLeasesRequest }
+
+func (h *leaseHandler) extendLeases(ctx context.Context, in *extendLeasesInput) (*typedReply[wire.ExtendLeasesResponse], error) {
+	for i, id := range in.Body.LeaseIDs {
+		if reason := codec.CheckID(id); reason != "" {
+			return nil, wire.BadField(fmt.Sprintf("leaseIds[%d]", i), reason)
+		}
+	}
+	rows, err := h.consumer.ExtendLeases(ctx, auth.Tenant(ctx), in.Body.LeaseIDs, in.Body.Seconds)
+	if err != nil {
+		return nil, h.fail(ctx, "extend leases", err)
+	}
+	results := make([]wire.LeaseExtension, len(rows))
+	for i, row := range rows {
+		results[i] = wire.LeaseExtension{LeaseID: in.Body.LeaseIDs[i], Success: row.Renewed > 0 && !row.Locked, Locked: row.Locked, ExpiresAt: inUTC(row.ExpiresAt)}
+	}
+	return &typedReply[wire.ExtendLeasesResponse]{wire.ExtendLeasesResponse{Results: results}}, nil
 }
 
 func (h *leaseHandler) extendLease(ctx context.Context, in *extendInput) (*rawReply, error) {

@@ -14,7 +14,6 @@ import (
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/wire"
-	"regent.local/regent/db"
 )
 
 type popHandler struct {
@@ -55,33 +54,33 @@ type popReply struct {
 }
 
 func (h *popHandler) register(api huma.API) {
-	op := func(id, path, summary string, labels bool) huma.Operation {
+	op := func(id, path, summary string, source popSource) huma.Operation {
 		return h.op(huma.Operation{
 			OperationID: id, Method: http.MethodGet, Path: path, Tags: []string{"messages"}, Summary: summary,
 			Description: "Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered " +
 				"again. Returns 204 if there are none; with wait=true, after the timeout.",
-			Parameters: popParameters(labels),
+			Parameters: popParameters(source),
 			Responses: map[string]*huma.Response{
 				"200": jsonReply[wire.PopResponse](api, "The messages. The list is empty if the response only reports conflation.", popExample()),
 				"204": {Description: "Nothing to deliver."},
 			},
 		})
 	}
-	route(api, auth.ReadWrite, op("pop-queue", "/api/v1/pop/queue/{queue}", "Pop messages from a queue", false), h.popQueue)
-	route(api, auth.ReadWrite, op("pop-partition", "/api/v1/pop/queue/{queue}/partition/{partition}", "Pop messages from one partition", false), h.popPartition)
-	route(api, auth.ReadWrite, op("pop-discovery", "/api/v1/pop", "Pop messages from every queue with a namespace, a task or both", true), h.popDiscovery)
+	route(api, auth.ReadWrite, op("pop-queue", "/api/v1/pop/queue/{queue}", "Pop messages from a queue", wholeQueue), h.popQueue)
+	route(api, auth.ReadWrite, op("pop-partition", "/api/v1/pop/queue/{queue}/partition/{partition}", "Pop messages from one partition", onePartition), h.popPartition)
+	route(api, auth.ReadWrite, op("pop-discovery", "/api/v1/pop", "Pop messages from every queue with a namespace, a task or both", byLabels), h.popDiscovery)
 }
 
 // popDiscovery claims from all queues with the given labels.
 func (h *popHandler) popDiscovery(ctx context.Context, in *discoveryInput) (*popReply, error) {
-	request, err := h.popRequest(in.raw)
+	request, err := h.popRequest(in.raw, byLabels)
 	if err != nil {
 		return nil, err
 	}
 	if request.Labels == (ident.Labels{}) {
 		return nil, &noLabels{failure: wire.BadField("namespace", "or task is required"), Messages: []wire.PoppedMessage{}}
 	}
-	request.Args.Queue, request.Args.TenantID = ident.DiscoveryQueue, auth.Tenant(ctx)
+	request.Queue = ident.QueueKey{Tenant: auth.Tenant(ctx), Queue: ident.DiscoveryQueue}
 	return h.popWith(ctx, request)
 }
 
@@ -107,21 +106,24 @@ func (h *popHandler) popFrom(ctx context.Context, queue string, partition *strin
 	if reason := codec.CheckName(queue); reason != "" {
 		return nil, wire.BadField("queue", reason)
 	}
-	request, err := h.popRequest(raw)
+	source := wholeQueue
+	if partition != nil {
+		source = onePartition
+	}
+	request, err := h.popRequest(raw, source)
 	if err != nil {
 		return nil, err
 	}
-	request.Labels = ident.Labels{} // read by discovery only
-	request.Args.Queue, request.Args.Partition, request.Args.TenantID = queue, partition, auth.Tenant(ctx)
+	request.Queue, request.Partition = ident.QueueKey{Tenant: auth.Tenant(ctx), Queue: queue}, partition
 	return h.popWith(ctx, request)
 }
 
 func (h *popHandler) popWith(ctx context.Context, request *consume.PopRequest) (*popReply, error) {
-	rows, err := h.consumer.Pop(ctx, request)
+	result, err := h.consumer.Pop(ctx, request)
 	if err != nil {
 		return nil, h.fail(ctx, "pop", err)
 	}
-	return &popReply{Body: func(c huma.Context) { h.deliver(c, request, rows) }}, nil
+	return &popReply{Body: func(c huma.Context) { h.deliver(c, request, &result) }}, nil
 }
 
 // writeTimeout is how long a client may take to read a response.
@@ -129,17 +131,17 @@ const writeTimeout = 2 * time.Minute
 
 // deliver writes the response of a pop. If the client has disconnected or the write fails, it
 // releases the messages.
-func (h *popHandler) deliver(c huma.Context, r *consume.PopRequest, rows []db.PopRow) {
-	if len(rows) == 0 && !r.ReportsConflation() {
+func (h *popHandler) deliver(c huma.Context, r *consume.PopRequest, result *consume.PopResult) {
+	if !result.HasBody() {
 		c.SetStatus(http.StatusNoContent)
 		return
 	}
 	request, w := humago.Unwrap(c)
 	if request.Context().Err() != nil {
-		h.consumer.Release(r, rows)
+		h.consumer.Release(r, result.Rows)
 		return
 	}
-	body := append(h.consumer.Deliver(r, rows), '\n')
+	body := append(h.consumer.Deliver(r, result), '\n')
 	header := w.Header()
 	header.Set("Content-Type", "application/json")
 	header.Set("Content-Length", strconv.Itoa(len(body)))
@@ -152,7 +154,7 @@ func (h *popHandler) deliver(c huma.Context, r *consume.PopRequest, rows []db.Po
 	}
 	_ = out.SetWriteDeadline(time.Time{})
 	if err != nil {
-		h.consumer.Release(r, rows)
+		h.consumer.Release(r, result.Rows)
 	}
 }
 

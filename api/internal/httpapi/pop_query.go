@@ -12,14 +12,26 @@ import (
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/wire"
-	"regent.local/regent/db"
 )
 
-// maxBatch limits the messages of one response.
-const maxBatch = 10_000
+const (
+	// maxBatch limits the messages of one response.
+	maxBatch = 10_000
+	// maxLeases limits the separate leases of one response.
+	maxLeases = 1000
+)
+
+// popSource tells the three pop routes apart.
+type popSource int
+
+const (
+	wholeQueue popSource = iota
+	onePartition
+	byLabels
+)
 
 // popRequest builds a pop from its query string.
-func (h *popHandler) popRequest(raw string) (*consume.PopRequest, error) {
+func (h *popHandler) popRequest(raw string, source popSource) (*consume.PopRequest, error) {
 	query, err := readPopQuery(raw)
 	if err != nil {
 		return nil, err
@@ -34,28 +46,45 @@ func (h *popHandler) popRequest(raw string) (*consume.PopRequest, error) {
 	if query.flag("conflation") && (group == ident.QueueMode || query.flag("autoAck")) {
 		return nil, wire.BadField("conflation", "needs a consumerGroup, and no autoAck")
 	}
-	r := &consume.PopRequest{
-		Labels: ident.Labels{Namespace: query.text("namespace", ""), Task: query.text("task", "")},
-		Wait:   query.flag("wait"), Timeout: h.cfg.PopTimeout,
+	r := &consume.PopRequest{Timeout: h.cfg.PopTimeout, PopOptions: consume.PopOptions{
+		Group: group, SubscriptionMode: SubscriptionMode(query.text("subscriptionMode", h.cfg.SubscriptionMode)),
+		Conflation: query.flag("conflation"), Batch: query.within("batch", 200, 1, maxBatch), Partitions: query.within("partitions", 1, 0, 1<<20),
+		LeaseSeconds: query.within("leaseSeconds", 0, 0, 1<<31-1), AutoAck: query.flag("autoAck"), Wait: query.flag("wait"),
+	}}
+	if source == byLabels {
+		r.Labels = ident.Labels{Namespace: query.text("namespace", ""), Task: query.text("task", "")}
 	}
 	if ms, given := query.number("timeout"); given {
 		r.Timeout = time.Duration(min(ms, int64(24*time.Hour/time.Millisecond))) * time.Millisecond
 	}
-	mode := SubscriptionMode(query.text("subscriptionMode", h.cfg.SubscriptionMode))
-	r.Args = db.PopParams{
-		ConsumerGroup: &group, Batch: query.within("batch", 200, 1, maxBatch), MaxPartitions: query.within("partitions", 1, 0, 1<<20),
-		AutoAck: query.flag("autoAck"), SubscriptionMode: &mode, Conflation: query.flag("conflation"),
-	}
 	if _, given := query.number("partitions"); !given {
-		r.Args.MaxPartitions = consume.DefaultPartitions
-	}
-	if seconds := query.within("leaseSeconds", 0, 0, 1<<31-1); seconds > 0 {
-		r.Args.LeaseSeconds = &seconds
+		r.Partitions = consume.DefaultPartitions
+		r.Autopilot = query.flag("autopilot") && source == wholeQueue && group != ident.QueueMode
 	}
 	if from := query.text("subscriptionFrom", ""); from != "" {
-		r.Args.SubscriptionFrom = new(readPosition(from))
+		r.SubscriptionFrom = readPosition(from)
 	}
-	return r, nil
+	return r, setLeases(r, query, source)
+}
+
+// setLeases applies the parameters leases and leaseAhead.
+func setLeases(r *consume.PopRequest, query *popQuery, source popSource) error {
+	leases, given := query.number("leases")
+	switch {
+	case !given && query.flag("leaseAhead"):
+		return wire.BadField("leaseAhead", "needs leases")
+	case !given:
+		return nil
+	case leases < 1:
+		return wire.BadField("leases", "must be at least 1")
+	case source != wholeQueue:
+		return wire.BadField("leases", "needs a pop from a whole queue")
+	case r.AutoAck:
+		return wire.BadField("leases", "cannot be combined with autoAck")
+	}
+	r.Leases, r.LeaseAhead = int32(min(leases, maxLeases)), query.flag("leaseAhead")
+	r.Partitions, r.Autopilot = 1, false
+	return nil
 }
 
 // SubscriptionMode returns "new" for any spelling of new, and "all" for everything else.
@@ -87,17 +116,19 @@ func popParams() []popParam {
 		{"subscriptionMode", "string", "Where a new group begins: new, or all (any other word). The server sets the default.", nil},
 		{"subscriptionFrom", "string", "Where a new group begins: now, earliest, a timestamp, or a relative time such as 1h ago.", nil},
 		{"conflation", "boolean", "Take only the last message of each partition; acknowledging it completes all before it. The first pop of a group decides. Needs a consumerGroup, and no autoAck.", false},
-		{"autopilot", "boolean", "Accepted and ignored.", false},
+		{"autopilot", "boolean", "Without partitions, let the server choose their number, up to 64. Applies to a pop from a whole queue with a consumerGroup.", false},
+		{"leases", "integer", "Take up to this many partitions (at most 1000), each with its own lease and up to batch messages. Overrides partitions. Not for a named partition.", nil},
+		{"leaseAhead", "boolean", "With leases: some may wait before they are started. A lease then counts toward maxDeliveries only after it has been extended, so extend it before starting a message whose deliveryAttempt is above 1.", false},
 		{"namespace", "string", "Take from queues with this namespace; empty is any.", nil},
 		{"task", "string", "Take from queues with this task; empty is any.", nil},
 	}
 }
 
-// popParameters documents the parameters, with namespace and task if labels is set.
-func popParameters(labels bool) []*huma.Param {
+// popParameters documents the parameters of one route.
+func popParameters(source popSource) []*huma.Param {
 	var params []*huma.Param
 	for _, p := range popParams() {
-		if !labels && (p.name == "namespace" || p.name == "task") {
+		if source != byLabels && (p.name == "namespace" || p.name == "task") || source == byLabels && (p.name == "leases" || p.name == "leaseAhead") {
 			continue
 		}
 		params = append(params, &huma.Param{

@@ -20,7 +20,7 @@ type owners struct {
 }
 
 // RecordOwner remembers that the partitions of rows belong to queue.
-func (r *Registry) RecordOwner(rows []db.PopRow, queue ident.QueueKey) {
+func (r *Registry) RecordOwner(rows []db.SliceRow, queue ident.QueueKey) {
 	o := &r.owners
 	o.mu.RLock()
 	added := 0

@@ -9,8 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/uuid"
-
 	"regent.local/regent/api/internal/ident"
 )
 
@@ -27,12 +25,10 @@ type Key struct {
 // events stay pending. A pop that finds messages wakes the next; one that finds none ends the
 // chain. Many waiters therefore cause few claims, and no event is lost.
 type waitQueue struct {
-	key        Key
-	waiters    list.List // of *Waiter, in the order of waking
-	pending    int
-	events     uint64      // counts events, to detect one during a claim
-	hints      []uuid.UUID // partitions to try before a search; correctness does not depend on them
-	searchedAt time.Time   // start of the last successful search
+	key     Key
+	waiters list.List // of *Waiter, in the order of waking
+	pending int
+	events  uint64 // counts events, to detect one during a claim
 
 	misses int       // consecutive rechecks by the Watcher that found nothing
 	due    time.Time // time of the next recheck
@@ -131,21 +127,14 @@ func (r *Registry) FoundNothing(w *Waiter, mark uint64) {
 	}
 }
 
-// Searched records the start of a successful search.
-func (r *Registry) Searched(key Key, began time.Time) {
+// Count returns the number of pops of a group that wait for any partition of a queue.
+func (r *Registry) Count(queue ident.QueueKey, group string) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if q := r.waitQueues[key]; q != nil && began.After(q.searchedAt) {
-		q.searchedAt = began
+	if q := r.waitQueues[Key{QueueKey: queue, Group: group}]; q != nil {
+		return q.waiters.Len()
 	}
-}
-
-// SearchedSince reports whether a successful search started after moment.
-func (r *Registry) SearchedSince(key Key, moment time.Time) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	q := r.waitQueues[key]
-	return q != nil && q.searchedAt.After(moment)
+	return 0
 }
 
 // Waiting returns the number of registered pops by queue.

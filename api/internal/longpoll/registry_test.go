@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/ident"
@@ -94,30 +93,4 @@ func TestEmptyRechecksBackOff(t *testing.T) {
 	require.Empty(t, r.overdue(time.Now()))
 	r.Pushed(ident.DefaultTenant, "q", "p")
 	require.Len(t, r.overdue(time.Now()), 1, "something did happen")
-}
-
-func TestHintsAreOrderedDistinctAndBounded(t *testing.T) {
-	t.Parallel()
-	r := NewRegistry()
-	queue := ident.QueueKey{Tenant: ident.DefaultTenant, Queue: "q"}
-	r.Hint(queue, "", uuid.New())
-	require.Empty(t, r.TakeHints(groupKey("a"), 9), "nobody waits")
-	a, b := r.Enter(groupKey("a")), r.Enter(groupKey("b"))
-	pinned := r.Enter(Key{QueueKey: queue, Group: "a", Pinned: true, Partition: "p"})
-	one, two, three := uuid.New(), uuid.New(), uuid.New()
-	for _, id := range []uuid.UUID{one, two, one, three} {
-		r.Hint(queue, "", id)
-	}
-	r.Hint(queue, "b", two)
-	require.Empty(t, pinned.queue.hints, "it looks in one place anyway")
-	require.Equal(t, []uuid.UUID{one, two}, r.TakeHints(groupKey("a"), 2))
-	r.ReturnHints(groupKey("a"), []uuid.UUID{two, three})
-	require.Equal(t, []uuid.UUID{three, two}, r.TakeHints(groupKey("a"), 9))
-	require.Empty(t, r.TakeHints(groupKey("a"), 9))
-	require.Len(t, b.queue.hints, 3)
-	for range 2 * maxHints {
-		r.Hint(queue, "a", uuid.New())
-	}
-	require.Len(t, a.queue.hints, maxHints)
-	require.Len(t, b.queue.hints, 3, "of another group")
 }

@@ -22,6 +22,17 @@ func (r *Registry) Pushed(tenant uuid.UUID, queue, partition string) {
 	}
 }
 
+// Wake wakes up to n pops of a group that wait for any partition of a queue.
+func (r *Registry) Wake(queue ident.QueueKey, group string, n int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if q := r.waitQueues[Key{QueueKey: queue, Group: group}]; q != nil {
+		for range min(n, q.waiters.Len()) {
+			q.event()
+		}
+	}
+}
+
 // Released wakes the pops of a group after a lease on the queue was released.
 func (r *Registry) Released(queue ident.QueueKey, group string) {
 	r.mu.Lock()

@@ -3,6 +3,7 @@ package longpoll
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"time"
 
 	"regent.local/regent/api/internal/ident"
@@ -24,11 +25,14 @@ type WatcherConfig struct {
 	Initial, Max time.Duration
 	Threshold    int
 	Factor       float64
-	BeforePoll   func(context.Context, db.Querier) error // runs on the connection of each poll
+	BeforePoll   func(context.Context)
+	// Skip reports whether something else wakes the pops of a group on a whole queue.
+	Skip func(queue ident.QueueKey, group string) bool
 }
 
 // Watcher polls for messages that no event announces: pushes from SQL, lost notifications, elapsed
-// delays and expired leases. One query covers all waiting pops.
+// delays and expired leases. One query covers all waiting pops that do not have a list of ready
+// partitions.
 type Watcher struct {
 	cfg      WatcherConfig
 	registry *Registry
@@ -71,14 +75,13 @@ func (w *Watcher) Run(ctx context.Context) {
 
 // probe wakes the keys that may have messages.
 func (w *Watcher) probe(ctx context.Context, keys []Key) error {
+	w.cfg.BeforePoll(ctx)
+	keys = slices.DeleteFunc(keys, func(key Key) bool { return !key.Pinned && w.cfg.Skip(key.QueueKey, key.Group) })
 	if len(keys) == 0 {
 		return nil
 	}
 	queues, discoveries := pendingArguments(keys)
 	return w.pool.Read(ctx, func(ctx context.Context, q db.Querier) error {
-		if err := w.cfg.BeforePoll(ctx, q); err != nil {
-			return err
-		}
 		if len(queues.keys) > 0 {
 			found, err := q.Pending(ctx, queues.args)
 			if err != nil {

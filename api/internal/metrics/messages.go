@@ -14,7 +14,7 @@ func (c *Counters) AddPushed(key Key, n int) {
 }
 
 // AddDelivered counts the messages delivered from one queue, and their age.
-func (c *Counters) AddDelivered(key Key, rows []db.PopRow) {
+func (c *Counters) AddDelivered(key Key, rows []db.SliceRow) {
 	now, n := time.Now(), 0
 	var sum, oldest int64
 	for i := range rows {

@@ -90,14 +90,6 @@ func (f *Flags) Refresh(ctx context.Context) {
 	}
 }
 
-// RefreshOn reads expired flags on a connection that the caller holds.
-func (f *Flags) RefreshOn(ctx context.Context, q db.Querier) error {
-	if !f.stale() {
-		return nil
-	}
-	return f.readOn(ctx, q)
-}
-
 // Read reads the flags from the database.
 func (f *Flags) Read(ctx context.Context) error {
 	began := time.Now()

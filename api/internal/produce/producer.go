@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
+
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
@@ -19,6 +21,7 @@ import (
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/quota"
+	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/api/internal/spool"
 )
 
@@ -41,6 +44,7 @@ type Deps struct {
 	Spool    *spool.Spool
 	Pause    *pause.Flags
 	Waiters  *longpoll.Registry
+	Ready    *ready.Tracker
 	Notifier *notify.Notifier
 	Counters *metrics.Counters
 	Log      *slog.Logger
@@ -58,6 +62,7 @@ type Producer struct {
 	spool    *spool.Spool
 	pause    *pause.Flags
 	waiters  *longpoll.Registry
+	ready    *ready.Tracker
 	notifier *notify.Notifier
 	counters *metrics.Counters
 	log      *slog.Logger
@@ -77,7 +82,7 @@ func New(cfg Config, deps Deps) *Producer {
 	p := &Producer{
 		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, spool: deps.Spool, pause: deps.Pause, waiters: deps.Waiters,
 		notifier: deps.Notifier, counters: deps.Counters, log: deps.Log, tasks: deps.Tasks, stopping: deps.Stopping,
-		kv: deps.KV, quota: deps.Quota,
+		kv: deps.KV, ready: deps.Ready, quota: deps.Quota,
 	}
 	p.pushes = batch.NewDispatcher(deps.Batch, batch.Handler[*pushGroup]{
 		Send: p.sendPush, CanJoin: canJoin, Divert: p.divertPushes, Fail: p.failPushes, Finished: p.countPushed,
@@ -119,8 +124,20 @@ func (p *Producer) QueueEncrypted(ctx context.Context, hash string) {
 	p.tasks.Go(func() { p.pause.Refresh(ctx) })
 }
 
-// wake wakes the pops that wait for a partition, on this server and on others.
+// wake wakes the pops that wait for a partition whose id and new offset are not known here.
 func (p *Producer) wake(queue ident.QueueKey, partition string) {
+	p.ready.Poke()
+	p.announce(queue, partition)
+}
+
+// announce wakes the pops that wait for a partition, on this server and on others.
+func (p *Producer) announce(queue ident.QueueKey, partition string) {
 	p.waiters.Pushed(queue.Tenant, queue.Queue, partition)
 	p.notifier.Pushed(queue.Tenant, queue.Queue)
+}
+
+// released wakes the pops that wait for a partition whose lease has ended.
+func (p *Producer) released(queue ident.QueueKey, group string, partition uuid.UUID) {
+	p.ready.Released(queue, group, partition, "", false)
+	p.waiters.Released(queue, group)
 }

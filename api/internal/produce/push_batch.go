@@ -82,15 +82,16 @@ func nothingPending(batches []*pushBatch) bool {
 
 // wakePushed wakes the pops that wait for the stored messages.
 func (p *Producer) wakePushed(batches []*pushBatch, rows []db.PushRow) {
+	for i := range rows {
+		if row := &rows[i]; row.Status == "queued" && row.PartitionID != nil {
+			p.ready.Written(queueOf(batches[row.Grp].Key), *row.PartitionID, row.BaseOffset+int64(row.Frames)-1)
+		}
+	}
 	last := int32(-1)
 	for i := range rows {
 		if rows[i].Status == "queued" && rows[i].Grp != last {
 			last = rows[i].Grp
-			key := batches[last].Key
-			if id := rows[i].PartitionID; id != nil {
-				p.waiters.Hint(queueOf(key), "", *id)
-			}
-			p.wake(queueOf(key), key.Name)
+			p.announce(queueOf(batches[last].Key), batches[last].Key.Name)
 		}
 	}
 }

@@ -86,6 +86,6 @@ func (p *Producer) finishCycle(args *db.StreamCycleParams, result *wire.StreamCy
 	}
 	p.counters.AddAcks(metrics.ByName(source), acks)
 	if result.AckResult.LeaseReleased {
-		p.waiters.Released(source, args.ConsumerGroup)
+		p.released(source, args.ConsumerGroup, args.PartitionID)
 	}
 }

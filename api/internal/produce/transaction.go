@@ -138,7 +138,7 @@ func (p *Producer) wakeTransaction(t *Transaction) {
 			continue
 		}
 		if queue, known := p.waiters.Owner(r.ack.partition); known {
-			p.waiters.Released(queue, r.ack.name)
+			p.released(queue, r.ack.name, r.ack.partition)
 		}
 	}
 }

@@ -682,6 +682,9 @@ type AckItem struct {
 	// LeaseID As delivered. Without it the lease is not checked.
 	LeaseID *string `json:"leaseId,omitempty"`
 
+	// Offset The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+	Offset *int64 `json:"offset,omitempty"`
+
 	// PartitionID The value from the popped message.
 	//
 	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
@@ -699,6 +702,9 @@ type AckItem struct {
 	//
 	// Example: order-4711
 	TransactionID *string `json:"transactionId,omitempty"`
+
+	// Unstarted With status retry: the consumer has not started this message, so the delivery does not count toward deliveryAttempt.
+	Unstarted *bool `json:"unstarted,omitempty"`
 }
 
 // AckRequest defines model for AckRequest.
@@ -717,6 +723,9 @@ type AckRequest struct {
 	// LeaseID As delivered. Without it the lease is not checked.
 	LeaseID *string `json:"leaseId,omitempty"`
 
+	// Offset The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+	Offset *int64 `json:"offset,omitempty"`
+
 	// PartitionID The value from the popped message.
 	//
 	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
@@ -734,6 +743,9 @@ type AckRequest struct {
 	//
 	// Example: order-4711
 	TransactionID *string `json:"transactionId,omitempty"`
+
+	// Unstarted With status retry: the consumer has not started this message, so the delivery does not count toward deliveryAttempt.
+	Unstarted *bool `json:"unstarted,omitempty"`
 }
 
 // AckResult defines model for AckResult.
@@ -1531,6 +1543,22 @@ type ErrorSignature struct {
 	Text string `json:"text"`
 }
 
+// ExtendLeasesRequest defines model for ExtendLeasesRequest.
+type ExtendLeasesRequest struct {
+	// LeaseIds The values from the popped messages.
+	LeaseIds []string `json:"leaseIds"`
+
+	// Seconds New duration from now. A lease is never shortened.
+	//
+	// Example: 120
+	Seconds int32 `json:"seconds"`
+}
+
+// ExtendLeasesResponse defines model for ExtendLeasesResponse.
+type ExtendLeasesResponse struct {
+	Results []LeaseExtension `json:"results"`
+}
+
 // ExtendRequest defines model for ExtendRequest.
 type ExtendRequest struct {
 	// Seconds New duration from now, at least 1. A lease is never shortened.
@@ -2130,6 +2158,19 @@ type Leaf struct {
 	Last *float64 `json:"last"`
 	Max  *float64 `json:"max"`
 	Min  *float64 `json:"min"`
+}
+
+// LeaseExtension defines model for LeaseExtension.
+type LeaseExtension struct {
+	// ExpiresAt When the lease now ends.
+	ExpiresAt *time.Time `json:"expiresAt"`
+	LeaseID   string     `json:"leaseId"`
+
+	// Locked An open transaction prevented the extension. The lease has not ended, so try again.
+	Locked bool `json:"locked"`
+
+	// Success Whether the lease was extended.
+	Success bool `json:"success"`
 }
 
 // LetterError defines model for LetterError.
@@ -2785,8 +2826,19 @@ type PoolMetrics struct {
 	WaitingRequests int32 `json:"waitingRequests"`
 }
 
+// PopAutopilot defines model for PopAutopilot.
+type PopAutopilot struct {
+	Batch      int64 `json:"batch"`
+	Partitions int64 `json:"partitions"`
+
+	// WaitMs Advised pause before the next pop; always 0.
+	WaitMs int64 `json:"waitMs"`
+}
+
 // PopResponse defines model for PopResponse.
 type PopResponse struct {
+	Autopilot *PopAutopilot `json:"autopilot,omitempty"`
+
 	// Conflation Whether the group receives only the newest message of each partition. Also present when there are no messages.
 	Conflation *bool `json:"conflation,omitempty"`
 
@@ -2794,7 +2846,7 @@ type PopResponse struct {
 	ConflationConflict *bool  `json:"conflationConflict,omitempty"`
 	ConsumerGroup      string `json:"consumerGroup"`
 
-	// LeaseID Empty with autoAck. One lease covers every partition of the response.
+	// LeaseID Empty with autoAck. One lease covers every partition of the response, unless separateLeases is set.
 	LeaseID string `json:"leaseId"`
 
 	// Messages In offset order inside each partition.
@@ -2807,6 +2859,9 @@ type PopResponse struct {
 	PartitionID       string `json:"partitionId"`
 	PartitionsClaimed int64  `json:"partitionsClaimed"`
 	Queue             string `json:"queue"`
+
+	// SeparateLeases Each partition has its own leaseId, as the parameter leases asked.
+	SeparateLeases *bool `json:"separateLeases,omitempty"`
 
 	// Skipped Number of messages that retention deleted from these partitions before the group read them. Reported once; absent if 0.
 	Skipped *int64 `json:"skipped,omitempty"`
@@ -2844,7 +2899,10 @@ type PoppedMessage struct {
 	Partition   string             `json:"partition"`
 	PartitionID openapi_types.UUID `json:"partitionId"`
 	ProducerSub *string            `json:"producerSub"`
-	TraceID     *string            `json:"traceId"`
+
+	// Skipped On the first message of a partition: that partition's part of the response's skipped.
+	Skipped *int64  `json:"skipped,omitempty"`
+	TraceID *string `json:"traceId"`
 
 	// TransactionID Identifies the message in an acknowledgment.
 	TransactionID string `json:"transactionId"`
@@ -6221,7 +6279,7 @@ type PopDiscoveryParams struct {
 	// Conflation Take only the last message of each partition; acknowledging it completes all before it. The first pop of a group decides. Needs a consumerGroup, and no autoAck.
 	Conflation *bool `form:"conflation,omitempty" json:"conflation,omitempty"`
 
-	// Autopilot Accepted and ignored.
+	// Autopilot Without partitions, let the server choose their number, up to 64. Applies to a pop from a whole queue with a consumerGroup.
 	Autopilot *bool `form:"autopilot,omitempty" json:"autopilot,omitempty"`
 
 	// Namespace Take from queues with this namespace; empty is any.
@@ -6263,8 +6321,14 @@ type PopQueueParams struct {
 	// Conflation Take only the last message of each partition; acknowledging it completes all before it. The first pop of a group decides. Needs a consumerGroup, and no autoAck.
 	Conflation *bool `form:"conflation,omitempty" json:"conflation,omitempty"`
 
-	// Autopilot Accepted and ignored.
+	// Autopilot Without partitions, let the server choose their number, up to 64. Applies to a pop from a whole queue with a consumerGroup.
 	Autopilot *bool `form:"autopilot,omitempty" json:"autopilot,omitempty"`
+
+	// Leases Take up to this many partitions (at most 1000), each with its own lease and up to batch messages. Overrides partitions. Not for a named partition.
+	Leases *int `form:"leases,omitempty" json:"leases,omitempty"`
+
+	// LeaseAhead With leases: some may wait before they are started. A lease then counts toward maxDeliveries only after it has been extended, so extend it before starting a message whose deliveryAttempt is above 1.
+	LeaseAhead *bool `form:"leaseAhead,omitempty" json:"leaseAhead,omitempty"`
 }
 
 // PopPartitionParams defines parameters for PopPartition.
@@ -6299,8 +6363,14 @@ type PopPartitionParams struct {
 	// Conflation Take only the last message of each partition; acknowledging it completes all before it. The first pop of a group decides. Needs a consumerGroup, and no autoAck.
 	Conflation *bool `form:"conflation,omitempty" json:"conflation,omitempty"`
 
-	// Autopilot Accepted and ignored.
+	// Autopilot Without partitions, let the server choose their number, up to 64. Applies to a pop from a whole queue with a consumerGroup.
 	Autopilot *bool `form:"autopilot,omitempty" json:"autopilot,omitempty"`
+
+	// Leases Take up to this many partitions (at most 1000), each with its own lease and up to batch messages. Overrides partitions. Not for a named partition.
+	Leases *int `form:"leases,omitempty" json:"leases,omitempty"`
+
+	// LeaseAhead With leases: some may wait before they are started. A lease then counts toward maxDeliveries only after it has been extended, so extend it before starting a message whose deliveryAttempt is above 1.
+	LeaseAhead *bool `form:"leaseAhead,omitempty" json:"leaseAhead,omitempty"`
 }
 
 // Push503JSONResponseBody1 defines parameters for Push.
@@ -6544,6 +6614,9 @@ type PutKvJSONRequestBody = KVPutRequest
 
 // ExtendLeaseJSONRequestBody defines body for ExtendLease for application/json ContentType.
 type ExtendLeaseJSONRequestBody = ExtendRequest
+
+// ExtendLeasesJSONRequestBody defines body for ExtendLeases for application/json ContentType.
+type ExtendLeasesJSONRequestBody = ExtendLeasesRequest
 
 // PartitionsChangedJSONRequestBody defines body for PartitionsChanged for application/json ContentType.
 type PartitionsChangedJSONRequestBody = ChangedRequest
@@ -7377,6 +7450,24 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /api/v1/lease/{leaseId}/extend (the `ExtendLease` operationId).
 	ExtendLease(ctx context.Context, leaseID string, body ExtendLeaseJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ExtendLeasesWithBody Extend several leases
+	//
+	// Returns a result for each lease, in request order. It is safe to retry.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/leases/extend (the `ExtendLeases` operationId).
+	ExtendLeasesWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ExtendLeases Extend several leases
+	//
+	// Returns a result for each lease, in request order. It is safe to retry.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/leases/extend (the `ExtendLeases` operationId).
+	ExtendLeases(ctx context.Context, body ExtendLeasesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ListMessages Browse messages, newest first
 	//
@@ -8907,6 +8998,44 @@ func (c *Client) ExtendLeaseWithBody(ctx context.Context, leaseID string, conten
 // Corresponds with POST /api/v1/lease/{leaseId}/extend (the `ExtendLease` operationId).
 func (c *Client) ExtendLease(ctx context.Context, leaseID string, body ExtendLeaseJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewExtendLeaseRequest(c.Server, leaseID, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ExtendLeasesWithBody Extend several leases
+//
+// Returns a result for each lease, in request order. It is safe to retry.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/leases/extend (the `ExtendLeases` operationId).
+func (c *Client) ExtendLeasesWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewExtendLeasesRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ExtendLeases Extend several leases
+//
+// Returns a result for each lease, in request order. It is safe to retry.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/leases/extend (the `ExtendLeases` operationId).
+func (c *Client) ExtendLeases(ctx context.Context, body ExtendLeasesJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewExtendLeasesRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -12674,6 +12803,46 @@ func NewExtendLeaseRequestWithBody(server string, leaseID string, contentType st
 	return req, nil
 }
 
+// NewExtendLeasesRequest calls the generic ExtendLeases builder with application/json body
+func NewExtendLeasesRequest(server string, body ExtendLeasesJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewExtendLeasesRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewExtendLeasesRequestWithBody constructs an http.Request for the ExtendLeases method, with any body, and a specified content type
+func NewExtendLeasesRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/leases/extend")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewListMessagesRequest constructs an http.Request for the ListMessages method
 func NewListMessagesRequest(server string, params *ListMessagesParams) (*http.Request, error) {
 	var err error
@@ -13649,6 +13818,30 @@ func NewPopQueueRequest(server string, queue string, params *PopQueueParams) (*h
 
 		}
 
+		if params.Leases != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "leases", *params.Leases, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.LeaseAhead != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "leaseAhead", *params.LeaseAhead, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if encoded := queryValues.Encode(); encoded != "" {
 			rawQueryFragments = append(rawQueryFragments, encoded)
 		}
@@ -13828,6 +14021,30 @@ func NewPopPartitionRequest(server string, queue string, partition string, param
 		if params.Autopilot != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "autopilot", *params.Autopilot, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Leases != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "leases", *params.Leases, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.LeaseAhead != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "leaseAhead", *params.LeaseAhead, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -16998,6 +17215,24 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /api/v1/lease/{leaseId}/extend (the `ExtendLease` operationId).
 	ExtendLeaseWithResponse(ctx context.Context, leaseID string, body ExtendLeaseJSONRequestBody, reqEditors ...RequestEditorFn) (*ExtendLeaseReply, error)
+
+	// ExtendLeasesWithBodyWithResponse Extend several leases
+	//
+	// Returns a result for each lease, in request order. It is safe to retry.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/leases/extend (the `ExtendLeases` operationId).
+	ExtendLeasesWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ExtendLeasesReply, error)
+
+	// ExtendLeasesWithResponse Extend several leases
+	//
+	// Returns a result for each lease, in request order. It is safe to retry.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/leases/extend (the `ExtendLeases` operationId).
+	ExtendLeasesWithResponse(ctx context.Context, body ExtendLeasesJSONRequestBody, reqEditors ...RequestEditorFn) (*ExtendLeasesReply, error)
 
 	// ListMessagesWithResponse Browse messages, newest first
 	//
@@ -21557,6 +21792,117 @@ func (r ExtendLeaseReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r ExtendLeaseReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ExtendLeasesReply429Headers the declared response headers of an HTTP 429 response for ExtendLeases
+type ExtendLeasesReply429Headers struct {
+	RetryAfter *int
+}
+
+// ExtendLeasesReply503Headers the declared response headers of an HTTP 503 response for ExtendLeases
+type ExtendLeasesReply503Headers struct {
+	RetryAfter *int
+}
+
+type ExtendLeasesReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *ExtendLeasesResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ExtendLeasesReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ExtendLeasesReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ExtendLeasesReply) GetJSON200() *ExtendLeasesResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ExtendLeasesReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ExtendLeasesReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ExtendLeasesReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r ExtendLeasesReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r ExtendLeasesReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ExtendLeasesReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ExtendLeasesReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ExtendLeasesReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ExtendLeasesReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ExtendLeasesReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ExtendLeasesReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ExtendLeasesReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -28895,6 +29241,36 @@ func (c *ClientWithResponses) ExtendLeaseWithResponse(ctx context.Context, lease
 	return ParseExtendLeaseReply(rsp)
 }
 
+// ExtendLeasesWithBodyWithResponse Extend several leases
+//
+// Returns a result for each lease, in request order. It is safe to retry.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/leases/extend (the `ExtendLeases` operationId).
+func (c *ClientWithResponses) ExtendLeasesWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ExtendLeasesReply, error) {
+	rsp, err := c.ExtendLeasesWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseExtendLeasesReply(rsp)
+}
+
+// ExtendLeasesWithResponse Extend several leases
+//
+// Returns a result for each lease, in request order. It is safe to retry.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/leases/extend (the `ExtendLeases` operationId).
+func (c *ClientWithResponses) ExtendLeasesWithResponse(ctx context.Context, body ExtendLeasesJSONRequestBody, reqEditors ...RequestEditorFn) (*ExtendLeasesReply, error) {
+	rsp, err := c.ExtendLeases(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseExtendLeasesReply(rsp)
+}
+
 // ListMessagesWithResponse Browse messages, newest first
 //
 // Lists the last hour by default. The status refers to consumers without a group, but is dead_letter if any group has a dead letter for the message. Searches the 10000 most recently written partitions.
@@ -33712,6 +34088,111 @@ func ParseExtendLeaseReply(rsp *http.Response) (*ExtendLeaseReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers ExtendLeaseReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseExtendLeasesReply parses an HTTP response from a ExtendLeasesWithResponse call
+func ParseExtendLeasesReply(rsp *http.Response) (*ExtendLeasesReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ExtendLeasesReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest ExtendLeasesResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ExtendLeasesReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ExtendLeasesReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -29,6 +29,10 @@ export type AckItem = {
      */
     leaseId?: string | null;
     /**
+     * The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+     */
+    offset?: number;
+    /**
      * The value from the popped message.
      */
     partitionId?: string;
@@ -44,6 +48,10 @@ export type AckItem = {
      * The value from the popped message.
      */
     transactionId?: string;
+    /**
+     * With status retry: the consumer has not started this message, so the delivery does not count toward deliveryAttempt.
+     */
+    unstarted?: boolean;
 };
 
 export type AckRequest = {
@@ -64,6 +72,10 @@ export type AckRequest = {
      */
     leaseId?: string | null;
     /**
+     * The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+     */
+    offset?: number;
+    /**
      * The value from the popped message.
      */
     partitionId?: string;
@@ -79,6 +91,10 @@ export type AckRequest = {
      * The value from the popped message.
      */
     transactionId?: string;
+    /**
+     * With status retry: the consumer has not started this message, so the delivery does not count toward deliveryAttempt.
+     */
+    unstarted?: boolean;
 };
 
 export type AckResult = {
@@ -808,6 +824,21 @@ export type ErrorSignature = {
     text: string;
 };
 
+export type ExtendLeasesRequest = {
+    /**
+     * The values from the popped messages.
+     */
+    leaseIds: Array<string>;
+    /**
+     * New duration from now. A lease is never shortened.
+     */
+    seconds: number;
+};
+
+export type ExtendLeasesResponse = {
+    results: Array<LeaseExtension>;
+};
+
 export type ExtendRequest = {
     /**
      * New duration from now, at least 1. A lease is never shortened.
@@ -1404,6 +1435,22 @@ export type Leaf = {
     min: number | null;
 };
 
+export type LeaseExtension = {
+    /**
+     * When the lease now ends.
+     */
+    expiresAt: string | null;
+    leaseId: string;
+    /**
+     * An open transaction prevented the extension. The lease has not ended, so try again.
+     */
+    locked: boolean;
+    /**
+     * Whether the lease was extended.
+     */
+    success: boolean;
+};
+
 export type LetterError = {
     count: number;
     error: string;
@@ -1953,7 +2000,17 @@ export type PoolMetrics = {
     waitingRequests: number;
 };
 
+export type PopAutopilot = {
+    batch: number;
+    partitions: number;
+    /**
+     * Advised pause before the next pop; always 0.
+     */
+    waitMs: number;
+};
+
 export type PopResponse = {
+    autopilot?: PopAutopilot;
     /**
      * Whether the group receives only the newest message of each partition. Also present when there are no messages.
      */
@@ -1964,7 +2021,7 @@ export type PopResponse = {
     conflationConflict?: boolean;
     consumerGroup: string;
     /**
-     * Empty with autoAck. One lease covers every partition of the response.
+     * Empty with autoAck. One lease covers every partition of the response, unless separateLeases is set.
      */
     leaseId: string;
     /**
@@ -1981,6 +2038,10 @@ export type PopResponse = {
     partitionId: string;
     partitionsClaimed: number;
     queue: string;
+    /**
+     * Each partition has its own leaseId, as the parameter leases asked.
+     */
+    separateLeases?: boolean;
     /**
      * Number of messages that retention deleted from these partitions before the group read them. Reported once; absent if 0.
      */
@@ -2023,6 +2084,10 @@ export type PoppedMessage = {
     partition: string;
     partitionId: string;
     producerSub: string | null;
+    /**
+     * On the first message of a partition: that partition's part of the response's skipped.
+     */
+    skipped?: number;
     traceId: string | null;
     /**
      * Identifies the message in an acknowledgment.
@@ -6924,6 +6989,62 @@ export type ExtendLeaseResponses = {
 
 export type ExtendLeaseResponse = ExtendLeaseResponses[keyof ExtendLeaseResponses];
 
+export type ExtendLeasesData = {
+    /**
+     * The leases.
+     */
+    body: ExtendLeasesRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/leases/extend';
+};
+
+export type ExtendLeasesErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ExtendLeasesError = ExtendLeasesErrors[keyof ExtendLeasesErrors];
+
+export type ExtendLeasesResponses = {
+    /**
+     * What was extended.
+     */
+    200: ExtendLeasesResponse;
+};
+
+export type ExtendLeasesResponse2 = ExtendLeasesResponses[keyof ExtendLeasesResponses];
+
 export type ListMessagesData = {
     body?: never;
     path?: never;
@@ -7511,7 +7632,7 @@ export type PopDiscoveryData = {
          */
         conflation?: boolean;
         /**
-         * Accepted and ignored.
+         * Without partitions, let the server choose their number, up to 64. Applies to a pop from a whole queue with a consumerGroup.
          */
         autopilot?: boolean;
         /**
@@ -7618,9 +7739,17 @@ export type PopQueueData = {
          */
         conflation?: boolean;
         /**
-         * Accepted and ignored.
+         * Without partitions, let the server choose their number, up to 64. Applies to a pop from a whole queue with a consumerGroup.
          */
         autopilot?: boolean;
+        /**
+         * Take up to this many partitions (at most 1000), each with its own lease and up to batch messages. Overrides partitions. Not for a named partition.
+         */
+        leases?: number;
+        /**
+         * With leases: some may wait before they are started. A lease then counts toward maxDeliveries only after it has been extended, so extend it before starting a message whose deliveryAttempt is above 1.
+         */
+        leaseAhead?: boolean;
     };
     url: '/api/v1/pop/queue/{queue}';
 };
@@ -7721,9 +7850,17 @@ export type PopPartitionData = {
          */
         conflation?: boolean;
         /**
-         * Accepted and ignored.
+         * Without partitions, let the server choose their number, up to 64. Applies to a pop from a whole queue with a consumerGroup.
          */
         autopilot?: boolean;
+        /**
+         * Take up to this many partitions (at most 1000), each with its own lease and up to batch messages. Overrides partitions. Not for a named partition.
+         */
+        leases?: number;
+        /**
+         * With leases: some may wait before they are started. A lease then counts toward maxDeliveries only after it has been extended, so extend it before starting a message whose deliveryAttempt is above 1.
+         */
+        leaseAhead?: boolean;
     };
     url: '/api/v1/pop/queue/{queue}/partition/{partition}';
 };

@@ -46,6 +46,8 @@ from .doctor_finding_severity import DoctorFindingSeverity
 from .doctor_report import DoctorReport
 from .error import Error
 from .error_signature import ErrorSignature
+from .extend_leases_request import ExtendLeasesRequest
+from .extend_leases_response import ExtendLeasesResponse
 from .extend_request import ExtendRequest
 from .extend_response import ExtendResponse
 from .failed_files import FailedFiles
@@ -86,6 +88,7 @@ from .lag_numbers import LagNumbers
 from .lagging_partition import LaggingPartition
 from .latest_message import LatestMessage
 from .leaf import Leaf
+from .lease_extension import LeaseExtension
 from .letter_error import LetterError
 from .logged_out import LoggedOut
 from .maintenance_status import MaintenanceStatus
@@ -127,6 +130,7 @@ from .partition_status import PartitionStatus
 from .pin import Pin
 from .pin_page import PinPage
 from .pool_metrics import PoolMetrics
+from .pop_autopilot import PopAutopilot
 from .pop_response import PopResponse
 from .pop_switch import PopSwitch
 from .popped_message import PoppedMessage
@@ -344,6 +348,8 @@ __all__ = (
     "DoctorReport",
     "Error",
     "ErrorSignature",
+    "ExtendLeasesRequest",
+    "ExtendLeasesResponse",
     "ExtendRequest",
     "ExtendResponse",
     "FailedFiles",
@@ -384,6 +390,7 @@ __all__ = (
     "LagNumbers",
     "LatestMessage",
     "Leaf",
+    "LeaseExtension",
     "LetterError",
     "LoggedOut",
     "MaintenanceStatus",
@@ -425,6 +432,7 @@ __all__ = (
     "Pin",
     "PinPage",
     "PoolMetrics",
+    "PopAutopilot",
     "PoppedMessage",
     "PopResponse",
     "PopSwitch",

@@ -24,6 +24,10 @@ class AckItem:
             gives one.
         retry_after_ms (int | Unset): With status failed or retry: milliseconds before the partition is delivered to the
             group again. Overrides the queue's retryBackoffMs.
+        offset (int | Unset): The value from the popped message. If all acknowledgments of a lease are completed and
+            have an offset, the lease is completed up to the highest, so it is enough to send that one.
+        unstarted (bool | Unset): With status retry: the consumer has not started this message, so the delivery does not
+            count toward deliveryAttempt.
     """
 
     error: None | str | Unset = UNSET
@@ -33,6 +37,8 @@ class AckItem:
     transaction_id: str | Unset = UNSET
     default_retry_after_ms: int | Unset = UNSET
     retry_after_ms: int | Unset = UNSET
+    offset: int | Unset = UNSET
+    unstarted: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -62,6 +68,10 @@ class AckItem:
 
         retry_after_ms = self.retry_after_ms
 
+        offset = self.offset
+
+        unstarted = self.unstarted
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -79,6 +89,10 @@ class AckItem:
             field_dict["defaultRetryAfterMs"] = default_retry_after_ms
         if retry_after_ms is not UNSET:
             field_dict["retryAfterMs"] = retry_after_ms
+        if offset is not UNSET:
+            field_dict["offset"] = offset
+        if unstarted is not UNSET:
+            field_dict["unstarted"] = unstarted
 
         return field_dict
 
@@ -121,6 +135,10 @@ class AckItem:
 
         retry_after_ms = d.pop("retryAfterMs", UNSET)
 
+        offset = d.pop("offset", UNSET)
+
+        unstarted = d.pop("unstarted", UNSET)
+
         ack_item = cls(
             error=error,
             lease_id=lease_id,
@@ -129,6 +147,8 @@ class AckItem:
             transaction_id=transaction_id,
             default_retry_after_ms=default_retry_after_ms,
             retry_after_ms=retry_after_ms,
+            offset=offset,
+            unstarted=unstarted,
         )
 
         ack_item.additional_properties = d

@@ -25,6 +25,10 @@ class AckRequest:
             gives one.
         retry_after_ms (int | Unset): With status failed or retry: milliseconds before the partition is delivered to the
             group again. Overrides the queue's retryBackoffMs.
+        offset (int | Unset): The value from the popped message. If all acknowledgments of a lease are completed and
+            have an offset, the lease is completed up to the highest, so it is enough to send that one.
+        unstarted (bool | Unset): With status retry: the consumer has not started this message, so the delivery does not
+            count toward deliveryAttempt.
     """
 
     consumer_group: None | str | Unset = UNSET
@@ -35,6 +39,8 @@ class AckRequest:
     transaction_id: str | Unset = UNSET
     default_retry_after_ms: int | Unset = UNSET
     retry_after_ms: int | Unset = UNSET
+    offset: int | Unset = UNSET
+    unstarted: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -70,6 +76,10 @@ class AckRequest:
 
         retry_after_ms = self.retry_after_ms
 
+        offset = self.offset
+
+        unstarted = self.unstarted
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -89,6 +99,10 @@ class AckRequest:
             field_dict["defaultRetryAfterMs"] = default_retry_after_ms
         if retry_after_ms is not UNSET:
             field_dict["retryAfterMs"] = retry_after_ms
+        if offset is not UNSET:
+            field_dict["offset"] = offset
+        if unstarted is not UNSET:
+            field_dict["unstarted"] = unstarted
 
         return field_dict
 
@@ -140,6 +154,10 @@ class AckRequest:
 
         retry_after_ms = d.pop("retryAfterMs", UNSET)
 
+        offset = d.pop("offset", UNSET)
+
+        unstarted = d.pop("unstarted", UNSET)
+
         ack_request = cls(
             consumer_group=consumer_group,
             error=error,
@@ -149,6 +167,8 @@ class AckRequest:
             transaction_id=transaction_id,
             default_retry_after_ms=default_retry_after_ms,
             retry_after_ms=retry_after_ms,
+            offset=offset,
+            unstarted=unstarted,
         )
 
         ack_request.additional_properties = d

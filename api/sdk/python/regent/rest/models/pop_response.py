@@ -9,6 +9,7 @@ from attrs import field as _attrs_field
 from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
+    from ..models.pop_autopilot import PopAutopilot
     from ..models.popped_message import PoppedMessage
 
 
@@ -20,7 +21,8 @@ class PopResponse:
     """
     Attributes:
         consumer_group (str):
-        lease_id (str): Empty with autoAck. One lease covers every partition of the response.
+        lease_id (str): Empty with autoAck. One lease covers every partition of the response, unless separateLeases is
+            set.
         messages (list[PoppedMessage]): In offset order inside each partition.
         partition (str): Of the first message.
         partition_id (str): Of the first message.
@@ -33,6 +35,8 @@ class PopResponse:
             stored.
         skipped (int | Unset): Number of messages that retention deleted from these partitions before the group read
             them. Reported once; absent if 0.
+        autopilot (PopAutopilot | Unset):
+        separate_leases (bool | Unset): Each partition has its own leaseId, as the parameter leases asked.
     """
 
     consumer_group: str
@@ -46,6 +50,8 @@ class PopResponse:
     conflation: bool | Unset = UNSET
     conflation_conflict: bool | Unset = UNSET
     skipped: int | Unset = UNSET
+    autopilot: PopAutopilot | Unset = UNSET
+    separate_leases: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -74,6 +80,12 @@ class PopResponse:
 
         skipped = self.skipped
 
+        autopilot: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.autopilot, Unset):
+            autopilot = self.autopilot.to_dict()
+
+        separate_leases = self.separate_leases
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -94,11 +106,16 @@ class PopResponse:
             field_dict["conflationConflict"] = conflation_conflict
         if skipped is not UNSET:
             field_dict["skipped"] = skipped
+        if autopilot is not UNSET:
+            field_dict["autopilot"] = autopilot
+        if separate_leases is not UNSET:
+            field_dict["separateLeases"] = separate_leases
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.pop_autopilot import PopAutopilot  # noqa: PLC0415
         from ..models.popped_message import PoppedMessage  # noqa: PLC0415
 
         d = dict(src_dict)
@@ -129,6 +146,15 @@ class PopResponse:
 
         skipped = d.pop("skipped", UNSET)
 
+        _autopilot = d.pop("autopilot", UNSET)
+        autopilot: PopAutopilot | Unset
+        if isinstance(_autopilot, Unset):
+            autopilot = UNSET
+        else:
+            autopilot = PopAutopilot.from_dict(_autopilot)
+
+        separate_leases = d.pop("separateLeases", UNSET)
+
         pop_response = cls(
             consumer_group=consumer_group,
             lease_id=lease_id,
@@ -141,6 +167,8 @@ class PopResponse:
             conflation=conflation,
             conflation_conflict=conflation_conflict,
             skipped=skipped,
+            autopilot=autopilot,
+            separate_leases=separate_leases,
         )
 
         pop_response.additional_properties = d

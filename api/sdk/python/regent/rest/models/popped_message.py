@@ -30,6 +30,7 @@ class PoppedMessage:
         transaction_id (str): Identifies the message in an acknowledgment.
         key (str | Unset): The key that it was pushed with; absent without one.
         offset (int | Unset): Position in the partition, from 0.
+        skipped (int | Unset): On the first message of a partition: that partition's part of the response's skipped.
     """
 
     consumer_group: str
@@ -45,6 +46,7 @@ class PoppedMessage:
     transaction_id: str
     key: str | Unset = UNSET
     offset: int | Unset = UNSET
+    skipped: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -76,6 +78,8 @@ class PoppedMessage:
 
         offset = self.offset
 
+        skipped = self.skipped
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -97,6 +101,8 @@ class PoppedMessage:
             field_dict["key"] = key
         if offset is not UNSET:
             field_dict["offset"] = offset
+        if skipped is not UNSET:
+            field_dict["skipped"] = skipped
 
         return field_dict
 
@@ -139,6 +145,8 @@ class PoppedMessage:
 
         offset = d.pop("offset", UNSET)
 
+        skipped = d.pop("skipped", UNSET)
+
         popped_message = cls(
             consumer_group=consumer_group,
             created_at=created_at,
@@ -153,6 +161,7 @@ class PoppedMessage:
             transaction_id=transaction_id,
             key=key,
             offset=offset,
+            skipped=skipped,
         )
 
         popped_message.additional_properties = d

@@ -26,6 +26,8 @@ def _get_kwargs(
     subscription_from: str | Unset = UNSET,
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
+    leases: int | Unset = UNSET,
+    lease_ahead: bool | Unset = False,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
@@ -50,6 +52,10 @@ def _get_kwargs(
     params["conflation"] = conflation
 
     params["autopilot"] = autopilot
+
+    params["leases"] = leases
+
+    params["leaseAhead"] = lease_ahead
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -140,6 +146,8 @@ def sync_detailed(
     subscription_from: str | Unset = UNSET,
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
+    leases: int | Unset = UNSET,
+    lease_ahead: bool | Unset = False,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from one partition
 
@@ -160,6 +168,8 @@ def sync_detailed(
         subscription_from (str | Unset):
         conflation (bool | Unset):  Default: False.
         autopilot (bool | Unset):  Default: False.
+        leases (int | Unset):
+        lease_ahead (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -183,6 +193,8 @@ def sync_detailed(
         subscription_from=subscription_from,
         conflation=conflation,
         autopilot=autopilot,
+        leases=leases,
+        lease_ahead=lease_ahead,
     )
 
     response = client.get_httpx_client().request(
@@ -208,6 +220,8 @@ def sync(
     subscription_from: str | Unset = UNSET,
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
+    leases: int | Unset = UNSET,
+    lease_ahead: bool | Unset = False,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from one partition
 
@@ -228,6 +242,8 @@ def sync(
         subscription_from (str | Unset):
         conflation (bool | Unset):  Default: False.
         autopilot (bool | Unset):  Default: False.
+        leases (int | Unset):
+        lease_ahead (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -252,6 +268,8 @@ def sync(
         subscription_from=subscription_from,
         conflation=conflation,
         autopilot=autopilot,
+        leases=leases,
+        lease_ahead=lease_ahead,
     ).parsed
 
 
@@ -271,6 +289,8 @@ async def asyncio_detailed(
     subscription_from: str | Unset = UNSET,
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
+    leases: int | Unset = UNSET,
+    lease_ahead: bool | Unset = False,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from one partition
 
@@ -291,6 +311,8 @@ async def asyncio_detailed(
         subscription_from (str | Unset):
         conflation (bool | Unset):  Default: False.
         autopilot (bool | Unset):  Default: False.
+        leases (int | Unset):
+        lease_ahead (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -314,6 +336,8 @@ async def asyncio_detailed(
         subscription_from=subscription_from,
         conflation=conflation,
         autopilot=autopilot,
+        leases=leases,
+        lease_ahead=lease_ahead,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -337,6 +361,8 @@ async def asyncio(
     subscription_from: str | Unset = UNSET,
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
+    leases: int | Unset = UNSET,
+    lease_ahead: bool | Unset = False,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from one partition
 
@@ -357,6 +383,8 @@ async def asyncio(
         subscription_from (str | Unset):
         conflation (bool | Unset):  Default: False.
         autopilot (bool | Unset):  Default: False.
+        leases (int | Unset):
+        lease_ahead (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -382,5 +410,7 @@ async def asyncio(
             subscription_from=subscription_from,
             conflation=conflation,
             autopilot=autopilot,
+            leases=leases,
+            lease_ahead=lease_ahead,
         )
     ).parsed

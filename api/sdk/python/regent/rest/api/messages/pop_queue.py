@@ -25,6 +25,8 @@ def _get_kwargs(
     subscription_from: str | Unset = UNSET,
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
+    leases: int | Unset = UNSET,
+    lease_ahead: bool | Unset = False,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
@@ -49,6 +51,10 @@ def _get_kwargs(
     params["conflation"] = conflation
 
     params["autopilot"] = autopilot
+
+    params["leases"] = leases
+
+    params["leaseAhead"] = lease_ahead
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -137,6 +143,8 @@ def sync_detailed(
     subscription_from: str | Unset = UNSET,
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
+    leases: int | Unset = UNSET,
+    lease_ahead: bool | Unset = False,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from a queue
 
@@ -156,6 +164,8 @@ def sync_detailed(
         subscription_from (str | Unset):
         conflation (bool | Unset):  Default: False.
         autopilot (bool | Unset):  Default: False.
+        leases (int | Unset):
+        lease_ahead (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -178,6 +188,8 @@ def sync_detailed(
         subscription_from=subscription_from,
         conflation=conflation,
         autopilot=autopilot,
+        leases=leases,
+        lease_ahead=lease_ahead,
     )
 
     response = client.get_httpx_client().request(
@@ -202,6 +214,8 @@ def sync(
     subscription_from: str | Unset = UNSET,
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
+    leases: int | Unset = UNSET,
+    lease_ahead: bool | Unset = False,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from a queue
 
@@ -221,6 +235,8 @@ def sync(
         subscription_from (str | Unset):
         conflation (bool | Unset):  Default: False.
         autopilot (bool | Unset):  Default: False.
+        leases (int | Unset):
+        lease_ahead (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -244,6 +260,8 @@ def sync(
         subscription_from=subscription_from,
         conflation=conflation,
         autopilot=autopilot,
+        leases=leases,
+        lease_ahead=lease_ahead,
     ).parsed
 
 
@@ -262,6 +280,8 @@ async def asyncio_detailed(
     subscription_from: str | Unset = UNSET,
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
+    leases: int | Unset = UNSET,
+    lease_ahead: bool | Unset = False,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from a queue
 
@@ -281,6 +301,8 @@ async def asyncio_detailed(
         subscription_from (str | Unset):
         conflation (bool | Unset):  Default: False.
         autopilot (bool | Unset):  Default: False.
+        leases (int | Unset):
+        lease_ahead (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -303,6 +325,8 @@ async def asyncio_detailed(
         subscription_from=subscription_from,
         conflation=conflation,
         autopilot=autopilot,
+        leases=leases,
+        lease_ahead=lease_ahead,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -325,6 +349,8 @@ async def asyncio(
     subscription_from: str | Unset = UNSET,
     conflation: bool | Unset = False,
     autopilot: bool | Unset = False,
+    leases: int | Unset = UNSET,
+    lease_ahead: bool | Unset = False,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from a queue
 
@@ -344,6 +370,8 @@ async def asyncio(
         subscription_from (str | Unset):
         conflation (bool | Unset):  Default: False.
         autopilot (bool | Unset):  Default: False.
+        leases (int | Unset):
+        lease_ahead (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -368,5 +396,7 @@ async def asyncio(
             subscription_from=subscription_from,
             conflation=conflation,
             autopilot=autopilot,
+            leases=leases,
+            lease_ahead=lease_ahead,
         )
     ).parsed

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -17,7 +18,7 @@ import (
 	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pool"
-	"regent.local/regent/db"
+	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/db/dbtest"
 )
 
@@ -35,11 +36,13 @@ func newTestConsumer(t *testing.T) *testConsumer {
 	require.NoError(t, err)
 	var tasks sync.WaitGroup
 	t.Cleanup(func() { tasks.Wait(); conns.Close() })
-	return &testConsumer{t: t, Consumer: New(Config{AcquireTimeout: time.Minute}, Deps{
+	deps := Deps{
 		Pool:    pool.New(cfg, conns, func(error) {}),
 		Batch:   batch.Config{Flushers: 1, WaitSlots: 1, Timeout: time.Minute, Traffic: batch.NewTraffic(2), Tasks: &tasks},
 		Waiters: longpoll.NewRegistry(), Counters: metrics.NewCounters(false), Log: slog.New(slog.DiscardHandler),
-	})}
+	}
+	deps.Ready = ready.New(ready.Deps{Pool: deps.Pool, Waiters: deps.Waiters, Counters: deps.Counters, Log: deps.Log, Tasks: &tasks})
+	return &testConsumer{t: t, Consumer: New(Config{AcquireTimeout: time.Minute}, deps)}
 }
 
 func (ts *testConsumer) queryInt(query string, args ...any) (n int) {
@@ -56,8 +59,16 @@ func (ts *testConsumer) calls() int64 {
 	return n
 }
 
-func groupKey(group string) longpoll.Key {
-	return longpoll.Key{QueueKey: ident.QueueKey{Tenant: ident.DefaultTenant, Queue: "q"}, Group: group}
+// request returns a pop of queue q.
+func request(group string, partitions int32) PopRequest {
+	queue := ident.QueueKey{Tenant: ident.DefaultTenant, Queue: "q"}
+	return PopRequest{PopOptions: PopOptions{Queue: queue, Group: group, SubscriptionMode: "all", Batch: 9, Partitions: partitions}}
+}
+
+func newTurn(r PopRequest, state int32) *turnEntry {
+	entry := &turnEntry{Work: &turn{request: r}, Completion: batch.NewCompletion(1)}
+	entry.Work.state.Store(state)
+	return entry
 }
 
 func TestMessagesOfAnAbandonedClaimAreReleased(t *testing.T) {
@@ -65,21 +76,35 @@ func TestMessagesOfAnAbandonedClaimAreReleased(t *testing.T) {
 	ts := newTestConsumer(t)
 	ts.pushOne("q", "a", `1`)
 	ts.pushOne("q", "b", `2`)
-	group, mode := "g", "all"
-	args := db.PopParams{Queue: "q", ConsumerGroup: &group, SubscriptionMode: &mode, Batch: 1, MaxPartitions: 2, Apart: true, TenantID: ident.DefaultTenant}
-	rows, err := db.New(ts.pool.Pgx()).Pop(t.Context(), args)
+	r := request("g", 1)
+	gone, here := newTurn(r, turnGone), newTurn(r, turnRunning)
+	ts.serveTogether([]*turnEntry{gone, here})
+	require.Len(t, here.Work.result.Rows, 1)
+	result, _, err := ts.claim(&r)
 	require.NoError(t, err)
-	require.Len(t, rows, 2)
-	gone, here := &claim{args: args}, &claim{args: args}
-	gone.state.Store(claimGone)
-	here.state.Store(claimRunning)
-	ts.distribute([]*claim{gone, here}, args, rows)
-	require.Empty(t, gone.rows)
-	require.Len(t, here.rows, 1)
-	rows, err = ts.popOnce(args)
-	require.NoError(t, err)
-	require.Len(t, rows, 1, "the other is free at once")
+	require.Len(t, result.Rows, 1, "the other is free at once")
+	require.EqualValues(t, 1, result.Rows[0].DeliveryAttempt)
 	require.Equal(t, 0, ts.queryInt(`SELECT sum(batch_retry_count)::int FROM queen.log_consumers`), "no retry was charged")
+}
+
+// Pops that share a call get the partitions in turns, each up to its own limit.
+func TestPartitionsAreDealtEvenly(t *testing.T) {
+	t.Parallel()
+	ts := newTestConsumer(t)
+	for i := range 8 {
+		ts.pushOne("q", fmt.Sprint(i), `1`)
+	}
+	var pops []*turnEntry
+	for _, leases := range []int32{100, 0, 2, 100} {
+		r := request("g", 1)
+		r.Leases = leases
+		pops = append(pops, newTurn(r, turnRunning))
+	}
+	ts.serveTogether(slices.Clone(pops))
+	for i, want := range []int{3, 1, 2, 2} {
+		require.Len(t, pops[i].Work.result.Rows, want)
+	}
+	require.EqualValues(t, 1, ts.calls())
 }
 
 // One error fails only its pop. A second in a row fails the rest of the batch.
@@ -87,13 +112,12 @@ func TestPopsOfSeveralPartitionsFailAlone(t *testing.T) {
 	t.Parallel()
 	ts := newTestConsumer(t)
 	ts.pushOne("q", "a", `1`)
-	group, mode := "g", "all"
-	good := db.PopParams{Queue: "q", ConsumerGroup: &group, SubscriptionMode: &mode, Batch: 9, MaxPartitions: 9, TenantID: ident.DefaultTenant}
+	good := request("g", 9)
 	wrong := good
-	wrong.Queue = strings.Repeat("q", 300)
-	together := func(calls ...db.PopParams) (all []*claimEntry) {
-		for _, args := range calls {
-			all = append(all, &claimEntry{Work: &claim{args: args, wide: true}, Completion: batch.NewCompletion(1)})
+	wrong.Queue.Queue = strings.Repeat("q", 300)
+	together := func(requests ...PopRequest) (all []*turnEntry) {
+		for _, r := range requests {
+			all = append(all, newTurn(r, turnOpen))
 		}
 		ts.pops.Submit(all)
 		for _, entry := range all {
@@ -103,7 +127,7 @@ func TestPopsOfSeveralPartitionsFailAlone(t *testing.T) {
 	}
 	all := together(wrong, good, wrong, good)
 	require.Error(t, all[0].Err)
-	require.Len(t, all[1].Work.rows, 1)
+	require.Len(t, all[1].Work.result.Rows, 1)
 	require.Error(t, all[2].Err)
 	require.NoError(t, all[3].Err)
 	for _, entry := range together(wrong, wrong, good) {
@@ -115,16 +139,13 @@ func TestNoCallForAnAbandonedClaim(t *testing.T) {
 	t.Parallel()
 	ts := newTestConsumer(t)
 	ts.pushOne("q", "a", `1`)
-	for _, wide := range []bool{true, false} {
-		group, mode, calls := fmt.Sprint(wide), "all", ts.calls()
-		args := db.PopParams{Queue: "q", ConsumerGroup: &group, SubscriptionMode: &mode, Batch: 9, MaxPartitions: 9, TenantID: ident.DefaultTenant}
-		gone, here := &claim{args: args, wide: wide}, &claim{args: args, wide: wide}
-		gone.state.Store(claimGone)
-		last := batch.NewCompletion(1)
-		ts.pops.Submit([]*claimEntry{{Work: gone, Completion: batch.NewCompletion(1)}, {Work: here, Completion: last}})
-		require.NoError(t, last.Wait(t.Context()))
-		require.Len(t, here.rows, 1)
-		require.Empty(t, gone.rows)
+	for _, partitions := range []int32{9, 1} {
+		r, calls := request(fmt.Sprint(partitions), partitions), ts.calls()
+		gone, here := newTurn(r, turnGone), newTurn(r, turnOpen)
+		ts.pops.Submit([]*turnEntry{gone, here})
+		require.NoError(t, here.Completion.Wait(t.Context()))
+		require.Len(t, here.Work.result.Rows, 1)
+		require.Empty(t, gone.Work.result.Rows)
 		require.EqualValues(t, 1, ts.calls()-calls)
 	}
 }
@@ -133,19 +154,22 @@ func TestNoCallForAnAbandonedClaim(t *testing.T) {
 // busy. Only a disconnected client leaves a running call.
 func TestWhenAPopLeavesTheQueue(t *testing.T) {
 	t.Parallel()
+	ts := newTestConsumer(t)
+	_, _, err := ts.claim(new(request("subscribed", 1)))
+	require.NoError(t, err)
 	synctest.Test(t, func(t *testing.T) {
-		c := &Consumer{cfg: Config{AcquireTimeout: 50 * time.Millisecond}}
+		c := &Consumer{cfg: Config{AcquireTimeout: 50 * time.Millisecond}, ready: ts.ready}
 		await := func(ctx context.Context, state int32, change func(*PopRequest)) (int32, error) {
-			r := &PopRequest{Wait: true, began: time.Now(), Timeout: 10 * time.Millisecond, Args: db.PopParams{ConsumerGroup: new("g"), Queue: "q", TenantID: ident.DefaultTenant}}
+			r := new(request("g", 1))
+			r.Wait, r.began, r.Timeout = true, time.Now(), 10*time.Millisecond
 			change(r)
-			entry := &claimEntry{Work: &claim{}, Completion: batch.NewCompletion(1)}
-			entry.Work.state.Store(state)
+			entry := newTurn(*r, state)
 			ends := 20 * time.Second
-			if state == claimTaken || state == claimRunning && ctx.Err() == nil {
+			if state == turnDone || state == turnRunning && ctx.Err() == nil {
 				ends = 80 * time.Millisecond
 			}
 			defer time.AfterFunc(ends, entry.Completion.FinishOne).Stop()
-			err := c.awaitTurn(ctx, r, entry, time.Now())
+			err := c.awaitTurn(ctx, r, entry)
 			return entry.Work.state.Load(), err
 		}
 		gone, leave := context.WithCancel(t.Context())
@@ -154,32 +178,29 @@ func TestWhenAPopLeavesTheQueue(t *testing.T) {
 			change func(*PopRequest)
 			err    error
 		}{
-			"never searched":                  {func(*PopRequest) {}, batch.ErrBusy},
-			"searched before":                 {func(*PopRequest) { c.waiters.Searched(groupKey("g"), time.Now().Add(-time.Hour)) }, batch.ErrBusy},
-			"another call searched meanwhile": {func(r *PopRequest) { c.waiters.Searched(groupKey("g"), r.began.Add(1)) }, errLate},
+			"not subscribed":                  {func(*PopRequest) {}, batch.ErrBusy},
+			"subscribed by another pop":       {func(r *PopRequest) { r.Group = "subscribed" }, errLate},
 			"an earlier call of its own":      {func(r *PopRequest) { r.repeated = true }, errLate},
 			"an earlier call, and no timeout": {func(r *PopRequest) { r.repeated, r.Timeout = true, 0 }, errLate},
-			"no group to subscribe":           {func(r *PopRequest) { *r.Args.ConsumerGroup = ident.QueueMode }, errLate},
-			"does not wait":                   {func(r *PopRequest) { *r.Args.ConsumerGroup, r.Wait = ident.QueueMode, false }, batch.ErrBusy},
+			"no group to subscribe":           {func(r *PopRequest) { r.Group = ident.QueueMode }, errLate},
+			"does not wait":                   {func(r *PopRequest) { r.Group, r.Wait = ident.QueueMode, false }, batch.ErrBusy},
 			"held back after an earlier call": {func(r *PopRequest) { r.repeated, r.held = true, true }, batch.ErrBusy},
-			"no timeout":                      {func(r *PopRequest) { *r.Args.ConsumerGroup, r.Timeout = ident.QueueMode, 0 }, batch.ErrBusy},
+			"no timeout":                      {func(r *PopRequest) { r.Group, r.Timeout = ident.QueueMode, 0 }, batch.ErrBusy},
 		} {
-			c.waiters = longpoll.NewRegistry()
-			c.waiters.Enter(groupKey("g"))
-			state, err := await(t.Context(), claimOpen, tc.change)
+			state, err := await(t.Context(), turnOpen, tc.change)
 			require.Equal(t, tc.err, err, name)
-			require.EqualValues(t, claimGone, state, name)
-			state, err = await(t.Context(), claimRunning, tc.change)
+			require.EqualValues(t, turnGone, state, name)
+			state, err = await(t.Context(), turnRunning, tc.change)
 			require.NoError(t, err, name)
-			require.EqualValues(t, claimRunning, state, name)
-			for _, before := range []int32{claimOpen, claimRunning} {
+			require.EqualValues(t, turnRunning, state, name)
+			for _, before := range []int32{turnOpen, turnRunning} {
 				state, err = await(gone, before, tc.change)
 				require.Error(t, err, name)
-				require.EqualValues(t, claimGone, state, name)
+				require.EqualValues(t, turnGone, state, name)
 			}
-			state, err = await(gone, claimTaken, tc.change)
+			state, err = await(gone, turnDone, tc.change)
 			require.NoError(t, err, name)
-			require.EqualValues(t, claimTaken, state, name)
+			require.EqualValues(t, turnDone, state, name)
 		}
 	})
 }

@@ -9,10 +9,15 @@ import (
 // noDelay tells the stored function that an item does not set a delay.
 const noDelay = -1
 
-// ackFields adds the retry delays, which acks in a transaction do not have, to an ack's members.
+// statusUnstarted is the stored functions' status for a retry that does not count as a delivery.
+const statusUnstarted = "unstarted"
+
+// ackFields adds the members that acks in a transaction do not have.
 type ackFields struct {
 	codec.AckFields
 	retryAfter, defaultRetryAfter codec.OptionalInteger
+	offset                        codec.OptionalInteger
+	unstarted, unstartedSeen      bool
 }
 
 // Scan reads the named member.
@@ -22,8 +27,27 @@ func (f *ackFields) Scan(s *codec.Scanner, name string) error {
 		return scanDelay(s, name, &f.retryAfter)
 	case "defaultRetryAfterMs":
 		return scanDelay(s, name, &f.defaultRetryAfter)
+	case "offset":
+		err := f.offset.Scan(s, name)
+		if err == nil && f.offset.N < 0 {
+			return s.Bad("must not be negative")
+		}
+		return err
+	case "unstarted":
+		return f.scanUnstarted(s, name)
 	}
 	return f.AckFields.Scan(s, name)
+}
+
+func (f *ackFields) scanUnstarted(s *codec.Scanner, name string) error {
+	if err := s.Once(&f.unstartedSeen, name); err != nil {
+		return err
+	}
+	text, err := s.Raw()
+	if f.unstarted = text == "true"; err == nil && !f.unstarted && text != "false" && text != "null" {
+		return s.Bad("must be true or false")
+	}
+	return err
 }
 
 func scanDelay(s *codec.Scanner, name string, delay *codec.OptionalInteger) error {

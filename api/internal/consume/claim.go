@@ -1,0 +1,100 @@
+package consume
+
+import (
+	"context"
+
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/ready"
+	"regent.local/regent/db"
+)
+
+const (
+	// maxAutopilot limits the partitions that autopilot gives one pop, and those of a conflating pop.
+	maxAutopilot = 64
+	// spareCandidates is how many more partitions than it needs a pop offers if it cannot wait for
+	// another attempt, since some may turn out to be leased or drained.
+	spareCandidates = 8
+)
+
+// claim leases messages from any partitions of a queue. full reports that there may be more.
+//
+// What this server remembers can be a few milliseconds old. Before a pop's first attempt comes back
+// short, it therefore catches up with the database, and so sees everything committed before it began.
+func (c *Consumer) claim(r *PopRequest) (result PopResult, full bool, err error) {
+	ctx := context.Background() // the pop's own timeout applies only while it is in line
+	for current := r.repeated; ; {
+		group, fresh, err := c.ready.Subscribe(ctx, db.SubscribeParams{
+			Queue: r.Queue.Queue, ConsumerGroup: r.Group, SubscriptionMode: r.SubscriptionMode, Conflation: r.Conflation,
+			SubscriptionFrom: codec.NilIfEmpty(r.SubscriptionFrom), WaitedMs: r.waitedMs(), TenantID: r.Queue.Tenant,
+		})
+		if group == nil {
+			return PopResult{conflation: r.Conflation}, false, err
+		}
+		settings := group.Subscription()
+		result = PopResult{conflation: settings.Conflation, conflict: settings.Conflation != r.Conflation}
+		if result.hold = settings.MinPopWaitTime > 0 && r.mayHold(); result.hold {
+			return result, false, nil
+		}
+		args, wanted := c.claimArguments(r, group)
+		if r.Autopilot && !settings.Conflation {
+			result.partitions = args.MaxPartitions
+		}
+		// A waiting pop can take what there is, and get the rest later.
+		immediate, enough := r.immediate(), 1
+		if immediate {
+			enough, wanted = wanted, wanted+spareCandidates
+		}
+		n, listed := group.Ready(enough)
+		if current = current || fresh; current || !listed || n >= enough {
+			result.Rows, err = group.Claim(ctx, args, wanted)
+			if err != nil || len(result.Rows) > 0 || current {
+				return result, ready.IsFull(args, result.Rows), err
+			}
+		}
+		valid, err := group.CatchUp(ctx, immediate)
+		if _, nowListed := group.Ready(0); err != nil || valid && !listed && !nowListed {
+			return result, false, err // the search was already up to date
+		}
+		current = true
+	}
+}
+
+// claimArguments returns the arguments of a claim, and how many partitions it can use.
+func (c *Consumer) claimArguments(r *PopRequest, group *ready.Group) (args db.ClaimParams, wanted int) {
+	args = db.ClaimParams{
+		Queue: r.Queue.Queue, ConsumerGroup: r.Group, Batch: r.Batch, MaxPartitions: r.Partitions, LeaseMode: ready.SharedLease,
+		LeaseSeconds: r.leaseSeconds(), MayWait: r.mayHold(), TenantID: r.Queue.Tenant,
+	}
+	switch {
+	case r.Leases > 0:
+		args.MaxPartitions, args.LeaseMode = r.Leases, ready.SeparateLeases
+		if r.LeaseAhead {
+			args.LeaseMode = ready.LeasesAhead
+		}
+		return args, int(r.Leases)
+	case r.Partitions != DefaultPartitions:
+	case group.Subscription().Conflation:
+		args.MaxPartitions = min(r.Batch, maxAutopilot)
+	case r.Autopilot:
+		args.MaxPartitions = c.autopilotPartitions(r, group)
+	default:
+		args.MaxPartitions = 1
+	}
+	if r.AutoAck {
+		args.LeaseMode = ready.NoLease
+	}
+	if args.MaxPartitions == 0 {
+		return args, int(r.Batch)
+	}
+	return args, int(min(args.MaxPartitions, r.Batch))
+}
+
+// autopilotPartitions divides the ready partitions among the pops that wait for them.
+func (c *Consumer) autopilotPartitions(r *PopRequest, group *ready.Group) int32 {
+	pops := c.waiters.Count(r.Queue, r.Group)
+	n, listed := group.Ready(maxAutopilot * pops)
+	if !listed || pops <= 1 {
+		return maxAutopilot
+	}
+	return int32(max((n+pops-1)/pops, 1))
+}

@@ -1,0 +1,45 @@
+package consume
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/db"
+)
+
+// complete applies groups that complete their lease up to an offset. It sets the rows of each,
+// unless its cursor was skipped.
+func (c *Consumer) complete(tenant uuid.UUID, groups []*ackGroup, wait bool) error {
+	args := db.CompleteParams{SkipLocked: !wait, TenantID: tenant}
+	for _, g := range groups {
+		args.PartitionIds, args.ConsumerGroups = append(args.PartitionIds, g.partition), append(args.ConsumerGroups, g.request.group)
+		args.LeaseIds, args.Offsets = append(args.LeaseIds, g.lease), append(args.Offsets, g.upto)
+	}
+	var rows []db.CompletionRow
+	began := time.Now()
+	err := c.pool.CallConn(context.Background(), func(ctx context.Context, conn *pgx.Conn) (err error) {
+		rows, err = db.New(conn).Complete(ctx, args)
+		if err == nil && slices.ContainsFunc(rows, func(row db.CompletionRow) bool { return row.Noop }) {
+			return c.pool.AwaitReplication(ctx, conn) // the earlier ack may not be replicated yet
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	messages := 0
+	for _, row := range rows {
+		g := groups[row.Item]
+		result := db.AckRow{Success: row.Error == nil, Error: row.Error, LeaseReleased: row.LeaseReleased, Noop: row.Noop}
+		g.rows, g.completed = slices.Repeat([]db.AckRow{result}, len(g.items)), int(row.Completed)
+		g.rows[len(g.rows)-1].Conflated = row.Conflated
+		messages += g.completed
+	}
+	c.counters.ObserveCall(metrics.AckCall, began, messages)
+	return nil
+}

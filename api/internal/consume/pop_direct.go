@@ -1,0 +1,55 @@
+package consume
+
+import (
+	"context"
+	"time"
+
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/metrics"
+	"regent.local/regent/api/internal/ready"
+	"regent.local/regent/db"
+)
+
+// popDirectly makes the database call of a pop of one partition or by labels.
+func (c *Consumer) popDirectly(ctx context.Context, r *PopRequest) (result PopResult, err error) {
+	var rows []db.PopRow
+	began, from := time.Now(), codec.NilIfEmpty(r.SubscriptionFrom)
+	err = c.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		if r.byLabels() {
+			rows, err = q.PopDiscovery(ctx, db.PopDiscoveryParams{
+				Namespace: r.Labels.Namespace, Task: r.Labels.Task, ConsumerGroup: &r.Group, Batch: r.Batch,
+				MaxPartitions: r.Partitions, LeaseSeconds: r.leaseSeconds(), AutoAck: r.AutoAck, Conflation: r.Conflation,
+				SubscriptionMode: &r.SubscriptionMode, SubscriptionFrom: from, WaitedMs: r.waitedMs(), TenantID: r.Queue.Tenant,
+			})
+			return err
+		}
+		rows, err = q.Pop(ctx, db.PopParams{
+			Queue: r.Queue.Queue, Partition: r.Partition, ConsumerGroup: &r.Group, Batch: r.Batch,
+			MaxPartitions: 1, LeaseSeconds: r.leaseSeconds(), AutoAck: r.AutoAck, Conflation: r.Conflation,
+			SubscriptionMode: &r.SubscriptionMode, SubscriptionFrom: from, WaitedMs: r.waitedMs(), TenantID: r.Queue.Tenant,
+		})
+		return err
+	})
+	if err != nil {
+		return result, err
+	}
+	for i := range rows {
+		if row := &rows[i]; row.Conflation != nil {
+			result.conflation, result.conflict = *row.Conflation, *row.ConflationConflict
+		} else {
+			result.Rows = append(result.Rows, SliceOf(row))
+		}
+	}
+	c.counters.ObserveCall(metrics.PopCall, began, ready.Messages(result.Rows))
+	return result, nil
+}
+
+// SliceOf converts a row of log_pop_v1 that has messages.
+func SliceOf(row *db.PopRow) db.SliceRow {
+	return db.SliceRow{
+		PartitionID: row.PartitionID, Partition: row.Partition, Skipped: row.Skipped, LeaseID: row.LeaseID,
+		DeliveryAttempt: row.DeliveryAttempt, CreatedAt: row.CreatedAt, IDBase: row.IDBase, SegmentBase: row.SegmentBase,
+		FirstOffset: row.FirstOffset, LastOffset: row.LastOffset, Payloads: row.Payloads, TransactionIds: row.TransactionIds,
+		Keys: row.Keys, TraceIds: row.TraceIds, ProducerSubs: row.ProducerSubs, Offsets: row.Offsets,
+	}
+}

@@ -1,0 +1,69 @@
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, TypeVar, cast
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+T = TypeVar("T", bound="ExtendLeasesRequest")
+
+
+@_attrs_define
+class ExtendLeasesRequest:
+    """
+    Attributes:
+        lease_ids (list[str]): The values from the popped messages.
+        seconds (int): New duration from now. A lease is never shortened.
+    """
+
+    lease_ids: list[str]
+    seconds: int
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        lease_ids = self.lease_ids
+
+        seconds = self.seconds
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "leaseIds": lease_ids,
+                "seconds": seconds,
+            }
+        )
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        d = dict(src_dict)
+        lease_ids = cast(list[str], d.pop("leaseIds"))
+
+        seconds = d.pop("seconds")
+
+        extend_leases_request = cls(
+            lease_ids=lease_ids,
+            seconds=seconds,
+        )
+
+        extend_leases_request.additional_properties = d
+        return extend_leases_request
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties
