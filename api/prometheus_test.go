@@ -80,6 +80,7 @@ func TestSeriesOfPrometheus(t *testing.T) {
 	ts.waitForWaiters(1)
 	ts.flush()
 	ts.sql(`INSERT INTO queen.stats (stat_type, stat_key, queue_id, pending_messages, max_lag_seconds, dead_letter_messages) SELECT 'queue', id::text, id, 3, 4, 1 FROM queen.queues WHERE name LIKE 'a%' ON CONFLICT DO NOTHING`)
+	ts.sql(`INSERT INTO queen.group_stats SELECT g.* FROM queen._count_groups(NULL, now()) g`)
 	ts.sql(`INSERT INTO queen.maintenance_leases (task, period_ms, next_due_at, runs, last_duration_ms, enabled) VALUES ('late', 1000, now() - interval '1 hour', 7, 1500, true), ('paused', 1000, now() - interval '1 hour', 0, NULL, false)
 		ON CONFLICT DO NOTHING`)
 	ts.sql(`UPDATE queen.stats SET retained_bytes = 4096 WHERE stat_type = 'queue' AND queue_id = (SELECT id FROM queen.queues WHERE name LIKE 'a%')`)
@@ -146,8 +147,8 @@ func TestSeriesByQueue(t *testing.T) {
 		INSERT INTO queen.queue_lag_metrics (bucket_time, queue_id, push_message_count, avg_lag_ms, lag_count, max_lag_ms) SELECT date_trunc('minute', now()), id, 5, 8000, 1, 8000 FROM other`)
 	ts.sql(`UPDATE queen.queue_lag_metrics m SET avg_lag_ms = 2000, max_lag_ms = 2000 FROM queen.queues q WHERE q.id = m.queue_id AND m.pop_count > 0`)
 	ts.sql(`UPDATE queen.queue_lag_metrics m SET bucket_time = bucket_time - interval '6 minutes' FROM queen.queues q WHERE q.id = m.queue_id AND q.name = 'q0'`)
-	ts.sql(`INSERT INTO queen.stats (stat_type, stat_key, queue_id, retained_bytes) SELECT 'queue', id::text, id, CASE name WHEN 'q0' THEN 5 WHEN 'q1' THEN 20 ELSE 30 END FROM queen.queues
-		ON CONFLICT ON CONSTRAINT stats_pkey DO UPDATE SET retained_bytes = EXCLUDED.retained_bytes`)
+	ts.refreshStats()
+	ts.sql(`UPDATE queen.stats s SET retained_bytes = CASE q.name WHEN 'q0' THEN 5 WHEN 'q1' THEN 20 ELSE 30 END FROM queen.queues q WHERE q.id = s.queue_id`)
 	families := ts.scraped()
 	require.EqualValues(t, 40, value(t, families, "queen_queue_retained_bytes", "queue=q1"), "of two tenants")
 	require.Len(t, families["queen_queue_retained_bytes"].Metric, 2)

@@ -108,7 +108,7 @@ func TestHistoryIncludesSQLTraffic(t *testing.T) {
 	ts := newTestServer(t, func(cfg *Config) { cfg.TenancyHeader, cfg.TrustedProxy = true, true })
 	start := ts.count(`SELECT extract(epoch FROM date_trunc('minute', now()))::bigint - 120`)
 	refreshAt := func(second int) {
-		ts.sql(`SELECT queen._store_queue_stats(at), queen._roll_up_stats(at) FROM to_timestamp($1) at`, start+second)
+		ts.sql(`SELECT queen._store_queue_stats(true, at), queen._roll_up_stats(true, at) FROM to_timestamp($1) at`, start+second)
 	}
 	history := func(as *testServer, query string) (points [][3]float64) {
 		for _, p := range decoded[wire.StatsHistory](t, as.get("/api/v1/stats/history?"+query)).Points {

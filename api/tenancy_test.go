@@ -263,6 +263,8 @@ func (ts *testServer) ackStatus(got PopResponse) string {
 // arguments of the functions for people, by parameter. A parameter without a
 // default must be here.
 var walkArguments = map[string]string{
+	"log_purge_many_hashes_step_v1.p_before": "ARRAY[now()]",
+
 	"p_queue": `'{queue}'`, "p_partition": `'{partition}'`, "p_group": `'{group}'`, "p_consumer_group": `'{group}'`, "p_partition_id": `'{partitionId}'`,
 	"p_transaction_id": `'{transactionId}'`, "p_transaction_ids": `ARRAY['{transactionId}']`, "p_lease_id": `'{leaseId}'`, "p_id": `'{id}'`,
 	"p_timer_key": `'{timerKey}'`, "p_deliver_at": `'2100-01-01'`,

@@ -11,6 +11,18 @@ import (
 	"github.com/google/uuid"
 )
 
+const advanceCompactionStep = `-- name: AdvanceCompactionStep :one
+SELECT worked, done FROM queen.log_advance_compaction_step_v1()
+`
+
+// AdvanceCompactionStep records which partitions need no compaction, so that CompactDue does not read them again.
+func (q *Queries) AdvanceCompactionStep(ctx context.Context) (StepRow, error) {
+	row := q.db.QueryRow(ctx, advanceCompactionStep)
+	var i StepRow
+	err := row.Scan(&i.Worked, &i.Done)
+	return i, err
+}
+
 const compactDue = `-- name: CompactDue :many
 SELECT partition_id FROM queen.log_compact_due_v1(
     p_max_rows => $1::integer,

@@ -93,6 +93,75 @@ func (q *Queries) GetRetentionSeries(ctx context.Context, arg GetRetentionSeries
 	return result, err
 }
 
+const nextCleanupPartitionsStep = `-- name: NextCleanupPartitionsStep :one
+SELECT worked, done FROM queen.log_cleanup_partitions_step_v1(
+    p_days => $1::integer,
+    p_max_rows => $2::integer,
+    p_resume => true)
+`
+
+// NextCleanupPartitionsStep is CleanupPartitionsStep for a periodic caller: it continues after the partitions that the
+// previous call examined.
+func (q *Queries) NextCleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error) {
+	row := q.db.QueryRow(ctx, nextCleanupPartitionsStep, days, maxRows)
+	var i StepRow
+	err := row.Scan(&i.Worked, &i.Done)
+	return i, err
+}
+
+const nextRetentionDue = `-- name: NextRetentionDue :many
+SELECT phase, queue_id, queue, partition_id, age_before, completed_before, max_bytes, max_messages, idle_groups, idle_before, before, at FROM queen.log_retention_due_v1(p_max_rows => $1::integer, p_resume => true)
+`
+
+// NextRetentionDue is RetentionDue for a periodic caller: it continues the search of the previous call.
+func (q *Queries) NextRetentionDue(ctx context.Context, maxRows int32) ([]RetentionDueRow, error) {
+	rows, err := q.db.Query(ctx, nextRetentionDue, maxRows)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []RetentionDueRow
+	for rows.Next() {
+		var i RetentionDueRow
+		if err := rows.Scan(
+			&i.Phase,
+			&i.QueueID,
+			&i.Queue,
+			&i.PartitionID,
+			&i.AgeBefore,
+			&i.CompletedBefore,
+			&i.MaxBytes,
+			&i.MaxMessages,
+			&i.IdleGroups,
+			&i.IdleBefore,
+			&i.Before,
+			&i.At,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const purgeManyHashesStep = `-- name: PurgeManyHashesStep :one
+SELECT queen.log_purge_many_hashes_step_v1(
+    p_partition_ids => $1::uuid[],
+    p_before => $2::timestamptz[])::integer[] AS purged
+`
+
+// PurgeManyHashesStep removes the expired deduplication rows of each partition that has only a few, and returns their
+// numbers. A partition with 0 needs PurgeHashesStep.
+func (q *Queries) PurgeManyHashesStep(ctx context.Context, partitionIds []uuid.UUID, before []time.Time) ([]int32, error) {
+	row := q.db.QueryRow(ctx, purgeManyHashesStep, partitionIds, before)
+	var purged []int32
+	err := row.Scan(&purged)
+	return purged, err
+}
+
 const purgeMetricsStep = `-- name: PurgeMetricsStep :one
 SELECT worked, done FROM queen.log_purge_metrics_step_v1(p_days => $1::integer, p_max_rows => $2::integer)
 `

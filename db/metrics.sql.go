@@ -343,10 +343,11 @@ func (q *Queries) GetWorkload(ctx context.Context, arg GetWorkloadParams) ([]byt
 }
 
 const listLag = `-- name: ListLag :many
-SELECT queue, consumer_group, pending, lag_seconds, dead_letters, series FROM queen.list_lag_v1(p_max_rows => $1::integer)
+SELECT queue, consumer_group, pending, lag_seconds, dead_letters, series FROM queen.list_lag_v1(p_max_rows => $1::integer, p_stored => true)
 `
 
-// ListLag returns the queues and consumer groups with the most lag, up to the given number of each.
+// ListLag returns the queues and consumer groups with the most lag at the last statistics refresh, up to the given
+// number of each.
 func (q *Queries) ListLag(ctx context.Context, maxRows int32) ([]LagRow, error) {
 	rows, err := q.db.Query(ctx, listLag, maxRows)
 	if err != nil {

@@ -20,6 +20,8 @@ type Querier interface {
 	AckMessages(ctx context.Context, arg AckMessagesParams) ([]AckRow, error)
 	// AckUpto completes all leased messages up to the given offsets.
 	AckUpto(ctx context.Context, arg AckUptoParams) ([]AckRow, error)
+	// AdvanceCompactionStep records which partitions need no compaction, so that CompactDue does not read them again.
+	AdvanceCompactionStep(ctx context.Context) (StepRow, error)
 	// ApplyKV executes an array of key-value operations and returns the array of their results.
 	ApplyKV(ctx context.Context, operations json.RawMessage, tenantID *uuid.UUID) (json.RawMessage, error)
 	// ApplyKVWithLimits is ApplyKV under a server's limits.
@@ -197,7 +199,8 @@ type Querier interface {
 	ListKVNamespaces(ctx context.Context, tenantID *uuid.UUID) ([]KVNamespaceRow, error)
 	// ListKVQuotas returns the limits and the measured usage of the tenants that the session may see.
 	ListKVQuotas(ctx context.Context) ([]KVQuotaRow, error)
-	// ListLag returns the queues and consumer groups with the most lag, up to the given number of each.
+	// ListLag returns the queues and consumer groups with the most lag at the last statistics refresh, up to the given
+	// number of each.
 	ListLag(ctx context.Context, maxRows int32) ([]LagRow, error)
 	// ListLaggingPartitions returns the partitions where a group lags by at least the given time, longest lag
 	// first.
@@ -254,6 +257,11 @@ type Querier interface {
 	MessageMode(ctx context.Context, arg MessageModeParams) (MessageModeRow, error)
 	// NackMessages returns messages of one partition for another attempt after a delay.
 	NackMessages(ctx context.Context, arg NackMessagesParams) ([]AckRow, error)
+	// NextCleanupPartitionsStep is CleanupPartitionsStep for a periodic caller: it continues after the partitions that the
+	// previous call examined.
+	NextCleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error)
+	// NextRetentionDue is RetentionDue for a periodic caller: it continues the search of the previous call.
+	NextRetentionDue(ctx context.Context, maxRows int32) ([]RetentionDueRow, error)
 	// PartitionsChanged returns all partitions, or those written since a given time. The first row has the safe
 	// time.
 	PartitionsChanged(ctx context.Context, arg PartitionsChangedParams) ([]ChangedRow, error)
@@ -277,6 +285,9 @@ type Querier interface {
 	PurgeDeadLettersStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// PurgeHashesStep removes a batch of old transaction ids from a partition's deduplication index.
 	PurgeHashesStep(ctx context.Context, arg PurgeHashesStepParams) (RetentionStepRow, error)
+	// PurgeManyHashesStep removes the expired deduplication rows of each partition that has only a few, and returns their
+	// numbers. A partition with 0 needs PurgeHashesStep.
+	PurgeManyHashesStep(ctx context.Context, partitionIds []uuid.UUID, before []time.Time) ([]int32, error)
 	// PurgeMetricsStep deletes metrics and retention history older than the given number of days.
 	PurgeMetricsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error)
 	// Push stores groups of messages. Group g is Counts[g] consecutive items for (Queues[g], Partitions[g]).
@@ -300,6 +311,11 @@ type Querier interface {
 	RedriveDeadLettersStep(ctx context.Context, arg RedriveDeadLettersStepParams) ([]ReplayRow, error)
 	// RedriveMatchingStep is RedriveDeadLettersStep with the filters of SearchDeadLetters.
 	RedriveMatchingStep(ctx context.Context, arg RedriveMatchingStepParams) ([]ReplayRow, error)
+	// RefreshChangedRetainedBytes is RefreshRetainedBytes for the queues that changed since their last measurement.
+	RefreshChangedRetainedBytes(ctx context.Context) ([]byte, error)
+	// RefreshDueStats recounts the queues that have changed, large ones less often. If another refresh is running, it
+	// reports busy.
+	RefreshDueStats(ctx context.Context) ([]byte, error)
 	// RefreshKVUsageStep measures the tenants whose usage is out of date.
 	RefreshKVUsageStep(ctx context.Context, arg RefreshKVUsageStepParams) (StepRow, error)
 	// RefreshRetainedBytes measures and stores the compressed payload size and segment count of every queue.

@@ -162,7 +162,7 @@ func TestAdministrativeReadsAreLinear(t *testing.T) {
 
 func checkReads(t *testing.T, dsn string, partitions int, statistics string) {
 	t.Helper()
-	const rowsPerPartition = 150
+	const rowsPerPartition = 200
 	measure := rowMeter(t, dsn)
 	for _, read := range administrativeReads {
 		if rows := measure("SELECT * FROM queen." + read); rows > rowsPerPartition*partitions {

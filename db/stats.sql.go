@@ -295,6 +295,31 @@ func (q *Queries) ListTasks(ctx context.Context, tenantID uuid.UUID) ([]byte, er
 	return result, err
 }
 
+const refreshChangedRetainedBytes = `-- name: RefreshChangedRetainedBytes :one
+SELECT queen.log_refresh_retained_bytes_v1(p_changed_only => true)::json AS result
+`
+
+// RefreshChangedRetainedBytes is RefreshRetainedBytes for the queues that changed since their last measurement.
+func (q *Queries) RefreshChangedRetainedBytes(ctx context.Context) ([]byte, error) {
+	row := q.db.QueryRow(ctx, refreshChangedRetainedBytes)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const refreshDueStats = `-- name: RefreshDueStats :one
+SELECT queen.log_refresh_all_stats_v1(p_due_only => true)::json AS result
+`
+
+// RefreshDueStats recounts the queues that have changed, large ones less often. If another refresh is running, it
+// reports busy.
+func (q *Queries) RefreshDueStats(ctx context.Context) ([]byte, error) {
+	row := q.db.QueryRow(ctx, refreshDueStats)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const refreshRetainedBytes = `-- name: RefreshRetainedBytes :one
 SELECT queen.log_refresh_retained_bytes_v1()::json AS result
 `

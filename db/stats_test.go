@@ -89,7 +89,8 @@ SELECT concat_ws(' ', 'a row of no queue', s) FROM queen.stats s WHERE s.stat_ty
 func TestStatsEqualARecount(t *testing.T) {
 	t.Parallel()
 	seed := testSeed(t)
-	h := history{t: t, rng: rand.New(rand.NewPCG(seed, 1)), conn: dbtest.New(t).Conn(t)}
+	d := dbtest.New(t)
+	h := history{t: t, rng: rand.New(rand.NewPCG(seed, 1)), conn: d.Conn(t)}
 	for range 8 {
 		for range 25 {
 			h.step()
@@ -101,6 +102,7 @@ func TestStatsEqualARecount(t *testing.T) {
 		differ, err := pgx.CollectRows(rows, pgx.RowTo[string])
 		require.NoError(t, err)
 		require.Empty(t, differ, "seed %d, after %v", seed, h.done)
+		require.Empty(t, column[string](t, d, storedGroupsDiffer), "seed %d, after %v", seed, h.done)
 	}
 }
 

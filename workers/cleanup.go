@@ -34,7 +34,7 @@ func (s *sweeper) deleteUnused(ctx context.Context, sum *sweepTotals) error {
 	claimCtx, done := claimed.keepAlive(ctx)
 	if !s.cfg.KeepEmpty {
 		sum.partitions, err = drainSteps(claimCtx, func(ctx context.Context) (db.StepRow, error) {
-			return s.q.CleanupPartitionsStep(ctx, int32(s.cfg.CleanupDays), int32(min(s.cfg.BatchSize, 1000)))
+			return s.q.NextCleanupPartitionsStep(ctx, int32(s.cfg.CleanupDays), int32(min(s.cfg.BatchSize, 1000)))
 		})
 	}
 	_, groupsErr := drainSteps(claimCtx, func(ctx context.Context) (db.StepRow, error) {

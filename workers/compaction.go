@@ -46,6 +46,11 @@ type compacted struct {
 // page compacts one page of partitions. A short page ends the round, which restarts if any partition was left
 // unfinished.
 func (c *compactor) page(ctx context.Context) (Result, error) {
+	if c.after == uuid.Nil {
+		if _, err := drainSteps(ctx, c.q.AdvanceCompactionStep); err != nil {
+			return Result{}, fmt.Errorf("skip the compacted partitions: %w", err)
+		}
+	}
 	due, err := c.q.CompactDue(ctx, compactRows, c.after)
 	if err != nil {
 		return Result{}, fmt.Errorf("list partitions to compact: %w", err)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -34,21 +35,18 @@ const (
 )
 
 const (
-	// fullScanEvery is how soon a lowered size limit is applied to a partition that receives no pushes.
-	fullScanEvery = time.Minute
 	// sweepSteps is the maximum number of steps for one partition in one sweep.
 	sweepSteps = 100
-	// maxSkip is the maximum number of sweeps that skip a partition with nothing to delete.
-	maxSkip = 1 << 10
-	// maxSkipped limits how many such partitions are tracked.
-	maxSkipped = 100_000
+	// purgePartitions is the number of partitions whose deduplication rows are purged in one transaction. Pushes to
+	// them wait for its end.
+	purgePartitions = 50
 )
 
 // Retention returns the loop that applies the queues' retention rules and deletes expired deduplication rows, unused
 // partitions and old metrics. It runs on one server at a time. A partition that fails is logged and retried by the
 // next sweep, and does not affect the others.
 func Retention(q db.Querier, cfg RetentionConfig, log *slog.Logger) *Loop {
-	s := &sweeper{q: q, cfg: cfg.withDefaults(), log: log, backoffs: map[uuid.UUID]partitionBackoff{}}
+	s := &sweeper{q: q, cfg: cfg.withDefaults(), log: log}
 	s.cleanup = Lease{Task: "partition_cleanup", Period: cleanupEvery, Queries: q}
 	loop := Singleton(q, "retention", s.cfg.Every, &Loop{Name: "retention", Log: log, Step: s.sweep})
 	loop.Lease.subtask = &s.cleanup
@@ -76,23 +74,12 @@ func (c RetentionConfig) withDefaults() RetentionConfig {
 	return c
 }
 
-// partitionBackoff is the backoff state of a due partition that had nothing to delete, because a group has not
-// consumed it. RetentionDue ignores the backoff once an age or size rule applies.
-type partitionBackoff struct {
-	until int // the next sweep that visits the partition
-	pause int
-}
-
-// sweeper holds state that avoids unnecessary scans in later sweeps. Losing it does not affect correctness.
+// sweeper is the configuration of the retention loop. The position of its search is stored in the database.
 type sweeper struct {
-	q            db.Querier
-	cfg          RetentionConfig
-	log          *slog.Logger
-	cleanup      Lease
-	number       int
-	backoffs     map[uuid.UUID]partitionBackoff
-	written      *time.Time // size limits are checked for partitions written after this time
-	lastFullScan time.Time
+	q       db.Querier
+	cfg     RetentionConfig
+	log     *slog.Logger
+	cleanup Lease
 }
 
 // sweepTotals holds the totals of one sweep.
@@ -100,7 +87,6 @@ type sweepTotals struct {
 	mu         sync.Mutex
 	queues     map[uuid.UUID]bool
 	due        int
-	backedOff  int
 	again      bool // a partition reached sweepSteps
 	segments   int64
 	txns       int64
@@ -114,11 +100,11 @@ type sweepTotals struct {
 // sweep lists the due partitions, runs the three phases and cleans up. Each step is its own transaction.
 func (s *sweeper) sweep(ctx context.Context) (Result, error) {
 	began := time.Now()
-	s.number++
-	due, sum, err := s.list(ctx)
+	due, err := s.list(ctx)
 	if err != nil {
 		return Result{}, fmt.Errorf("list due partitions: %w", err)
 	}
+	sum := &sweepTotals{queues: map[uuid.UUID]bool{}, due: len(due)}
 	for _, phase := range []int32{phaseRetention, phasePurgeHashes, phaseEvictMaxWait} {
 		s.runPhase(ctx, due, phase, sum)
 	}
@@ -132,39 +118,45 @@ func (s *sweeper) sweep(ctx context.Context) (Result, error) {
 	return Result{Worked: worked, Done: sum.failed > 0 || sum.due < s.cfg.DueCap && !sum.again || worked == 0}, nil
 }
 
-// list returns the due partitions, except those in backoff.
-func (s *sweeper) list(ctx context.Context) ([]db.RetentionDueRow, *sweepTotals, error) {
+// list returns the due partitions.
+func (s *sweeper) list(ctx context.Context) ([]db.RetentionDueRow, error) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	skip := []uuid.UUID{}
-	for id, f := range s.backoffs {
-		if f.until > s.number {
-			skip = append(skip, id)
+	return s.q.NextRetentionDue(ctx, int32(s.cfg.DueCap))
+}
+
+// purgeTogether purges the partitions that have only a few expired deduplication rows, many in each transaction. It
+// returns the rest of due. That includes a batch that failed, so that its partitions succeed or fail one by one.
+func (s *sweeper) purgeTogether(ctx context.Context, due []db.RetentionDueRow, sum *sweepTotals) (rest []db.RetentionDueRow) {
+	for batch := range slices.Chunk(due, purgePartitions) {
+		ids, before := make([]uuid.UUID, len(batch)), make([]time.Time, len(batch))
+		for i, row := range batch {
+			ids[i], before[i] = row.PartitionID, *row.Before
+		}
+		bounded, cancel := context.WithTimeout(ctx, stepTimeout)
+		purged, err := s.q.PurgeManyHashesStep(bounded, ids, before)
+		cancel()
+		for i, row := range batch {
+			if err != nil || purged[i] == 0 {
+				rest = append(rest, row)
+			} else {
+				sum.add(row, db.RetentionStepRow{Segments: purged[i]})
+			}
 		}
 	}
-	since := s.written
-	if time.Since(s.lastFullScan) > fullScanEvery {
-		since = nil
-	}
-	due, err := s.q.RetentionDue(ctx, db.RetentionDueParams{MaxRows: int32(s.cfg.DueCap), Skip: skip, WrittenSince: since})
-	if err != nil {
-		return nil, nil, err
-	}
-	if since == nil {
-		s.lastFullScan = time.Now()
-	}
-	if len(due) > 0 {
-		s.written = &due[0].At
-	}
-	return due, &sweepTotals{queues: map[uuid.UUID]bool{}, due: len(due), backedOff: len(skip)}, nil
+	return rest
 }
 
 // runPhase processes the due partitions of one phase, Parallelism at a time.
 func (s *sweeper) runPhase(ctx context.Context, due []db.RetentionDueRow, phase int32, sum *sweepTotals) {
+	due = slices.DeleteFunc(slices.Clone(due), func(row db.RetentionDueRow) bool { return row.Phase != phase })
+	if phase == phasePurgeHashes {
+		due = s.purgeTogether(ctx, due, sum)
+	}
 	var group errgroup.Group
 	group.SetLimit(s.cfg.Parallelism)
 	for _, row := range due {
-		if row.Phase == phase && ctx.Err() == nil {
+		if ctx.Err() == nil {
 			group.Go(func() error { return s.sweepPartition(ctx, row, sum) })
 		}
 	}
@@ -175,14 +167,13 @@ func (s *sweeper) runPhase(ctx context.Context, due []db.RetentionDueRow, phase 
 // sweepPartition runs steps on one partition until it has caught up. It does not always wait for Done: under
 // constant pushes a size limit finds more to delete each time, which would starve the other partitions.
 func (s *sweeper) sweepPartition(ctx context.Context, row db.RetentionDueRow, sum *sweepTotals) error {
-	taken, idle, caughtUp := int64(0), 0, 0
+	idle, caughtUp := 0, 0
 	for n := 1; ctx.Err() == nil; n++ {
 		step, err := s.step(ctx, row)
 		if err != nil {
 			sum.addFailure()
 			return fmt.Errorf("queue %q, partition %s: %w", row.Queue, row.PartitionID, dberr.From(err))
 		}
-		taken += int64(step.Segments)
 		sum.add(row, step)
 		// Two steps without progress mean that another transaction holds the partition.
 		if step.Segments+step.Reclaimed == 0 {
@@ -199,9 +190,6 @@ func (s *sweeper) sweepPartition(ctx context.Context, row db.RetentionDueRow, su
 			sum.requestRepeat()
 			break
 		}
-	}
-	if row.Phase == phaseRetention && ctx.Err() == nil {
-		s.updateBackoff(row.PartitionID, taken > 0, sum)
 	}
 	return nil
 }
@@ -220,21 +208,6 @@ func (s *sweeper) step(ctx context.Context, row db.RetentionDueRow) (db.Retentio
 		return s.q.PurgeHashesStep(ctx, db.PurgeHashesStepParams{PartitionID: row.PartitionID, Before: *row.Before, MaxRows: rows})
 	default: // phaseEvictMaxWait
 		return s.q.EvictMaxWaitStep(ctx, db.EvictMaxWaitStepParams{PartitionID: row.PartitionID, Before: *row.Before, MaxRows: rows})
-	}
-}
-
-// updateBackoff doubles the backoff of a partition that had nothing to delete, and otherwise clears it.
-func (s *sweeper) updateBackoff(id uuid.UUID, deleted bool, sum *sweepTotals) {
-	sum.mu.Lock()
-	defer sum.mu.Unlock()
-	f, known := s.backoffs[id]
-	switch {
-	case deleted:
-		delete(s.backoffs, id)
-	case known || len(s.backoffs) < maxSkipped:
-		f.pause = min(max(2*f.pause, 1), maxSkip)
-		f.until = s.number + 1 + f.pause
-		s.backoffs[id] = f
 	}
 }
 
@@ -274,7 +247,7 @@ func (s *sweeper) logSummary(sum *sweepTotals, took time.Duration) {
 	}
 	s.log.Log(context.Background(), level, "retention swept", "queues", len(sum.queues), "segments_deleted", sum.segments,
 		"txns_purged", sum.txns, "max_wait_evicted", sum.evicted, "partitions_deleted", sum.partitions, "metrics_purge", sum.metrics,
-		"due", sum.due, "backed_off", sum.backedOff, "failed", sum.failed, "elapsed_ms", took.Milliseconds())
+		"due", sum.due, "failed", sum.failed, "elapsed_ms", took.Milliseconds())
 	if sum.failed > 0 {
 		s.log.Warn("retention failed on some partitions; the next sweep retries them", "failed", sum.failed, "error", sum.firstErr)
 	}

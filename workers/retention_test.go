@@ -164,28 +164,26 @@ func TestRetentionOfABusyPartition(t *testing.T) {
 	}
 }
 
-// A due partition with nothing to delete is skipped for a while. Two servers share the task.
-func TestRetentionBacksOff(t *testing.T) {
+// An unread message outlasts many sweeps of two servers, and is deleted by the first sweep after it is consumed.
+func TestRetentionWaitsForConsumers(t *testing.T) {
 	t.Parallel()
 	d := dbtest.New(t)
 	aged(t, d, 1, "q")
-	_, err := d.Pool.Exec(t.Context(), `SELECT queen.configure_queue_v1('q', '{"retentionSeconds": 0, "completedRetentionSeconds": 1}'), (SELECT count(*) FROM queen.pop_v1('q', 1, 'g', p_subscription_mode => 'all'))`)
-	require.NoError(t, err)
-	var out logBuffer
-	log := slog.New(slog.NewTextHandler(&out, &slog.HandlerOptions{Level: slog.LevelDebug}))
-	var loops []*workers.Loop
-	for range 2 {
-		loop := workers.Retention(db.New(d.Pool), workers.RetentionConfig{KeepEmpty: true}, log)
-		loop.Every, loop.Jitter = 5*time.Millisecond, 0
-		loops = append(loops, loop)
+	var lease string
+	require.NoError(t, d.Pool.QueryRow(t.Context(), `SELECT m.lease_id
+		FROM queen.configure_queue_v1('q', '{"retentionSeconds": 0, "completedRetentionSeconds": 1}'),
+			queen.pop_v1('q', 1, 'g', p_subscription_mode => 'all', p_lease_seconds => 600) m`).Scan(&lease))
+	first := workers.Retention(db.New(d.Pool), workers.RetentionConfig{}, quiet)
+	second := workers.Retention(db.New(d.Pool), workers.RetentionConfig{}, quiet)
+	for range 5 {
+		runStep(t, first)
+		runStep(t, second)
 	}
-	stop := workers.Start(t.Context(), loops...)
-	defer stop()
-	require.Eventually(t, func() bool {
-		_, err := d.Pool.Exec(t.Context(), `UPDATE queen.maintenance_leases SET next_due_at = clock_timestamp() WHERE task = 'retention' AND lease_until IS NULL`)
-		return err == nil && bytes.Contains([]byte(out.String()), []byte("backed_off=1"))
-	}, 30*time.Second, 10*time.Millisecond)
 	poll(t, d, `SELECT count(*) = 1 FROM queen.log_segments`)
+	_, err := d.Pool.Exec(t.Context(), `SELECT queen.ack_lease_v1($1, 'g')`, lease)
+	require.NoError(t, err)
+	runStep(t, first)
+	poll(t, d, `SELECT count(*) = 0 FROM queen.log_segments`)
 }
 
 // The daily check repairs the timestamps that determine when partitions are due.

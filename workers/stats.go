@@ -24,16 +24,18 @@ type Database interface {
 	Begin(ctx context.Context) (pgx.Tx, error)
 }
 
-// Stats returns the loop that counts each queue's retained and pending messages, once per period on one server.
+// Stats returns the loop that counts the messages of the queues that have changed, once per period on one server.
 func Stats(pool Database, every time.Duration, log *slog.Logger) *Loop {
 	return statsLoop(pool, &Loop{Name: "stats", Timeout: statsLimit, Log: log}, "stats_refresh", every,
-		func(ctx context.Context, q db.Querier) (json.RawMessage, error) { return q.RefreshStats(ctx, false) })
+		func(ctx context.Context, q db.Querier) (json.RawMessage, error) { return q.RefreshDueStats(ctx) })
 }
 
-// RetainedBytes returns the loop that measures each queue's disk usage, once per period on one server.
+// RetainedBytes returns the loop that measures the disk usage of the queues that have changed, once per period on one server.
 func RetainedBytes(pool Database, every time.Duration, log *slog.Logger) *Loop {
 	return statsLoop(pool, &Loop{Name: "retained bytes", Timeout: retainedLimit, Log: log}, "retained_bytes", every,
-		func(ctx context.Context, q db.Querier) (json.RawMessage, error) { return q.RefreshRetainedBytes(ctx) })
+		func(ctx context.Context, q db.Querier) (json.RawMessage, error) {
+			return q.RefreshChangedRetainedBytes(ctx)
+		})
 }
 
 // statsLoop makes loop a singleton that logs its summary, at info level if a number changed and otherwise at debug

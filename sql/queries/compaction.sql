@@ -10,6 +10,10 @@ SELECT * FROM queen.log_compact_due_v1(
     p_max_rows => @max_rows::integer,
     p_after => @after::uuid);
 
+-- name: AdvanceCompactionStep :one
+-- AdvanceCompactionStep records which partitions need no compaction, so that CompactDue does not read them again.
+SELECT * FROM queen.log_advance_compaction_step_v1();
+
 -- name: GetLatest :many
 -- GetLatest returns the newest message of a key in a compacted queue, or no row if the key is missing or
 -- deleted.

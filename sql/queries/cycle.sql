@@ -28,6 +28,25 @@ SELECT * FROM queen.log_retention_due_v1(
     p_skip => @skip::uuid[],
     p_written_since => sqlc.narg('written_since')::timestamptz);
 
+-- name: NextRetentionDue :many
+-- NextRetentionDue is RetentionDue for a periodic caller: it continues the search of the previous call.
+SELECT * FROM queen.log_retention_due_v1(p_max_rows => @max_rows::integer, p_resume => true);
+
+-- name: PurgeManyHashesStep :one
+-- PurgeManyHashesStep removes the expired deduplication rows of each partition that has only a few, and returns their
+-- numbers. A partition with 0 needs PurgeHashesStep.
+SELECT queen.log_purge_many_hashes_step_v1(
+    p_partition_ids => @partition_ids::uuid[],
+    p_before => @before::timestamptz[])::integer[] AS purged;
+
+-- name: NextCleanupPartitionsStep :one
+-- NextCleanupPartitionsStep is CleanupPartitionsStep for a periodic caller: it continues after the partitions that the
+-- previous call examined.
+SELECT * FROM queen.log_cleanup_partitions_step_v1(
+    p_days => @days::integer,
+    p_max_rows => @max_rows::integer,
+    p_resume => true);
+
 -- name: CleanupPartitionsStep :one
 -- CleanupPartitionsStep deletes empty partitions that have been unused for the given number of days.
 SELECT * FROM queen.log_cleanup_partitions_step_v1(p_days => @days::integer, p_max_rows => @max_rows::integer);

@@ -24,8 +24,9 @@ SELECT * FROM queen.get_cluster_metrics_v1();
 SELECT * FROM queen.list_queue_metrics_v1();
 
 -- name: ListLag :many
--- ListLag returns the queues and consumer groups with the most lag, up to the given number of each.
-SELECT * FROM queen.list_lag_v1(p_max_rows => @max_rows::integer);
+-- ListLag returns the queues and consumer groups with the most lag at the last statistics refresh, up to the given
+-- number of each.
+SELECT * FROM queen.list_lag_v1(p_max_rows => @max_rows::integer, p_stored => true);
 
 -- name: ListRetainedBytes :many
 -- ListRetainedBytes returns the largest queues by stored payload size as last measured, up to the given number.

@@ -11,6 +11,15 @@ SELECT queen.log_refresh_all_stats_v1(p_wait => @wait::boolean)::json AS result;
 -- RefreshRetainedBytes measures and stores the compressed payload size and segment count of every queue.
 SELECT queen.log_refresh_retained_bytes_v1()::json AS result;
 
+-- name: RefreshDueStats :one
+-- RefreshDueStats recounts the queues that have changed, large ones less often. If another refresh is running, it
+-- reports busy.
+SELECT queen.log_refresh_all_stats_v1(p_due_only => true)::json AS result;
+
+-- name: RefreshChangedRetainedBytes :one
+-- RefreshChangedRetainedBytes is RefreshRetainedBytes for the queues that changed since their last measurement.
+SELECT queen.log_refresh_retained_bytes_v1(p_changed_only => true)::json AS result;
+
 -- name: GetOverview :one
 -- GetOverview returns a JSON summary of queues, messages, lag and throughput.
 SELECT queen.get_overview_v1(p_tenant_id => @tenant_id::uuid)::json AS result;

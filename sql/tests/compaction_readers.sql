@@ -31,7 +31,8 @@ BEGIN
     ASSERT (SELECT h.head_offset - h.log_start + 1 - h.removed_frames FROM queen.partition_head h WHERE h.id = pg_temp.partition_id('pending_count')) = 10, 'total';
     ASSERT pg_temp.pop('pending_count', 3) = '91:k1=9 92:k2=9 93:k3=9', 'over nine emptied segments';
     ASSERT pg_temp.cursor('pending_count') = 93 AND pg_temp.pending('pending_count') = '7 0', 'got ' || pg_temp.pending('pending_count');
-    ASSERT (SELECT (c.total, c.pending) = (10, 7) FROM queen._count_queues(clock_timestamp()) c JOIN queen.queues q ON q.id = c.queue_id WHERE q.name = 'pending_count'), 'as the reconciler counts';
+    PERFORM queen.log_refresh_all_stats_v1();
+    ASSERT (SELECT (c.total_messages, c.pending_messages) = (10, 7) FROM queen.stats c JOIN queen.queues q ON q.id = c.queue_id WHERE q.name = 'pending_count'), 'as the reconciler counts';
     ASSERT pg_temp.pop('pending_count', 100, false) = '94:k4=9 95:k5=9 96:k6=9 97:k7=9 98:k8=9 100:k0=10 101:k9=null', 'the rest';
     ASSERT pg_temp.pending('pending_count') = '7 7', 'processing: ' || pg_temp.pending('pending_count');
     PERFORM queen.ack_v1(pg_temp.partition_id('pending_count'), ARRAY(SELECT m.transaction_id FROM queen.read_v1('pending_count', 'p', 94) m), NULL, 'g');

@@ -2,8 +2,11 @@
  * Deletes partitions that have no segments, dead letters or stream state, and no write, new cursor or lease in the last
  * p_days days (at least 1). Records each in retention_history. A later push to the name creates a new partition.
  *
+ * Empty partitions that must be kept would be examined again by every call. With p_resume, a call examines only
+ * p_max_rows partitions, after those of the previous call, and starts again when it has reached the end.
+ *
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the partitions FOR
- *            UPDATE SKIP LOCKED; then their cursors SKIP LOCKED. Never waits.
+ *            UPDATE SKIP LOCKED; then their cursors SKIP LOCKED. Never waits, except for the stored position.
  * Isolation: READ COMMITTED only: the conditions are rechecked under the locks.
  * Bounds:    p_max_rows partitions (1 to 1000).
  * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1.
@@ -11,7 +14,8 @@
 CREATE OR REPLACE FUNCTION queen.log_cleanup_partitions_step_v1(
     p_days integer DEFAULT 30,
     p_max_rows integer DEFAULT 1000,
-    p_now timestamptz DEFAULT NULL
+    p_now timestamptz DEFAULT NULL,
+    p_resume boolean DEFAULT false
 ) RETURNS SETOF queen.step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -24,6 +28,7 @@ DECLARE
     v_now timestamptz := coalesce(p_now, clock_timestamp());
     v_before timestamptz := v_now - make_interval(days => least(greatest(coalesce(p_days, 30), 1), 100000));
     v_max integer := least(p_max_rows, 1000);
+    v_candidates uuid[];
     v_ids uuid[];
     v_id uuid;
     v_held text[];
@@ -34,7 +39,15 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
     r_out.worked := 0;
-    IF pg_try_advisory_xact_lock_shared(queen._lock_id('retention')) THEN
+    IF NOT pg_try_advisory_xact_lock_shared(queen._lock_id('retention')) THEN
+        v_candidates := '{}';
+    ELSIF p_resume THEN
+        v_candidates := queen._take_empty_partitions(v_before, v_max);
+        v_ids := ARRAY(
+            SELECT p.id FROM queen.log_partitions p
+            WHERE p.id = ANY (v_candidates) AND queen._is_abandoned(p.id, v_before, v_now)
+            FOR UPDATE SKIP LOCKED);
+    ELSE
         v_ids := ARRAY(
             SELECT p.id FROM queen.log_partitions p
             WHERE p.oldest_live_at IS NULL AND p.last_write_at < v_before
@@ -58,13 +71,41 @@ BEGIN
             r_out.worked := r_out.worked + 1;
         END IF;
     END LOOP;
-    r_out.done := r_out.worked = 0 OR cardinality(v_ids) < v_max;
+    r_out.done := r_out.worked = 0 OR cardinality(coalesce(v_candidates, v_ids)) < v_max;
     RETURN NEXT r_out;
 END $$;
-COMMENT ON FUNCTION queen.log_cleanup_partitions_step_v1(integer, integer, timestamptz) IS
+COMMENT ON FUNCTION queen.log_cleanup_partitions_step_v1(integer, integer, timestamptz, boolean) IS
 'Deletes empty partitions that have been unused for the given number of days. Processes one batch and returns its '
-'size; repeat until done is true.';
-REVOKE ALL ON FUNCTION queen.log_cleanup_partitions_step_v1(integer, integer, timestamptz) FROM PUBLIC;
+'size; repeat until done is true. With p_resume, it continues after the partitions that the previous call examined.';
+REVOKE ALL ON FUNCTION queen.log_cleanup_partitions_step_v1(integer, integer, timestamptz, boolean) FROM PUBLIC;
+
+/*
+ * Returns the next p_max_rows empty partitions that were last written before p_before, and stores the position.
+ *
+ * Locks:     the position's row.
+ */
+CREATE OR REPLACE FUNCTION queen._take_empty_partitions(p_before timestamptz, p_max_rows integer) RETURNS uuid[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_at record;
+    v_ids uuid[];
+    v_times timestamptz[];
+BEGIN
+    SELECT * INTO r_at FROM queen._task_position('partition_cleanup', NULL);
+    SELECT array_agg(e.id ORDER BY e.last_write_at, e.id), array_agg(e.last_write_at ORDER BY e.last_write_at, e.id)
+    INTO v_ids, v_times
+    FROM (
+        SELECT p.id, p.last_write_at FROM queen.log_partitions p
+        WHERE p.oldest_live_at IS NULL AND p.last_write_at < p_before
+          AND (p.last_write_at, p.id) > (r_at.scanned_to, r_at.scanned_id)
+        ORDER BY p.last_write_at, p.id
+        LIMIT p_max_rows
+    ) e;
+    PERFORM queen._store_task_position('partition_cleanup', NULL, '', coalesce(v_times[p_max_rows], '-infinity'),
+        v_ids[p_max_rows]);
+    RETURN coalesce(v_ids, '{}');
+END $$;
+REVOKE ALL ON FUNCTION queen._take_empty_partitions(timestamptz, integer) FROM PUBLIC;
 
 /*
  * Reports whether a partition is empty and unused since p_before; traces do not count. Returns false for a deleted

@@ -3,13 +3,19 @@
  * exceeds a size limit. Phase 2: the oldest hash row has expired. Phase 3: the oldest segment is past
  * maxWaitTimeSeconds. Phases 1 and 2 also include partitions with hidden rows still to delete.
  *
- * Size limits are checked only for partitions written since p_written_since (NULL: all). p_skip lists phase 1
- * partitions where the caller recently found nothing to delete. It applies only to completedRetentionSeconds, which
- * depends on consumers. Partitions that are due for another reason are never skipped and count first toward the limit.
+ * With p_resume, a call continues the search of the previous one, so that it does not reread partitions that have not
+ * changed: see _scan_consumed and _scan_sizes. It also examines only 1,000 queues, in turns, unless the previous call
+ * reached p_max_rows.
  *
+ * Otherwise, size limits are checked only for partitions written since p_written_since (NULL: all), and p_skip lists
+ * phase 1 partitions where the caller recently found nothing to delete. It applies only to completedRetentionSeconds,
+ * which depends on consumers. Partitions that are due for another reason are never skipped and count first toward the
+ * limit.
+ *
+ * Locks:     with p_resume, the stored positions.
  * Isolation: READ COMMITTED.
- * Bounds:    p_max_rows (1 to 100000) per phase; one index range scan per queue and phase, so idle partitions are not
- *            read; up to two index lookups per partition checked for size.
+ * Bounds:    p_max_rows (1 to 100000) per phase; one index range scan per queue and phase; the partitions checked for
+ *            consumption or size.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 if p_skip is not a one-dimensional array
  *            starting at 1.
  */
@@ -17,7 +23,8 @@ CREATE OR REPLACE FUNCTION queen.log_retention_due_v1(
     p_max_rows integer DEFAULT 5000,
     p_skip uuid[] DEFAULT NULL,
     p_written_since timestamptz DEFAULT NULL,
-    p_now timestamptz DEFAULT NULL
+    p_now timestamptz DEFAULT NULL,
+    p_resume boolean DEFAULT false
 ) RETURNS SETOF queen.retention_due_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -29,14 +36,25 @@ DECLARE
     v_max integer := least(greatest(coalesce(p_max_rows, 5000), 1), 100000);
     -- Skipped partitions are usually the oldest, so read that many more.
     v_scan_rows integer := v_max + least(coalesce(cardinality(p_skip), 0), 100000);
+    v_resume boolean := p_resume IS TRUE;
+    v_horizon timestamptz;
+    v_queue_ids uuid[];
+    r_rules queen.retention_cutoff_row[];
+    v_listed integer;
 BEGIN
     PERFORM queen._require_whole_server();
     IF NOT queen._is_list(p_skip) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_skip');
     END IF;
+    IF v_resume THEN
+        PERFORM queen._require_read_committed();
+        v_horizon := queen._change_horizon();
+        v_queue_ids := queen._take_retention_queues();
+    END IF;
+    r_rules := ARRAY(SELECT r FROM queen.log_retention_cutoffs_v1(v_queue_ids, p_now) r);
     RETURN QUERY
     WITH rules AS MATERIALIZED (
-        SELECT * FROM queen.log_retention_cutoffs_v1(NULL, p_now)
+        SELECT * FROM unnest(r_rules)
     ),
     hidden AS MATERIALIZED (
         SELECT l.id, l.queue_id,
@@ -47,7 +65,8 @@ BEGIN
                        WHERE t.partition_id = l.id AND t.base_offset >= l.txns_reclaimed_to
                          AND t.base_offset < l.txns_start) AS hashes
         FROM queen.log_partitions l
-        WHERE l.reclaimed_to < l.log_start OR l.txns_reclaimed_to < l.txns_start
+        WHERE (l.reclaimed_to < l.log_start OR l.txns_reclaimed_to < l.txns_start)
+          AND (l.queue_id IN (SELECT r.queue_id FROM rules r)) IS TRUE -- a join would read all their partitions
     ),
     due AS (
         (SELECT 1 AS phase, u.queue_id, u.id, min(u.oldest) AS oldest
@@ -56,16 +75,23 @@ BEGIN
             FROM rules r
             CROSS JOIN LATERAL (
                 SELECT l.id, l.oldest_live_at FROM queen.log_partitions l
-                WHERE l.queue_id = r.queue_id AND l.oldest_live_at < greatest(r.age_before, r.completed_before)
+                WHERE l.queue_id = r.queue_id
+                  AND l.oldest_live_at < greatest(r.age_before, CASE WHEN NOT v_resume THEN r.completed_before END)
                 ORDER BY l.oldest_live_at
                 LIMIT v_scan_rows
             ) p
-            WHERE r.age_before IS NOT NULL OR r.completed_before IS NOT NULL
+            WHERE r.age_before IS NOT NULL OR r.completed_before IS NOT NULL AND NOT v_resume
             UNION ALL
             SELECT r.queue_id, o.id, o.oldest_live_at, true
             FROM rules r
-            CROSS JOIN LATERAL queen._over_size(r.queue_id, r.max_bytes, r.max_messages, p_written_since) o
-            WHERE r.max_bytes > 0 OR r.max_messages > 0
+            -- last_write_at is truncated to seconds and can lag by another second.
+            CROSS JOIN LATERAL queen._over_size(r.queue_id, r.max_bytes, r.max_messages,
+                coalesce(p_written_since - interval '3 seconds', '-infinity'), 'infinity') o
+            WHERE NOT v_resume AND (r.max_bytes > 0 OR r.max_messages > 0)
+            UNION ALL
+            SELECT c.*, false FROM queen._scan_consumed(r_rules, v_max, v_horizon) c WHERE v_resume
+            UNION ALL
+            SELECT s.*, true FROM queen._scan_sizes(r_rules, v_horizon) s WHERE v_resume
             UNION ALL
             SELECT h.queue_id, h.id, 'epoch', true FROM hidden h WHERE h.segments
          ) u
@@ -112,39 +138,12 @@ BEGIN
     FROM due d
     JOIN rules r ON r.queue_id = d.queue_id
     ORDER BY d.phase, d.oldest;
+    GET DIAGNOSTICS v_listed = ROW_COUNT;
+    IF v_resume AND v_listed >= v_max THEN
+        PERFORM queen._store_task_position('retention', NULL, '', '-infinity');
+    END IF;
 END $$;
-COMMENT ON FUNCTION queen.log_retention_due_v1(integer, uuid[], timestamptz, timestamptz) IS
-'Returns the partitions that are due for retention, oldest first, with the rules of their queues.';
-REVOKE ALL ON FUNCTION queen.log_retention_due_v1(integer, uuid[], timestamptz, timestamptz) FROM PUBLIC;
-
-/*
- * Returns a queue's partitions that exceed a size limit, among those written since p_since (NULL: all). A partition
- * with a single segment never qualifies. PL/pgSQL prevents inlining, which would produce a join over all partitions.
- *
- * Isolation: READ COMMITTED.
- * Bounds:    two index lookups per partition checked.
- */
-CREATE OR REPLACE FUNCTION queen._over_size(
-    p_queue_id uuid,
-    p_max_bytes bigint,
-    p_max_messages bigint,
-    p_since timestamptz
-) RETURNS TABLE (id uuid, oldest_live_at timestamptz)
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN QUERY
-    SELECT h.id, h.oldest_live_at
-    FROM queen.partition_head h
-    CROSS JOIN LATERAL (
-        SELECT s.end_offset, s.cum_bytes - s.orig_bytes AS before FROM queen.log_segments s
-        WHERE s.partition_id = h.id AND s.base_offset >= h.log_start
-        ORDER BY s.base_offset LIMIT 1
-    ) f
-    WHERE h.queue_id = p_queue_id
-      -- last_write_at is truncated to seconds and can lag by another second.
-      AND (p_since IS NULL OR h.last_write_at >= p_since - interval '3 seconds')
-      AND f.end_offset < h.head_offset
-      AND (h.head_offset - h.log_start + 1 - h.removed_frames > nullif(p_max_messages, 0)
-           OR h.head_cum - f.before - h.removed_bytes > nullif(p_max_bytes, 0));
-END $$;
-REVOKE ALL ON FUNCTION queen._over_size(uuid, bigint, bigint, timestamptz) FROM PUBLIC;
+COMMENT ON FUNCTION queen.log_retention_due_v1(integer, uuid[], timestamptz, timestamptz, boolean) IS
+'Returns the partitions that are due for retention, oldest first, with the rules of their queues. With p_resume, it '
+'continues the search of the previous such call and skips what has not changed, so one call may not find them all.';
+REVOKE ALL ON FUNCTION queen.log_retention_due_v1(integer, uuid[], timestamptz, timestamptz, boolean) FROM PUBLIC;

@@ -53,14 +53,13 @@ COMMENT ON FUNCTION queen.log_walk_watermarks_step_v1(uuid, integer) IS
 'last_id as p_after until done is true.';
 REVOKE ALL ON FUNCTION queen.log_walk_watermarks_step_v1(uuid, integer) FROM PUBLIC;
 
--- Returns the timestamps of the first visible segment and hash row, each NULL if there is none.
+-- Returns the timestamps of the first visible segment and hash row, each NULL if there is none. The function is
+-- inlined.
 CREATE OR REPLACE FUNCTION queen._watermarks(
     p_partition_id uuid,
     p_log_start bigint,
-    p_txns_start bigint,
-    OUT live_at timestamptz,
-    OUT txn_at timestamptz
-)
+    p_txns_start bigint
+) RETURNS TABLE (live_at timestamptz, txn_at timestamptz)
 LANGUAGE sql STABLE AS $$
     SELECT
         (SELECT s.created_at FROM queen.log_segments s

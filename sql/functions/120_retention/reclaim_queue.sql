@@ -49,6 +49,8 @@ BEGIN
             RETURN v_done;
         END IF;
     END LOOP;
+    DELETE FROM queen.maintenance_scans s WHERE s.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.maintenance_scans x WHERE x.queue_id = p_queue_id FOR UPDATE SKIP LOCKED));
     DELETE FROM queen.queues q WHERE q.id = p_queue_id;
     RETURN v_done + 1;
 END $$;

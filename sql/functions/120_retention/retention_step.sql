@@ -64,6 +64,7 @@ BEGIN
     IF r_out.segments > 0 THEN
         PERFORM queen._record_sink_losses(p_partition_id, r_cut.boundary);
         r_out.log_start := queen._move_log_start(p_partition_id, r_cut.boundary);
+        PERFORM queen._schedule_pruning(p_partition_id);
     END IF;
     r_out.done := r_out.segments = 0 AND r_out.reclaimed < v_rows;
     RETURN r_out;

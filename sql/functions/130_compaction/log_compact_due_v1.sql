@@ -1,9 +1,8 @@
 /*
- * Lists partitions that have unindexed frames, obsolete frames or tombstones that are now old enough to remove (also
- * after an option change), or keys below the log start.
+ * Lists the partitions for which _compaction_due holds.
  *
- * Bounds:    returns p_max_rows rows (at most 10000); reads all partitions of compacted queues, with one segment
- *            lookup per unsettled partition.
+ * Bounds:    returns p_max_rows rows (at most 10000); reads the partitions of compacted queues that were written since
+ *            the position stored by log_advance_compaction_step_v1, and those whose due_at has passed.
  */
 CREATE OR REPLACE FUNCTION queen.log_compact_due_v1(
     p_max_rows integer DEFAULT 1000,
@@ -12,22 +11,41 @@ CREATE OR REPLACE FUNCTION queen.log_compact_due_v1(
 ) RETURNS SETOF queen.compact_due_row
 LANGUAGE sql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
+SET enable_seqscan = off
 SET jit = off
 AS $$
-    SELECT h.id
-    FROM queen.queues q
-    JOIN queen.partition_head h ON h.queue_id = q.id
-    LEFT JOIN queen.log_compaction c ON c.partition_id = h.id
-    WHERE q.cleanup_policy <> 'delete' AND q.deleted_at IS NULL
-      AND (q.tenant_id = (SELECT queen._current_tenant())
-           OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
-      AND h.id > coalesce(p_after, '00000000-0000-0000-0000-000000000000')
-      AND (h.head_offset >= coalesce(c.keyed_to, 0)
-           OR c.due_at <= coalesce(p_now, statement_timestamp())
-           OR c.due_at IS NOT NULL AND (c.lag_seconds, c.grace_seconds) IS DISTINCT FROM (q.min_compaction_lag_seconds,
-               q.delete_retention_seconds)
-           OR queen._has_stale_keys(c, h.log_start, h.head_offset))
-    ORDER BY h.id
+    WITH compacted AS MATERIALIZED (
+        SELECT q.* FROM queen._compacted_queues() q
+        WHERE q.tenant_id = (SELECT queen._current_tenant())
+           OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001')
+    )
+    SELECT c.id
+    FROM (
+        -- OFFSET 0 keeps each lookup on its index; a join could read the partitions of all queues.
+        SELECT p.id, q.lag, q.grace
+        FROM compacted q
+        CROSS JOIN LATERAL (
+            SELECT x.id FROM queen.log_partitions x WHERE x.queue_id = q.id AND x.last_write_at >= q.scanned_to
+            ORDER BY x.last_write_at
+            OFFSET 0
+        ) p
+        WHERE p.id > coalesce(p_after, '00000000-0000-0000-0000-000000000000')
+        UNION
+        SELECT d.partition_id, q.min_compaction_lag_seconds, q.delete_retention_seconds
+        FROM queen.log_compaction d
+        CROSS JOIN LATERAL (
+            SELECT u.* FROM queen.queues u
+            WHERE u.id = (SELECT x.queue_id FROM queen.log_partitions x WHERE x.id = d.partition_id)
+            OFFSET 0
+        ) q
+        WHERE d.due_at <= coalesce(p_now, statement_timestamp())
+          AND (d.partition_id > coalesce(p_after, '00000000-0000-0000-0000-000000000000')) IS TRUE
+          AND (q.id IN (SELECT v.id FROM compacted v)) IS TRUE
+        ORDER BY 1
+        OFFSET 0
+    ) c
+    WHERE (SELECT d.due FROM queen._compaction_due(c.id, c.lag, c.grace, coalesce(p_now, statement_timestamp())) d)
+    ORDER BY c.id
     LIMIT least(greatest(p_max_rows, 1), 10000)
 $$;
 COMMENT ON FUNCTION queen.log_compact_due_v1(integer, uuid, timestamptz) IS

@@ -4,6 +4,9 @@
  * A new queue is archived from its first message. With p_latest_ms, a queue that is older than the sink starts that
  * many milliseconds ago instead.
  *
+ * A run on a queue without new messages only moves its pointer. A sink with more than 20 queues postpones such runs by
+ * a tenth of a second per further queue, and by at most four minutes, because after five the queue counts as stopped.
+ *
  * Locks:     the new rows, in name order.
  * Bounds:    the queues of the sink.
  * Raises:    QN400 for an invalid name; QN403 unless the session may act for the default tenant.
@@ -16,10 +19,15 @@ CREATE OR REPLACE FUNCTION queen.log_sink_due_v1(
 ) RETURNS text[]
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
+-- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
+SET enable_nestloop = off
+SET enable_sort = off
+SET plan_cache_mode = force_custom_plan
 SET jit = off
 AS $$
 DECLARE
     v_queues text[] := p_queues;
+    v_postponed_to timestamptz;
 BEGIN
     PERFORM queen._require_whole_server();
     IF NOT queen._is_list(p_queues) THEN
@@ -55,14 +63,19 @@ BEGIN
     INSERT INTO queen.maintenance_leases (task, period_ms)
     SELECT queen._sink_task(p_sink, a.queue), 2000 FROM added a
     ON CONFLICT DO NOTHING;
+    v_postponed_to := clock_timestamp() - least(cardinality(v_queues) - 20, 2400) * interval '100 ms';
     RETURN ARRAY(
         SELECT a.queue
         FROM queen.sink_queues a
-        CROSS JOIN LATERAL (
-            SELECT * FROM queen.maintenance_leases t WHERE t.task = queen._sink_task(a.sink, a.queue) OFFSET 0
-        ) l
+        JOIN queen.maintenance_leases l ON l.task = queen._sink_task(a.sink, a.queue)
+        LEFT JOIN queen.queues q ON q.tenant_id = queen._sink_tenant() AND q.name = a.queue AND q.deleted_at IS NULL
+        LEFT JOIN (SELECT DISTINCT x.queue FROM queen.sink_losses x WHERE x.sink = p_sink) s ON s.queue = a.queue
         WHERE a.sink = p_sink AND (p_queues IS NULL OR a.queue = ANY (p_queues))
-          AND queen._sink_claimable(l, p_holder) AND queen._sink_is_active(a)
+          AND queen._sink_claimable(l, p_holder)
+          AND (a.has_intent OR s.queue IS NOT NULL OR q.id IS NOT NULL AND (
+              l.next_due_at <= v_postponed_to OR a.failure IS NOT NULL
+              -- last_write_at is truncated to the second and can lag the newest write by another.
+              OR (SELECT w.written FROM queen._written_since(q.id, a.archived_until - interval '2 seconds') w)))
         ORDER BY l.next_due_at);
 END $$;
 COMMENT ON FUNCTION queen.log_sink_due_v1(text, text, text[], bigint) IS

@@ -19,110 +19,133 @@ $$;
 REVOKE ALL ON FUNCTION queen._pending_since(uuid, bigint, bigint, bigint, timestamptz, bigint) FROM PUBLIC;
 
 /*
- * Counts the messages of all live queues with the same arithmetic as _backlog. Settled partitions, normally almost
- * all, need one scan of the partitions and one of the cursors. Unsettled partitions and those with active leases or
- * dead letters are examined individually.
+ * Counts the given queues and their groups in one snapshot, with the same arithmetic as _backlog and _count_groups.
+ * With p_scan it reads the cursors and dead letters of all queues in sequence, which is faster than a lookup per
+ * partition if the given queues hold a large share of them. Callers disable nested loops, and use a
+ * custom plan, in which the queue ids are hashed.
  *
  * Isolation: any; one statement.
  * Bounds:    partitions x groups rows and the dead letters; one segment lookup per unsettled partition, two per
- *            partly consumed one, and _frames_after for compacted ones. Never scans all segments.
+ *            partly consumed cursor, and _frames_after for compacted ones. Never scans all segments.
  */
-CREATE OR REPLACE FUNCTION queen._count_queues(p_at timestamptz) RETURNS SETOF queen.queue_count_row
+CREATE OR REPLACE FUNCTION queen._count_queues(p_queue_ids uuid[], p_scan boolean, p_at timestamptz)
+RETURNS TABLE (queues queen.queue_count_row[], groups queen.group_stats[])
 LANGUAGE sql STABLE AS $$
-    WITH settled AS (
-        SELECT
-            p.queue_id,
-            count(*) AS partitions,
-            sum(p.last_offset + 1)::bigint AS pushed,
-            sum(p.last_offset - p.log_start + 1 - p.removed_frames)::bigint AS total,
-            sum(queen._owed(p.id, p.log_start, p.last_offset, p.removed_frames, w.done))::bigint AS pending,
-            min((SELECT o.at FROM queen._pending_since(
-                p.id, p.log_start, p.last_offset, p.removed_frames, p.oldest_live_at, w.done) o)) AS oldest
-        FROM queen.log_partitions p
+    WITH partitions AS MATERIALIZED (
+        SELECT h.*, h.head - h.log_start + 1 - h.removed_frames AS total
+        FROM (
+            -- The view would start a segment lookup for every row, which costs more than the rest of the scan.
+            SELECT p.id, p.queue_id, p.log_start, p.removed_frames, p.oldest_live_at,
+                CASE WHEN p.settled THEN p.last_offset
+                     ELSE (SELECT v.head_offset FROM queen.partition_head v WHERE v.id = p.id) END AS head
+            FROM queen.log_partitions p
+            WHERE p.queue_id = ANY (p_queue_ids)
+            OFFSET 0
+        ) h
+    ),
+    -- One row per cursor, and one without a group for each partition that has no cursor.
+    cursors AS MATERIALIZED (
+        SELECT p.id, p.queue_id, c.consumer_group, c.total_consumed, p.total > 0 AS has_messages,
+            queen._owed(p.id, p.log_start, p.head, p.removed_frames, d.done) AS lag,
+            CASE WHEN p.head > d.done THEN (SELECT s.at FROM queen._pending_since(
+                p.id, p.log_start, p.head, p.removed_frames, p.oldest_live_at, d.done) s) END AS since,
+            CASE WHEN c.lease_expires_at > p_at THEN
+                CASE WHEN p.removed_frames = 0 THEN greatest(c.batch_end - d.done, 0)
+                     ELSE queen._owed(p.id, p.log_start, p.head, p.removed_frames, d.done)
+                        - queen._owed(p.id, p.log_start, p.head, p.removed_frames, c.batch_end) END END AS leased,
+            c.worker_id IS NOT NULL AND c.lease_expires_at > p_at AS has_lease,
+            queen._is_stuck(c.attempt_count, c.attempt_offset, d.done) AS stuck
+        FROM partitions p
         LEFT JOIN (
-            -- Do not filter by lease: a partition whose leases have ended would appear unread.
-            SELECT
-                k.partition_id,
-                coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
-                    min(k.committed)) AS committed
-            FROM queen.log_consumers k
-            GROUP BY k.partition_id
-        ) s ON s.partition_id = p.id
-        CROSS JOIN LATERAL (
-            SELECT greatest(s.committed, p.log_start - 1) AS done
-        ) w
-        WHERE p.settled
+            SELECT k.* FROM queen.log_consumers k WHERE p_scan
+            UNION ALL
+            SELECT k.* FROM partitions x
+            CROSS JOIN LATERAL (SELECT * FROM queen.log_consumers y WHERE y.partition_id = x.id OFFSET 0) k
+            WHERE NOT p_scan
+        ) c ON c.partition_id = p.id
+        CROSS JOIN LATERAL (SELECT greatest(c.committed, p.log_start - 1) AS done) d
+    ),
+    sizes AS MATERIALIZED (
+        SELECT p.queue_id, count(*) AS partitions, count(*) FILTER (WHERE p.total > 0) AS with_messages,
+            sum(p.total)::bigint AS total, sum(p.head + 1)::bigint AS pushed
+        FROM partitions p
         GROUP BY p.queue_id
     ),
-    unsettled AS (
-        SELECT
-            h.queue_id,
-            count(*) AS partitions,
-            sum(h.head_offset + 1)::bigint AS pushed,
-            sum(h.head_offset - h.log_start + 1 - h.removed_frames)::bigint AS total,
-            sum(queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, w.done))::bigint AS pending,
-            min((SELECT o.at FROM queen._pending_since(
-                h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, w.done) o)) AS oldest
-        FROM queen.partition_head h
-        CROSS JOIN LATERAL (
-            SELECT greatest(coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
-                min(k.committed)), h.log_start - 1) AS done
-            FROM queen.log_consumers k
-            WHERE k.partition_id = h.id
-        ) w
-        WHERE NOT h.settled
-        GROUP BY h.queue_id
+    by_group AS MATERIALIZED (
+        SELECT c.queue_id, c.consumer_group, count(*) AS partitions,
+            count(*) FILTER (WHERE c.has_messages) AS with_messages, count(*) FILTER (WHERE c.lag > 0) AS lagging,
+            sum(c.lag)::bigint AS lag, min(c.since) AS oldest, count(*) FILTER (WHERE c.stuck) AS stuck,
+            count(*) FILTER (WHERE c.has_lease) AS leases, sum(c.total_consumed)::bigint AS consumed
+        FROM cursors c
+        WHERE c.consumer_group IS NOT NULL
+        GROUP BY c.queue_id, c.consumer_group
     ),
-    special AS (
-        SELECT
-            h.queue_id,
-            sum(least(w.leased, o.pending))::bigint AS processing,
-            sum(x.dead)::bigint AS dead,
-            sum(o.done - greatest(o.done - x.dead, 0))::bigint AS not_completed
+    registered AS MATERIALIZED (
+        SELECT m.queue_id, m.consumer_group FROM queen.consumer_groups_metadata m
+        WHERE m.queue_id = ANY (p_queue_ids) AND m.partition_name = '' AND m.namespace = '' AND m.task = ''
+    ),
+    -- A registered group lags by all messages of the partitions in which it has no cursor.
+    incomplete AS MATERIALIZED (
+        SELECT r.* FROM registered r
+        JOIN sizes s USING (queue_id)
+        LEFT JOIN by_group g USING (queue_id, consumer_group)
+        WHERE coalesce(g.with_messages, 0) < s.with_messages
+    ),
+    unread AS (
+        SELECT p.queue_id, r.consumer_group, count(*) AS lagging, sum(p.total)::bigint AS lag,
+            min((SELECT s.at FROM queen._pending_since(
+                p.id, p.log_start, p.head, p.removed_frames, p.oldest_live_at, p.log_start - 1) s)) AS oldest
+        FROM partitions p
+        JOIN incomplete r ON r.queue_id = p.queue_id
+        WHERE EXISTS (SELECT FROM incomplete) AND p.total > 0
+          AND NOT EXISTS (SELECT FROM cursors c WHERE c.id = p.id AND c.consumer_group = r.consumer_group)
+        GROUP BY p.queue_id, r.consumer_group
+    ),
+    -- The partitions that are not fully consumed, or have dead letters.
+    backlog AS (
+        SELECT b.queue_id, max(b.lag) FILTER (WHERE b.counts) AS pending, min(b.since) FILTER (WHERE b.counts) AS since,
+            sum(b.leased) AS leased, max(b.dead) AS dead, max(b.total) AS total
         FROM (
-            SELECT m.partition_id, sum(m.letters)::bigint AS dead
-            FROM (
-                SELECT d.partition_id, 1 AS letters FROM queen.log_dlq d
+            -- The queue-mode cursor counts only in partitions in which no named group has a cursor.
+            SELECT c.id, c.queue_id, c.lag, c.since, c.leased, NULL::bigint AS dead, NULL::bigint AS total,
+                c.consumer_group IS DISTINCT FROM '__QUEUE_MODE__' OR g.groups = 1
+                    OR (SELECT count(*) FROM queen.log_consumers k WHERE k.partition_id = c.id) = 1 AS counts
+            FROM cursors c
+            LEFT JOIN (SELECT x.queue_id, count(*) AS groups FROM by_group x GROUP BY x.queue_id) g USING (queue_id)
+            WHERE c.lag > 0 OR c.leased > 0
+            UNION ALL
+            SELECT p.id, p.queue_id, NULL, NULL, NULL, d.dead, p.total, false
+            FROM partitions p
+            JOIN (
+                SELECT l.partition_id, count(*) AS dead FROM queen.log_dlq l WHERE p_scan GROUP BY l.partition_id
                 UNION ALL
-                SELECT k.partition_id, 0 FROM queen.log_consumers k WHERE k.lease_expires_at > p_at
-            ) m
-            GROUP BY m.partition_id
-        ) x
-        JOIN queen.partition_head h ON h.id = x.partition_id
-        CROSS JOIN LATERAL (
-            SELECT
-                greatest(coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
-                    min(k.committed)), h.log_start - 1) AS done,
-                coalesce(sum(CASE
-                    WHEN h.removed_frames = 0 THEN greatest(k.batch_end - greatest(k.committed, h.log_start - 1), 0)
-                        ELSE queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames,
-                            greatest(k.committed, h.log_start - 1))
-                             - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, k.batch_end) END)
-                    FILTER (WHERE k.lease_expires_at > p_at), 0) AS leased
-            FROM queen.log_consumers k
-            WHERE k.partition_id = h.id
-        ) w
-        CROSS JOIN LATERAL (
-            SELECT t.pending, h.head_offset - h.log_start + 1 - h.removed_frames - t.pending AS done
-            FROM (SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, w.done) AS pending) t
-        ) o
-        GROUP BY h.queue_id
+                SELECT x.id, (SELECT count(*) FROM queen.log_dlq l WHERE l.partition_id = x.id)
+                FROM partitions x WHERE NOT p_scan
+            ) d ON d.partition_id = p.id AND d.dead > 0
+        ) b
+        GROUP BY b.queue_id, b.id
     )
     SELECT
-        q.id,
-        coalesce(a.partitions, 0) + coalesce(b.partitions, 0),
-        coalesce(a.total, 0) + coalesce(b.total, 0),
-        coalesce(a.pending, 0) + coalesce(b.pending, 0),
-        coalesce(c.processing, 0),
-        coalesce(a.total, 0) + coalesce(b.total, 0) - coalesce(a.pending, 0) - coalesce(b.pending, 0)
-            - coalesce(c.not_completed, 0),
-        coalesce(c.dead, 0),
-        least(a.oldest, b.oldest),
-        coalesce(a.pushed, 0) + coalesce(b.pushed, 0)
-    FROM queen.queues q
-    LEFT JOIN settled a ON a.queue_id = q.id
-    LEFT JOIN unsettled b ON b.queue_id = q.id
-    LEFT JOIN special c ON c.queue_id = q.id
-    WHERE q.deleted_at IS NULL
+        ARRAY(
+            SELECT ROW(q.id, coalesce(s.partitions, 0), coalesce(s.total, 0), coalesce(b.pending, 0),
+                coalesce(b.processing, 0), coalesce(s.total, 0) - coalesce(b.pending, 0) - coalesce(b.not_completed, 0),
+                coalesce(b.dead, 0), b.oldest, coalesce(s.pushed, 0))::queen.queue_count_row
+            FROM unnest(p_queue_ids) q (id)
+            LEFT JOIN sizes s ON s.queue_id = q.id
+            LEFT JOIN (
+                SELECT x.queue_id, sum(x.pending) AS pending, sum(x.dead) AS dead, min(x.since) AS oldest,
+                    sum(least(x.leased, coalesce(x.pending, 0))) FILTER (WHERE x.leased > 0) AS processing,
+                    sum(least(x.dead, x.total - coalesce(x.pending, 0))) AS not_completed
+                FROM backlog x
+                GROUP BY x.queue_id
+            ) b ON b.queue_id = q.id),
+        ARRAY(
+            SELECT ROW(queue_id, consumer_group, r.queue_id IS NOT NULL, coalesce(g.partitions, 0),
+                coalesce(g.lagging, 0) + coalesce(u.lagging, 0), coalesce(g.lag, 0) + coalesce(u.lag, 0),
+                least(g.oldest, u.oldest), coalesce(g.lagging, 0), coalesce(g.lag, 0), g.oldest,
+                coalesce(g.stuck, 0), coalesce(g.leases, 0), coalesce(g.consumed, 0), 0)::queen.group_stats
+            FROM registered r
+            LEFT JOIN unread u USING (queue_id, consumer_group)
+            FULL JOIN by_group g USING (queue_id, consumer_group))
 $$;
-REVOKE ALL ON FUNCTION queen._count_queues(timestamptz) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._count_queues(uuid[], boolean, timestamptz) FROM PUBLIC;

@@ -48,7 +48,9 @@ BEGIN
         -- The backlog at the end of a step is the backlog before the next change.
         CROSS JOIN LATERAL (SELECT * FROM change x WHERE x.step_at > t.step_at ORDER BY x.step_at LIMIT 1) n
         WHERE t.stat_type = 'system' AND t.stat_key = 'global' AND t.step_seconds = v_step
-          AND t.counted_at > statement_timestamp() - p_seconds * interval '1 s');
+          AND t.counted_at > statement_timestamp() - p_seconds * interval '1 s'
+          -- The traffic of later steps is not known yet.
+          AND (r_now.outdated IS NOT TRUE OR t.counted_at <= r_now.last_computed_at));
 END $$;
 COMMENT ON FUNCTION queen.get_stats_history_v1(text, integer, uuid) IS
 'Returns the push rate, consumption rate and backlog of a queue, or of all the tenant''s queues, for the last '

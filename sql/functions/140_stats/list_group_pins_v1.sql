@@ -43,7 +43,8 @@ BEGIN
                     WHERE a.queue_id = g.queue_id AND a.consumer_group = g.consumer_group)),
                 'holdsBack', r_queue.retention_enabled AND r_queue.completed_retention_seconds > 0
                     AND r_queue.cleanup_policy <> 'compact' AND (g.all_idle OR g.consumer_group <> ALL (v_idle)),
-                'countedAt', (SELECT queen._utc_ms(s.last_computed_at) FROM queen.stats s WHERE s.stat_type = 'system'))
+                'countedAt', (
+                    SELECT queen._utc_ms(s.last_computed_at) FROM queen.stats s WHERE s.queue_id = g.queue_id))
                 ORDER BY g.rank, g.consumer_group),
             array_agg(queen._page_cursor('age', g.rank, g.consumer_group, '') ORDER BY g.rank, g.consumer_group),
             p_limit)

@@ -43,8 +43,8 @@ BEGIN
             array_agg(json_build_object(
                 'queue', g.queue,
                 'consumerGroup', g.consumer_group,
-                'countedAt', CASE WHEN g.lag IS NOT NULL
-                    THEN (SELECT queen._utc_ms(s.last_computed_at) FROM queen.stats s WHERE s.stat_type = 'system') END,
+                'countedAt', CASE WHEN g.lag IS NOT NULL THEN (
+                    SELECT queen._utc_ms(s.last_computed_at) FROM queen.stats s WHERE s.queue_id = g.queue_id) END,
                 'lag', coalesce(g.lag, 0),
                 'oldestPendingAt', queen._utc_ms(g.oldest_pending_at),
                 'partitions', coalesce(g.partitions, 0),

@@ -1,26 +1,28 @@
 /*
- * Counts all queues into queen.stats and aggregates by namespace, task, tenant and system.
+ * Counts all queues, or those that _plan_refresh finds due, into queen.stats and aggregates them.
  * log_refresh_retained_bytes_v1 maintains the sizes. Sorts are disabled because the estimated cost of rarely executed
  * lookups would make the planner sort all partitions.
  *
  * Locks:     the task's advisory lock (waits only with p_wait), then stats rows in queue id order. Takes no queue
  *            lock, so it does not conflict with deleting or configuring a queue.
  * Isolation: READ COMMITTED only: rows must be read after their locks.
- * Bounds:    partitions x groups, without scanning segments; writes one row per queue and label.
+ * Bounds:    partitions x groups of the counted queues, without scanning segments; writes one row per queue and label.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if a
  *            lock is held for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.log_refresh_all_stats_v1(
-    p_wait boolean DEFAULT false
+    p_wait boolean DEFAULT false,
+    p_due_only boolean DEFAULT false
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 -- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
 SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_generic_plan
+SET plan_cache_mode = force_custom_plan
 SET jit = off
 SET work_mem = '64MB'
 SET enable_sort = off
+SET enable_seqscan = on
 SET lock_timeout = '5s' AS $$
 DECLARE
     v_busy boolean := false;
@@ -36,9 +38,10 @@ BEGIN
         v_busy := NOT pg_try_advisory_xact_lock(queen._lock_id('stats'));
     END IF;
     v_at := clock_timestamp();
-    IF NOT v_busy THEN
-        SELECT s.updated, s.changed INTO v_updated, v_changed FROM queen._store_queue_stats(v_at) s;
-        PERFORM queen._roll_up_stats(v_at);
+    IF NOT v_busy AND (p_due_only IS NOT TRUE OR NOT queen._refresh_is_early(v_at)) THEN
+        SELECT s.updated, s.changed INTO v_updated, v_changed
+        FROM queen._store_queue_stats(p_due_only IS NOT TRUE, v_at) s;
+        PERFORM queen._roll_up_stats(v_updated > 0 OR p_due_only IS NOT TRUE, v_at);
     END IF;
     RETURN (
         SELECT json_strip_nulls(json_build_object(
@@ -52,9 +55,10 @@ BEGIN
             'refreshedAt', queen._utc_ms(v_at),
             'busy', nullif(v_busy, false)))
         FROM queen.stats s
-        WHERE s.stat_type <> 'queue' AND s.last_computed_at = v_at);
+        WHERE s.stat_type IN ('namespace', 'task', 'system') AND s.prev_snapshot_at = v_at);
 END $$;
-COMMENT ON FUNCTION queen.log_refresh_all_stats_v1(boolean) IS
+COMMENT ON FUNCTION queen.log_refresh_all_stats_v1(boolean, boolean) IS
 'Recounts all queues and stores the statistics. If another refresh is running, returns busy without doing anything, '
-'or waits if p_wait is true.';
-REVOKE ALL ON FUNCTION queen.log_refresh_all_stats_v1(boolean) FROM PUBLIC;
+'or waits if p_wait is true. With p_due_only, as in the periodic refresh, it skips unchanged queues and counts large '
+'ones less often.';
+REVOKE ALL ON FUNCTION queen.log_refresh_all_stats_v1(boolean, boolean) FROM PUBLIC;

@@ -1,21 +1,25 @@
 /*
- * Measures and stores the compressed payload size and segment count of every queue.
+ * Measures and stores the compressed payload size and segment count of every queue, or of those that changed.
  *
  * Locks:     tries the task's advisory lock; after the scan, stats rows in queue id order. Takes no queue lock.
  * Isolation: READ COMMITTED only: rows must be read after their locks.
- * Bounds:    all visible segment rows, without reading payloads; writes one row per queue.
+ * Bounds:    as _changed_logs and _measure_queues; writes one row per measured queue.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if the
  *            rows of stats are held for 5 s.
  */
-CREATE OR REPLACE FUNCTION queen.log_refresh_retained_bytes_v1() RETURNS json
+CREATE OR REPLACE FUNCTION queen.log_refresh_retained_bytes_v1(p_changed_only boolean DEFAULT false) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 -- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
 SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off
+SET plan_cache_mode = force_custom_plan
+SET enable_seqscan = on
 SET lock_timeout = '5s' AS $$
 DECLARE
     v_busy boolean;
+    v_since timestamptz;
+    v_scan boolean;
     v_queues uuid[];
     v_bytes bigint[];
     v_segments bigint[];
@@ -26,24 +30,23 @@ BEGIN
     PERFORM queen._require_read_committed();
     v_busy := NOT pg_try_advisory_xact_lock(queen._lock_id('retained_bytes'));
     IF NOT v_busy THEN
-        -- Include empty queues, so that their size drops to 0. OFFSET 0 measures the size at the scan, because a join
-        -- may rewrite the array and change its size.
-        SELECT array_agg(t.id ORDER BY t.id), array_agg(t.bytes ORDER BY t.id), array_agg(t.segments ORDER BY t.id)
-        INTO v_queues, v_bytes, v_segments
-        FROM (
-            SELECT q.id, coalesce(sum(g.size), 0)::bigint AS bytes, count(g.size) AS segments
-            FROM queen.queues q
-            LEFT JOIN (
-                queen.log_partitions p
-                JOIN (
-                    SELECT s.partition_id, s.base_offset, pg_column_size(s.payloads) AS size
-                    FROM queen.log_segments s
-                    OFFSET 0
-                ) g ON g.partition_id = p.id AND g.base_offset >= p.log_start
-            ) ON p.queue_id = q.id
-            WHERE q.deleted_at IS NULL
-            GROUP BY q.id
-        ) t;
+        v_since := queen._take_changes_since('retained_bytes');
+        -- A queue that had no row in queen.stats at its last measurement has messages but no segments there.
+        SELECT array_agg(q.id) FILTER (WHERE d.due), sum(d.size) FILTER (WHERE d.due) > sum(d.size) / 4
+        INTO v_queues, v_scan
+        FROM queen.queues q
+        LEFT JOIN queen.stats s ON s.queue_id = q.id
+        LEFT JOIN queen._changed_logs(CASE WHEN p_changed_only THEN v_since ELSE '-infinity' END) c (id) ON c.id = q.id
+        CROSS JOIN LATERAL (
+            SELECT c.id IS NOT NULL OR coalesce(s.segment_count = 0 AND s.total_messages > 0, true) AS due,
+                1 + coalesce(s.child_count + s.segment_count, 0) AS size
+        ) d
+        WHERE q.deleted_at IS NULL;
+        -- The planner's statistics cannot tell a small queue from a large one beside it.
+        PERFORM set_config('enable_seqscan', (v_scan IS TRUE)::text, true);
+        SELECT array_agg(m.queue_id), array_agg(m.bytes), array_agg(m.segments) INTO v_queues, v_bytes, v_segments
+        FROM queen._measure_queues(v_queues, v_scan IS TRUE) m;
+        PERFORM set_config('enable_seqscan', 'on', true);
         SELECT s.updated, s.changed INTO v_updated, v_changed
         FROM queen._store_retained_bytes(v_queues, v_bytes, v_segments, clock_timestamp()) s;
     END IF;
@@ -55,13 +58,46 @@ BEGIN
         'refreshedAt', queen._utc_ms(clock_timestamp()),
         'busy', nullif(v_busy, false)));
 END $$;
-COMMENT ON FUNCTION queen.log_refresh_retained_bytes_v1() IS
+COMMENT ON FUNCTION queen.log_refresh_retained_bytes_v1(boolean) IS
 'Measures and stores the compressed payload size and segment count of every queue. Also records one sample per hour '
-'for tracking growth.';
-REVOKE ALL ON FUNCTION queen.log_refresh_retained_bytes_v1() FROM PUBLIC;
+'for tracking growth. With p_changed_only, it measures and reports only the queues that changed since the last call.';
+REVOKE ALL ON FUNCTION queen.log_refresh_retained_bytes_v1(boolean) FROM PUBLIC;
 
 /*
- * Writes measured sizes to queen.stats, and the first measurement of each hour to queue_size_history.
+ * Returns the compressed payload size and the segment count of the given queues, including empty ones. With p_scan it
+ * reads the segments of all queues in sequence, which is faster if the given queues hold a large share of them.
+ *
+ * Bounds:    the visible segment rows, without reading payloads.
+ */
+CREATE OR REPLACE FUNCTION queen._measure_queues(p_queue_ids uuid[], p_scan boolean)
+RETURNS TABLE (queue_id uuid, bytes bigint, segments bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT q.id, coalesce(sum(g.size), 0)::bigint, count(g.size)
+    FROM unnest(p_queue_ids) q (id)
+    LEFT JOIN (
+        -- OFFSET 0 measures the size at the scan, because a join may rewrite the array and change its size.
+        SELECT p.queue_id, s.size
+        FROM queen.log_partitions p
+        JOIN (
+            SELECT x.partition_id, x.base_offset, pg_column_size(x.payloads) AS size FROM queen.log_segments x OFFSET 0
+        ) s ON s.partition_id = p.id AND s.base_offset >= p.log_start
+        WHERE p_scan AND p.queue_id = ANY (p_queue_ids)
+        UNION ALL
+        SELECT p.queue_id, s.size
+        FROM queen.log_partitions p
+        CROSS JOIN LATERAL (
+            SELECT pg_column_size(x.payloads) AS size FROM queen.log_segments x
+            WHERE x.partition_id = p.id AND x.base_offset >= p.log_start
+            OFFSET 0
+        ) s
+        WHERE NOT p_scan AND p.queue_id = ANY (p_queue_ids)
+    ) g ON g.queue_id = q.id
+    GROUP BY q.id
+$$;
+REVOKE ALL ON FUNCTION queen._measure_queues(uuid[], boolean) FROM PUBLIC;
+
+/*
+ * Writes measured sizes to queen.stats, and each queue's first size of the hour to queue_size_history.
  *
  * Locks:     rows of stats in queue id order.
  * Isolation: READ COMMITTED.
@@ -88,9 +124,12 @@ BEGIN
     WHERE s.stat_type = 'queue' AND s.queue_id = m.queue_id;
     GET DIAGNOSTICS updated = ROW_COUNT;
     INSERT INTO queen.queue_size_history (queue_id, hour_at, retained_bytes, segment_count)
-    SELECT q.id, date_trunc('hour', p_at, 'UTC'), m.bytes, m.segments
-    FROM unnest(p_queue_ids, p_bytes, p_segments) m (queue_id, bytes, segments)
-    JOIN queen.queues q ON q.id = m.queue_id AND q.deleted_at IS NULL
+    SELECT q.id, date_trunc('hour', p_at, 'UTC'), coalesce(m.bytes, s.retained_bytes),
+        coalesce(m.segments, s.segment_count)
+    FROM queen.queues q
+    LEFT JOIN unnest(p_queue_ids, p_bytes, p_segments) m (queue_id, bytes, segments) ON m.queue_id = q.id
+    LEFT JOIN queen.stats s ON s.queue_id = q.id
+    WHERE q.deleted_at IS NULL AND coalesce(m.queue_id, s.queue_id) IS NOT NULL
     ON CONFLICT DO NOTHING;
     -- A skip scan: one index lookup per queue, however long its history.
     WITH RECURSIVE noted AS (

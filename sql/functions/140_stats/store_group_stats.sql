@@ -1,27 +1,34 @@
 /*
- * Replaces the contents of queen.group_stats. p_seconds is the time since the previous refresh.
+ * Replaces the groups of the counted and the deleted queues in queen.group_stats. Call it before the counts of the
+ * queues are stored, because rates cover the time since their last_computed_at.
  *
  * Locks:     the caller holds the task's advisory lock.
  * Bounds:    reads all groups; writes only those that changed.
  */
 CREATE OR REPLACE FUNCTION queen._store_group_stats(
+    p_counted uuid[],
+    p_deleted uuid[],
     r_groups queen.group_stats[],
-    p_seconds double precision
+    p_at timestamptz
 ) RETURNS void
-LANGUAGE sql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
     WITH counted AS MATERIALIZED (
-        SELECT * FROM unnest(r_groups)
+        SELECT * FROM unnest(r_groups) u WHERE u.queue_id <> ALL (p_deleted)
     ),
     removed AS (
         DELETE FROM queen.group_stats g
-        WHERE NOT EXISTS (SELECT FROM counted c WHERE c.queue_id = g.queue_id AND c.consumer_group = g.consumer_group)
+        WHERE g.queue_id = ANY (p_counted || p_deleted)
+          AND NOT EXISTS (SELECT FROM counted c WHERE c.queue_id = g.queue_id AND c.consumer_group = g.consumer_group)
     )
     INSERT INTO queen.group_stats
     SELECT
         c.queue_id, c.consumer_group, c.registered, c.partitions, c.lagging_partitions, c.lag, c.oldest_pending_at,
         c.pinned_partitions, c.pinned_messages, c.pinned_since, c.stuck_partitions, c.leases, c.consumed,
         -- The first count of an old queue is a baseline, not traffic.
-        CASE WHEN s.pushed_total IS NULL THEN 0 ELSE greatest(c.consumed - coalesce(g.consumed, 0), 0) / p_seconds END
+        CASE WHEN s.pushed_total IS NULL THEN 0
+            ELSE greatest(c.consumed - coalesce(g.consumed, 0), 0) / queen._seconds_between(s.last_computed_at, p_at)
+        END
     FROM counted c
     LEFT JOIN queen.stats s ON s.queue_id = c.queue_id
     LEFT JOIN queen.group_stats g ON g.queue_id = c.queue_id AND g.consumer_group = c.consumer_group
@@ -32,6 +39,6 @@ LANGUAGE sql VOLATILE AS $$
         oldest_pending_at = EXCLUDED.oldest_pending_at, pinned_partitions = EXCLUDED.pinned_partitions,
         pinned_messages = EXCLUDED.pinned_messages, pinned_since = EXCLUDED.pinned_since,
         stuck_partitions = EXCLUDED.stuck_partitions, leases = EXCLUDED.leases, consumed = EXCLUDED.consumed,
-        consumed_per_second = EXCLUDED.consumed_per_second
-$$;
-REVOKE ALL ON FUNCTION queen._store_group_stats(queen.group_stats[], double precision) FROM PUBLIC;
+        consumed_per_second = EXCLUDED.consumed_per_second;
+END $$;
+REVOKE ALL ON FUNCTION queen._store_group_stats(uuid[], uuid[], queen.group_stats[], timestamptz) FROM PUBLIC;

@@ -6,53 +6,121 @@ $$;
 REVOKE ALL ON FUNCTION queen._history_steps() FROM PUBLIC;
 
 /*
- * Adds the differences between r_counts and queen.stats to the history, and deletes expired steps. Traffic is the
- * increase of sums over partitions, so an interval in which partitions were deleted is undercounted.
+ * Records a refresh in the system's steps of the history, and deletes expired steps. p_seconds is the time since the
+ * previous refresh.
  *
  * Locks:     the caller holds the task's advisory lock.
- * Bounds:    reads all queues; writes one row per resolution for each queue and tenant that changed.
+ */
+CREATE OR REPLACE FUNCTION queen._add_history_step(p_at timestamptz, p_seconds double precision) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    DELETE FROM queen.stats_history h WHERE h.expires_at < p_at;
+    INSERT INTO queen.stats_history AS h
+    SELECT 'system', 'global', r.step_seconds, b.at, p_at, b.at + (r.kept_seconds + r.step_seconds) * interval '1 s',
+        p_seconds, 0, 0, 0, 0, NULL
+    FROM queen._history_steps() r
+    CROSS JOIN LATERAL (SELECT date_bin(r.step_seconds * interval '1 s', p_at, 'epoch') AS at) b
+    ON CONFLICT ON CONSTRAINT stats_history_pkey DO UPDATE SET counted_at = p_at, seconds = h.seconds + p_seconds;
+END $$;
+REVOKE ALL ON FUNCTION queen._add_history_step(timestamptz, double precision) FROM PUBLIC;
+
+/*
+ * Adds the differences between r_counts and queen.stats to the history. Traffic is the increase of sums over
+ * partitions, so an interval in which partitions were deleted is undercounted.
+ *
+ * The traffic of a queue that was outdated is spread evenly over the steps since its previous count, and its backlog is
+ * interpolated. Its tenant gets a row in each of those steps in advance, because only then is the backlog of its other
+ * queues known. In those rows the age of the outdated queue's backlog stays as it was counted.
+ *
+ * Locks:     the caller holds the task's advisory lock.
+ * Bounds:    reads all queues; writes one row per step for each queue and tenant that changed.
  */
 CREATE OR REPLACE FUNCTION queen._store_history(
     r_counts queen.queue_count_row[],
-    p_at timestamptz,
-    p_seconds double precision
+    p_outdated uuid[],
+    p_deleted uuid[],
+    p_previous timestamptz,
+    p_at timestamptz
 ) RETURNS void
-LANGUAGE sql VOLATILE AS $$
-    DELETE FROM queen.stats_history h WHERE h.expires_at < p_at;
-
-    WITH queue AS (
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    WITH queue AS MATERIALIZED (
         SELECT
             s.stat_key, s.tenant_id, s.pending_messages AS pending, s.dead_letter_messages AS dead,
-            s.oldest_pending_at AS oldest,
+            s.oldest_pending_at AS oldest, s.last_computed_at, w.seconds, c.pending AS new_pending,
+            s.max_lag_seconds AS lag, queen._lag_seconds(c.oldest_pending_at, p_at) AS new_lag,
             greatest(c.pushed - s.pushed_total, 0) AS pushed,
-            coalesce(round(g.rate * p_seconds), 0)::bigint AS consumed,
-            g.rate > 0 OR (s.pushed_total, s.pending_messages, s.dead_letter_messages, s.oldest_pending_at)
-                IS DISTINCT FROM (c.pushed, c.pending, c.dead, c.oldest_pending_at) AS changed
+            coalesce(round(g.rate * w.seconds), 0) AS consumed,
+            s.queue_id = ANY (p_outdated) AS outdated,
+            s.queue_id = ANY (p_deleted) OR c.queue_id IS NOT NULL AND (g.rate > 0
+                OR (s.pushed_total, s.pending_messages, s.dead_letter_messages, s.oldest_pending_at)
+                    IS DISTINCT FROM (c.pushed, c.pending, c.dead, c.oldest_pending_at)) AS changed
         FROM queen.stats s
         LEFT JOIN unnest(r_counts) c ON c.queue_id = s.queue_id
         LEFT JOIN (
-            SELECT x.queue_id, sum(x.consumed_per_second) AS rate FROM queen.group_stats x GROUP BY x.queue_id
-        ) g ON g.queue_id = s.queue_id
+            SELECT x.queue_id, sum(x.consumed_per_second) AS rate FROM queen.group_stats x
+            WHERE x.consumed_per_second > 0
+            GROUP BY x.queue_id
+        ) g ON g.queue_id = c.queue_id
+        CROSS JOIN LATERAL (SELECT queen._seconds_between(s.last_computed_at, p_at) AS seconds) w
         WHERE s.stat_type = 'queue'
     ),
+    -- Each step covers the time from start_age to end_age seconds before this refresh.
+    step AS MATERIALIZED (
+        SELECT t.step_seconds, t.step_at, t.counted_at, t.expires_at, t.seconds,
+            date_part('epoch', p_at - t.counted_at) AS end_age,
+            date_part('epoch', p_at - t.counted_at) + t.seconds AS start_age
+        FROM queen.stats_history t
+        WHERE t.stat_type = 'system' AND t.stat_key = 'global' AND t.counted_at <= p_at
+          AND date_part('epoch', p_at - t.counted_at)
+              < (SELECT greatest(max(q.seconds), 1) FROM queue q WHERE q.changed)
+    ),
+    -- Rounding the share at both ends of a step keeps the sum over all steps exact.
+    share AS MATERIALIZED (
+        SELECT q.stat_key, q.tenant_id, q.dead, t.step_seconds, t.step_at,
+            round(q.pushed * f.from_start) - round(q.pushed * f.from_end) AS pushed,
+            round(q.consumed * f.from_start) - round(q.consumed * f.from_end) AS consumed,
+            q.pending + coalesce(round((q.new_pending - q.pending) * (1 - f.from_start)), 0) AS pending,
+            CASE WHEN t.start_age > q.seconds - 0.001 THEN q.oldest
+                WHEN q.lag + q.new_lag > 0
+                THEN p_at - (t.start_age + q.new_lag + (q.lag - q.new_lag) * f.from_start) * interval '1 s'
+            END AS oldest
+        FROM queue q
+        JOIN step t ON t.end_age < q.seconds
+        CROSS JOIN LATERAL (SELECT least(t.start_age / q.seconds, 1) AS from_start, t.end_age / q.seconds AS from_end) f
+        WHERE q.changed
+    ),
     change AS (
-        SELECT 'queue' AS stat_type, q.stat_key, q.pushed, q.consumed, q.pending, q.dead, q.oldest
-        FROM queue q WHERE q.changed
+        SELECT 'queue' AS stat_type, h.stat_key, h.step_seconds, h.step_at, h.pushed, h.consumed, h.pending, h.dead,
+            h.oldest
+        FROM share h
         UNION ALL
-        SELECT 'tenant', q.tenant_id::text, sum(q.pushed), sum(q.consumed), sum(q.pending), sum(q.dead), min(q.oldest)
-        FROM queue q GROUP BY q.tenant_id HAVING bool_or(q.changed)
-        UNION ALL
-        SELECT 'system', 'global', 0, 0, 0, 0, NULL
+        SELECT 'tenant', tenant_id::text, h.step_seconds, h.step_at, h.pushed, h.consumed, b.pending, b.dead, b.oldest
+        FROM (
+            SELECT u.tenant_id, u.step_seconds, u.step_at, sum(u.pushed) AS pushed, sum(u.consumed) AS consumed
+            FROM (
+                SELECT x.tenant_id, x.step_seconds, x.step_at, x.pushed, x.consumed FROM share x
+                UNION ALL
+                SELECT q.tenant_id, t.step_seconds, t.step_at, 0, 0
+                FROM (SELECT DISTINCT x.tenant_id FROM queue x WHERE x.outdated) q
+                JOIN step t ON t.end_age = 0
+            ) u
+            GROUP BY u.tenant_id, u.step_seconds, u.step_at
+        ) h
+        JOIN (
+            SELECT q.tenant_id, sum(q.pending) AS pending, sum(q.dead) AS dead,
+                min(queen._clamp_time(q.oldest) + greatest(p_previous - q.last_computed_at, '0')) AS oldest
+            FROM queue q GROUP BY q.tenant_id
+        ) b USING (tenant_id)
     )
     INSERT INTO queen.stats_history AS h
-    SELECT
-        c.stat_type, c.stat_key, r.step_seconds, b.at, p_at, b.at + (r.kept_seconds + r.step_seconds) * interval '1 s',
-        p_seconds, c.pushed, c.consumed, c.pending, c.dead, c.oldest
+    SELECT c.stat_type, c.stat_key, step_seconds, step_at, t.counted_at, t.expires_at, t.seconds, c.pushed, c.consumed,
+        c.pending, c.dead, c.oldest
     FROM change c
-    CROSS JOIN queen._history_steps() r
-    CROSS JOIN LATERAL (SELECT date_bin(r.step_seconds * interval '1 s', p_at, 'epoch') AS at) b
+    JOIN step t USING (step_seconds, step_at)
     ON CONFLICT ON CONSTRAINT stats_history_pkey DO UPDATE
-    SET counted_at = p_at, seconds = h.seconds + p_seconds, pushed = h.pushed + EXCLUDED.pushed,
-        consumed = h.consumed + EXCLUDED.consumed
-$$;
-REVOKE ALL ON FUNCTION queen._store_history(queen.queue_count_row[], timestamptz, double precision) FROM PUBLIC;
+    SET counted_at = EXCLUDED.counted_at, seconds = EXCLUDED.seconds, pushed = h.pushed + EXCLUDED.pushed,
+        consumed = h.consumed + EXCLUDED.consumed;
+END $$;
+REVOKE ALL ON FUNCTION queen._store_history(queen.queue_count_row[], uuid[], uuid[], timestamptz, timestamptz)
+    FROM PUBLIC;

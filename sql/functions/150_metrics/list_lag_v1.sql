@@ -1,11 +1,16 @@
 /*
  * Returns the queues and consumer groups with the most lag, up to the given number of each. The limit bounds the
- * number of metric series; a limit below 1 returns no rows.
+ * number of metric series; a limit below 1 returns no rows. The lag of queues is that of the last statistics refresh,
+ * and with p_stored so is the lag of groups.
  *
  * Isolation: any; one statement.
- * Bounds:    partitions x groups, and one segment lookup per unsettled partition.
+ * Bounds:    partitions x groups, and one segment lookup per unsettled partition; with p_stored, one row per queue and
+ *            group.
  */
-CREATE OR REPLACE FUNCTION queen.list_lag_v1(p_max_rows integer DEFAULT 1000) RETURNS SETOF queen.lag_row
+CREATE OR REPLACE FUNCTION queen.list_lag_v1(
+    p_max_rows integer DEFAULT 1000,
+    p_stored boolean DEFAULT false
+) RETURNS SETOF queen.lag_row
 LANGUAGE sql STABLE SECURITY DEFINER
 -- With missing or stale statistics, a nested loop join would be quadratic in the number of queues.
 SET enable_nestloop = off
@@ -13,13 +18,16 @@ SET search_path = queen, pg_catalog, pg_temp
 SET jit = off
 SET work_mem = '32MB'
 AS $$
+    WITH visible AS NOT MATERIALIZED (
+        SELECT q.id, q.tenant_id, q.name FROM queen.queues q
+        WHERE q.deleted_at IS NULL AND (q.tenant_id = (SELECT queen._current_tenant())
+            OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
+    )
     (SELECT q.name, NULL, sum(s.pending_messages)::bigint, max(s.max_lag_seconds), sum(s.dead_letter_messages)::bigint,
         count(*) OVER ()
      FROM queen.stats s
-     JOIN queen.queues q ON q.id = s.queue_id AND q.deleted_at IS NULL
-     WHERE (q.tenant_id = (SELECT queen._current_tenant())
-         OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
-       AND s.stat_type = 'queue' AND (s.pending_messages > 0 OR s.dead_letter_messages > 0)
+     JOIN visible q ON q.id = s.queue_id
+     WHERE s.stat_type = 'queue' AND (s.pending_messages > 0 OR s.dead_letter_messages > 0)
      GROUP BY q.name
      ORDER BY 4 DESC, 3 DESC, 1
      LIMIT greatest(p_max_rows, 0))
@@ -27,16 +35,21 @@ AS $$
     -- As in group_status, lag includes partitions that the group has not read yet and excludes messages removed by
     -- compaction.
     (SELECT g.queue, g.consumer_group, sum(g.lag)::bigint, 0, 0, count(*) OVER ()
-     FROM (SELECT DISTINCT q.tenant_id
-           FROM queen.queues q
-           WHERE (q.tenant_id = (SELECT queen._current_tenant()) OR (SELECT queen._sees_all_tenants()
-               OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
-             AND q.deleted_at IS NULL AND p_max_rows > 0) t
-     CROSS JOIN LATERAL queen._group_lag(t.tenant_id, NULL) g
+     FROM (
+         SELECT q.name AS queue, s.consumer_group, s.lag
+         FROM queen.group_stats s
+         JOIN visible q ON q.id = s.queue_id
+         WHERE p_stored
+         UNION ALL
+         SELECT l.queue, l.consumer_group, l.lag
+         FROM (SELECT DISTINCT q.tenant_id FROM visible q WHERE p_stored IS NOT TRUE) t
+         CROSS JOIN LATERAL queen._group_lag(t.tenant_id, NULL) l
+     ) g
      GROUP BY g.queue, g.consumer_group
      ORDER BY 3 DESC, 1, 2
      LIMIT greatest(p_max_rows, 0))
 $$;
-COMMENT ON FUNCTION queen.list_lag_v1(integer) IS
-'Returns the queues and consumer groups with the most lag, up to the given number of each.';
-REVOKE ALL ON FUNCTION queen.list_lag_v1(integer) FROM PUBLIC;
+COMMENT ON FUNCTION queen.list_lag_v1(integer, boolean) IS
+'Returns the queues and consumer groups with the most lag, up to the given number of each. With p_stored, the lag '
+'of groups is that of the last statistics refresh instead of the current one.';
+REVOKE ALL ON FUNCTION queen.list_lag_v1(integer, boolean) FROM PUBLIC;

@@ -11,6 +11,7 @@ CREATE OR REPLACE PROCEDURE queen.run_maintenance_v1(p_max_steps integer DEFAULT
 LANGUAGE plpgsql AS $$
 DECLARE
     v_done boolean;
+    v_function text;
     v_id uuid;
     v_fence bigint;
     r_due queen.retention_due_row;
@@ -26,26 +27,26 @@ BEGIN
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;
-    FOR v_step IN 1 .. p_max_steps
+    FOREACH v_function IN ARRAY ARRAY['log_settle_heads_step_v1', 'log_fold_partition_events_step_v1',
+        'log_purge_dead_letters_step_v1', 'log_expire_kv_step_v1', 'log_refresh_kv_usage_step_v1',
+        'log_reclaim_step_v1', 'log_expire_stream_state_step_v1', 'log_advance_compaction_step_v1']
     LOOP
-        SELECT s.done INTO v_done FROM queen.log_settle_heads_step_v1() s;
-        COMMIT;
-        EXIT WHEN v_done;
-    END LOOP;
-    FOR v_step IN 1 .. p_max_steps
-    LOOP
-        SELECT s.done INTO v_done FROM queen.log_fold_partition_events_step_v1() s;
-        COMMIT;
-        EXIT WHEN v_done;
+        FOR v_step IN 1 .. p_max_steps
+        LOOP
+            -- Dynamic SQL, because these steps differ only in their names.
+            EXECUTE pg_catalog.format('SELECT s.done FROM queen.%I() s', v_function) INTO v_done;
+            COMMIT;
+            EXIT WHEN v_done;
+        END LOOP;
     END LOOP;
     PERFORM queen.log_register_task_v1('stats_refresh', 10000, true),
         queen.log_register_task_v1('retained_bytes', 600000, true);
-    -- Statistics are refreshed on every call. Sizes are measured only when due, because that reads every segment row.
+    -- Statistics are refreshed on every call. Sizes are measured only when due, because that reads segment rows.
     SELECT c.fence INTO v_fence FROM queen.log_claim_task_v1('stats_refresh', v_holder, true) c;
     COMMIT;
     IF v_fence IS NOT NULL THEN
         BEGIN
-            PERFORM queen.log_refresh_all_stats_v1();
+            PERFORM queen.log_refresh_all_stats_v1(p_due_only => true);
         EXCEPTION WHEN OTHERS THEN
             RAISE WARNING 'counting queues failed: %', sqlerrm; -- continue with the other tasks
         END;
@@ -56,31 +57,13 @@ BEGIN
     COMMIT;
     IF v_fence IS NOT NULL THEN
         BEGIN
-            PERFORM queen.log_refresh_retained_bytes_v1();
+            PERFORM queen.log_refresh_retained_bytes_v1(p_changed_only => true);
         EXCEPTION WHEN OTHERS THEN
             RAISE WARNING 'measuring queues failed: %', sqlerrm; -- continue with the other tasks
         END;
         PERFORM queen.log_release_task_v1('retained_bytes', v_fence, true);
         COMMIT;
     END IF;
-    FOR v_step IN 1 .. p_max_steps
-    LOOP
-        SELECT s.done INTO v_done FROM queen.log_purge_dead_letters_step_v1() s;
-        COMMIT;
-        EXIT WHEN v_done;
-    END LOOP;
-    FOR v_step IN 1 .. p_max_steps
-    LOOP
-        SELECT s.done INTO v_done FROM queen.log_expire_kv_step_v1() s;
-        COMMIT;
-        EXIT WHEN v_done;
-    END LOOP;
-    FOR v_step IN 1 .. p_max_steps
-    LOOP
-        SELECT s.done INTO v_done FROM queen.log_refresh_kv_usage_step_v1() s;
-        COMMIT;
-        EXIT WHEN v_done;
-    END LOOP;
     FOR v_id IN SELECT d.partition_id FROM queen.log_compact_due_v1(10000) d
     LOOP
         FOR v_step IN 1 .. p_max_steps
@@ -98,18 +81,6 @@ BEGIN
             EXIT WHEN v_done;
         END LOOP;
     END LOOP;
-    FOR v_step IN 1 .. p_max_steps
-    LOOP
-        SELECT s.done INTO v_done FROM queen.log_reclaim_step_v1() s;
-        COMMIT;
-        EXIT WHEN v_done;
-    END LOOP;
-    FOR v_step IN 1 .. p_max_steps
-    LOOP
-        SELECT s.done INTO v_done FROM queen.log_expire_stream_state_step_v1() s;
-        COMMIT;
-        EXIT WHEN v_done;
-    END LOOP;
 
     -- The claim allows one retention run at a time across servers and sessions. It expires if this session dies.
     PERFORM queen.log_register_task_v1('retention', 5000, true);
@@ -119,7 +90,7 @@ BEGIN
         RAISE NOTICE 'retention is running elsewhere, or paused: see queen.maintenance_leases';
         RETURN;
     END IF;
-    FOR r_due IN SELECT d.* FROM queen.log_retention_due_v1(100000) d
+    FOR r_due IN SELECT d.* FROM queen.log_retention_due_v1(100000, p_resume => true) d
     LOOP
         FOR v_step IN 1 .. p_max_steps
         LOOP
@@ -129,7 +100,13 @@ BEGIN
                     FROM queen.log_retention_step_v1(r_due.partition_id, r_due.age_before, r_due.completed_before,
                         r_due.max_bytes, r_due.max_messages, r_due.idle_groups, r_due.idle_before) s;
                 ELSIF r_due.phase = 2 THEN
-                    SELECT s.done INTO v_done FROM queen.log_purge_hashes_step_v1(r_due.partition_id, r_due.before) s;
+                    -- A partition with few expired rows needs only the first, cheaper call.
+                    SELECT m[1] > 0 INTO v_done
+                    FROM queen.log_purge_many_hashes_step_v1(ARRAY[r_due.partition_id], ARRAY[r_due.before]) m;
+                    IF NOT v_done THEN
+                        SELECT s.done INTO v_done
+                        FROM queen.log_purge_hashes_step_v1(r_due.partition_id, r_due.before) s;
+                    END IF;
                 ELSE
                     SELECT s.done INTO v_done FROM queen.log_evict_max_wait_step_v1(r_due.partition_id, r_due.before) s;
                 END IF;
@@ -146,7 +123,7 @@ BEGIN
     END LOOP;
     FOR v_step IN 1 .. p_max_steps
     LOOP
-        SELECT s.done INTO v_done FROM queen.log_cleanup_partitions_step_v1() s;
+        SELECT s.done INTO v_done FROM queen.log_cleanup_partitions_step_v1(p_resume => true) s;
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;

@@ -1,0 +1,22 @@
+/*
+ * Returns the next 1,000 queues in id order and stores the position, or NULL for all queues if there is no position.
+ *
+ * Locks:     the position's row.
+ */
+CREATE OR REPLACE FUNCTION queen._take_retention_queues() RETURNS uuid[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_at record;
+    v_ids uuid[];
+BEGIN
+    SELECT * INTO r_at FROM queen._task_position('retention', NULL);
+    IF r_at.scanned_to > '-infinity' THEN
+        v_ids := ARRAY(
+            SELECT q.id FROM queen.queues q WHERE q.id > r_at.scanned_id AND q.deleted_at IS NULL
+            ORDER BY q.id LIMIT 1001);
+    END IF;
+    PERFORM queen._store_task_position('retention', NULL, '', clock_timestamp(),
+        CASE WHEN cardinality(v_ids) > 1000 THEN v_ids[1000] END);
+    RETURN v_ids[:1000];
+END $$;
+REVOKE ALL ON FUNCTION queen._take_retention_queues() FROM PUBLIC;

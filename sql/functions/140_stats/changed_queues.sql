@@ -1,0 +1,78 @@
+/*
+ * Returns the live queues to which messages were pushed, or from which messages or partitions were deleted, since
+ * p_since. With -infinity it returns all.
+ *
+ * Bounds:    one index lookup per queue, and the deletions since p_since.
+ */
+CREATE OR REPLACE FUNCTION queen._changed_logs(p_since timestamptz) RETURNS SETOF uuid
+LANGUAGE plpgsql STABLE
+SET enable_seqscan = off
+SET enable_sort = off AS $$
+BEGIN
+    IF p_since = '-infinity' THEN
+        RETURN QUERY SELECT q.id FROM queen.queues q WHERE q.deleted_at IS NULL;
+        RETURN;
+    END IF;
+    RETURN QUERY
+    SELECT q.id
+    FROM queen.queues q
+    LEFT JOIN (
+        SELECT DISTINCT h.queue_id FROM queen.retention_history h WHERE h.executed_at >= p_since
+    ) d ON d.queue_id = q.id
+    WHERE q.deleted_at IS NULL
+      AND (d.queue_id IS NOT NULL OR (SELECT w.written FROM queen._written_since(q.id, p_since) w));
+END $$;
+REVOKE ALL ON FUNCTION queen._changed_logs(timestamptz) FROM PUBLIC;
+
+/*
+ * Returns the queues whose counts may have changed since the previous call. Pushes, pops and acks do no work for this:
+ * it reads the times that they record anyway. Pops and acks record only that a group was active. That counts as a
+ * change unless the group has consumed everything: then only a push or a seek can give it something to change.
+ *
+ * Locks:     the caller holds the task's advisory lock.
+ * Isolation: READ COMMITTED: count the queues in a later statement.
+ * Bounds:    as _changed_logs; the groups, and the dead letters added since the previous call.
+ */
+CREATE OR REPLACE FUNCTION queen._take_changed_queues() RETURNS uuid[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_since timestamptz := queen._take_changes_since('stats_refresh');
+    v_changed uuid[];
+BEGIN
+    IF v_since < clock_timestamp() - interval '1 hour' THEN
+        v_since := '-infinity'; -- queue_changes does not reach that far back
+    END IF;
+    WITH noted AS (
+        DELETE FROM queen.dead_letter_changes RETURNING queue_id
+    )
+    SELECT array_agg(c.queue_id) INTO v_changed
+    FROM (
+        SELECT n.queue_id FROM noted n
+        UNION
+        SELECT queen._changed_logs(v_since)
+        UNION
+        SELECT (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = d.partition_id)
+        FROM (
+            -- The order makes the planner use the index.
+            SELECT l.partition_id FROM queen.log_dlq l WHERE l.failed_at >= v_since AND v_since > '-infinity'
+            ORDER BY l.failed_at
+            OFFSET 0
+        ) d
+        UNION
+        SELECT q.id
+        FROM queen.queue_changes x
+        JOIN queen.queues q ON q.tenant_id = x.tenant_id AND q.name = x.queue
+        WHERE x.changed_at >= v_since
+        UNION
+        SELECT a.queue_id
+        FROM queen.group_activity a
+        LEFT JOIN queen.group_stats g ON g.queue_id = a.queue_id AND g.consumer_group = a.consumer_group
+        LEFT JOIN queen.stats s ON s.queue_id = a.queue_id
+        WHERE a.last_active_at >= v_since AND (g.lag = 0 AND g.partitions = s.child_count) IS NOT TRUE
+        UNION
+        -- A lease can expire and a rate falls to zero without any write.
+        SELECT g.queue_id FROM queen.group_stats g WHERE g.leases > 0 OR g.consumed_per_second > 0
+    ) c;
+    RETURN v_changed;
+END $$;
+REVOKE ALL ON FUNCTION queen._take_changed_queues() FROM PUBLIC;

@@ -1,0 +1,78 @@
+-- Returns the interval of the periodic statistics refresh.
+CREATE OR REPLACE FUNCTION queen._refresh_interval() RETURNS interval
+LANGUAGE sql STABLE AS $$
+    SELECT queen._task_period(coalesce(
+        (SELECT l.period_ms FROM queen.maintenance_leases l WHERE l.task = 'stats_refresh'), 10000))
+$$;
+REVOKE ALL ON FUNCTION queen._refresh_interval() FROM PUBLIC;
+
+-- Reports whether a periodic refresh should be left out. Each refresh examines and rewrites one row per queue, even if
+-- nothing has changed, so it runs only once in as many intervals as there are thousands of queues.
+CREATE OR REPLACE FUNCTION queen._refresh_is_early(p_at timestamptz) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT (q.queues > 1000 AND p_at >= s.at
+        AND p_at - s.at < queen._refresh_interval() * (q.queues / 1000.0 - 0.5)) IS TRUE
+    FROM (SELECT count(*) AS queues FROM queen.queues x WHERE x.deleted_at IS NULL) q
+    CROSS JOIN (
+        SELECT max(x.prev_snapshot_at) AS at FROM queen.stats x WHERE x.stat_type = 'system' AND x.stat_key = 'global'
+    ) s
+$$;
+REVOKE ALL ON FUNCTION queen._refresh_is_early(timestamptz) FROM PUBLIC;
+
+/*
+ * Decides which queues a refresh counts (all with p_all), and which of the others are outdated. scan says whether the
+ * due queues hold enough of all rows to make a sequential scan worthwhile.
+ *
+ * Counting a queue reads all its partitions, cursors and dead letters, so the changed queues share an average of
+ * 100,000 such rows per refresh interval. A queue waits as long as it would take to count it if all changed queues
+ * were counted side by side at that rate. A small queue therefore does not wait for a large one, and none waits longer
+ * than it would take to count all. Unchanged queues are counted a hundred times less often, which corrects the counts
+ * after a manual edit.
+ *
+ * Locks:     the caller holds the task's advisory lock.
+ * Isolation: READ COMMITTED.
+ * Bounds:    as _take_changed_queues; one row per queue and group.
+ */
+CREATE OR REPLACE FUNCTION queen._plan_refresh(
+    p_all boolean,
+    p_at timestamptz,
+    OUT due uuid[],
+    OUT outdated uuid[],
+    OUT scan boolean
+)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_changed uuid[] := queen._take_changed_queues();
+    v_period interval := queen._refresh_interval();
+BEGIN
+    WITH sized AS (
+        SELECT q.id, s.counted_at,
+            -- Storing the counts of a queue costs about as much as reading ten rows.
+            (10 + coalesce(s.child_count + s.dead_letter_messages, 0) + coalesce(g.cursors, 0))::float8 AS size,
+            (c.id IS NOT NULL OR s.outdated
+                OR s.pushed_per_second + s.ingested_per_second + s.processed_per_second > 0) IS TRUE AS changed
+        FROM queen.queues q
+        LEFT JOIN queen.stats s ON s.queue_id = q.id
+        LEFT JOIN (
+            SELECT x.queue_id, sum(x.partitions::float8) AS cursors FROM queen.group_stats x GROUP BY x.queue_id
+        ) g ON g.queue_id = q.id
+        LEFT JOIN unnest(v_changed) c (id) ON c.id = q.id
+        WHERE q.deleted_at IS NULL
+    ),
+    waiting AS (
+        SELECT z.*, (sum(z.size) OVER smaller + z.size * (count(*) OVER alike - count(*) OVER smaller))
+            / CASE WHEN z.changed THEN 100000 ELSE 1000 END AS periods
+        FROM sized z
+        WINDOW alike AS (PARTITION BY z.changed), smaller AS (alike ORDER BY z.size)
+    )
+    SELECT array_agg(w.id) FILTER (WHERE d.due), array_agg(w.id) FILTER (WHERE w.changed AND NOT d.due),
+        sum(w.size) FILTER (WHERE d.due) > sum(w.size) / 4
+    INTO due, outdated, scan
+    FROM waiting w
+    CROSS JOIN LATERAL (
+        -- A count from the future means that the clock has stepped back.
+        SELECT p_all OR w.periods <= 1 OR (p_at >= w.counted_at
+            AND p_at - w.counted_at < v_period * least(w.periods, 100000)) IS NOT TRUE AS due
+    ) d;
+END $$;
+REVOKE ALL ON FUNCTION queen._plan_refresh(boolean, timestamptz) FROM PUBLIC;
