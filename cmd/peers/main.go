@@ -26,7 +26,8 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	root := &cobra.Command{Use: "peers", Short: "Compare Regent with its released version and other queues", SilenceErrors: true, SilenceUsage: true}
-	root.AddCommand(newSuiteCmd(), newApplicationCmd(), newSQLCmd(), newRiverCmd(), newKVCmd(), newTimersCmd(), newConsoleCmd())
+	root.AddCommand(newSuiteCmd(), newApplicationCmd(), newSQLCmd(), newRiverCmd(), newKVCmd(), newTimersCmd(), newConsoleCmd(),
+		newIdleCmd())
 	if err := root.ExecuteContext(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "peers:", err)
 		os.Exit(1)

@@ -94,6 +94,14 @@ var upkeepWorkloads = []workload{
 	newWorkload("compact", "Compaction, half obsolete", "bench --op compact").inRounds(1).
 		guardedRow(rate).guardedRow(cpuRate, comparison{baseline, 0}),
 	newWorkload("push-compact", "Push during compaction", "bench --op push-compact").inRounds(1).guardedRow(p99, comparison{baseline, 0}),
+	idleWorkload("idle", "1 queue of 1,000,000 partitions", "--partitions 1000000"),
+	idleWorkload("idle-queues", "10,000 queues of 100 partitions", "--queues 10000 --partitions 100"),
+}
+
+// idleWorkload lasts longer than the ten minutes between measurements of the retained bytes.
+func idleWorkload(name, title, flags string) workload {
+	return newWorkload(name, "Idle, "+title, "idle --seconds 620 "+flags).inRounds(1).
+		row(load, comparison{absolute, 5}, comparison{released, 0})
 }
 
 var counterWorkloads = []workload{

@@ -115,6 +115,8 @@ var (
 	cpu     = figure{"CPU ms", true, func(r *benchkit.Result) float64 { return orZero(r.PostgresCPUus) / 1e3 }}
 	// cost is the CPU time of PostgreSQL and the server.
 	cost = figure{"CPU µs/message", true, func(r *benchkit.Result) float64 { return orZero(r.PostgresCPUus) + orZero(r.ServerCPUus) }}
+	// load is the same time as a share of the elapsed time.
+	load = figure{"% of a core", true, func(r *benchkit.Result) float64 { return cost.read(r) * r.MessagesPerS / 1e4 }}
 )
 
 func orZero(v *float64) float64 {
