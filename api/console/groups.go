@@ -44,9 +44,9 @@ func loadGroups(r *request) (ui.Node, error) {
 		sort.by("age", ui.Num("Oldest")), ui.Num("Partitions behind"), ui.Num("Consumed"), ui.Col("Last active"))
 	var at *time.Time
 	for _, g := range list.Groups {
-		at = cmp.Or(at, g.CountedAt)
+		at = earlier(at, g.CountedAt)
 		table.Add(g.Queue+"\x00"+g.ConsumerGroup, groupLink(g.Queue, g.ConsumerGroup), queueLink(g.Queue), ui.Badge(groupState(g)),
-			counted(g.CountedAt, ui.Count(g.Lag)), age(g.OldestPendingAt), counted(g.CountedAt, ui.Count(g.LaggingPartitions)),
+			counted(g.CountedAt, ui.Count(g.Lag)), ageWhenCounted(g.OldestPendingAt, g.CountedAt), counted(g.CountedAt, ui.Count(g.LaggingPartitions)),
 			counted(g.CountedAt, perSecond(g.ConsumedPerSecond)), ui.Optional(g.LastActiveAt, ui.Time))
 	}
 	return ui.Join(table, r.pager(ui.Plural(list.Total, "group")+". "+countedAt(at), list.Next)), nil
@@ -80,7 +80,7 @@ func loadGroupCounts(r *request) (ui.Node, error) {
 	g, err := groupStats(r)
 	return ui.Join(ui.Figures(
 		ui.Labeled("Lag", counted(g.CountedAt, ui.Count(g.Lag))),
-		ui.Labeled("Oldest pending", age(g.OldestPendingAt)),
+		ui.Labeled("Oldest pending", ageWhenCounted(g.OldestPendingAt, g.CountedAt)),
 		ui.Labeled("Consumed", counted(g.CountedAt, perSecond(g.ConsumedPerSecond))),
 		ui.Labeled("Partitions behind", counted(g.CountedAt, ui.Count(g.LaggingPartitions))),
 		ui.Labeled("Partitions stuck", counted(g.CountedAt, ui.Count(g.StuckPartitions))),

@@ -17,6 +17,7 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/console"
+	"regent.local/regent/api/console/internal/ui"
 )
 
 const markup = `"'><marquee id=x>a/b?&amp;%2F#`
@@ -215,4 +216,22 @@ func TestDisabledStoreIsNotAnOutage(t *testing.T) {
 	page := s.get("kv?namespace=settings")
 	require.Empty(t, page.elements("data-unavailable"))
 	require.Contains(t, page.text(), "disabled")
+}
+
+// Queues are counted at different times. A list states the oldest, and shows ages as they were at each count.
+func TestListsStateTheirOldestCount(t *testing.T) {
+	s := newSite(t)
+	for _, name := range []string{"a", "b"} {
+		s.sql(`SELECT queen.push_v1($1, '1')`, name)
+		s.sql(`SELECT queen.pop_v1($1, 1, 'g', p_subscription_mode => 'all')`, name)
+	}
+	s.sql(`SELECT queen.log_refresh_all_stats_v1()`)
+	s.sql(`UPDATE queen.stats SET last_computed_at = '2020-01-01 10:00:42Z', oldest_pending_at = '2020-01-01 10:00:00Z'
+		WHERE queue_id = (SELECT id FROM queen.queues WHERE name = 'b')`)
+	s.sql(`UPDATE queen.group_stats g SET oldest_pending_at = s.oldest_pending_at FROM queen.stats s WHERE s.queue_id = g.queue_id`)
+	for _, page := range []string{"queues?sort=name", "groups?sort=name"} {
+		text := s.text(page)
+		require.Contains(t, text, "at 10:00:42 UTC", page)
+		require.Contains(t, text, ui.FormatSeconds(42), page)
+	}
 }

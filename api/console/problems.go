@@ -14,8 +14,8 @@ import (
 const (
 	// problemsPerKind limits the overview to the worst groups, queues and sinks.
 	problemsPerKind = 5
-	// staleAfter is the age at which stored counts are a problem.
-	staleAfter = 5 * time.Minute
+	// staleAfter is the age at which stored counts are a problem. Those of a very large queue are minutes old.
+	staleAfter = 15 * time.Minute
 )
 
 func loadProblems(r *request) (ui.Node, error) {

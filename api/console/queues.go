@@ -27,7 +27,7 @@ func loadQueues(r *request) (ui.Node, error) {
 func queuesNote(list wire.QueueStatsPage) string {
 	var at *time.Time
 	for _, q := range list.Queues {
-		at = cmp.Or(at, q.CountedAt)
+		at = earlier(at, q.CountedAt)
 	}
 	return ui.Plural(list.Total, "queue") + ". " + countedAt(at) + " Sizes are compressed and measured less often."
 }
@@ -40,7 +40,7 @@ func queueTable(queues []wire.QueueStats, by func(key string, column ui.Column) 
 		table.Add(q.Name,
 			ui.Inline(queueLink(q.Name), ui.If(strings.Contains(q.CleanupPolicy, "compact"), ui.Badge(ui.Neutral, "Compacted"))),
 			counted(q.CountedAt, ui.Count(q.Pending)),
-			age(q.OldestPendingAt),
+			ageWhenCounted(q.OldestPendingAt, q.CountedAt),
 			ui.Optional(q.SlowestGroup, func(group string) ui.Node { return groupLink(q.Name, group) }),
 			counted(q.CountedAt, deadLetterCount(q.DeadLetters, params("queue", q.Name))),
 			counted(q.CountedAt, perSecond(q.PushedPerSecond)),
@@ -120,7 +120,7 @@ func loadQueueCounts(r *request) (ui.Node, error) {
 	recent, err := get[wire.StatsHistory](r, "stats/history", params("queue", q.Name, "seconds", "60"))
 	return ui.Join(ui.Figures(
 		ui.Labeled("Pending", counted(q.CountedAt, ui.Count(q.Pending))),
-		ui.Labeled("Oldest pending", age(q.OldestPendingAt)),
+		ui.Labeled("Oldest pending", ageWhenCounted(q.OldestPendingAt, q.CountedAt)),
 		ui.Labeled("Time to drain", ui.Text(timeToDrain(recent.Points))),
 		ui.Labeled("Dead letters", counted(q.CountedAt, deadLetterCount(q.DeadLetters, r.scope("queue")))),
 		ui.Labeled("Retained", counted(q.CountedAt, ui.Count(q.Messages))),
