@@ -1,0 +1,123 @@
+package db
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
+)
+
+// changeReader follows the changes of queue q as a server does.
+type changeReader struct {
+	t        *testing.T
+	db       *dbtest.Database
+	queries  *Queries
+	queue    uuid.UUID
+	position string
+}
+
+func newChangeReader(t *testing.T) *changeReader {
+	t.Helper()
+	db := dbtest.New(t)
+	scalar[string](t, db, `SELECT queen.configure_queue_v1('q')::text`)
+	r := &changeReader{t: t, db: db, queries: New(db.Conn(t)), queue: scalar[uuid.UUID](t, db, `SELECT id FROM queen.queues`)}
+	require.False(t, r.next(100).Complete, "without a position, anything may have changed")
+	return r
+}
+
+func (r *changeReader) next(limit int32) ChangesRow {
+	r.t.Helper()
+	row, err := r.queries.ListChanges(r.t.Context(), ListChangesParams{Position: r.position, QueueIds: []uuid.UUID{r.queue}, MaxRows: limit})
+	require.NoError(r.t, err)
+	r.position = row.Position
+	return row
+}
+
+// Transactions commit in any order, roll back and use savepoints. Each read reports exactly the segments that were
+// committed since the previous one.
+func TestChangesReportEachCommittedPushOnce(t *testing.T) {
+	t.Parallel()
+	r := newChangeReader(t)
+	random := rand.New(rand.NewPCG(1, 2))
+	type writer struct {
+		*dbtest.Session
+		pushed []string
+	}
+	writers := make([]writer, 4)
+	for i := range writers {
+		writers[i].Session = r.db.Session(t, fmt.Sprint("writer ", i))
+		writers[i].Exec(t, begin)
+	}
+	committed := []string{}
+	for step := range 400 {
+		w, partition := &writers[random.IntN(len(writers))], fmt.Sprint("p", step)
+		push := fmt.Sprintf(`SELECT queen.push_v1('q', '1', '%s')`, partition)
+		switch random.IntN(8) {
+		case 0, 1:
+			w.Exec(t, push)
+			w.pushed = append(w.pushed, partition)
+		case 2:
+			w.Exec(t, "SAVEPOINT s")
+			w.Exec(t, push)
+			w.pushed = append(w.pushed, partition)
+		case 3:
+			w.Exec(t, "SAVEPOINT s")
+			w.Exec(t, push)
+			w.Exec(t, "ROLLBACK TO s")
+		case 4:
+			w.Exec(t, "COMMIT AND CHAIN")
+			committed, w.pushed = append(committed, w.pushed...), nil
+		case 5:
+			w.Exec(t, "ROLLBACK AND CHAIN")
+			w.pushed = nil
+		default:
+			row := r.next(1000)
+			require.True(t, row.Complete)
+			require.ElementsMatch(t, committed, scalar[[]string](t, r.db,
+				`SELECT ARRAY(SELECT p.name FROM unnest($1::uuid[]) u (id) JOIN queen.log_partitions p USING (id))`, row.PartitionIds), "step %d", step)
+			committed = nil
+		}
+	}
+}
+
+func TestChangesAreIncompleteIfAnyMayBeMissing(t *testing.T) {
+	t.Parallel()
+	const pushThree = `SELECT count(*) FROM queen.push_many_v1('q', '{1,2,3}', '{a,b,c}')`
+
+	t.Run("more rows than the limit", func(t *testing.T) {
+		r := newChangeReader(t)
+		scalar[int64](t, r.db, pushThree)
+		require.False(t, r.next(2).Complete)
+		scalar[int64](t, r.db, pushThree)
+		row := r.next(3)
+		require.True(t, row.Complete)
+		require.Equal(t, []int64{1, 1, 1}, row.EndOffsets)
+	})
+	t.Run("a position from another server", func(t *testing.T) {
+		r := newChangeReader(t)
+		r.position = "9" + r.position
+		require.False(t, r.next(100).Complete)
+		require.True(t, r.next(100).Complete)
+	})
+	t.Run("transaction ids that went back", func(t *testing.T) {
+		r := newChangeReader(t)
+		server, _, _ := strings.Cut(r.position, " ")
+		r.position = server + " 4000000000:4000000000:"
+		require.False(t, r.next(100).Complete)
+	})
+}
+
+func TestChangesNameReconfiguredQueuesAndOmitOtherPushes(t *testing.T) {
+	t.Parallel()
+	r := newChangeReader(t)
+	scalar[int64](t, r.db, `SELECT count(*) FROM queen.push_v1('other', '1')`)
+	require.Empty(t, r.next(100).PartitionIds)
+	scalar[string](t, r.db, `SELECT queen.configure_queue_v1('q', '{"delayedProcessing": 5}')::text`)
+	require.Equal(t, []string{"q"}, r.next(100).ChangedQueues)
+	require.Empty(t, r.next(100).ChangedQueues)
+}
