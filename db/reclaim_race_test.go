@@ -67,12 +67,12 @@ func TestLatePushAgainstReclaim(t *testing.T) {
 			r.b.Exec(t, begin)
 			r.exec(`CREATE FUNCTION public.slow_push() RETURNS text LANGUAGE plpgsql AS $$
 				DECLARE v_id uuid := (SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL WHERE q.name = 'q');
-				r_part queen.log_partitions;
+				v_tid tid;
 				BEGIN
 					PERFORM pg_advisory_xact_lock(1);
-					SELECT * INTO r_part FROM queen.log_partitions p WHERE p.id = v_id FOR NO KEY UPDATE;
+					SELECT p.ctid INTO v_tid FROM queen.log_partitions p WHERE p.id = v_id FOR NO KEY UPDATE;
 					IF NOT FOUND THEN RETURN 'gone'; END IF;
-					RETURN ((queen._push_group(0, r_part, 0, '{1}', NULL, NULL, NULL, NULL, NULL))[1]).status; -- however long it waited
+					RETURN ((queen._append(ARRAY[ROW(0, v_id, 1, 1, 0, false, NULL)::queen._push_group], ARRAY[v_tid], '{1}', NULL, NULL, NULL, NULL))[1]).status; -- however long it waited
 				END $$`)
 			r.a.Exec(t, begin)
 			r.a.Exec(t, "SELECT pg_advisory_xact_lock(1)")

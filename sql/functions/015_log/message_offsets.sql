@@ -14,7 +14,9 @@ LANGUAGE sql STABLE AS $$
     ) s
     CROSS JOIN LATERAL (
         SELECT coalesce(u.kept, u.counted) AS at
-        FROM (SELECT unnest(s.offsets) AS kept, generate_series(s.base_offset, s.base_offset + s.frames - 1) AS counted) u
+        FROM (
+            SELECT unnest(s.offsets) AS kept, generate_series(s.base_offset, s.base_offset + s.frames - 1) AS counted
+        ) u
     ) m
     WHERE m.at >= p_from
     LIMIT p_limit

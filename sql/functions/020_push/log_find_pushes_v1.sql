@@ -19,7 +19,7 @@ SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 AS $$
 DECLARE
-    r_parts record;
+    v_ids uuid[];
     v_since timestamptz := clock_timestamp() - make_interval(secs => p_within_seconds);
 BEGIN
     IF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_nonces)) THEN
@@ -28,11 +28,11 @@ BEGIN
         FROM cardinality(p_queues) THEN
         PERFORM queen._raise('QN400', 'p_queues, p_partitions and p_nonces must have one element a group', 'p_nonces');
     END IF;
-    r_parts := queen._resolve_partitions(p_queues, p_partitions, queen._tenant(p_tenant_id));
+    v_ids := queen._partition_ids(p_queues, p_partitions, queen._tenant(p_tenant_id));
     RETURN QUERY
     SELECT (g.ord - 1)::integer, f.id_base, f.frames,
            CASE WHEN s.offsets IS NULL THEN s.transaction_ids ELSE queen._ids_as_pushed(s) END
-    FROM unnest(r_parts.ids, p_nonces) WITH ORDINALITY g (id, nonce, ord)
+    FROM unnest(v_ids, p_nonces) WITH ORDINALITY g (id, nonce, ord)
     CROSS JOIN LATERAL queen.log_find_push_v1(g.id, g.nonce, v_since) f
     JOIN queen.log_segments s ON s.partition_id = g.id AND s.base_offset = f.base_offset
     WHERE g.id IS NOT NULL

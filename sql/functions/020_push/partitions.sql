@@ -50,64 +50,67 @@ EXCEPTION WHEN lock_not_available THEN
 END $$;
 REVOKE ALL ON FUNCTION queen._provision_unless_busy(text[], text[], uuid) FROM PUBLIC;
 
--- Returns the partition id, deduplication window and encryption flag of each (queue, partition) pair, or NULL where it
--- is missing. VOLATILE, so that a second call sees what was just created.
-CREATE OR REPLACE FUNCTION queen._resolve_partitions(
+-- Returns the groups of a push in partition id order. Those whose partition is missing come last. VOLATILE, so that a
+-- second call sees what was just created.
+CREATE OR REPLACE FUNCTION queen._resolve_groups(
     p_queues text[],
     p_partitions text[],
     p_tenant_id uuid,
-    OUT ids uuid[],
-    OUT windows integer[],
-    OUT encrypted boolean[]
-)
-LANGUAGE plpgsql VOLATILE AS $$
-BEGIN
-    -- Sort once for all three aggregates.
-    SELECT array_agg(r.id), array_agg(r.dedup_window_seconds), array_agg(r.encryption_enabled)
-    INTO ids, windows, encrypted
-    FROM (
-        SELECT q.dedup_window_seconds, q.encryption_enabled, (
-                   -- An ordered range forces the name index; another index would scan the whole queue.
-                   SELECT p.id FROM queen.log_partitions p
-                   WHERE p.queue_id = q.id AND p.name BETWEEN g.part AND g.part
-                   ORDER BY p.name
-                   LIMIT 1) AS id
-        FROM unnest(p_queues, p_partitions) WITH ORDINALITY g (queue, part, ord)
-        LEFT JOIN LATERAL queen._named_queue(p_tenant_id, g.queue) q ON true
-        ORDER BY g.ord
-    ) r;
-END $$;
-REVOKE ALL ON FUNCTION queen._resolve_partitions(text[], text[], uuid) FROM PUBLIC;
-
-/*
- * Locks the partitions of p_groups, which must be in partition id order, and returns the groups whose partition it
- * locked.
- *
- * Locks:     partition rows in id order, FOR NO KEY UPDATE; with p_skip_locked, SKIP LOCKED.
- * Raises:    40001 if a partition has been deleted, unless p_skip_locked is set.
- */
-CREATE OR REPLACE FUNCTION queen._lock_partitions(p_partition_ids uuid[], p_groups integer[],
-    p_skip_locked boolean) RETURNS integer[]
+    p_counts integer[] DEFAULT NULL,
+    p_nonces bigint[] DEFAULT NULL
+) RETURNS queen._push_group[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_ids uuid[];
+    v_ends integer[] := queen._running_sums(p_counts);
 BEGIN
-    IF p_skip_locked THEN
-        -- Try each partition only once. Otherwise a later group could get the lock and overtake an earlier one.
-        v_ids := ARRAY(SELECT id FROM queen.log_partitions
-            WHERE id = ANY (ARRAY(SELECT p_partition_ids[g.i] FROM unnest(p_groups) g (i)))
-                       ORDER BY id FOR NO KEY UPDATE SKIP LOCKED);
-        IF cardinality(v_ids) < cardinality(p_groups) THEN
-            RETURN ARRAY(SELECT g.i FROM unnest(p_groups) WITH ORDINALITY g (i, ord)
-                WHERE p_partition_ids[g.i] = ANY (v_ids) ORDER BY g.ord);
-        END IF;
+    RETURN ARRAY(
+        SELECT ROW(g.i - 1, p.id, v_ends[g.i] - p_counts[g.i] + 1, v_ends[g.i], q.dedup_window_seconds,
+            q.encryption_enabled, p_nonces[g.i])::queen._push_group
+        FROM (SELECT generate_series(1, cardinality(p_queues)) AS i) g
+        LEFT JOIN LATERAL queen._named_queue(p_tenant_id, p_queues[g.i]) q ON true
+        LEFT JOIN LATERAL (
+            -- An ordered range forces the name index; another index would scan the whole queue.
+            SELECT x.id FROM queen.log_partitions x
+            WHERE x.queue_id = q.id AND x.name BETWEEN p_partitions[g.i] AND p_partitions[g.i]
+            ORDER BY x.name LIMIT 1
+        ) p ON true
+        ORDER BY p.id, g.i);
+END $$;
+REVOKE ALL ON FUNCTION queen._resolve_groups(text[], text[], uuid, integer[], bigint[]) FROM PUBLIC;
+
+-- Returns the id of each (queue, partition) pair, or NULL where it is missing.
+CREATE OR REPLACE FUNCTION queen._partition_ids(p_queues text[], p_partitions text[], p_tenant_id uuid) RETURNS uuid[]
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN ARRAY(
+        SELECT g.partition_id FROM unnest(queen._resolve_groups(p_queues, p_partitions, p_tenant_id)) g ORDER BY g.grp);
+END $$;
+REVOKE ALL ON FUNCTION queen._partition_ids(text[], text[], uuid) FROM PUBLIC;
+
+/*
+ * Locks the partitions of groups that are in partition id order, and returns the location of each row. With
+ * p_skip_locked, it is NULL for a partition that is locked or missing.
+ *
+ * Locks:     partition rows in id order, FOR NO KEY UPDATE.
+ * Raises:    40001 if a partition has been deleted, unless p_skip_locked is set.
+ */
+CREATE OR REPLACE FUNCTION queen._lock_partitions(p_groups queen._push_group[], p_skip_locked boolean) RETURNS tid[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_tids tid[];
+BEGIN
     -- One subquery per element locks in id order under any plan; a join can deadlock.
-    ELSIF EXISTS (
-        SELECT FROM unnest(p_groups) g (i)
-        WHERE (SELECT true FROM queen.log_partitions p WHERE p.id = p_partition_ids[g.i] FOR NO KEY UPDATE) IS NULL
-    ) THEN
+    IF p_skip_locked THEN
+        RETURN ARRAY(
+            SELECT (SELECT p.ctid FROM queen.log_partitions p WHERE p.id = g.partition_id FOR NO KEY UPDATE SKIP LOCKED)
+            FROM unnest(p_groups) g);
+    END IF;
+    v_tids := ARRAY(
+        SELECT (SELECT p.ctid FROM queen.log_partitions p WHERE p.id = g.partition_id FOR NO KEY UPDATE)
+        FROM unnest(p_groups) g);
+    IF array_position(v_tids, NULL) IS NOT NULL THEN
         PERFORM queen._raise('40001', 'the partition was removed meanwhile; retry the call');
     END IF;
-    RETURN p_groups;
+    RETURN v_tids;
 END $$;
-REVOKE ALL ON FUNCTION queen._lock_partitions(uuid[], integer[], boolean) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._lock_partitions(queen._push_group[], boolean) FROM PUBLIC;

@@ -19,68 +19,87 @@ CREATE OR REPLACE FUNCTION queen._push_groups(
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_rows queen.push_row[];
-    v_wide queen.push_row[];
-    r_parts record;
-    r_part queen.log_partitions;
-    v_ends integer[];
-    v_groups integer[]; -- the groups to store, in partition id order
-    v_held integer[];   -- those whose partition is locked
-    v_at integer := 1;  -- position in v_wide
-    v_from integer;
-    v_to integer;
+    r_group queen._push_group;
+    v_rows queen.push_row[] := '{}';
+    v_waiting queen._push_group[] := queen._resolve_groups(p_queues, p_partitions, p_tenant_id, p_counts, p_nonces);
+    v_groups queen._push_group[];
+    v_later queen._push_group[];
+    v_tids tid[];
+    v_busy uuid[];
+    v_previous uuid;
     v_i integer;
 BEGIN
-    r_parts := queen._resolve_partitions(p_queues, p_partitions, p_tenant_id);
-    IF array_position(r_parts.ids, NULL) IS NOT NULL THEN
+    IF v_waiting[cardinality(v_waiting)].partition_id IS NULL THEN
         IF p_skip_locked THEN
             PERFORM queen._provision_unless_busy(p_queues, p_partitions, p_tenant_id);
         ELSE
             PERFORM queen._provision(p_queues, p_partitions, p_tenant_id);
         END IF;
-        r_parts := queen._resolve_partitions(p_queues, p_partitions, p_tenant_id);
-        IF array_position(r_parts.ids, NULL) IS NOT NULL AND NOT p_skip_locked THEN
+        v_waiting := queen._resolve_groups(p_queues, p_partitions, p_tenant_id, p_counts, p_nonces);
+        IF v_waiting[cardinality(v_waiting)].partition_id IS NULL AND NOT p_skip_locked THEN
             PERFORM queen._raise('40001', 'a queue was deleted meanwhile; retry the call');
         END IF;
     END IF;
-    v_ends := queen._running_sums(p_counts);
-    v_groups := ARRAY(SELECT u.ord::integer FROM unnest(r_parts.ids) WITH ORDINALITY u (id, ord)
-        WHERE p_counts[u.ord] > 0 ORDER BY u.id, u.ord);
-    IF true = ANY (r_parts.encrypted || p_sealed) THEN
-        FOREACH v_i IN ARRAY v_groups LOOP
-            IF coalesce(p_sealed[v_i], r_parts.encrypted[v_i]) <> r_parts.encrypted[v_i]
-               OR r_parts.encrypted[v_i]
-               AND NOT queen._are_envelopes(p_payloads[v_ends[v_i] - p_counts[v_i] + 1 : v_ends[v_i]]) THEN
-                v_rows := v_rows || queen._unstored_row(v_i - 1, 'failed', r_parts.encrypted[v_i]);
-                v_groups := array_remove(v_groups, v_i);
+    p_ids := queen._unless_all_null(p_ids);
+    -- Each pass stores the first remaining group of every partition, so one is usually enough.
+    LOOP
+        FOREACH r_group IN ARRAY v_waiting LOOP
+            CONTINUE WHEN r_group.last_item < r_group.first_item;
+            IF (r_group.encrypted OR p_sealed[r_group.grp + 1])
+               AND queen._breaks_encryption(r_group, p_sealed[r_group.grp + 1], p_payloads) THEN
+                v_rows := array_append(v_rows, queen._unstored_row(r_group.grp, 'failed', r_group.encrypted));
+            ELSIF r_group.partition_id = ANY (v_busy) THEN
+                -- Trying the lock again could let this group overtake an earlier one.
+                v_rows := array_append(v_rows, queen._unstored_row(r_group.grp, 'busy'));
+            ELSIF r_group.partition_id = v_previous THEN
+                v_later := array_append(v_later, r_group);
+            ELSE
+                v_groups := array_append(v_groups, r_group);
+                v_previous := r_group.partition_id;
             END IF;
         END LOOP;
-    END IF;
-    v_held := queen._lock_partitions(r_parts.ids, v_groups, p_skip_locked);
-    IF cardinality(v_held) > 1 THEN
-        v_wide := queen._push_wide(v_held, r_parts.ids, r_parts.windows, p_counts, v_ends, p_payloads,
-            queen._unless_all_null(p_ids), p_keys, p_trace_ids, p_producer_subs, p_nonces, p_message_ids);
-    END IF;
-    IF cardinality(v_wide) = cardinality(v_groups) THEN
-        RETURN v_wide || v_rows;
-    END IF;
-    FOREACH v_i IN ARRAY v_groups
-    LOOP
-        IF v_i = (v_wide[v_at]).grp + 1 THEN
-            v_at := v_at + 1;
-            CONTINUE;
-        ELSIF cardinality(v_held) < cardinality(v_groups) AND NOT v_i = ANY (v_held) THEN
-            v_rows := v_rows || queen._unstored_row(v_i - 1, 'busy');
-            CONTINUE;
-        END IF;
-        v_to := v_ends[v_i];
-        v_from := v_to - p_counts[v_i] + 1;
-        SELECT * INTO r_part FROM queen.log_partitions WHERE id = r_parts.ids[v_i];
-        v_rows := v_rows || queen._push_group(v_i - 1, r_part, r_parts.windows[v_i], p_payloads[v_from : v_to],
-            queen._unless_all_null(p_ids[v_from : v_to]), p_keys[v_from : v_to], p_trace_ids[v_from : v_to],
-            p_producer_subs[v_from : v_to], p_nonces[v_i], p_message_ids[v_from : v_to]);
+        EXIT WHEN v_groups IS NULL;
+        v_tids := queen._lock_partitions(v_groups, p_skip_locked);
+        v_rows := v_rows || queen._append(v_groups, v_tids, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
+            p_message_ids);
+        FOREACH v_i IN ARRAY array_positions(v_tids, NULL) LOOP
+            v_rows := array_append(v_rows, queen._unstored_row(v_groups[v_i].grp, 'busy'));
+            v_busy := array_append(v_busy, v_groups[v_i].partition_id);
+        END LOOP;
+        EXIT WHEN v_later IS NULL;
+        v_waiting := v_later;
+        v_groups := NULL;
+        v_later := NULL;
+        v_previous := NULL;
     END LOOP;
-    RETURN v_wide || v_rows;
+    RETURN v_rows;
 END $$;
 REVOKE ALL ON FUNCTION queen._push_groups(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,
     text[], text[], boolean[], uuid[]) FROM PUBLIC;
+
+-- Reports whether a group has plaintext for an encrypted queue, or whether p_sealed disagrees with the queue.
+CREATE OR REPLACE FUNCTION queen._breaks_encryption(r_group queen._push_group, p_sealed boolean, p_payloads text[])
+RETURNS boolean
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    RETURN (p_sealed <> r_group.encrypted OR r_group.encrypted
+        AND NOT queen._are_envelopes(queen._elements(p_payloads, r_group.first_item, r_group.last_item))) IS TRUE;
+END $$;
+REVOKE ALL ON FUNCTION queen._breaks_encryption(queen._push_group, boolean, text[]) FROM PUBLIC;
+
+-- Returns the result for a group that was not stored: busy, or failed because its encryption does not match the
+-- queue's.
+CREATE OR REPLACE FUNCTION queen._unstored_row(
+    p_grp integer,
+    p_status text,
+    p_encrypted boolean DEFAULT NULL
+) RETURNS queen.push_row
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT ROW(p_grp, p_status, NULL, -1, NULL, NULL, 0, 0, NULL, NULL, NULL,
+        CASE WHEN p_status = 'failed' THEN 'QN409' END,
+        CASE p_encrypted
+            WHEN true THEN 'the queue is encrypted: only envelopes of a server may be stored in it, so push over HTTP'
+            WHEN false THEN 'the queue is not encrypted: its payloads are stored as they are'
+        END)::queen.push_row
+$$;
+REVOKE ALL ON FUNCTION queen._unstored_row(integer, text, boolean) FROM PUBLIC;

@@ -1,6 +1,6 @@
--- Stores one group of unencrypted messages in the named partition. If the partition is missing or busy, the queue is
--- encrypted or the isolation level is not READ COMMITTED, _push handles the call. Locks and errors are those of
--- log_push_v1.
+-- Stores one group of unencrypted messages in the named partition. One lock cannot be taken out of order, so it is
+-- taken during the lookup. If the partition is missing or busy, the queue is encrypted or the isolation level is not
+-- READ COMMITTED, _push handles the call. Locks and errors are those of log_push_v1.
 CREATE OR REPLACE FUNCTION queen._push_partition(
     p_tenant_id uuid,
     p_queue text,
@@ -18,22 +18,25 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_queue_id uuid;
     v_window integer;
-    r_part queen.log_partitions;
+    v_id uuid;
+    v_tid tid;
 BEGIN
     SELECT q.id, q.dedup_window_seconds INTO v_queue_id, v_window FROM queen.queues q
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled;
     -- An ordered range forces the name index.
     IF p_skip_locked THEN
-        SELECT * INTO r_part FROM queen.log_partitions p
+        SELECT p.id, p.ctid INTO v_id, v_tid FROM queen.log_partitions p
         WHERE p.queue_id = v_queue_id AND p.name BETWEEN p_partition AND p_partition
         ORDER BY p.name FOR NO KEY UPDATE SKIP LOCKED;
     ELSE
-        SELECT * INTO r_part FROM queen.log_partitions p
+        SELECT p.id, p.ctid INTO v_id, v_tid FROM queen.log_partitions p
         WHERE p.queue_id = v_queue_id AND p.name BETWEEN p_partition AND p_partition
         ORDER BY p.name FOR NO KEY UPDATE;
     END IF;
     IF FOUND AND current_setting('transaction_isolation') = 'read committed' THEN
-        RETURN queen._push_group(0, r_part, v_window, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, p_nonce);
+        RETURN queen._append(
+            ARRAY[ROW(0, v_id, 1, cardinality(p_payloads), v_window, false, p_nonce)::queen._push_group], ARRAY[v_tid],
+            p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs);
     END IF;
     RETURN queen._push(ARRAY[p_queue], ARRAY[p_partition], ARRAY[cardinality(p_payloads)], p_payloads, p_ids, p_keys,
         ARRAY[p_nonce], p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, ARRAY[p_sealed]);

@@ -1,47 +1,73 @@
-/*
- * Returns what the next segment of a partition continues from: its first offset, its lowest allowed timestamp, the
- * running byte count and the highest id. The arguments are columns of the partition row. The function is inlined.
- *
- * Locks:     the caller must have locked the partition row in an earlier statement.
- * Bounds:    three index lookups.
- */
-CREATE OR REPLACE FUNCTION queen._tail(
-    p_partition_id uuid,
-    p_log_start bigint,
-    p_txns_start bigint,
-    p_last_offset bigint,
-    p_last_stamp timestamptz,
-    p_last_cum bigint
-) RETURNS TABLE (next bigint, stamp timestamptz, cum bigint, high text)
-LANGUAGE sql STABLE AS $$
-    SELECT greatest(p_last_offset, s.end_offset) + 1,
-           greatest(now(), greatest(p_last_stamp, s.created_at) + interval '1 microsecond',
-               (SELECT m.marked_at FROM queen.clock_marks m WHERE m.marked_at > now() ORDER BY 1 DESC LIMIT 1)),
-           coalesce(s.cum_bytes, p_last_cum),
-           coalesce((
-               SELECT x.high FROM queen.log_txns x
-               WHERE x.partition_id = p_partition_id AND x.base_offset >= greatest(p_txns_start, s.base_offset)
-               ORDER BY x.base_offset DESC LIMIT 1), '')
-    FROM (SELECT) one
-    LEFT JOIN (
-        SELECT l.base_offset, l.end_offset, l.created_at, l.cum_bytes FROM queen.log_segments l
-        WHERE l.partition_id = p_partition_id AND l.base_offset >= p_log_start
-        ORDER BY l.base_offset DESC LIMIT 1
-    ) s ON true
-$$;
-REVOKE ALL ON FUNCTION queen._tail(uuid, bigint, bigint, bigint, timestamptz, bigint) FROM PUBLIC;
+-- Builds the first segment of a group. A segment holds at most 1000 frames and 1 MiB, or one larger frame. In the
+-- sidecar, a frame without a transaction id uses its message id.
+CREATE OR REPLACE FUNCTION queen._build_segment(
+    r_group queen._placed_group,
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[]
+) RETURNS queen._new_segment
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_first integer := r_group.first_item;
+    v_last integer := least(r_group.last_item, r_group.first_item + 999);
+    v_id_base uuid := queen._id_base(r_group.next_stamp, coalesce(r_group.nonce, queen._draw_nonce()));
+    v_payloads text[];
+    v_ids text[];
+    v_keys text[];
+    v_bytes bigint;
+    v_hashes bigint[];
+    v_lowest text;
+    v_highest text;
+BEGIN
+    WHILE v_last > v_first LOOP
+        v_payloads := queen._elements(p_payloads, v_first, v_last);
+        v_ids := queen._elements(p_ids, v_first, v_last);
+        v_keys := queen._elements(p_keys, v_first, v_last);
+        SELECT s.bytes, s.hashes, s.lowest, s.highest INTO v_bytes, v_hashes, v_lowest, v_highest
+        FROM queen._summarize(v_payloads, v_ids, v_keys, v_id_base::text, queen._id_seed(r_group.partition_id)) s;
+        IF v_bytes <= 1048576 THEN
+            RETURN ROW(r_group.partition_id, r_group.next_offset, v_last - v_first + 1, r_group.next_stamp, v_id_base,
+                v_bytes, r_group.cum_bytes + v_bytes, v_first, v_last, v_payloads, v_ids, v_keys, v_hashes, v_lowest,
+                v_highest, r_group.highest_id)::queen._new_segment;
+        END IF;
+        v_last := v_first + queen._frames_that_fit(v_payloads, v_ids, v_keys) - 1;
+    END LOOP;
+    -- One frame needs no aggregates.
+    v_bytes := octet_length(p_payloads[v_first]) + octet_length(concat(p_ids[v_first], p_keys[v_first]));
+    v_lowest := coalesce(p_ids[v_first], v_id_base::text);
+    RETURN ROW(r_group.partition_id, r_group.next_offset, 1, r_group.next_stamp, v_id_base,
+        v_bytes, r_group.cum_bytes + v_bytes, v_first, v_first, ARRAY[p_payloads[v_first]],
+        CASE WHEN p_ids[v_first] IS NOT NULL THEN ARRAY[v_lowest] END,
+        CASE WHEN p_keys[v_first] IS NOT NULL THEN ARRAY[p_keys[v_first]] END,
+        ARRAY[hashtextextended(v_lowest COLLATE "C", queen._id_seed(r_group.partition_id))], left(v_lowest, 64),
+        left(v_lowest, 64), r_group.highest_id)::queen._new_segment;
+END $$;
+REVOKE ALL ON FUNCTION queen._build_segment(queen._placed_group, text[], text[], text[]) FROM PUBLIC;
 
--- Returns the size of a segment, and the hashes and range of its ids for the sidecar. A frame without a transaction id
--- uses its message id. The function is inlined.
+-- Returns the part of a group that follows one of its segments.
+CREATE OR REPLACE FUNCTION queen._rest_of_group(r_group queen._placed_group, r_segment queen._new_segment)
+RETURNS queen._placed_group
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    r_group.first_item := r_segment.last_item + 1;
+    r_group.next_offset := r_segment.base_offset + r_segment.frames;
+    r_group.next_stamp := r_segment.created_at + interval '1 microsecond';
+    r_group.cum_bytes := r_segment.cum_bytes;
+    r_group.highest_id := greatest(r_segment.highest_earlier_id COLLATE "C", r_segment.highest_id);
+    RETURN r_group;
+END $$;
+REVOKE ALL ON FUNCTION queen._rest_of_group(queen._placed_group, queen._new_segment) FROM PUBLIC;
+
+-- Returns the size of a segment, and the hashes and range of its ids. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._summarize(
     p_payloads text[],
     p_ids text[],
     p_keys text[],
     p_id_base text,
     p_seed bigint
-) RETURNS TABLE (bytes bigint, hashes bigint[], lo text, hi text)
+) RETURNS TABLE (bytes bigint, hashes bigint[], lowest text, highest text)
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT sum(f.bytes), array_agg(hashtextextended(f.id, p_seed)), left(min(f.id), 64), left(max(f.id), 64)
+    SELECT sum(f.bytes), array_agg(hashtextextended(f.id, (SELECT p_seed))), left(min(f.id), 64), left(max(f.id), 64)
     FROM (
         SELECT octet_length(u.payload) + coalesce(octet_length(u.id), 0) + coalesce(octet_length(u.key), 0) AS bytes,
                coalesce(u.id, (SELECT left(p_id_base, 31)) || lpad(to_hex(u.k), 5, '0')) COLLATE "C" AS id
@@ -55,40 +81,18 @@ LANGUAGE sql IMMUTABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._summarize(text[], text[], text[], text, bigint) FROM PUBLIC;
 
--- Reports whether a push with this timestamp must update the partition row.
-CREATE OR REPLACE FUNCTION queen._writes_head(
-    r_part queen.log_partitions,
-    p_stamp timestamptz
-) RETURNS boolean
-LANGUAGE sql STABLE PARALLEL SAFE AS $$
-    SELECT r_part.settled OR r_part.last_write_at < p_stamp - interval '1 second'
-        OR r_part.oldest_live_at IS NULL OR r_part.oldest_txn_at IS NULL
-$$;
-REVOKE ALL ON FUNCTION queen._writes_head(queen.log_partitions, timestamptz) FROM PUBLIC;
-
--- Reports whether a partition is settled after a push with this timestamp. If pushes are more than a second apart,
--- each updates the partition row anyway, and neither readers nor the settler need to look up the last segment. The
--- timestamp of an unsettled row can be a second behind.
-CREATE OR REPLACE FUNCTION queen._push_settles(p_settled boolean, p_last_stamp timestamptz, p_stamp timestamptz)
-RETURNS boolean
-LANGUAGE sql STABLE PARALLEL SAFE AS $$
-    SELECT (p_last_stamp < p_stamp - CASE WHEN p_settled THEN interval '1 s' ELSE interval '2 s' END) IS TRUE
-$$;
-REVOKE ALL ON FUNCTION queen._push_settles(boolean, timestamptz, timestamptz) FROM PUBLIC;
-
--- Returns the result for a group that was not stored: busy, or failed because its encryption does not match the
--- queue's.
-CREATE OR REPLACE FUNCTION queen._unstored_row(
-    p_grp integer,
-    p_status text,
-    p_encrypted boolean DEFAULT NULL
-) RETURNS queen.push_row
-LANGUAGE sql IMMUTABLE AS $$
-    SELECT ROW(p_grp, p_status, NULL, -1, NULL, NULL, 0, 0, NULL, NULL, NULL,
-        CASE WHEN p_status = 'failed' THEN 'QN409' END,
-        CASE p_encrypted
-            WHEN true THEN 'the queue is encrypted: only envelopes of a server may be stored in it, so push over HTTP'
-            WHEN false THEN 'the queue is not encrypted: its payloads are stored as they are'
-        END)::queen.push_row
-$$;
-REVOKE ALL ON FUNCTION queen._unstored_row(integer, text, boolean) FROM PUBLIC;
+-- Returns how many of the leading frames fit into 1 MiB, but at least 1.
+CREATE OR REPLACE FUNCTION queen._frames_that_fit(p_payloads text[], p_ids text[], p_keys text[]) RETURNS integer
+LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE AS $$
+DECLARE
+    v_bytes bigint := 0;
+BEGIN
+    FOR i IN 1..cardinality(p_payloads) LOOP
+        v_bytes := v_bytes + octet_length(p_payloads[i]) + octet_length(concat(p_ids[i], p_keys[i]));
+        IF v_bytes > 1048576 THEN
+            RETURN greatest(i - 1, 1);
+        END IF;
+    END LOOP;
+    RETURN cardinality(p_payloads);
+END $$;
+REVOKE ALL ON FUNCTION queen._frames_that_fit(text[], text[], text[]) FROM PUBLIC;

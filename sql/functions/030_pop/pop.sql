@@ -26,7 +26,8 @@ BEGIN
             EXIT WHEN v_slices IS NOT NULL OR v_batches IS NULL;
         END LOOP;
     END IF;
-    IF r_pop.separate_leases IS NOT TRUE AND v_slices[1].partition_id <> v_slices[cardinality(v_slices)].partition_id THEN
+    IF r_pop.separate_leases IS NOT TRUE
+       AND v_slices[1].partition_id <> v_slices[cardinality(v_slices)].partition_id THEN
         PERFORM queen._record_lease_members(v_slices);
     END IF;
     RETURN v_slices;

@@ -5,7 +5,8 @@ LANGUAGE sql IMMUTABLE AS $$
            s.segment_base, s.first_offset, s.last_offset, s.payloads, s.transaction_ids, s.keys, s.trace_ids,
            s.producer_subs, s.offsets, NULL::boolean, NULL::boolean, s.skipped
     FROM unnest(p_slices) whole
-    CROSS JOIN LATERAL unnest(CASE WHEN whole.message_ids IS NULL THEN ARRAY[whole] ELSE queen._split_slice(whole) END) s
+    CROSS JOIN LATERAL unnest(
+        CASE WHEN whole.message_ids IS NULL THEN ARRAY[whole] ELSE queen._split_slice(whole) END) s
 $$;
 REVOKE ALL ON FUNCTION queen._pop_rows(queen.slice_row[]) FROM PUBLIC;
 

@@ -59,7 +59,8 @@ BEGIN
                 v_leases[i] := NULL;
             END IF;
         END LOOP;
-        FOREACH r_done IN ARRAY queen._advance_cursors(v_tenant, p_partition_ids, p_consumer_groups, v_leases, NULL) LOOP
+        FOREACH r_done IN ARRAY queen._advance_cursors(v_tenant, p_partition_ids, p_consumer_groups, v_leases, NULL)
+        LOOP
             v_done := array_append(v_done, r_done.item + 1);
             FOR i IN v_ends[r_done.item + 1] - p_counts[r_done.item + 1]..v_ends[r_done.item + 1] - 1 LOOP
                 RETURN NEXT ROW(i, true, NULL, true, false, false, NULL)::queen.ack_row;

@@ -31,7 +31,7 @@ BEGIN
     END IF;
     BEGIN
         PERFORM queen._provision(ARRAY[r.queue], ARRAY[r.partition], r.tenant_id);
-        v_partition := (queen._resolve_partitions(ARRAY[r.queue], ARRAY[r.partition], r.tenant_id)).ids[1];
+        v_partition := (queen._partition_ids(ARRAY[r.queue], ARRAY[r.partition], r.tenant_id))[1];
         SELECT p.id INTO STRICT v_partition FROM queen.log_partitions p WHERE p.id = v_partition FOR KEY SHARE;
         WITH dead AS (
             DELETE FROM queen.log_timers t WHERE t.ctid = ANY (v_exhausted) RETURNING t.*

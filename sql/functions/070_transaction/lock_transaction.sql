@@ -22,10 +22,10 @@ DECLARE
     v_ids uuid[];
 BEGIN
     IF cardinality(p_queues) > 0 THEN
-        v_ids := (queen._resolve_partitions(p_queues, p_partitions, p_tenant_id)).ids;
+        v_ids := queen._partition_ids(p_queues, p_partitions, p_tenant_id);
         IF array_position(v_ids, NULL) IS NOT NULL THEN
             PERFORM queen._provision(p_queues, p_partitions, p_tenant_id);
-            v_ids := (queen._resolve_partitions(p_queues, p_partitions, p_tenant_id)).ids;
+            v_ids := queen._partition_ids(p_queues, p_partitions, p_tenant_id);
         END IF;
         IF array_position(v_ids, NULL) IS NOT NULL THEN
             PERFORM queen._raise('40001', 'a queue was deleted meanwhile; retry the call');

@@ -82,7 +82,7 @@ REVOKE ALL ON FUNCTION queen._replay_dead_letters(queen.log_partitions, text, in
     FROM PUBLIC;
 
 /*
- * Pushes dead letter payloads through _push_group and returns one result for each.
+ * Pushes dead letter payloads through _append and returns one result for each.
  *
  * Isolation: READ COMMITTED.
  * Bounds:    the given rows.
@@ -103,9 +103,10 @@ BEGIN
     IF p_ids IS NULL THEN
         RETURN;
     END IF;
-    v_rows := queen._push_group(0, r_part, p_window, p_payloads,
+    v_rows := queen._append(ARRAY[ROW(0, r_part.id, 1, cardinality(p_ids), p_window, NULL, NULL)::queen._push_group],
+        ARRAY(SELECT p.ctid FROM queen.log_partitions p WHERE p.id = r_part.id), p_payloads,
         ARRAY(SELECT 'dlq:' || i FROM unnest(p_ids) WITH ORDINALITY u (i, ord) ORDER BY ord),
-        p_keys, p_trace_ids, p_producer_subs, NULL);
+        p_keys, p_trace_ids, p_producer_subs);
     RETURN QUERY
     SELECT p_ids[coalesce(r.items[k + 1], r.first_item + k) + 1], r.status,
            CASE WHEN r.status = 'queued' THEN queen._frame_id(r.id_base, k) ELSE r.item_ids[k + 1] END,

@@ -1,0 +1,62 @@
+-- Row types that the private functions of 020_push pass to each other.
+
+-- Consecutive items of a push that go to one partition.
+CREATE OR REPLACE VIEW queen._push_group AS
+SELECT
+    NULL::integer AS grp,        -- position in the call, from 0
+    NULL::uuid AS partition_id,  -- NULL if the partition does not exist
+    NULL::integer AS first_item, -- positions in the item arrays, from 1
+    NULL::integer AS last_item,
+    NULL::integer AS dedup_window_seconds,
+    NULL::boolean AS encrypted,
+    NULL::bigint AS nonce
+WHERE false;
+
+-- A group with the end of its partition, as read under the lock.
+CREATE OR REPLACE VIEW queen._placed_group AS
+SELECT
+    NULL::integer AS grp,
+    NULL::uuid AS partition_id,
+    NULL::integer AS first_item,
+    NULL::integer AS last_item,
+    NULL::integer AS dedup_window_seconds,
+    NULL::bigint AS nonce,
+    NULL::tid AS partition_tid,
+    NULL::timestamptz AS lazy_until, -- a push up to this time need not update the partition row; NULL if any must
+    NULL::bigint AS txns_start,
+    NULL::bigint AS next_offset,
+    NULL::timestamptz AS next_stamp,
+    NULL::bigint AS cum_bytes,
+    NULL::text AS highest_id         -- the first 64 characters
+WHERE false;
+
+-- A segment that is about to be inserted, with the columns of its sidecar row.
+CREATE OR REPLACE VIEW queen._new_segment AS
+SELECT
+    NULL::uuid AS partition_id,
+    NULL::bigint AS base_offset,
+    NULL::integer AS frames,
+    NULL::timestamptz AS created_at,
+    NULL::uuid AS id_base,
+    NULL::bigint AS bytes,
+    NULL::bigint AS cum_bytes,
+    NULL::integer AS first_item,
+    NULL::integer AS last_item,
+    NULL::text[] AS payloads,
+    NULL::text[] AS transaction_ids,
+    NULL::text[] AS keys,
+    NULL::bigint[] AS hashes,
+    NULL::text AS lowest_id,
+    NULL::text AS highest_id,
+    NULL::text AS highest_earlier_id
+WHERE false;
+
+-- The values that a push copies to a partition row.
+CREATE OR REPLACE VIEW queen._new_head AS
+SELECT
+    NULL::tid AS partition_tid,
+    NULL::bigint AS last_offset,
+    NULL::timestamptz AS first_stamp,
+    NULL::timestamptz AS last_stamp,
+    NULL::bigint AS cum_bytes
+WHERE false;

@@ -1,0 +1,72 @@
+/*
+ * Stores all items of the groups, and returns a row for each segment. The loop only builds rows. One statement then
+ * inserts them, and another updates the partition rows that need it.
+ *
+ * The row of a busy partition is updated once a second, so that an old snapshot elsewhere does not slow pushes down.
+ * If pushes are further apart, each updates it anyway and leaves it settled, which saves readers a lookup. The
+ * timestamp of an unsettled row can be a second behind.
+ *
+ * Locks:     the caller holds the partition rows.
+ */
+CREATE OR REPLACE FUNCTION queen._write_segments(
+    p_groups queen._placed_group[],
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[],
+    p_trace_ids text[],
+    p_producer_subs text[],
+    p_message_ids uuid[]
+) RETURNS queen.push_row[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_group queen._placed_group;
+    r_segment queen._new_segment;
+    v_segments queen._new_segment[];
+    v_heads queen._new_head[];
+    v_rows queen.push_row[] := '{}';
+BEGIN
+    FOREACH r_group IN ARRAY p_groups LOOP
+        r_segment := queen._build_segment(r_group, p_payloads, p_ids, p_keys);
+        LOOP
+            v_segments := array_append(v_segments, r_segment);
+            v_rows := array_append(v_rows, ROW(r_group.grp, 'queued', r_group.partition_id, r_segment.base_offset,
+                r_segment.id_base, r_segment.created_at, r_segment.frames, r_segment.first_item - r_group.first_item,
+                NULL, NULL, NULL, NULL, NULL)::queen.push_row);
+            EXIT WHEN r_segment.last_item = r_group.last_item;
+            r_segment := queen._build_segment(queen._rest_of_group(r_group, r_segment), p_payloads, p_ids, p_keys);
+        END LOOP;
+        CONTINUE WHEN r_segment.created_at <= r_group.lazy_until;
+        v_heads := array_append(v_heads, ROW(r_group.partition_tid, r_segment.base_offset + r_segment.frames - 1,
+            r_group.next_stamp, r_segment.created_at, r_segment.cum_bytes)::queen._new_head);
+    END LOOP;
+
+    WITH segments AS (
+        INSERT INTO queen.log_segments (
+            partition_id, base_offset, end_offset, created_at, id_base, frames, bytes, orig_bytes, cum_bytes,
+            payloads, transaction_ids, keys, trace_ids, producer_subs, message_ids)
+        SELECT s.partition_id, s.base_offset, s.base_offset + s.frames - 1, s.created_at, s.id_base, s.frames, s.bytes,
+               s.bytes, s.cum_bytes, s.payloads, s.transaction_ids, s.keys,
+               queen._elements(p_trace_ids, s.first_item, s.last_item)::uuid[],
+               queen._elements(p_producer_subs, s.first_item, s.last_item), p_message_ids[s.first_item : s.last_item]
+        FROM unnest(v_segments) s
+    )
+    INSERT INTO queen.log_txns (partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high, out_of_order)
+    SELECT s.partition_id, s.base_offset, s.base_offset + s.frames - 1, s.created_at, s.hashes, s.lowest_id,
+           s.highest_id, greatest(s.highest_earlier_id COLLATE "C", s.highest_id),
+           s.lowest_id <= s.highest_earlier_id COLLATE "C"
+    FROM unnest(v_segments) s;
+
+    IF v_heads IS NOT NULL THEN
+        UPDATE queen.log_partitions p
+        SET last_write_at = greatest(p.last_write_at, date_trunc('second', h.last_stamp)),
+            last_offset = h.last_offset, last_stamp = h.last_stamp, last_cum = h.cum_bytes,
+            settled = (p.last_stamp < h.last_stamp - CASE WHEN p.settled THEN interval '1 s' ELSE '2 s' END) IS TRUE,
+            oldest_live_at = coalesce(p.oldest_live_at, h.first_stamp),
+            oldest_txn_at = coalesce(p.oldest_txn_at, h.first_stamp)
+        FROM unnest(v_heads) h
+        WHERE p.ctid = h.partition_tid;
+    END IF;
+    RETURN v_rows;
+END $$;
+REVOKE ALL ON FUNCTION queen._write_segments(queen._placed_group[], text[], text[], text[], text[], text[], uuid[])
+    FROM PUBLIC;

@@ -1,0 +1,79 @@
+/*
+ * Calls _write_segments for the items that are not duplicates, and adds a row for the duplicates of each group.
+ * p_stored has the offset of each item that was stored earlier. An item that repeats one of its own group gets the
+ * offset of the first.
+ *
+ * Locks:     the caller holds the partition rows.
+ */
+CREATE OR REPLACE FUNCTION queen._write_without_duplicates(
+    p_groups queen._placed_group[],
+    p_stored bigint[],
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[],
+    p_trace_ids text[],
+    p_producer_subs text[]
+) RETURNS queen.push_row[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r record;
+    r_group queen._placed_group;
+    r_row queen.push_row;
+    v_groups queen._placed_group[] := '{}';
+    v_kept integer[] := '{}';   -- positions in the item arrays, from 0
+    v_starts integer[];         -- by group, the position of its first item; only for groups with duplicates
+    v_duplicates queen.push_row[] := '{}';
+    v_rows queen.push_row[] := '{}';
+    v_done integer := 0;
+    v_item integer;
+BEGIN
+    FOR r IN
+        WITH marked AS (
+            SELECT g.ordinality AS n, i - 1 AS item, i - g.first_item AS item_in_group, g.next_offset,
+                   p_ids[i] COLLATE "C" AS id, p_stored[i] AS stored,
+                   p_ids[i] IS NULL OR p_stored[i] IS NULL
+                       AND i = min(i) OVER (PARTITION BY g.ordinality, p_ids[i] COLLATE "C") AS keep
+            FROM unnest(p_groups) WITH ORDINALITY g, generate_series(g.first_item, g.last_item) i
+        ), numbered AS (
+            SELECT m.*, m.next_offset - 1 + count(*) FILTER (WHERE m.keep) OVER (PARTITION BY m.n ORDER BY m.item) AS at
+            FROM marked m
+        )
+        SELECT x.n, array_agg(x.item ORDER BY x.item) FILTER (WHERE x.keep) AS kept,
+               array_agg(x.item_in_group ORDER BY x.item) FILTER (WHERE NOT x.keep) AS duplicates,
+               array_agg(x.original ORDER BY x.item) FILTER (WHERE NOT x.keep) AS originals
+        FROM (SELECT y.*, coalesce(y.stored, min(y.at) OVER (PARTITION BY y.n, y.id)) AS original FROM numbered y) x
+        GROUP BY x.n
+    LOOP
+        r_group := p_groups[r.n];
+        IF r.duplicates IS NOT NULL THEN
+            v_starts[r_group.grp] := r_group.first_item - 1;
+            v_duplicates := array_append(v_duplicates, ROW(r_group.grp, 'duplicate', r_group.partition_id, -1, NULL,
+                NULL, 0, 0, r.duplicates, NULL, r.originals, NULL, NULL)::queen.push_row);
+        END IF;
+        CONTINUE WHEN r.kept IS NULL;
+        r_group.first_item := cardinality(v_kept) + 1;
+        FOREACH v_item IN ARRAY r.kept LOOP
+            v_kept := array_append(v_kept, v_item);
+        END LOOP;
+        r_group.last_item := cardinality(v_kept);
+        v_groups := array_append(v_groups, r_group);
+    END LOOP;
+
+    FOREACH r_row IN ARRAY queen._write_segments(v_groups, queen._pick(p_payloads, v_kept), queen._pick(p_ids, v_kept),
+        queen._pick(p_keys, v_kept), queen._pick(p_trace_ids, v_kept), queen._pick(p_producer_subs, v_kept), NULL)
+    LOOP
+        IF v_starts[r_row.grp] IS NOT NULL THEN
+            r_row.items := ARRAY(
+                SELECT v_kept[i] - v_starts[r_row.grp] FROM generate_series(v_done + 1, v_done + r_row.frames) i);
+        END IF;
+        v_done := v_done + r_row.frames;
+        v_rows := array_append(v_rows, r_row);
+    END LOOP;
+    FOREACH r_row IN ARRAY v_duplicates LOOP
+        r_row.item_ids := ARRAY(SELECT queen._message_id_at(r_row.partition_id, o) FROM unnest(r_row.item_offsets) o);
+        v_rows := array_append(v_rows, r_row);
+    END LOOP;
+    RETURN v_rows;
+END $$;
+REVOKE ALL ON FUNCTION queen._write_without_duplicates(queen._placed_group[], bigint[], text[], text[], text[], text[],
+    text[]) FROM PUBLIC;
