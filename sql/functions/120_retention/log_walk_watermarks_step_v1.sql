@@ -36,7 +36,7 @@ BEGIN
             SELECT l.* FROM queen.log_partitions l
             WHERE l.id > coalesce(p_after, '00000000-0000-0000-0000-000000000000') ORDER BY l.id LIMIT v_max
         ) p
-        CROSS JOIN LATERAL queen._watermarks(p.id, p.log_start, p.txns_start) w
+        CROSS JOIN LATERAL queen._oldest_times(p.id, p.log_start, p.txns_start) w
         ORDER BY p.id
     LOOP
         r_out.worked := r_out.worked + 1;
@@ -55,7 +55,7 @@ REVOKE ALL ON FUNCTION queen.log_walk_watermarks_step_v1(uuid, integer) FROM PUB
 
 -- Returns the timestamps of the first visible segment and hash row, each NULL if there is none. The function is
 -- inlined.
-CREATE OR REPLACE FUNCTION queen._watermarks(
+CREATE OR REPLACE FUNCTION queen._oldest_times(
     p_partition_id uuid,
     p_log_start bigint,
     p_txns_start bigint
@@ -67,7 +67,7 @@ LANGUAGE sql STABLE AS $$
         (SELECT t.created_at FROM queen.log_txns t
          WHERE t.partition_id = p_partition_id AND t.base_offset >= p_txns_start ORDER BY t.base_offset LIMIT 1)
 $$;
-REVOKE ALL ON FUNCTION queen._watermarks(uuid, bigint, bigint) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._oldest_times(uuid, bigint, bigint) FROM PUBLIC;
 
 -- Rechecks and updates the timestamps under the lock. A locked partition is left for the next scan.
 CREATE OR REPLACE FUNCTION queen._repair_watermarks(p_partition_id uuid) RETURNS integer
@@ -82,7 +82,7 @@ BEGIN
     UPDATE queen.log_partitions p
     SET oldest_live_at = w.live_at, oldest_txn_at = w.txn_at
     FROM queen.log_partitions o
-    CROSS JOIN LATERAL queen._watermarks(o.id, o.log_start, o.txns_start) w
+    CROSS JOIN LATERAL queen._oldest_times(o.id, o.log_start, o.txns_start) w
     WHERE p.id = p_partition_id AND o.id = p.id
       AND (w.live_at, w.txn_at) IS DISTINCT FROM (p.oldest_live_at, p.oldest_txn_at);
     GET DIAGNOSTICS v_rows = ROW_COUNT;
