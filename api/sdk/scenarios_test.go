@@ -115,8 +115,8 @@ var scenarios = []struct {
 		require.ElementsMatch(f, []string{"1 1", "2 1", "4 1", "5 1"}, f.lines("run"))
 		f.openGate()
 		f.awaitDone(6)
-		f.await(5, "request /api/v1/pop")
-		f.terminate() // interrupts three waiting pops
+		f.await(2, "request /api/v1/pop")
+		f.terminate() // interrupts a waiting pop
 		f.requireExit(0)
 		require.Len(f, f.lines("run"), 6)
 		require.Empty(f, f.lines("hook"))

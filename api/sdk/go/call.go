@@ -1,32 +1,58 @@
 package regent
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"iter"
 	"net/http"
 	"time"
 )
 
+// maxPreallocation limits the memory that a Content-Length header reserves.
+const maxPreallocation = 32 << 20
+
 // call sends a request, repeats it after the errors that retryable accepts, and decodes the response.
 func call[R any](ctx context.Context, c *Client, retryable func(error) bool, send func() (*http.Response, error)) (result R, err error) {
 	var body []byte
-	err = c.retry(ctx, retryable, func() error {
-		r, err := send()
-		if err != nil {
-			return err
-		}
-		defer r.Body.Close()
-		if body, err = io.ReadAll(r.Body); err != nil {
-			return err
-		}
-		return Check(r, body)
+	err = c.retry(ctx, retryable, func() (err error) {
+		body, err = readBody(send())
+		return err
 	})
-	if err != nil || len(body) == 0 {
+	if err != nil {
 		return result, err
+	}
+	return decode[R](body)
+}
+
+// receive decodes the response to one request.
+func receive[R any](r *http.Response, err error) (result R, _ error) {
+	body, err := readBody(r, err)
+	if err != nil {
+		return result, err
+	}
+	return decode[R](body)
+}
+
+// readBody returns the body of a successful response, and an error for any other.
+func readBody(r *http.Response, err error) ([]byte, error) {
+	if err != nil {
+		return nil, err
+	}
+	defer r.Body.Close()
+	body := bytes.NewBuffer(make([]byte, 0, min(max(r.ContentLength, 0), maxPreallocation)+bytes.MinRead))
+	if _, err := body.ReadFrom(r.Body); err != nil {
+		return nil, err
+	}
+	return body.Bytes(), Check(r, body.Bytes())
+}
+
+// decode returns the zero value for an empty body.
+func decode[R any](body []byte) (result R, err error) {
+	if len(body) == 0 {
+		return result, nil
 	}
 	if err := json.Unmarshal(body, &result); err != nil {
 		return result, fmt.Errorf("decode response: %w", err)
@@ -41,9 +67,11 @@ func callOne[R any](ctx context.Context, c *Client, retryable func(error) bool, 
 }
 
 // rateLimited accepts the only error after which a write is known not to have committed.
-func rateLimited(err error) bool {
+func rateLimited(err error) bool { return hasStatus(err, http.StatusTooManyRequests) }
+
+func hasStatus(err error, status int) bool {
 	response, ok := errors.AsType[*Error](err)
-	return ok && response.Status == http.StatusTooManyRequests
+	return ok && response.Status == status
 }
 
 // pages yields the rows of all pages of a listing. An error ends the sequence.

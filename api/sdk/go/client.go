@@ -40,8 +40,8 @@ func WithToken(token string) Option {
 	}
 }
 
-// WithHTTPClient replaces http.DefaultClient. The client's timeout must be longer than
-// Consumer.Wait.
+// WithHTTPClient replaces the default client, which has the settings of http.DefaultTransport and
+// keeps more idle connections. The client's timeout must be longer than Consumer.Wait.
 func WithHTTPClient(c *http.Client) Option {
 	return func(s *settings) { s.options = append(s.options, rest.WithHTTPClient(c)) }
 }
@@ -55,7 +55,7 @@ func WithTries(n int) Option {
 // New returns a client for the server at url, such as http://localhost:6632. It does not
 // connect.
 func New(url string, options ...Option) (*Client, error) {
-	var s settings
+	s := settings{options: []rest.ClientOption{rest.WithHTTPClient(&http.Client{Transport: defaultTransport{}})}}
 	for _, option := range options {
 		option(&s)
 	}

@@ -4,17 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
-	"net/http"
-	"sync"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
-
-// responseTimeout is how long a consumer waits for a response, in addition to a pop's wait.
-const responseTimeout = time.Minute
 
 // Message is one delivered message with its decoded payload.
 type Message[T any] struct {
@@ -26,11 +20,12 @@ type Message[T any] struct {
 type Consumer struct {
 	// Group is the consumer group. Empty means queue mode.
 	Group string
-	// Batch is the maximum number of messages per pop. The default is 100.
+	// Batch is the maximum number of messages that a pop takes from one partition.
+	// The default is 100.
 	Batch int
 	// Wait is how long one pop waits for messages. The default is 20 seconds.
 	Wait time.Duration
-	// Lease is how long a batch stays reserved if the process dies. Consume renews it after every
+	// Lease is how long a batch stays reserved if the process dies. Consume renews it within every
 	// third of this time. The default is 60 seconds.
 	Lease time.Duration
 	// From is where a new group starts: "all" (the default) or "new".
@@ -82,24 +77,7 @@ var ErrLeaseLost = errors.New("lease lost")
 func Consume[T any](ctx context.Context, c *Client, queue string, o Consumer, handle func(context.Context, Message[T]) error) error {
 	o = o.withDefaults()
 	o.Logger = o.Logger.With("queue", queue, "group", o.Group)
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	handlerCtx, cancelHandlers := outlive(ctx, o.Grace)
-	defer cancelHandlers()
-
-	w := &worker{Consumer: o, client: c, queue: queue, handle: decoding(handle)}
-	errs := make([]error, o.Concurrency)
-	run := func(i int) {
-		defer stop()
-		errs[i] = w.run(ctx, handlerCtx)
-	}
-	var others sync.WaitGroup
-	for i := 1; i < o.Concurrency; i++ {
-		others.Go(func() { run(i) })
-	}
-	run(0)
-	others.Wait()
-	return cmp.Or(errs...)
+	return newWorker(ctx, c, queue, o, decoding(handle)).run()
 }
 
 func (o Consumer) withDefaults() Consumer {
@@ -119,110 +97,4 @@ func (o Consumer) popParams() *rest.PopQueueParams {
 		Batch: &o.Batch, Partitions: new(1), Wait: new(true), Timeout: new(int(o.Wait.Milliseconds())),
 		LeaseSeconds: new(int(o.Lease.Seconds())), ConsumerGroup: optional(o.Group), SubscriptionMode: &o.From,
 	}
-}
-
-// outlive returns a context that is canceled the given time after parent is done.
-func outlive(parent context.Context, by time.Duration) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
-	detach := context.AfterFunc(parent, func() {
-		sleep(ctx, by)
-		cancel()
-	})
-	return ctx, func() {
-		detach()
-		cancel()
-	}
-}
-
-// worker is the read-only state that the goroutines of one Consume call share. Each pop leases
-// one partition, so the server keeps them from processing the same partition.
-type worker struct {
-	Consumer
-	client *Client
-	queue  string
-	handle handler
-}
-
-// run pops and processes batches until ctx is done.
-func (w *worker) run(ctx, handlerCtx context.Context) error {
-	for ctx.Err() == nil {
-		popped, err := w.pop(ctx)
-		if err != nil && ctx.Err() == nil {
-			return err
-		}
-		if popped == nil || len(popped.Messages) == 0 {
-			continue
-		}
-		if popped.Skipped != nil {
-			w.report("messages skipped", fmt.Errorf("retention deleted %d unread messages of partition %q", *popped.Skipped, popped.Partition), nil)
-		}
-		l := &lease{worker: w, id: popped.LeaseID, messages: popped.Messages}
-		if err := l.process(ctx, handlerCtx); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (w *worker) pop(ctx context.Context) (popped *rest.PopResponse, err error) {
-	started := time.Now()
-	err = w.retry(ctx, func() error {
-		ctx, cancel := context.WithTimeout(ctx, w.Wait+responseTimeout)
-		defer cancel()
-		r, err := w.client.PopQueueWithResponse(ctx, w.queue, w.popParams())
-		if err != nil {
-			return err
-		}
-		popped = r.JSON200
-		return Check(r.HTTPResponse, r.Body)
-	})
-	if err == nil && (popped == nil || len(popped.Messages) == 0) {
-		// A paused server responds immediately.
-		sleep(ctx, min(w.Wait, time.Second)-time.Since(started))
-	}
-	return popped, err
-}
-
-// retry repeats call until it succeeds, the server rejects it or ctx is done.
-func (w *worker) retry(ctx context.Context, call func() error) error {
-	for attempt := 1; ; attempt++ {
-		err := call()
-		if err == nil && attempt > 1 {
-			w.Logger.Info("regent: reconnected")
-		}
-		if err == nil || ctx.Err() != nil || attempt == w.client.tries || rejected(err) {
-			return err
-		}
-		w.report("request failed, retrying", err, nil)
-		if !sleep(ctx, retryDelay(attempt, err)) {
-			return err
-		}
-	}
-}
-
-// rejected reports whether the request itself is wrong, so that waiting cannot help.
-func rejected(err error) bool {
-	response, ok := errors.AsType[*Error](err)
-	return ok && !transient(err) && response.Status < http.StatusInternalServerError
-}
-
-// report logs an error and passes it to OnError.
-func (w *worker) report(what string, err error, m *rest.PoppedMessage) {
-	attrs := []any{"error", err}
-	if m != nil {
-		attrs = append(attrs, "partition", m.Partition, "transactionId", m.TransactionID, "attempt", m.DeliveryAttempt)
-	}
-	if p, ok := errors.AsType[*PanicError](err); ok {
-		attrs = append(attrs, "stack", p.Stack)
-	}
-	w.Logger.Warn("regent: "+what, attrs...)
-	if w.OnError == nil {
-		return
-	}
-	defer func() {
-		if value := recover(); value != nil {
-			w.Logger.Warn("regent: error hook failed", "error", value)
-		}
-	}()
-	w.OnError.HandleError(err, m)
 }

@@ -1,82 +1,63 @@
 package regent
 
 import (
-	"context"
-	"errors"
 	"fmt"
-	"math/rand/v2"
-	"sync"
-	"sync/atomic"
 	"time"
+
+	"github.com/google/uuid"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-const (
-	// ackInterval is how often completed messages are acknowledged while a batch is in progress.
-	ackInterval = 100 * time.Millisecond
-	// finalAckTimeout is how long an ack may take once the grace period is over.
-	finalAckTimeout = 5 * time.Second
-	// maxBackoff limits the delay, which the server takes as 32 bits of milliseconds.
-	maxBackoff = 24 * time.Hour
-)
-
 // lease is one popped batch, which belongs to a single partition.
 type lease struct {
-	*worker
-	id       string
-	messages []rest.PoppedMessage
-	// abandoned is set when the lease is lost or an ack has failed. No further handler starts.
-	abandoned atomic.Bool
+	id        string
+	partition uuid.UUID
+	messages  []rest.PoppedMessage
+	received  time.Time
+	// separate means that the server marked the response with separateLeases, and so accepts acks
+	// by offset.
+	separate bool
+	// ahead means that the pop had leaseAhead, so the lease may wait for a slot.
+	ahead bool
+	// distinct is false if a transaction id occurs twice. The batch cannot then be acknowledged in
+	// parts, because a retried ack of the first occurrence would complete the second.
+	distinct bool
 
-	mu      sync.Mutex // held during an ack request, so that acks arrive in order
-	pending []rest.AckItem
-	err     error // ends Consume
+	// The worker's mutex guards the remaining fields.
+
+	// counts means that an expiry would count toward the queue's maxDeliveries: the lease was not
+	// taken ahead, or it has been extended.
+	counts    bool
+	holdsSlot bool
+	completed int           // the number of messages whose handler has succeeded
+	finished  bool          // no further handler will run
+	ending    *rest.AckItem // for the first message that is not completed, if the lease ends early
+	// abandoned means that the lease is lost or an ack has failed. Nothing more is started or sent.
+	abandoned bool
+	// superseded means that a later lease has shown all these messages to be done.
+	superseded bool
+
+	sent     int           // the number of completed messages that have been put in a request
+	due      bool          // there may be more to send
+	sending  bool          // a request is in flight
+	answered chan struct{} // if not nil, closed when nothing is due or in flight
+
+	renewed  time.Time
+	renewing bool
 }
 
-// process handles and acknowledges the messages until one fails or ctx is done.
-func (l *lease) process(ctx, handlerCtx context.Context) error {
-	l.add(l.handleAll(ctx, handlerCtx))
-	l.flush(handlerCtx)
-	return l.err
-}
-
-// handleAll keeps the lease alive while it runs the handlers. It returns the ack that ends the
-// lease; after any status but "completed" the server releases the rest of the batch.
-func (l *lease) handleAll(ctx, handlerCtx context.Context) rest.AckItem {
-	active, finish := context.WithCancel(context.WithoutCancel(ctx))
-	var background sync.WaitGroup
-	defer background.Wait()
-	defer finish()
-	background.Go(func() {
-		for sleep(active, l.Lease/3) && !l.abandoned.Load() {
-			l.renew(active)
-		}
-	})
-	ackEarly := distinctIDs(l.messages)
-	background.Go(func() {
-		for ackEarly && sleep(active, ackInterval) {
-			l.flush(handlerCtx)
-		}
-	})
-	for i := 0; ; i++ {
-		if ctx.Err() != nil || l.abandoned.Load() {
-			return newAck(&l.messages[i], "retry")
-		}
-		ack := l.handleOne(handlerCtx, i)
-		if *ack.Status != "completed" || i == len(l.messages)-1 {
-			return ack
-		}
-		l.add(ack)
-		if ackEarly && l.messages[0].DeliveryAttempt > 1 {
-			l.flush(handlerCtx) // the next message may have crashed the previous consumer
-		}
+func newLease(messages []rest.PoppedMessage, separate, ahead bool, now time.Time) *lease {
+	return &lease{
+		id: messages[0].LeaseID, partition: messages[0].PartitionID, messages: messages, received: now, renewed: now,
+		separate: separate, ahead: ahead, counts: !ahead, distinct: distinctIDs(messages),
 	}
 }
 
-// distinctIDs reports whether a batch can be acknowledged in parts. If an ID occurs twice, a
-// retried ack of its first occurrence would complete the second.
 func distinctIDs(messages []rest.PoppedMessage) bool {
+	if len(messages) == 1 {
+		return true
+	}
 	ids := make(map[string]bool, len(messages))
 	for i := range messages {
 		ids[messages[i].TransactionID] = true
@@ -84,105 +65,26 @@ func distinctIDs(messages []rest.PoppedMessage) bool {
 	return len(ids) == len(messages)
 }
 
-func (l *lease) handleOne(ctx context.Context, i int) rest.AckItem {
-	m := &l.messages[i]
-	err := l.handle(ctx, m)
-	if err == nil {
-		return newAck(m, "completed")
-	}
-	if ctx.Err() != nil {
-		l.report("handler canceled", err, m)
-		return newAck(m, "retry")
-	}
-	l.report("handler failed", err, m)
-	ack := newAck(m, "failed")
-	ack.Error = new(errorText(err))
-	switch {
-	case errors.Is(err, ErrDead):
-		ack.Status = new("dlq")
-	case i == 0:
-		ack.DefaultRetryAfterMs = new(backoffMs(l.Backoff, m.DeliveryAttempt))
-	default: // DeliveryAttempt counts the attempts at the batch's first message
-		ack.DefaultRetryAfterMs = new(backoffMs(l.Backoff, 1))
-	}
-	return ack
+// redelivered reports whether the first message has been delivered before, and so may have crashed
+// a consumer.
+func (l *lease) redelivered() bool { return l.messages[0].DeliveryAttempt > 1 }
+
+// follows reports whether l begins after the end of an earlier lease of its partition.
+func (l *lease) follows(earlier *lease) bool {
+	first, last := l.messages[0].Offset, earlier.messages[len(earlier.messages)-1].Offset
+	return first != nil && last != nil && *first > *last
 }
 
-// backoffMs returns 1, 4, 16 or 64 times first, plus up to 25% of jitter.
-func backoffMs(first time.Duration, attempt int64) int32 {
-	delay := min(first, maxBackoff) << (2 * min(max(attempt-1, 0), 3))
-	return int32(min(delay+rand.N(delay/4+1), maxBackoff).Milliseconds())
-}
-
-func newAck(m *rest.PoppedMessage, status string) rest.AckItem {
-	return rest.AckItem{TransactionID: &m.TransactionID, PartitionID: new(m.PartitionID.String()), LeaseID: &m.LeaseID, Status: &status}
-}
-
-func (l *lease) add(ack rest.AckItem) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.pending = append(l.pending, ack)
-}
-
-// flush sends the pending acks. It retries until ctx is done, and always makes one attempt.
-func (l *lease) flush(ctx context.Context) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if len(l.pending) == 0 || l.abandoned.Load() {
-		return
-	}
-	requestCtx, cancel := outlive(ctx, finalAckTimeout)
-	defer cancel()
-	err := l.retry(ctx, func() error { return l.send(requestCtx) })
-	l.pending = nil
-	if err != nil {
-		l.abandon("ack failed", err)
-		if ctx.Err() == nil {
-			l.err = err
-		}
-	}
-}
-
-func (l *lease) send(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, responseTimeout)
-	defer cancel()
-	r, err := l.client.AckBatchWithResponse(ctx, rest.AckBatchRequest{Acknowledgments: l.pending, ConsumerGroup: optional(l.Group)})
-	if err != nil {
-		return err
-	}
-	if r.JSON200 != nil {
-		for _, result := range *r.JSON200 {
-			if result.Error != nil {
-				l.lost(*result.Error)
-			}
-		}
-	}
-	return Check(r.HTTPResponse, r.Body)
-}
-
-// renew makes one attempt to extend the lease.
-func (l *lease) renew(ctx context.Context) {
-	requestCtx, cancel := context.WithTimeout(ctx, max(l.Lease/4, time.Second))
-	defer cancel()
-	r, err := l.client.ExtendLeaseWithResponse(requestCtx, l.id, rest.ExtendRequest{Seconds: new(int32(l.Lease.Seconds()))})
-	if err == nil {
-		err = Check(r.HTTPResponse, r.Body)
-	}
-	switch {
-	case ctx.Err() != nil: // the batch is finished
-	case err != nil:
-		l.report("lease renewal failed", err, nil)
-	case r.JSON200 != nil && !r.JSON200.Success:
-		l.lost("it could not be renewed")
-	}
-}
-
-func (l *lease) lost(reason string) {
-	l.abandon("lease lost", fmt.Errorf("%w on partition %q: %s", ErrLeaseLost, l.messages[0].Partition, reason))
-}
-
-func (l *lease) abandon(what string, err error) {
-	if !l.abandoned.Swap(true) {
-		l.report(what, err, nil)
+// lose abandons a lease that the server no longer accepts.
+//
+// A handler that commits its own ack can end its lease, and this worker can complete the partition's
+// next lease before its ack of the first arrives. Nothing is lost then, so nothing is reported.
+func (w *worker) lose(l *lease, reason string) {
+	w.mu.Lock()
+	silent := l.abandoned || l.superseded
+	l.abandoned = true
+	w.mu.Unlock()
+	if !silent {
+		w.report("lease lost", fmt.Errorf("%w on partition %q: %s", ErrLeaseLost, l.messages[0].Partition, reason), nil)
 	}
 }

@@ -54,3 +54,16 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 	return ctx.Err() == nil
 }
+
+// outlive returns a context that is canceled the given time after parent is done.
+func outlive(parent context.Context, by time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
+	detach := context.AfterFunc(parent, func() {
+		sleep(ctx, by)
+		cancel()
+	})
+	return ctx, func() {
+		detach()
+		cancel()
+	}
+}

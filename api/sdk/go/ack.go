@@ -1,0 +1,241 @@
+package regent
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+const (
+	// ackInterval is how often completed messages are acknowledged while a batch is in progress.
+	ackInterval = 100 * time.Millisecond
+	// slowAck is how long a request holds back the next one. A cursor that a transaction has locked
+	// can delay the response by seconds.
+	slowAck = 50 * time.Millisecond
+	// finalAckTimeout is how long an ack may take once the grace period is over.
+	finalAckTimeout = 5 * time.Second
+	// leaseEnded is the error of an ack whose lease has expired or has been taken over.
+	leaseEnded = "invalid or expired lease"
+)
+
+// acker sends the results of all leases. Results that arrive while a request is in flight share the
+// next one. A lease is in at most one request at a time, so its acks arrive in order.
+type acker struct {
+	*worker
+	wake  signal
+	next  []*lease    // leases that are due and not being sent
+	timer *time.Timer // for the progress of running leases
+}
+
+// leaseAcks is one lease's part of a request.
+type leaseAcks struct {
+	*lease
+	items []rest.AckItem
+}
+
+func newAcker(w *worker) *acker { return &acker{worker: w, wake: newSignal()} }
+
+// run sends requests until ctx is done.
+func (a *acker) run(ctx context.Context) {
+	for a.wake.wait(ctx) {
+		parts := a.collect()
+		if len(parts) == 0 {
+			continue
+		}
+		answered := make(chan struct{})
+		go func() {
+			defer close(answered)
+			a.send(parts)
+		}()
+		select {
+		case <-answered:
+		case <-time.After(slowAck):
+		}
+	}
+}
+
+// submit has a lease's results sent with the next request. The mutex must be held.
+func (a *acker) submit(l *lease) {
+	if !l.due && !l.sending {
+		a.next = append(a.next, l)
+		a.wake.send()
+	}
+	l.due = true
+}
+
+// progress records that a message other than the last has been completed, and reports whether the
+// lease can continue.
+func (a *acker) progress(l *lease) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	l.completed++
+	switch {
+	case !l.distinct:
+	case l.redelivered(): // the next message may have crashed the previous consumer
+		answered := make(chan struct{})
+		l.answered = answered
+		a.submit(l)
+		a.mu.Unlock()
+		<-answered
+		a.mu.Lock()
+	case a.timer == nil:
+		a.timer = time.AfterFunc(ackInterval, a.submitRunning)
+	}
+	return !l.abandoned
+}
+
+func (a *acker) submitRunning() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.timer = nil
+	for _, l := range a.scheduler.running {
+		if l.distinct && l.completed > l.sent {
+			a.submit(l)
+		}
+	}
+}
+
+// collect returns the parts of the next request.
+func (a *acker) collect() []leaseAcks {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	parts := make([]leaseAcks, 0, len(a.next))
+	for _, l := range a.next {
+		items := unsentAcks(l)
+		l.due, l.sending, l.sent = false, len(items) > 0, l.completed
+		if l.sending {
+			parts = append(parts, leaseAcks{l, items})
+		} else {
+			a.settle(l)
+		}
+	}
+	a.next = nil
+	a.scheduler.dispatch()
+	return parts
+}
+
+// unsentAcks returns the items for a lease's new results. The mutex must be held.
+func unsentAcks(l *lease) (items []rest.AckItem) {
+	if l.abandoned {
+		return nil
+	}
+	completed := l.messages[l.sent:l.completed]
+	// An older server ignores the offset and finds the same message by its id.
+	if len(completed) > 0 && l.separate && l.distinct && l.ending == nil {
+		last := &completed[len(completed)-1]
+		ack := newAck(last, "completed")
+		ack.Offset = last.Offset
+		return []rest.AckItem{*ack}
+	}
+	for i := range completed {
+		items = append(items, *newAck(&completed[i], "completed"))
+	}
+	if l.ending != nil {
+		items = append(items, *l.ending)
+	}
+	return items
+}
+
+// send makes one request. If it has several leases, those whose failure may have been caused by the
+// combination are sent again separately. The server then responds with an error that can be retried
+// if the failure is temporary.
+func (a *acker) send(parts []leaseAcks) {
+	results, err := a.post(parts)
+	var done []leaseAcks
+	for _, part := range parts {
+		var reason string
+		if err == nil {
+			reason, results = firstError(results[:len(part.items)]), results[len(part.items):]
+		}
+		if len(parts) > 1 && (hasStatus(err, http.StatusRequestEntityTooLarge) || reason != "" && reason != leaseEnded) {
+			go a.send([]leaseAcks{part})
+			continue
+		}
+		if reason != "" {
+			a.lose(part.lease, reason)
+		}
+		done = append(done, part)
+	}
+	if err != nil && len(done) > 0 {
+		a.report("ack failed", err, nil)
+		if a.canceled.Err() == nil {
+			a.fail(err)
+		}
+	}
+	a.finishRequest(done, err != nil)
+}
+
+// ackResult is the part of rest.AckResult that the acker needs.
+type ackResult struct {
+	Error string `json:"error"`
+}
+
+func firstError(results []ackResult) string {
+	for _, result := range results {
+		if result.Error != "" {
+			return result.Error
+		}
+	}
+	return ""
+}
+
+// post returns a result for each item. It retries until the grace period is over, and always makes
+// one attempt.
+func (a *acker) post(parts []leaseAcks) (results []ackResult, err error) {
+	body := rest.AckBatchRequest{ConsumerGroup: optional(a.Group), Acknowledgments: make([]rest.AckItem, 0, len(parts))}
+	for _, part := range parts {
+		body.Acknowledgments = append(body.Acknowledgments, part.items...)
+	}
+	ctx, cancel := outlive(a.canceled, finalAckTimeout)
+	defer cancel()
+	err = a.retry(a.canceled, func() (err error) {
+		ctx, cancel := context.WithTimeout(ctx, responseTimeout)
+		defer cancel()
+		results, err = receive[[]ackResult](a.client.AckBatch(ctx, body))
+		if err == nil && len(results) != len(body.Acknowledgments) {
+			return fmt.Errorf("the response has %d results for %d acks", len(results), len(body.Acknowledgments))
+		}
+		return err
+	})
+	return results, err
+}
+
+func (a *acker) finishRequest(parts []leaseAcks, failed bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, l := range parts {
+		l.sending, l.abandoned = false, l.abandoned || failed
+		if l.due {
+			l.due = false
+			a.submit(l.lease)
+		} else {
+			a.settle(l.lease)
+		}
+	}
+	a.scheduler.dispatch()
+}
+
+// settle is called when nothing of a lease is due or in flight. The mutex must be held.
+func (a *acker) settle(l *lease) {
+	if l.answered != nil {
+		close(l.answered)
+		l.answered = nil
+	}
+	if l.finished {
+		a.scheduler.end(l)
+	}
+}
+
+func newAck(m *rest.PoppedMessage, status string) *rest.AckItem {
+	return &rest.AckItem{TransactionID: &m.TransactionID, PartitionID: new(m.PartitionID.String()), LeaseID: &m.LeaseID, Status: &status}
+}
+
+// unstartedAck releases a whole lease without counting a delivery attempt.
+func unstartedAck(l *lease) *rest.AckItem {
+	ack := newAck(&l.messages[0], "retry")
+	ack.Unstarted = new(true)
+	return ack
+}

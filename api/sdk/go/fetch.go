@@ -1,0 +1,145 @@
+package regent
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+const (
+	// maxLeasesPerPop is the server's limit.
+	maxLeasesPerPop = 1000
+	// maxUnacknowledged is the number of finished leases without an answered ack at which fetching
+	// pauses. It limits the work that is repeated if acks stall and the process then dies.
+	maxUnacknowledged = 500
+	// popLinger is how long a pop may continue after a stop. If it were interrupted while its response
+	// is under way, its leases could not be released.
+	popLinger = 250 * time.Millisecond
+)
+
+// fetcher pops as many leases as the worker can start soon.
+type fetcher struct {
+	*worker
+	wake     signal
+	inFlight int
+	// onePerPop means that the latest messages came from a server that ignores the parameter leases.
+	// Each free slot then needs a pop of its own, and nothing is leased ahead.
+	onePerPop bool
+}
+
+// popSize is what one pop asks for.
+type popSize struct {
+	leases int
+	ahead  bool // there are more leases than free slots
+}
+
+func newFetcher(w *worker) *fetcher { return &fetcher{worker: w, wake: newSignal()} }
+
+// run returns when the worker is stopping and its last pop has ended.
+func (f *fetcher) run() {
+	ctx, cancel := outlive(f.stopping, popLinger)
+	defer cancel()
+	var pops sync.WaitGroup
+	defer pops.Wait()
+	for f.stopping.Err() == nil {
+		f.mu.Lock()
+		for size := f.plan(); size.leases > 0; size = f.plan() {
+			f.inFlight++
+			pops.Go(func() { f.fetch(ctx, size) })
+		}
+		f.mu.Unlock()
+		f.wake.wait(f.stopping)
+	}
+}
+
+// reconsider wakes the loop if it can pop now. The mutex must be held.
+func (f *fetcher) reconsider() {
+	if f.plan().leases > 0 {
+		f.wake.send()
+	}
+}
+
+// plan returns the size of the next pop, which is 0 if there should be none yet. The mutex must be held.
+func (f *fetcher) plan() popSize {
+	s := f.scheduler
+	free, ahead := s.free, s.pace.ahead
+	switch {
+	case s.unacknowledged >= maxUnacknowledged:
+		return popSize{}
+	case f.onePerPop && f.inFlight < free:
+		return popSize{leases: 1}
+	case f.onePerPop || f.inFlight > 0:
+		return popSize{}
+	case free > 0: // any waiting lease waits for its partition, not for a slot
+		leases := min(free+ahead, maxLeasesPerPop)
+		return popSize{leases: leases, ahead: leases > free}
+	case len(s.waiting) <= ahead/2: // refilling any earlier would make many small pops
+		return popSize{leases: ahead - len(s.waiting), ahead: true}
+	}
+	return popSize{}
+}
+
+// fetch makes one pop and passes its leases to the scheduler.
+func (f *fetcher) fetch(ctx context.Context, size popSize) {
+	started := time.Now()
+	popped, err := f.pop(ctx, size)
+	if err != nil && f.stopping.Err() == nil {
+		f.fail(err)
+	}
+	leases := f.split(popped, size)
+	if len(leases) == 0 {
+		// A paused server responds immediately.
+		sleep(f.stopping, min(f.Wait, time.Second)-time.Since(started))
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.inFlight--
+	if len(leases) > 0 {
+		f.onePerPop = !leases[0].separate
+	} else {
+		f.scheduler.pace.reset() // the measurements are no longer recent
+	}
+	f.scheduler.add(leases)
+}
+
+func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopResponse, err error) {
+	params := f.popParams()
+	params.Leases = &size.leases
+	if size.ahead {
+		params.LeaseAhead = &size.ahead
+	}
+	err = f.retry(f.stopping, func() (err error) {
+		ctx, cancel := context.WithTimeout(ctx, f.Wait+responseTimeout)
+		defer cancel()
+		popped, err = receive[rest.PopResponse](f.client.PopQueue(ctx, f.queue, params))
+		return err
+	})
+	if err != nil {
+		return rest.PopResponse{}, err
+	}
+	return popped, nil
+}
+
+// split divides a response into its leases, and reports the messages that they skip.
+func (f *fetcher) split(popped rest.PopResponse, size popSize) (leases []*lease) {
+	separate, now := orZero(popped.SeparateLeases), time.Now()
+	for messages := popped.Messages; len(messages) > 0; {
+		n := 1
+		for n < len(messages) && messages[n].PartitionID == messages[0].PartitionID {
+			n++
+		}
+		skipped := messages[0].Skipped
+		if !separate {
+			skipped = popped.Skipped
+		}
+		if skipped != nil {
+			f.report("messages skipped", fmt.Errorf("retention deleted %d unread messages of partition %q", *skipped, messages[0].Partition), nil)
+		}
+		leases = append(leases, newLease(messages[:n], separate, separate && size.ahead, now))
+		messages = messages[n:]
+	}
+	return leases
+}

@@ -1,0 +1,34 @@
+package regent
+
+import "time"
+
+const (
+	// aheadTime is how much work a worker leases beyond its free slots.
+	aheadTime = 100 * time.Millisecond
+	// maxAhead limits the number of those leases.
+	maxAhead = 400
+)
+
+// pace estimates how many waiting leases a worker can start within aheadTime.
+type pace struct {
+	slots int
+	mean  time.Duration // moving average of the time that a lease runs; 0 until one is measured
+	ahead int
+}
+
+// observe records the running time of one lease. The estimate falls at once, but rises by only one
+// for each lease, so that a few fast handlers do not make the worker take a whole backlog.
+func (p *pace) observe(elapsed time.Duration) {
+	if p.mean == 0 {
+		p.mean = elapsed
+	}
+	p.mean = max(p.mean+(elapsed-p.mean)/8, 1)
+	if p.mean >= aheadTime {
+		p.ahead = 0 // with any number of slots, none may become free in time
+		return
+	}
+	p.ahead = int(min(time.Duration(p.slots)*aheadTime/p.mean, time.Duration(p.ahead+1), maxAhead))
+}
+
+// reset stops leasing ahead until further leases have been measured.
+func (p *pace) reset() { p.mean, p.ahead = 0, 0 }

@@ -1,0 +1,85 @@
+package regent
+
+import (
+	"errors"
+	"math/rand/v2"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+// maxBackoff limits the delay, which the server takes as 32 bits of milliseconds.
+const maxBackoff = 24 * time.Hour
+
+// runLeases is a runner: it runs one lease after another until the scheduler is closed.
+func (w *worker) runLeases() {
+	for l := range w.scheduler.starts {
+		w.runLease(l)
+	}
+}
+
+func (w *worker) runLease(l *lease) {
+	started, returned := time.Now(), false
+	var ending *rest.AckItem
+	defer func() {
+		if !returned { // a handler called runtime.Goexit, as testing.T.FailNow does
+			w.stop()
+			ending = newAck(&l.messages[l.completed], "retry")
+		}
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if l.ending = ending; ending == nil {
+			l.completed = len(l.messages)
+		}
+		w.scheduler.pace.observe(time.Since(started))
+		w.scheduler.finish(l)
+	}()
+	ending, returned = w.handleAll(l), true
+}
+
+// handleAll calls the handler for each message until one fails or the worker stops. It returns the
+// ack for that message, upon which the server releases the rest, or nil if all were completed.
+func (w *worker) handleAll(l *lease) *rest.AckItem {
+	if l.ahead && l.redelivered() && !w.renewer.confirm(l) || w.stopping.Err() != nil {
+		return unstartedAck(l)
+	}
+	for i := 0; ; i++ {
+		if ending := w.handleOne(l, i); ending != nil || i == len(l.messages)-1 {
+			return ending
+		}
+		if !w.acker.progress(l) || w.stopping.Err() != nil {
+			return newAck(&l.messages[i+1], "retry")
+		}
+	}
+}
+
+// handleOne returns nil if the handler succeeds, and otherwise the message's ack.
+func (w *worker) handleOne(l *lease, i int) *rest.AckItem {
+	m := &l.messages[i]
+	err := w.handle(w.canceled, m)
+	if err == nil {
+		return nil
+	}
+	if w.canceled.Err() != nil {
+		w.report("handler canceled", err, m)
+		return newAck(m, "retry")
+	}
+	w.report("handler failed", err, m)
+	ack := newAck(m, "failed")
+	ack.Error = new(errorText(err))
+	switch {
+	case errors.Is(err, ErrDead):
+		ack.Status = new("dlq")
+	case i == 0:
+		ack.DefaultRetryAfterMs = new(backoffMs(w.Backoff, m.DeliveryAttempt))
+	default: // DeliveryAttempt counts the attempts at the batch's first message
+		ack.DefaultRetryAfterMs = new(backoffMs(w.Backoff, 1))
+	}
+	return ack
+}
+
+// backoffMs returns 1, 4, 16 or 64 times first, plus up to 25% of jitter.
+func backoffMs(first time.Duration, attempt int64) int32 {
+	delay := min(first, maxBackoff) << (2 * min(max(attempt-1, 0), 3))
+	return int32(min(delay+rand.N(delay/4+1), maxBackoff).Milliseconds())
+}

@@ -1,0 +1,140 @@
+package regent
+
+import (
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+// maxWait is how long a lease may wait to start before it is released for other workers. It is a
+// quarter of the shortest lease, so a waiting lease needs no renewal.
+const maxWait = 250 * time.Millisecond
+
+// scheduler starts leases in the order of their arrival. There is a slot for each unit of
+// concurrency, and a partition never runs in two slots. All methods but close and expire need the
+// mutex held.
+type scheduler struct {
+	*worker
+	pace    pace
+	free    int // slots
+	waiting []*lease
+	// running has the leases that are calling handlers, and latest each partition's newest lease
+	// that has not ended.
+	running, latest map[uuid.UUID]*lease
+	unacknowledged  int // finished leases that have not ended
+
+	starts chan *lease    // to the runners; it has room for every slot
+	held   sync.WaitGroup // leases that have not ended
+	timer  *time.Timer    // for the oldest waiting lease
+}
+
+func newScheduler(w *worker) *scheduler {
+	return &scheduler{
+		worker: w, pace: pace{slots: w.Concurrency}, free: w.Concurrency, starts: make(chan *lease, w.Concurrency),
+		running: map[uuid.UUID]*lease{}, latest: map[uuid.UUID]*lease{},
+	}
+}
+
+// add accepts the leases of one pop.
+func (s *scheduler) add(leases []*lease) {
+	s.held.Add(len(leases))
+	for _, l := range leases {
+		if earlier := s.latest[l.partition]; earlier != nil && l.follows(earlier) {
+			earlier.superseded = true
+		}
+		s.latest[l.partition] = l
+		if l.counts && s.free == 0 {
+			// An older server has ignored leaseAhead. If this lease waited, another message's
+			// crash could dead-letter it.
+			s.release(l)
+			continue
+		}
+		s.waiting = append(s.waiting, l)
+	}
+	s.dispatch()
+}
+
+// dispatch releases the leases that may not wait any longer, and starts as many others as it can.
+func (s *scheduler) dispatch() {
+	for len(s.waiting) > 0 && (s.stopping.Err() != nil || time.Since(s.waiting[0].received) >= maxWait) {
+		s.release(s.take(0))
+		s.pace.reset()
+	}
+	for i := 0; i < len(s.waiting) && s.free > 0; {
+		if s.running[s.waiting[i].partition] != nil {
+			i++ // the handler has lost its lease, or has committed its own ack
+			continue
+		}
+		l := s.take(i)
+		s.free--
+		s.running[l.partition], l.holdsSlot = l, true
+		s.starts <- l
+	}
+	if len(s.waiting) > 0 && s.timer == nil {
+		s.timer = time.AfterFunc(maxWait-time.Since(s.waiting[0].received), s.expire)
+	}
+	s.fetcher.reconsider()
+}
+
+// take removes a waiting lease. It moves the leases before it, of which there are usually none.
+func (s *scheduler) take(i int) *lease {
+	l := s.waiting[i]
+	copy(s.waiting[1:], s.waiting[:i])
+	s.waiting[0] = nil
+	s.waiting = s.waiting[1:]
+	return l
+}
+
+func (s *scheduler) expire() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.timer = nil
+	s.dispatch()
+}
+
+// release returns a lease that has not started to the server.
+func (s *scheduler) release(l *lease) {
+	l.ending, l.finished = unstartedAck(l), true
+	s.unacknowledged++
+	s.acker.submit(l)
+}
+
+// finish takes back a lease from its runner. A lease that counts keeps its slot until it has ended,
+// because otherwise a crash in the next handler could dead-letter its finished work.
+func (s *scheduler) finish(l *lease) {
+	l.finished = true
+	s.unacknowledged++
+	delete(s.running, l.partition)
+	if !l.counts {
+		s.freeSlot(l)
+	}
+	s.acker.submit(l)
+	s.dispatch()
+}
+
+// end forgets a finished lease whose last ack has been answered or given up. Call dispatch afterward.
+func (s *scheduler) end(l *lease) {
+	s.unacknowledged--
+	s.freeSlot(l)
+	if s.latest[l.partition] == l {
+		delete(s.latest, l.partition)
+	}
+	s.held.Done()
+}
+
+func (s *scheduler) freeSlot(l *lease) {
+	if l.holdsSlot {
+		l.holdsSlot = false
+		s.free++
+	}
+}
+
+// close releases the waiting leases, waits for all leases to end, and then ends the runners.
+func (s *scheduler) close() {
+	s.mu.Lock()
+	s.dispatch()
+	s.mu.Unlock()
+	s.held.Wait()
+	close(s.starts)
+}

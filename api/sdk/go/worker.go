@@ -1,0 +1,140 @@
+package regent
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"sync"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+// responseTimeout is how long a worker waits for a response, in addition to a pop's wait.
+const responseTimeout = time.Minute
+
+// worker is one call of Consume. A lease passes through its parts in this order: the fetcher pops
+// it, the scheduler gives it a slot, a runner calls its handlers while the renewer extends it, and
+// the acker reports the results. The TypeScript and Python clients have the same parts.
+type worker struct {
+	Consumer
+	client *Client
+	queue  string
+	handle handler
+
+	// stopping is done when no further handler may start, and canceled when the grace period is over.
+	stopping, canceled context.Context
+	stop, cancel       context.CancelFunc
+
+	// mu guards err, the parts and all leases. It is never held during a request or a call of the
+	// application's code. Methods that need it held say so.
+	mu        sync.Mutex
+	err       error // what Consume returns
+	fetcher   *fetcher
+	scheduler *scheduler
+	acker     *acker
+	renewer   *renewer
+}
+
+func newWorker(ctx context.Context, c *Client, queue string, o Consumer, handle handler) *worker {
+	w := &worker{Consumer: o, client: c, queue: queue, handle: handle}
+	w.stopping, w.stop = context.WithCancel(ctx)
+	w.canceled, w.cancel = outlive(w.stopping, o.Grace)
+	w.fetcher, w.scheduler, w.acker, w.renewer = newFetcher(w), newScheduler(w), newAcker(w), &renewer{w}
+	return w
+}
+
+// run returns when the worker has stopped and all its leases have ended. The calling goroutine is
+// one of the runners, so with the default concurrency it calls all handlers.
+func (w *worker) run() error {
+	active, finish := context.WithCancel(context.WithoutCancel(w.stopping))
+	var others sync.WaitGroup
+	others.Go(func() { w.acker.run(active) })
+	others.Go(func() { w.renewer.run(active) })
+	others.Go(func() {
+		defer w.cancel()
+		defer finish()
+		w.fetcher.run()
+		w.scheduler.close()
+	})
+	for range w.Concurrency - 1 {
+		others.Go(w.runLeases)
+	}
+	w.runLeases()
+	others.Wait()
+	return w.err
+}
+
+// fail stops the worker and makes Consume return err.
+func (w *worker) fail(err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.err = cmp.Or(w.err, err)
+	w.stop()
+}
+
+// retry repeats call until it succeeds, the server rejects it or ctx is done.
+func (w *worker) retry(ctx context.Context, call func() error) error {
+	for attempt := 1; ; attempt++ {
+		err := call()
+		if err == nil && attempt > 1 {
+			w.Logger.Info("regent: reconnected")
+		}
+		if err == nil || ctx.Err() != nil || attempt == w.client.tries || rejected(err) {
+			return err
+		}
+		w.report("request failed, retrying", err, nil)
+		if !sleep(ctx, retryDelay(attempt, err)) {
+			return err
+		}
+	}
+}
+
+// rejected reports whether the request itself is wrong, so that waiting cannot help.
+func rejected(err error) bool {
+	response, ok := errors.AsType[*Error](err)
+	return ok && !transient(err) && response.Status < http.StatusInternalServerError
+}
+
+// report logs an error and passes it to OnError.
+func (w *worker) report(what string, err error, m *rest.PoppedMessage) {
+	attrs := []any{"error", err}
+	if m != nil {
+		attrs = append(attrs, "partition", m.Partition, "transactionId", m.TransactionID, "attempt", m.DeliveryAttempt)
+	}
+	if p, ok := errors.AsType[*PanicError](err); ok {
+		attrs = append(attrs, "stack", p.Stack)
+	}
+	w.Logger.Warn("regent: "+what, attrs...)
+	if w.OnError == nil {
+		return
+	}
+	defer func() {
+		if value := recover(); value != nil {
+			w.Logger.Warn("regent: error hook failed", "error", value)
+		}
+	}()
+	w.OnError.HandleError(err, m)
+}
+
+// signal wakes a loop. Signals that the loop has not yet received are merged.
+type signal chan struct{}
+
+func newSignal() signal { return make(signal, 1) }
+
+func (s signal) send() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
+}
+
+// wait waits for a signal and reports whether ctx is still active.
+func (s signal) wait(ctx context.Context) bool {
+	select {
+	case <-s:
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
