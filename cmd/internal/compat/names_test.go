@@ -93,8 +93,7 @@ func TestEnvironmentVariablesAreKept(t *testing.T) {
 		for _, dir := range []string{"api", "cmd", "db", "workers"} {
 			names = append(names, search(t, r.path(dir), ".go", `"(PORT|[A-Z]+(?:_[A-Z]+)+)[",]`)...)
 		}
-		// The benchmark suite derives the names of its variables from its flags, so they do not occur in its source.
-		return slices.DeleteFunc(names, func(name string) bool { return strings.HasPrefix(name, "BENCH_") })
+		return names
 	})
 }
 
