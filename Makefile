@@ -2,6 +2,8 @@
 
 GO      ?= go
 TOOL    := $(GO) tool -modfile=$(CURDIR)/.tools/go.mod
+# Prints a line for each package, and then every skipped test with its reason and every failure.
+TEST    := $(TOOL) gotestsum --format pkgname --format-icons text -- -vet=off
 TEMPL   := $(TOOL) templ generate -path api/console/internal/ui
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(shell git rev-parse --short=12 HEAD 2>/dev/null)
@@ -22,7 +24,7 @@ MATRIX  := 16 17 18
 export GOFLAGS += -trimpath
 
 .DEFAULT_GOAL := help
-.PHONY: help run build install dist test test-race test-compat test-cluster test-dist test-packages test-sink test-browser test-long test-model test-matrix generate sdk verify lint bench extension
+.PHONY: help run build install dist test test-race test-compat test-cluster test-dist test-packages test-sink test-browser test-long test-model test-matrix test-newest generate sdk verify lint bench extension
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -42,18 +44,18 @@ dist: build extension ## Write archives for Linux and macOS, with checksums, to 
 	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/dist $(PLATFORMS)
 
 # Test databases are kept in memory if there is enough of it and TMPDIR is not set.
-test test-race test-compat test-cluster test-browser test-long test-model test-matrix: export TMPDIR := $(shell .tools/scratch)
+test test-race test-compat test-cluster test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
 
 test: ## Run the tests; they start their own PostgreSQL
-	$(GO) test -vet=off -timeout 20m ./...
-	$(GO) -C cmd/peers test -vet=off .
+	$(TEST) -timeout 20m ./...
+	cd cmd/peers && $(TEST) .
 
 test-race: ## Run the tests of concurrent Go code with the race detector
-	$(if $(RACE),$(GO) test -race -vet=off -timeout 20m $(RACE_PACKAGES),@echo 'skipped: the race detector needs a C compiler')
+	$(if $(RACE),$(TEST) -race -timeout 20m $(RACE_PACKAGES),@.tools/missing 'the race detector needs a C compiler')
 
 # These tests mostly wait for leases and archive windows, so more of them run at once than there are cores.
 test-compat: build extension ## Check that programs and data of every release still work (needs npm and python3)
-	GO='$(GO)' REGENT_TEST_COMPAT=1 $(GO) test -vet=off -timeout 20m -count=1 -parallel 8 ./cmd/internal/compat
+	GO='$(GO)' REGENT_TEST_COMPAT=1 $(TEST) -timeout 20m -count=1 -parallel 8 ./cmd/internal/compat
 
 test-cluster: build ## Fail over a Patroni cluster under load and account for every message (Linux)
 	.tools/install-cluster
@@ -79,7 +81,10 @@ test-model: ## Run only the model tests at full size
 	REGENT_TEST_LONG=1 $(GO) test -vet=off -timeout 40m -count=1 -run TestModel ./db
 
 test-matrix: ## Run all tests on PostgreSQL 16, 17 and 18 (needs micromamba)
-	GO='$(GO)' .tools/matrix $(MATRIX)
+	.tools/with-postgresql '$(MATRIX)' $(TEST) -count=1 -timeout 30m ./...
+
+test-newest: ## Run the SQL tests on the newest supported PostgreSQL (needs micromamba)
+	.tools/with-postgresql $(lastword $(MATRIX)) $(TEST) -count=1 -run 'TestSQL|TestChanges' ./db
 
 generate: ## Generate package db, the console's templates, the OpenAPI document and the SQL and CLI references
 	$(TOOL) sqlc generate
@@ -121,7 +126,7 @@ lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the function rules, ruff, m
 	.tools/lint-sdk
 	@if npx --yes $(SPECTRAL) --version >/dev/null 2>&1; then \
 		npx --yes $(SPECTRAL) lint --ruleset .tools/spectral.yaml --fail-severity warn api/openapi.yaml; \
-	else echo 'spectral is unavailable (npx, npm registry): the OpenAPI document is not linted'; fi
+	else .tools/missing 'linting the OpenAPI document needs npx and the npm registry'; fi
 
 bench: build ## Compare with the released version and other queues (needs npm and python3); BENCH_LIST=1 lists the rows
 	dir=$$(GO='$(GO)' .tools/released e9ead55) && GO='$(GO)' .tools/build-bench . "$$dir" && bin/peers suite --released "$$dir"

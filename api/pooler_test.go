@@ -72,39 +72,31 @@ func TestWorksBehindATransactionPooler(t *testing.T) {
 	require.Equal(t, http.StatusOK, two.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 }
 
-// Behind a pooler, notifications arrive over a direct connection if one is configured. Otherwise the watcher
-// finds messages.
+// Behind a pooler, notifications arrive over a direct connection if one is configured. With or without them, a waiting
+// pop is woken and does not have to poll.
 func TestWakeUpsBehindATransactionPooler(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
 	dsn := startPooler(t, db)
-	for name, c := range map[string]struct {
-		change func(*Config)
-		limit  time.Duration // of the mean
-	}{
-		"direct":  {func(c *Config) { c.ListenURL = db.DSN }, 200 * time.Millisecond},
-		"watcher": {withoutListener, 500 * time.Millisecond},
-		"mistake": {func(*Config) {}, 500 * time.Millisecond},
+	withoutPolling := func(c *Config) { c.PopWaitInitial, c.PopWaitMax = time.Hour, time.Hour }
+	for name, change := range map[string]func(*Config){
+		"direct":  func(c *Config) { c.ListenURL = db.DSN },
+		"watcher": withoutListener,
+		"mistake": func(*Config) {},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			one, two := newTestServerOn(t, db, pooled(dsn), c.change), newTestServerOn(t, db, pooled(dsn), c.change)
+			one, two := newTestServerOn(t, db, pooled(dsn), withoutPolling, change), newTestServerOn(t, db, pooled(dsn), change)
 			if name == "direct" {
 				require.Eventually(t, func() bool { return one.notifier.Peers() >= 1 && two.notifier.Peers() >= 1 }, 10*time.Second, 5*time.Millisecond)
 			}
-			var total time.Duration
-			const rounds = 4
-			for range rounds {
-				waiting := one.popLater("/api/v1/pop/queue/" + name + "?wait=true&timeout=20000&autoAck=true")
+			for _, source := range []string{name, name + "/partition/p"} {
+				waiting := one.popLater("/api/v1/pop/queue/" + source + "?wait=true&timeout=60000&autoAck=true")
 				one.waitForWaiters(1)
-				one.asked(2) // past the throttle of notifications
+				one.asked(2) // the pop has made its first attempt
 				two.pushOne(name, "p", `1`)
-				pushed := time.Now()
-				got := <-waiting
-				require.Equal(t, http.StatusOK, got.Status)
-				total += got.at.Sub(pushed)
+				require.Equal(t, http.StatusOK, (<-waiting).Status, source)
 			}
-			require.Less(t, total/rounds, c.limit)
 		})
 	}
 }

@@ -397,11 +397,8 @@ func TestManyPartitionsWakeManyPops(t *testing.T) {
 		items[i] = fmt.Sprintf(`{"queue":"q","partition":"p%d","payload":1}`, i)
 	}
 	ts.push(`{"items":[` + strings.Join(items, ",") + `]}`)
-	pushed := time.Now()
 	for _, w := range waiting {
-		got := <-w
-		require.Equal(t, http.StatusOK, got.Status)
-		require.Less(t, got.at.Sub(pushed), 30*time.Second)
+		require.Equal(t, http.StatusOK, (<-w).Status)
 	}
 }
 

@@ -18,6 +18,7 @@ import (
 
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // Lengths of the first line of a spool file and of the head of a record.
@@ -267,7 +268,7 @@ func TestFullDisk(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	if err := syscall.Mount("regent-test", dir, "tmpfs", 0, "size=1m"); err != nil {
-		t.Skip("no file system may be mounted here: ", err)
+		prerequisite.Missing(t, "no file system may be mounted here: %v", err)
 	}
 	t.Cleanup(func() { _ = syscall.Unmount(dir, syscall.MNT_DETACH) })
 	ts, _ := newSpoolServer(t, dir)

@@ -21,6 +21,7 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/prerequisite"
 	"regent.local/regent/workers"
 )
 
@@ -141,20 +142,20 @@ func (c *toolChain) try(command []string) string {
 func TestTypeScriptClient(t *testing.T) {
 	t.Parallel()
 	if _, missing := node.run(t, serve(t), "node", "--test", "test/smoke.test.mjs", "build/scenarios/client.test.js", "build/scenarios/state.test.js"); missing != "" {
-		t.Skip(missing)
+		prerequisite.Missing(t, "%s", missing)
 	}
 }
 
 func TestPythonClient(t *testing.T) {
 	t.Parallel()
 	if _, missing := python.run(t, serve(t), pythonProgram, "-m", "unittest", "discover", "test"); missing != "" {
-		t.Skip(missing)
+		prerequisite.Missing(t, "%s", missing)
 	}
 }
 
 func TestQueenMQClient(t *testing.T) {
 	t.Parallel()
 	if _, missing := python.run(t, serve(t), pythonProgram, "test/queen_mq.py"); missing != "" {
-		t.Skip(missing)
+		prerequisite.Missing(t, "%s", missing)
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 const outboxPage = "../../docs/outbox.md"
@@ -105,7 +107,7 @@ func TestPythonExamplesOfTheManual(t *testing.T) {
 	t.Parallel()
 	out, missing := python.run(t, serve(t), pythonProgram, "-c", strings.Join(codeBlocks(t, "../../docs/sdks.md", "python"), ""))
 	if missing != "" {
-		t.Skip(missing)
+		prerequisite.Missing(t, "%s", missing)
 	}
 	require.Equal(t, "already charged: kv_precondition\n{'total': 42}\n", out)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // language is a client and the command that starts its worker.
@@ -226,7 +227,7 @@ func TestScenarios(t *testing.T) {
 				}
 				if l.tools != nil {
 					if missing := l.tools.ready(t); missing != "" {
-						t.Skip(missing)
+						prerequisite.Missing(t, "%s", missing)
 					}
 				}
 				scenario.run(newFixture(t, l))

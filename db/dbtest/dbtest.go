@@ -20,6 +20,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
+
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // waitTimeout limits each wait in this package.
@@ -115,7 +117,7 @@ func ICU(t testing.TB) *Database {
 	has, err := shared.hasICU(ctx)
 	require.NoError(t, err)
 	if !has {
-		t.Skip("this PostgreSQL is built without ICU")
+		prerequisite.Missing(t, "this PostgreSQL is built without ICU")
 	}
 	return open(t, func(ctx context.Context, name string) error { return shared.clone(ctx, name, icuTemplate) })
 }

@@ -17,6 +17,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // Pooler is a pgbouncer in transaction mode with far fewer server connections than client connections. It stops when
@@ -30,8 +32,7 @@ type Pooler struct {
 	life    interface{ Close() error }
 }
 
-// findPooler returns the path of pgbouncer, installing it when run as root on Debian. It skips the test if pgbouncer is
-// unavailable.
+// findPooler returns the path of pgbouncer, installing it when run as root on Debian.
 func findPooler(t testing.TB) string {
 	t.Helper()
 	look := func() string {
@@ -51,7 +52,7 @@ func findPooler(t testing.TB) string {
 		path = look()
 	}
 	if path == "" {
-		t.Skip("pgbouncer is missing and cannot be installed; on Debian: apt-get install pgbouncer")
+		prerequisite.Missing(t, "pgbouncer is missing and cannot be installed; on Debian: apt-get install pgbouncer")
 	}
 	return path
 }

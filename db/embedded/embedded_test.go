@@ -17,6 +17,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
+
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // launcherEnv turns the test binary into a launcher that waits to be killed.
@@ -342,7 +344,7 @@ func TestUnfinishedInitIsRedone(t *testing.T) {
 func TestOwnerOfTheDirectoryRunsTheServer(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
-		t.Skip("changing a directory's owner requires root")
+		prerequisite.Missing(t, "changing a directory's owner requires root")
 	}
 	dir := newDir(t)
 	require.NoError(t, os.Mkdir(dir, 0o700))
@@ -355,7 +357,7 @@ func TestOwnerOfTheDirectoryRunsTheServer(t *testing.T) {
 func TestClosedDirectories(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
-		t.Skip("only root runs the server as another user")
+		prerequisite.Missing(t, "only root runs the server as another user")
 	}
 	dir := newDir(t)
 	require.NoError(t, os.Mkdir(dir, 0o700))

@@ -6,6 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // lines returns the rows of a query with one text column.
@@ -57,7 +59,7 @@ func TestPlpgsqlCheck(t *testing.T) {
 		if os.Getenv("REGENT_LINT") != "" {
 			t.Fatal("the server has no plpgsql_check: apt-get install postgresql-15-plpgsql-check")
 		}
-		t.Skip("the server has no plpgsql_check")
+		prerequisite.Missing(t, "the server has no plpgsql_check")
 	}
 	require.NoError(t, Up(t.Context(), b.dsn, nil))
 	execSQL(t, b.conn, `CREATE EXTENSION plpgsql_check`)

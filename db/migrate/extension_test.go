@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 func TestExtensionFiles(t *testing.T) {
@@ -266,7 +268,7 @@ func testUpdateExtension(t *testing.T, o *extensionServer, b testDB, older, newe
 func testDumpExtension(t *testing.T, o *extensionServer, b testDB, newer source) {
 	dump, restore := filepath.Join(o.BinDir, "pg_dump"), filepath.Join(o.BinDir, "pg_restore")
 	if _, err := os.Stat(dump); err != nil {
-		t.Skip("this PostgreSQL comes without pg_dump")
+		prerequisite.Missing(t, "this PostgreSQL comes without pg_dump")
 	}
 	execSQL(t, b.conn, `INSERT INTO queen.numbers (note) VALUES ('a'), ('b')`)
 	promised := scalar[string](t, b.conn, `SELECT message_id::text FROM queen.schedule_v1('later', '1', '2020-01-01')`)

@@ -15,6 +15,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // together runs n migrations at once and returns their errors.
@@ -257,7 +259,7 @@ func TestPooler(t *testing.T) {
 	t.Parallel()
 	bin, err := exec.LookPath("pgbouncer")
 	if err != nil {
-		t.Skip("pgbouncer is not installed")
+		prerequisite.Missing(t, "pgbouncer is not installed")
 	}
 	b := setup(t)
 	cfg, err := pgx.ParseConfig(b.dsn)

@@ -12,6 +12,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 func printed(t *testing.T, src source) string {
@@ -132,7 +134,7 @@ func TestPrintedFileRefuses(t *testing.T) {
 		t.Parallel()
 		psql, err := exec.LookPath("psql")
 		if err != nil {
-			t.Skip("psql is not installed")
+			prerequisite.Missing(t, "psql is not installed")
 		}
 		b := setup(t)
 		cmd := exec.Command(psql, b.dsn, "-X", "-q")

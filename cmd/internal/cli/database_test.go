@@ -13,6 +13,7 @@ import (
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db/dbtest"
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 // serveOn starts a server and returns the flags that reach it.
@@ -116,7 +117,7 @@ func TestSchemaOnlyDump(t *testing.T) {
 	var bin string
 	require.NoError(t, conn.QueryRow(t.Context(), "SELECT setting FROM pg_config WHERE name = 'BINDIR'").Scan(&bin))
 	if _, err := os.Stat(filepath.Join(bin, "pg_dump")); err != nil {
-		t.Skip("this PostgreSQL has no pg_dump")
+		prerequisite.Missing(t, "this PostgreSQL has no pg_dump")
 	}
 	shell := func(line string) {
 		line = strings.NewReplacer("SOURCE", `"$1"`, "TARGET", `-X -v ON_ERROR_STOP=1 "$2"`).Replace(line)

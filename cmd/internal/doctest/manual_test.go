@@ -13,6 +13,7 @@ import (
 
 	"regent.local/regent/cmd/internal/cli"
 	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/db/dbtest/prerequisite"
 )
 
 const (
@@ -79,7 +80,7 @@ func shell(t *testing.T, script string) string {
 func TestConsoleExamples(t *testing.T) {
 	for _, program := range []string{"psql", "curl"} {
 		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("%s is not installed", program)
+			prerequisite.Missing(t, "%s is not installed", program)
 		}
 	}
 	for _, path := range pages(t) {

@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/db/dbtest/prerequisite"
 	"regent.local/regent/db/embedded"
 )
 
@@ -28,12 +29,12 @@ type Server struct {
 }
 
 // Start starts a server from the same installation as the one that admin, a superuser, is connected to.
-// It skips the test if that installation is not on this machine or cannot be relocated.
+// The test cannot run if that installation is not on this machine or cannot be relocated.
 func Start(t *testing.T, admin *pgx.Conn) Server {
 	t.Helper()
 	bin, share, lib := config(t, admin, "BINDIR"), config(t, admin, "SHAREDIR"), config(t, admin, "PKGLIBDIR")
 	if _, err := os.Stat(filepath.Join(bin, "postgres")); err != nil {
-		t.Skipf("the server's programs are not on this machine: %v", err)
+		prerequisite.Missing(t, "the server's programs are not on this machine: %v", err)
 	}
 	root, err := os.MkdirTemp("", "regent-overlay-")
 	require.NoError(t, err)
@@ -51,7 +52,7 @@ func Start(t *testing.T, admin *pgx.Conn) Server {
 
 	s, err := embedded.Start(t.Context(), embedded.Options{DataDir: filepath.Join(root, "data"), BinDir: program, TCP: true})
 	if err != nil {
-		t.Skipf("a copy of the server program does not run here: %v", err)
+		prerequisite.Missing(t, "a copy of the server program does not run here: %v", err)
 	}
 	t.Cleanup(func() { _ = s.Stop(context.Background()) })
 	conn, err := pgx.Connect(t.Context(), s.DSN())
