@@ -3,6 +3,9 @@ package db
 import (
 	"context"
 	randv2 "math/rand/v2"
+	"os"
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -58,6 +61,7 @@ func TestVerifyReportsEveryViolation(t *testing.T) {
 		require.NoError(t, err, sql)
 	}
 	require.Empty(t, verify(t, conn, "queen.verify_v1()"))
+	documented := documentedChecks(t)
 	const ofA, ofK = ` AND partition_id = (SELECT id FROM queen.log_partitions WHERE name = 'A')`,
 		` AND partition_id = (SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'k')`
 	for _, c := range []struct{ check, sql string }{
@@ -129,6 +133,8 @@ func TestVerifyReportsEveryViolation(t *testing.T) {
 		var names []string
 		for _, f := range found {
 			names = append(names, f.Check)
+			require.Contains(t, documented, f.Check)
+			require.True(t, strings.HasPrefix(f.Finding, documented[f.Check]+": "), "%s is not explained: %s", f.Check, f.Finding)
 		}
 		require.Contains(t, names, c.check, c.sql)
 		require.NoError(t, tx.Rollback(ctx))
@@ -170,4 +176,29 @@ func TestVerifyAfterCompaction(t *testing.T) {
 	var removed int64
 	require.NoError(t, conn.QueryRow(ctx, `SELECT sum(frames) FROM queen.log_segments`).Scan(&removed))
 	require.Positive(t, removed)
+}
+
+// An operator can look up every code that verify prints, and its finding begins with the same explanation.
+func TestVerifyExplainsItsChecks(t *testing.T) {
+	t.Parallel()
+	conn := dbtest.New(t).Conn(t)
+	for check, meaning := range documentedChecks(t) {
+		var explained string
+		require.NoError(t, conn.QueryRow(t.Context(), `SELECT queen._explain_violation($1, 'details')`, check).Scan(&explained))
+		require.Equal(t, meaning+": details", explained)
+	}
+}
+
+// documentedChecks returns the manual's table of the checks of verify.
+func documentedChecks(t *testing.T) map[string]string {
+	t.Helper()
+	page, err := os.ReadFile("../docs/doctor.md")
+	require.NoError(t, err)
+	_, section, _ := strings.Cut(string(page), "\n## Verify\n")
+	checks := map[string]string{}
+	for _, row := range regexp.MustCompile("(?m)^\\| `(.+)` \\| (.+) \\|$").FindAllStringSubmatch(section, -1) {
+		checks[row[1]] = row[2]
+	}
+	require.NotEmpty(t, checks)
+	return checks
 }

@@ -127,7 +127,7 @@ func (v verifyReport) table() term.Table {
 		if partition == "" && b.PartitionID != nil {
 			partition = b.PartitionID.String()
 		}
-		t.Rows = append(t.Rows, []string{b.Check, cmp.Or(b.Queue, "-"), partition, offset, term.OneLine(b.Finding, 200)})
+		t.Rows = append(t.Rows, []string{b.Check, cmp.Or(b.Queue, "-"), partition, offset, term.OneLine(b.Finding, 300)})
 	}
 	t.Rows = append(t.Rows, []string{last})
 	return t

@@ -129,7 +129,8 @@ SELECT
     ''::text AS finding
 WHERE false;
 COMMENT ON VIEW queen.verify_row IS
-'An invariant violation: the check, the partition, the offset if there is one, and the actual and expected values.';
+'An invariant violation: the code of the check, the partition, the offset if there is one, and a finding that '
+'explains the check and gives the actual and expected values.';
 
 CREATE OR REPLACE VIEW queen.verify_range_row AS
 SELECT

@@ -32,13 +32,15 @@ BEGIN
                 FROM owner o
                 WHERE o.id IS NOT NULL
             )
-            SELECT 'orphan', '', '', o.id, NULL::bigint, %2$L || ' of a partition that does not exist'
+            SELECT 'orphan', '', '', o.id, NULL::bigint, %2$L
             FROM owner o
             WHERE o.id IS NOT NULL AND NOT EXISTS (SELECT FROM queen.log_partitions p WHERE p.id = o.id)
-            LIMIT 1000$q$, r.name, r.what);
+            LIMIT 1000$q$, r.name,
+            queen._explain_violation('orphan', r.what || ' of a partition that does not exist'));
     END LOOP;
     RETURN QUERY
-    SELECT 'orphan', '', p.name, p.id, NULL::bigint, 'a partition of a queue that does not exist'
+    SELECT 'orphan', '', p.name, p.id, NULL::bigint,
+        queen._explain_violation('orphan', 'a partition of a queue that does not exist')
     FROM queen.log_partitions p
     WHERE NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = p.queue_id)
     LIMIT 1000;

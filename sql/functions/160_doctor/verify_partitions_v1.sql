@@ -31,7 +31,8 @@ BEGIN
         JOIN queen.queues q ON q.id = p.queue_id
         WHERE p.id = ANY (p_partition_ids) AND (v_all OR q.tenant_id = v_tenant));
     RETURN QUERY
-    SELECT v.*
+    SELECT v.check_name, v.queue, v.partition, v.partition_id, v."offset",
+        queen._explain_violation(v.check_name, v.finding)
     FROM (
         SELECT * FROM queen._verify_partitions(CASE WHEN p_from_offset <= 0 THEN v_ids ELSE '{}' END)
         UNION ALL SELECT * FROM queen._verify_segments(v_ids, p_from_offset, p_to_offset)
