@@ -753,7 +753,7 @@ type VerifyRangeRow struct {
 	HeadOffset  int64
 }
 
-// An invariant violation: the check, the partition, the offset if there is one, and the actual and expected values.
+// An invariant violation: the code of the check, the partition, the offset if there is one, and a finding that explains the check and gives the actual and expected values.
 type VerifyRow struct {
 	CheckName   string
 	Queue       string

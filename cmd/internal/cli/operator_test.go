@@ -122,7 +122,7 @@ func TestDoctorCommand(t *testing.T) {
 		SELECT q.id, now() - n * interval '1 hour', 100000000 - n * 1000000, 1 FROM queen.queues q, generate_series(1, 20) n`)
 	maintained()
 	require.Equal(t, 0, clitest.Call(t, "", "doctor", "--dsn", dsn).Code, "100 GiB are far away")
-	require.Contains(t, clitest.Call(t, "", "doctor", "--dsn", dsn, "--size", "200MB", "-o", "ndjson").Out, "191 MB in 4 days")
+	require.Contains(t, clitest.Call(t, "", "doctor", "--dsn", dsn, "--size", "200MB", "-o", "ndjson").Out, "191 MiB in 4 days")
 }
 
 func TestDoctorComparesVersions(t *testing.T) {

@@ -16,13 +16,8 @@ SET jit = off AS $$
 DECLARE
     v_group text := nullif(p_group, '');
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
-    v_conflation boolean;
+    v_conflation boolean := queen._conflates(r_queue.id, v_group);
 BEGIN
-    v_conflation := EXISTS (
-        SELECT FROM queen.consumer_groups_metadata m
-        WHERE m.queue_id = r_queue.id
-          AND m.consumer_group = v_group COLLATE "C"
-          AND m.conflation);
     RETURN (
         WITH whole AS (
             SELECT

@@ -18,9 +18,7 @@ BEGIN
     PERFORM queen._check_name(p_group, 'consumerGroup');
     RETURN (
         SELECT coalesce(json_object_agg(d.queue, json_build_object(
-            'conflation', EXISTS (
-                SELECT FROM queen.consumer_groups_metadata m
-                WHERE m.queue_id = d.queue_id AND m.consumer_group = p_group AND m.conflation),
+            'conflation', queen._conflates(d.queue_id, p_group),
             'partitions', d.partitions) ORDER BY d.queue COLLATE "C"), '{}')
         FROM (
             SELECT s.queue_id, s.queue, json_agg(json_build_object(

@@ -1,24 +1,46 @@
 /*
  * Reports partitions on which a group keeps receiving the same message: the 100 with the most deliveries.
  *
+ * An ack names the message that failed, but an expired lease can be the fault of any message in its batch. Only
+ * maxDeliveries finds that one. While a lease is active and no ack has failed, the cursor does not show whether the
+ * earlier leases expired or ended with the status retry, so both remedies are given.
+ *
  * Isolation: any; one statement.
  * Bounds:    one scan of the cursors.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_deliveries(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     SELECT
-        'stuck partition', 'warning', format('group %s on partition %s of queue %s', c.consumer_group, p.name, q.name),
-        format('the message at offset %s was delivered %s times and blocks the messages after it. Fix the consumer, or '
-            'acknowledge the message with status dlq. If its leases expire, maxDeliveries dead-letters it',
-            c.attempt_offset, c.attempt_count),
-        CASE WHEN q.max_deliveries = 0
-            THEN format('SELECT queen.configure_queue_v1(%L, ''{"maxDeliveries": 3}'', ''merge'');', q.name) END
-    FROM queen.log_consumers c
-    JOIN queen.log_partitions p ON p.id = c.partition_id
-    JOIN queen.queues q ON q.id = p.queue_id
-    WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
-      AND queen._is_stuck(c.attempt_count, c.attempt_offset, greatest(c.committed, p.log_start - 1))
-    ORDER BY c.attempt_count DESC, c.partition_id, c.consumer_group
-    LIMIT 100
+        'stuck partition', 'warning',
+        format('group %s on partition %s of %s', s.consumer_group, s.partition, queen._queue_label(s.queue)),
+        format('the group is stuck: the message at offset %s was delivered %s times and blocks the messages after it. '
+            'Fix the consumer, or run %s', o.at, s.attempt_count, CASE
+                WHEN NOT s.may_crash THEN 'the statement, which makes it a dead letter'
+                WHEN s.batch_expired THEN 'the statement, which dead-letters a message after three expired leases'
+                ELSE 'the statements: the first dead-letters a message after three expired leases, and the second '
+                    'dead-letters this one now' END),
+        concat_ws(E'\n',
+            CASE WHEN s.may_crash THEN queen._configure_statement(s.queue, '{"maxDeliveries": 3}') END,
+            CASE WHEN NOT (s.may_crash AND s.batch_expired) THEN
+                format('SELECT queen.dead_letter_message_v1(%L, %L, %L, %s%s);',
+                    (s.queue).name, s.consumer_group, s.partition, o.at, queen._tenant_argument(s.queue)) END)
+    FROM (
+        SELECT c.*, q AS queue, p.name AS partition,
+            q.max_deliveries = 0 AND c.worker_id IS NOT NULL AND c.batch_retry_count = 0 AS may_crash,
+            c.lease_expires_at <= clock_timestamp() AND c.batch_end > c.attempt_offset AS batch_expired
+        FROM queen.log_consumers c
+        JOIN queen.log_partitions p ON p.id = c.partition_id
+        JOIN queen.queues q ON q.id = p.queue_id
+        WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
+          AND queen._is_stuck(c.attempt_count, c.attempt_offset, greatest(c.committed, p.log_start - 1))
+        ORDER BY c.attempt_count DESC, c.partition_id, c.consumer_group
+        LIMIT 100
+    ) s
+    CROSS JOIN LATERAL (
+        SELECT CASE WHEN queen._conflates((s.queue).id, s.consumer_group) THEN s.attempt_end ELSE (
+            SELECT n.at FROM queen.partition_head h
+            CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, s.committed) n
+            WHERE h.id = s.partition_id) END AS at
+    ) o
 $$;
 REVOKE ALL ON FUNCTION queen._doctor_deliveries(uuid) FROM PUBLIC;

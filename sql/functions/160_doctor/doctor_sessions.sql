@@ -61,7 +61,8 @@ LANGUAGE sql VOLATILE AS $$
     SELECT
         'xmin', 'warning', format('replication slot %s', s.slot_name),
         format('the slot is inactive and retains %s',
-            concat_ws(' and ', pg_size_pretty(s.wal) || ' of WAL', CASE WHEN s.xmin IS NOT NULL THEN 'dead rows' END)),
+            concat_ws(' and ', queen._format_bytes(s.wal) || ' of WAL',
+                CASE WHEN s.xmin IS NOT NULL THEN 'dead rows' END)),
         format('SELECT pg_drop_replication_slot(%L);', s.slot_name)
     FROM (
         SELECT r.slot_name, r.xmin,

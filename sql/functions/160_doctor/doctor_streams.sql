@@ -16,7 +16,7 @@ BEGIN
     RETURN QUERY
     SELECT 'streams', 'note', format('stream query %s', to_json(q.name)),
         format('its state has %s (%s); the oldest was written at %s', queen._pluralize(q.state_keys, 'key'),
-            pg_size_pretty(q.state_bytes), queen._utc_ms(q.oldest_state_at)),
+            queen._format_bytes(q.state_bytes), queen._utc_ms(q.oldest_state_at)),
         CASE WHEN q.state_idle_seconds = 0 AND q.oldest_state_at < now() - interval '30 days'
             THEN format(E'-- This deletes keys that are idle for 30 days.\n'
                 'SELECT queen.set_stream_expiry_v1(%L, 2592000, %L);', q.name, t.tenant_id)

@@ -68,8 +68,8 @@ LANGUAGE sql STABLE AS $$
     UNION ALL
     SELECT
         'bloat', 'warning', h.oid::regclass::text,
-        format('%s for rows that need about %s; the statement locks the table while it runs', pg_size_pretty(h.bytes),
-            pg_size_pretty(h.needed)),
+        format('%s for rows that need about %s; the statement locks the table while it runs',
+            queen._format_bytes(h.bytes), queen._format_bytes(h.needed)),
         format('VACUUM FULL %s;', h.oid::regclass)
     FROM heap h
     WHERE h.bytes > p_bloat_bytes AND h.bytes > 4 * h.needed AND h.dead <= p_dead_rows + h.live / 2

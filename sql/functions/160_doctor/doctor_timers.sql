@@ -6,13 +6,15 @@
 CREATE OR REPLACE FUNCTION queen._doctor_timers(p_tenant_id uuid, p_late interval) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     SELECT
-        'timers', 'warning', format('queue %s', t.queue),
+        'timers', 'warning',
+        concat('queue ', t.queue, ' of tenant ' || nullif(t.tenant_id, queen._current_tenant())::text),
         format('%s overdue, the oldest since %s: %s', queen._pluralize(count(*), 'timer'),
             queen._utc(min(t.deliver_at)),
             CASE WHEN NOT queen._timers_fire() THEN 'firing is switched off'
                  ELSE coalesce(max(t.last_error), 'no server is firing timers, or a transaction is blocking them') END),
-        CASE WHEN queen._timers_fire() THEN 'CALL queen.run_maintenance_v1();'
-             ELSE 'DELETE FROM queen.system_state WHERE key = ''timers_fire_enabled'';' END
+        -- Maintenance cannot fire a timer whose push is rejected. It becomes a dead letter after its last attempt.
+        CASE WHEN NOT queen._timers_fire() THEN 'DELETE FROM queen.system_state WHERE key = ''timers_fire_enabled'';'
+             WHEN bool_or(t.last_error IS NULL) THEN 'CALL queen.run_maintenance_v1();' END
     FROM queen.log_timers t
     WHERE t.fire_at < (SELECT clock_timestamp() + interval '1 minute')
       AND greatest(t.deliver_at, t.updated_at) < (SELECT clock_timestamp() - p_late)

@@ -18,10 +18,3 @@ LANGUAGE sql STABLE AS $$
         LIMIT 1) END, 0)
 $$;
 REVOKE ALL ON FUNCTION queen._partition_size(uuid, bigint, bigint, bigint) FROM PUBLIC;
-
--- Formats a count with a singular or plural noun.
-CREATE OR REPLACE FUNCTION queen._pluralize(p_n numeric, p_noun text) RETURNS text
-LANGUAGE sql IMMUTABLE AS $$
-    SELECT p_n || ' ' || p_noun || CASE WHEN p_n = 1 THEN '' ELSE 's' END
-$$;
-REVOKE ALL ON FUNCTION queen._pluralize(numeric, text) FROM PUBLIC;

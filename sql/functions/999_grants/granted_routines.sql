@@ -32,7 +32,7 @@ LANGUAGE sql STABLE AS $$
             ('queen_admin', ARRAY['list_queue_stats_v1', 'list_group_stats_v1', 'list_group_pins_v1',
                 'get_stats_history_v1', 'list_partitions_v1', 'get_queue_options_v1', 'search_messages_v1',
                 'get_message_state_v1', 'search_dead_letters_v1', 'summarize_dead_letters_v1',
-                'delete_dead_letters_step_v1', 'delete_dead_letter_v1']),
+                'delete_dead_letters_step_v1', 'delete_dead_letter_v1', 'dead_letter_message_v1']),
             ('queen_reader', ARRAY['get_latest_v1']),
             ('queen_reader', ARRAY['get_stream_state_v1', 'list_stream_queries_v1']),
             ('queen_writer', ARRAY['get_stream_state_v1', 'put_stream_state_v1', 'register_stream_query_v1',

@@ -1,0 +1,47 @@
+/*
+ * Makes a group's next message in a partition a dead letter, whether or not it is leased. A conflating group receives
+ * only the newest message, so for such a group p_offset can be any pending message, and earlier ones are skipped.
+ *
+ * Locks:     as seek_consumer_group_v1.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    one cursor and one segment.
+ * Raises:    QN400 for an invalid argument; QN404 for an unknown queue, or if the group has not read the partition;
+ *            QN409 if the group has moved; 55P03 if the cursor stays locked for 5 s.
+ */
+CREATE OR REPLACE FUNCTION queen.dead_letter_message_v1(
+    p_queue text,
+    p_group text,
+    p_partition text,
+    p_offset bigint,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS void
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off AS $$
+DECLARE
+    v_queue_id uuid := (queen._find_queue(p_queue, queen._tenant(p_tenant_id))).id;
+    r_cursor record;
+BEGIN
+    PERFORM queen._check_name(p_group, 'consumerGroup'), queen._check_name(p_partition, 'partition');
+    SELECT c.partition_id, c.batch_retry_count, h.head_offset, n.at AS next_offset INTO r_cursor
+    FROM queen.partition_head h
+    JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = p_group
+    CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, c.committed) n
+    WHERE h.queue_id = v_queue_id AND h.name = p_partition;
+    IF NOT FOUND THEN
+        PERFORM queen._raise('QN404', 'the group has not read this partition');
+    ELSIF (p_offset BETWEEN 0 AND r_cursor.head_offset) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'offset must be that of a stored message', 'offset');
+    END IF;
+    -- The seek compares the position again under the cursor's lock, so a concurrent ack makes this call fail.
+    PERFORM queen.seek_consumer_group_v1(p_queue, p_group, p_partition => p_partition, p_tenant_id => p_tenant_id,
+        p_offset => p_offset + 1,
+        p_expected_offset => CASE WHEN queen._conflates(v_queue_id, p_group) THEN least(r_cursor.next_offset, p_offset)
+            ELSE p_offset END);
+    PERFORM queen._file_dead_letter(r_cursor.partition_id, p_group, p_offset, '', 'dead-lettered by an operator',
+        r_cursor.batch_retry_count);
+END $$;
+COMMENT ON FUNCTION queen.dead_letter_message_v1(text, text, text, bigint, uuid) IS
+'Makes the message at p_offset a dead letter of the group and ends its lease, so that the group continues with the '
+'following message. Fails unless it is the group''s next message in the partition. Other groups are not affected.';
+REVOKE ALL ON FUNCTION queen.dead_letter_message_v1(text, text, text, bigint, uuid) FROM PUBLIC;
