@@ -16,7 +16,7 @@ import (
 var messagePath = []string{"000_lib", "015_log", "020_push", "030_pop", "040_ack"}
 
 var (
-	commentOrString = regexp.MustCompile(`(?s)/\*.*?\*/|--[^\n]*|'[^']*'`)
+	commentOrString = regexp.MustCompile(`(?s)/\*.*?\*/|--[^\n]*|\bE'(?:[^']|'')*'|'[^']*'`)
 	definition      = regexp.MustCompile(`CREATE OR REPLACE (?:FUNCTION|PROCEDURE) queen\.(\w+)`)
 	call            = regexp.MustCompile(`queen\.(\w+)\s*\(`)
 	loadOrderPrefix = regexp.MustCompile(`^\d+_`)
@@ -88,6 +88,18 @@ func TestFilesAreNamedAfterTheirFunction(t *testing.T) {
 			if !private || len(f.defines) == 1 {
 				assert.Equal(t, name, fileName, "%s defines %s", f.path, function)
 			}
+		}
+	}
+}
+
+// A function body is parsed under the caller's settings. standard_conforming_strings changes the meaning of a backslash
+// outside of E'...', and array_nulls that of NULL in an array literal.
+func TestLiteralsDoNotDependOnSettings(t *testing.T) {
+	for _, f := range readFunctionFiles(t) {
+		text, err := Functions.ReadFile(f.path)
+		require.NoError(t, err)
+		for _, literal := range commentOrString.FindAllString(string(text), -1) {
+			assert.NotRegexp(t, `(?s)^'.*\\|^E?'\{(.*[\s,{])?NULL[\s,}]`, literal, f.path)
 		}
 	}
 }

@@ -67,8 +67,10 @@ func (s setting) assess(asyncChosen bool) (severity, message, fix string) {
 	switch {
 	case isRequired && s.value != want:
 		return Error, fmt.Sprintf("%s is %s instead of %s", s.name, s.value, want) + pooled, forRole
-	case isRequired && s.initial != want:
+	case s.name == "default_transaction_isolation" && s.initial != want:
 		return Note, fmt.Sprintf("%s defaults to %s; Regent's sessions use %s, which SQL clients need too", s.name, s.initial, want), ""
+	case isRequired:
+		return "", "", "" // only the driver depends on the others
 	case s.name == "client_min_messages" && s.value == "error":
 		return Warning, "client_min_messages is error, which hides the warning that a commit has not reached a synchronous standby", ""
 	case s.value != "off" && s.initial != "off":

@@ -17,7 +17,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// required are the settings that the stored functions depend on.
+// required are the settings that Regent's sessions depend on: the stored functions on the isolation level, and the
+// driver's encoding of arguments on the other two.
 var required = map[string]string{
 	"default_transaction_isolation": "read committed",
 	"standard_conforming_strings":   "on",
@@ -39,7 +40,7 @@ type Options struct {
 // unless target_session_attrs is set. Once any connection of the configuration has seen a newer
 // timeline, those to a primary on an older one are closed, and new ones are rejected.
 //
-// Each session gets the settings that the stored functions require. synchronous_commit
+// Each session gets the required settings. synchronous_commit
 // is raised from off to on unless the connection string or PGOPTIONS sets it. Sessions
 // of a pooler are shared with other clients and are not changed; Check reports on them.
 func Parse(dsn string, o Options) (*pgxpool.Config, error) {

@@ -44,9 +44,9 @@ func TestSessionSettings(t *testing.T) {
 		{"synchronous_commit", "off", "&synchronous_commit=off", true, "off", connect.Warning},
 		{"default_transaction_isolation", "serializable", "", false, "read committed", connect.Note},
 		{"default_transaction_isolation", "serializable", "", true, "serializable", connect.Error},
-		{"standard_conforming_strings", "off", "", false, "on", connect.Note},
+		{"standard_conforming_strings", "off", "", false, "on", ""},
 		{"client_min_messages", "error", "", true, "error", connect.Warning},
-		{"array_nulls", "off", "", false, "on", connect.Note},
+		{"array_nulls", "off", "", false, "on", ""},
 	} {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
 			d := dbtest.NewEmpty(t)

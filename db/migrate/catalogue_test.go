@@ -44,6 +44,8 @@ func TestFunctionRules(t *testing.T) {
 			WHERE d.description ~ '\m([A-Z]-[0-9]+|F[0-9]{3})\M' AND (
 				d.objoid IN (SELECT oid FROM pg_class WHERE relnamespace = 'queen'::regnamespace)
 				OR d.objoid IN (SELECT oid FROM routine))`,
+		"SET lock_timeout, which overrides the caller's shorter one": `SELECT sig FROM routine
+			WHERE EXISTS (SELECT FROM unnest(proconfig) c WHERE c LIKE 'lock\_timeout=%')`,
 		"overloaded": `SELECT proname::text FROM routine GROUP BY proname HAVING count(*) > 1`,
 	} {
 		require.Empty(t, lines(t, b.conn, query), rule)

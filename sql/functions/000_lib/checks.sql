@@ -13,7 +13,7 @@ BEGIN
         PERFORM queen._raise('QN400', format('%s must not be null', p_field), p_field);
     ELSIF char_length(p_value) > 255 THEN
         PERFORM queen._raise('QN400', format('%s is longer than 255 characters', p_field), p_field);
-    ELSIF p_value COLLATE "C" ~ '[\x01-\x1f\x7f]' THEN
+    ELSIF p_value COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]' THEN
         PERFORM queen._raise('QN400', format('%s holds a control character', p_field), p_field);
     END IF;
 END $$;
@@ -22,7 +22,7 @@ REVOKE ALL ON FUNCTION queen._check_name(text, text) FROM PUBLIC;
 -- Inlinable form of _check_name for hot paths. Call _check_name afterwards to raise the error.
 CREATE OR REPLACE FUNCTION queen._is_bad_name(p_value text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT p_value IS NULL OR char_length(p_value) > 255 OR p_value COLLATE "C" ~ '[\x01-\x1f\x7f]'
+    SELECT p_value IS NULL OR char_length(p_value) > 255 OR p_value COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]'
 $$;
 REVOKE ALL ON FUNCTION queen._is_bad_name(text) FROM PUBLIC;
 

@@ -1,14 +1,14 @@
--- Lowers lock_timeout to 5 s unless it is already shorter. Returns the previous value, which the caller restores before
--- it returns. A SET clause on the calling function would override a shorter timeout.
-CREATE OR REPLACE FUNCTION queen._limit_lock_wait() RETURNS text
+-- Lowers lock_timeout to p_limit unless it is already shorter. Returns the previous value, which the caller restores
+-- before it returns. A SET clause on the calling function would override a shorter timeout.
+CREATE OR REPLACE FUNCTION queen._limit_lock_wait(p_limit text DEFAULT '5s') RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_before text := current_setting('lock_timeout');
 BEGIN
-    IF v_before = '0' OR v_before::interval > interval '5 seconds' THEN
+    IF v_before = '0' OR v_before <> p_limit AND v_before::interval > p_limit::interval THEN
         -- An expression is cheaper than PERFORM, which starts the executor.
-        RETURN CASE WHEN set_config('lock_timeout', '5s', true) IS NOT NULL THEN v_before END;
+        RETURN CASE WHEN set_config('lock_timeout', p_limit, true) IS NOT NULL THEN v_before END;
     END IF;
     RETURN v_before;
 END $$;
-REVOKE ALL ON FUNCTION queen._limit_lock_wait() FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._limit_lock_wait(text) FROM PUBLIC;

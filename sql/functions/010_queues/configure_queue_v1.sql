@@ -18,9 +18,9 @@ CREATE OR REPLACE FUNCTION queen.configure_queue_v1(
     p_dry_run boolean DEFAULT false
 ) RETURNS jsonb
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '5s' AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_columns jsonb;
     v_known boolean;
@@ -35,7 +35,9 @@ BEGIN
     v_columns := queen._parse_options(p_options, coalesce(p_mode = 'replace', false));
     v_result := jsonb_strip_nulls(jsonb_build_object('warnings', queen._option_warnings(p_options)));
     IF NOT coalesce(p_dry_run, false) THEN
-        RETURN v_result || queen._configure_queue(p_queue, v_tenant, v_columns);
+        v_result := v_result || queen._configure_queue(p_queue, v_tenant, v_columns);
+        v_timeout := set_config('lock_timeout', v_timeout, true);
+        RETURN v_result;
     END IF;
     v_known := EXISTS (SELECT FROM queen.queues q
         WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL);
@@ -48,6 +50,7 @@ BEGIN
             'retention', queen.get_retention_preview_v1(p_queue, p_tenant_id => p_tenant_id));
         PERFORM queen._raise('QN000', 'dry run'); -- rolls back the change; variables keep their values
     EXCEPTION WHEN SQLSTATE 'QN000' THEN
+        v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN v_result;
     END;
 END $$;

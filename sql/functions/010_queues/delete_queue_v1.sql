@@ -13,14 +13,15 @@ CREATE OR REPLACE FUNCTION queen.delete_queue_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '5s' AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
     PERFORM queen._require_read_committed();
     UPDATE queen.queues q SET deleted_at = clock_timestamp()
     WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
     IF NOT FOUND THEN
         RETURN json_build_object(
             'deleted', false,

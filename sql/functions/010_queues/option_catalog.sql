@@ -14,7 +14,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
                 '0 or a whole number of seconds from 300 to 2147483647'),
             ('cap', 'number', 60, 31536000, NULL, 'a whole number from 60 to 31536000'),
             ('bool', 'boolean', NULL, NULL, NULL, 'true or false'),
-            ('label', 'string', NULL, NULL, '^[^\x01-\x1f\x7f]{0,255}$',
+            ('label', 'string', NULL, NULL, E'^[^\\x01-\\x1f\\x7f]{0,255}$',
                 'text of at most 255 characters, none of them a control character'),
             ('policy', 'string', NULL, NULL, '^(delete|compact|compact,delete)$',
                 '"delete", "compact" or "compact,delete"'),

@@ -57,9 +57,9 @@ BEGIN
         r_one.id_base := r_slice.message_ids[r_one.first_offset - r_slice.segment_base + 1];
         r_one.payloads := ARRAY[r_slice.payloads[i]];
         r_one.transaction_ids := ARRAY[r_slice.transaction_ids[i]];
-        r_one.keys := nullif(ARRAY[r_slice.keys[i]], '{NULL}');
-        r_one.trace_ids := nullif(ARRAY[r_slice.trace_ids[i]], '{NULL}');
-        r_one.producer_subs := nullif(ARRAY[r_slice.producer_subs[i]], '{NULL}');
+        r_one.keys := CASE WHEN r_slice.keys[i] IS NOT NULL THEN ARRAY[r_slice.keys[i]] END;
+        r_one.trace_ids := CASE WHEN r_slice.trace_ids[i] IS NOT NULL THEN ARRAY[r_slice.trace_ids[i]] END;
+        r_one.producer_subs := CASE WHEN r_slice.producer_subs[i] IS NOT NULL THEN ARRAY[r_slice.producer_subs[i]] END;
         v_slices := array_append(v_slices, r_one);
         r_one.skipped := NULL;
     END LOOP;

@@ -43,7 +43,7 @@ BEGIN
     ELSIF p_trace_ids IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'a trace id must be a UUID', 'p_trace_ids')
         FROM unnest(p_trace_ids) t
-        WHERE t !~* '^([0-9a-f]{4}-?){7}[0-9a-f]{4}$|^\{([0-9a-f]{4}-?){7}[0-9a-f]{4}\}$';
+        WHERE t !~* E'^([0-9a-f]{4}-?){7}[0-9a-f]{4}$|^\\{([0-9a-f]{4}-?){7}[0-9a-f]{4}\\}$';
     END IF;
     RETURN true;
 END $$;
@@ -59,11 +59,11 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF EXISTS (SELECT FROM unnest(p_ids) i WHERE octet_length(i) > 65535) THEN
         PERFORM queen._raise('QN400', 'a transaction id is longer than 65535 bytes', 'transaction_id');
-    ELSIF array_to_string(p_ids, '') COLLATE "C" ~ '[\x01-\x1f\x7f]' THEN
+    ELSIF array_to_string(p_ids, '') COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]' THEN
         PERFORM queen._raise('QN400', 'a transaction id holds a control character', 'transaction_id');
     ELSIF EXISTS (SELECT FROM unnest(p_keys) k WHERE octet_length(k) > 1024) THEN
         PERFORM queen._raise('QN400', 'a key is longer than 1024 bytes', 'key');
-    ELSIF array_to_string(p_keys, '') COLLATE "C" ~ '[\x01-\x1f\x7f]' THEN
+    ELSIF array_to_string(p_keys, '') COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]' THEN
         PERFORM queen._raise('QN400', 'a key holds a control character', 'key');
     END IF;
 END $$;
@@ -77,10 +77,10 @@ BEGIN
     -- Remove escaped backslashes, then complete pairs. Any remaining surrogate is unpaired.
     IF EXISTS (
         SELECT FROM unnest(p_payloads) p
-        WHERE strpos(p::text, '\u') > 0
-          AND regexp_replace(replace(p::text, '\\', ' '), '\\u[dD][89abAB][0-9a-fA-F]{2}\\u[dD][c-fC-F][0-9a-fA-F]{2}',
-              ' ', 'g') COLLATE "C"
-            ~ '\\u[dD][89a-fA-F]') THEN
+        WHERE strpos(p::text, E'\\u') > 0
+          AND regexp_replace(replace(p::text, E'\\\\', ' '),
+              E'\\\\u[dD][89abAB][0-9a-fA-F]{2}\\\\u[dD][c-fC-F][0-9a-fA-F]{2}', ' ', 'g') COLLATE "C"
+            ~ E'\\\\u[dD][89a-fA-F]') THEN
         PERFORM queen._raise('QN400', 'a payload holds half of a surrogate pair', 'payload');
     END IF;
 END $$;

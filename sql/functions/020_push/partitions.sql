@@ -42,7 +42,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_before text := current_setting('lock_timeout');
 BEGIN
-    PERFORM set_config('lock_timeout', '50ms', true);
+    PERFORM queen._limit_lock_wait('50ms');
     PERFORM queen._provision(p_queues, p_partitions, p_tenant_id);
     PERFORM set_config('lock_timeout', v_before, true);
 EXCEPTION WHEN lock_not_available THEN

@@ -28,7 +28,7 @@ BEGIN
         PERFORM queen._check_items(p_transaction_ids, p_keys);
     END IF;
     -- Searching for one character is much faster than for two, and most payloads have no backslash.
-    IF strpos(array_to_string(v_payloads, ''), '\') > 0 THEN
+    IF strpos(array_to_string(v_payloads, ''), E'\\') > 0 THEN
         PERFORM queen._check_surrogates(p_payloads);
     END IF;
     IF cardinality(p_transaction_ids) <> v_items OR cardinality(p_keys) <> v_items

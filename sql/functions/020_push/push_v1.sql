@@ -26,7 +26,8 @@ DECLARE
 BEGIN
     -- Skip the full checks when they cannot fail.
     IF octet_length(concat(p_transaction_id, p_key)) > 1024
-       OR concat(p_transaction_id, p_key) COLLATE "C" ~ '[\x01-\x1f\x7f]' OR strpos(p_payload::text, '\u') > 0 THEN
+       OR concat(p_transaction_id, p_key) COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]'
+       OR strpos(p_payload::text, E'\\u') > 0 THEN
         PERFORM queen._check_items(ARRAY[p_transaction_id], ARRAY[p_key]), queen._check_surrogates(ARRAY[p_payload]);
     END IF;
     IF p_payload IS NULL THEN

@@ -82,7 +82,7 @@ BEGIN
         AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = v_queue_id AND q.deleted_at IS NULL) THEN
         RETURN NULL; -- a waiting pop must not recreate a deleted queue
     END IF;
-    PERFORM set_config('lock_timeout', '50ms', true);
+    PERFORM queen._limit_lock_wait('50ms');
     IF v_queue_id IS NULL THEN
         v_queue_id := queen._ensure_queue(p_queue, p_tenant_id);
     END IF;

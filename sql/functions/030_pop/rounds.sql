@@ -28,7 +28,7 @@ BEGIN
         SELECT a.scan_version, a.round_started_at, a.scan_held, a.scan_write_at, a.scan_stamp
         INTO version, started_at, list_position, write_at, stamp
         FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group
-        ORDER BY a.scan_version DESC;
+        ORDER BY a.scan_version DESC LIMIT 1;
     END IF;
     IF started_at IS NULL THEN
         list_position := 0;

@@ -15,12 +15,12 @@ CREATE OR REPLACE FUNCTION queen.delete_consumer_group_v1(
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '5s'
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 SET enable_bitmapscan = off
 SET jit = off AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_queue_ids uuid[];
     v_delete_metadata boolean := coalesce(p_delete_metadata, true);
@@ -70,6 +70,7 @@ BEGIN
     DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = ANY (v_queue_ids) AND w.consumer_group = p_group;
     PERFORM queen._delete_activity(u.id, p_group) FROM unnest(v_queue_ids) u (id);
     PERFORM queen._record_queue_changes(v_queue_ids);
+    v_timeout := set_config('lock_timeout', v_timeout, true);
     IF p_queue IS NOT NULL THEN
         RETURN json_build_object(
             'success', true, 'consumerGroup', p_group, 'queueName', p_queue, 'deletedPartitions', v_count,

@@ -25,12 +25,12 @@ CREATE OR REPLACE FUNCTION queen.seek_consumer_group_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET timezone = 'UTC'
-SET lock_timeout = '5s'
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 SET enable_bitmapscan = off
 SET jit = off AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_to_end boolean := coalesce(p_to_end, false);
     v_queue_id uuid;
@@ -68,6 +68,7 @@ BEGIN
         PERFORM queen._raise('QN404',
             CASE WHEN p_partition IS NULL THEN 'Queue not found or has no partitions' ELSE 'Partition not found' END);
     END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN (
         SELECT json_object_agg(m.key, m.value)
         FROM (VALUES

@@ -14,9 +14,9 @@ CREATE OR REPLACE FUNCTION queen.update_subscription_v1(
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET timezone = 'UTC'
-SET lock_timeout = '5s' AS $$
+SET timezone = 'UTC' AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_since timestamptz;
     v_rows bigint;
@@ -33,6 +33,7 @@ BEGIN
     WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
       AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = m.queue_id AND q.deleted_at IS NOT NULL);
     GET DIAGNOSTICS v_rows = ROW_COUNT;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object(
         'success', true,
         'consumerGroup', p_group,

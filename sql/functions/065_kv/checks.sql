@@ -12,7 +12,7 @@ REVOKE ALL ON FUNCTION queen._kv_namespace_error(text) FROM PUBLIC;
 CREATE OR REPLACE FUNCTION queen._kv_key_error(p_key text) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN p_key IS NULL OR octet_length(p_key) NOT BETWEEN 1 AND 2048 THEN 'must be 1 to 2048 bytes'
-        WHEN p_key COLLATE "C" ~ '[\x01-\x1f\x7f]' THEN 'holds a control character' END
+        WHEN p_key COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]' THEN 'holds a control character' END
 $$;
 REVOKE ALL ON FUNCTION queen._kv_key_error(text) FROM PUBLIC;
 

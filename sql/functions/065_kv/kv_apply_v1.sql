@@ -5,10 +5,14 @@ CREATE OR REPLACE FUNCTION queen.kv_apply_v1(
 ) RETURNS jsonb
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '5s'
 AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    v_results jsonb;
 BEGIN
-    RETURN queen._kv_apply(queen._tenant(p_tenant_id), p_operations, NULL);
+    v_results := queen._kv_apply(queen._tenant(p_tenant_id), p_operations, NULL);
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN v_results;
 END $$;
 COMMENT ON FUNCTION queen.kv_apply_v1(jsonb, uuid) IS
 'Executes a JSON array of get, getMany, getPrefix, put, putIfAbsent, delete and incr operations and returns the array '

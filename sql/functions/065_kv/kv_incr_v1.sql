@@ -17,10 +17,10 @@ CREATE OR REPLACE FUNCTION queen.kv_incr_v1(
 ) RETURNS SETOF queen.kv_result_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '5s'
 SET enable_seqscan = off
 AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._kv_tenant(p_tenant_id, p_namespace, p_key);
 BEGIN
     IF jsonb_typeof(to_jsonb(p_delta)) IS DISTINCT FROM 'number' OR length(p_delta::text) > 1000 THEN
@@ -30,6 +30,7 @@ BEGIN
     END IF;
     RETURN NEXT queen._kv_incr(v_tenant, p_namespace, p_key, p_delta, p_min, p_max,
         queen._kv_expiry(to_jsonb(p_delta), p_ttl_seconds), clock_timestamp());
+    v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.kv_incr_v1(text, text, numeric, integer, numeric, numeric, uuid) IS
 'Adds p_delta to a number and returns the sum. An absent key starts at 0 and expires after p_ttl_seconds; an existing '

@@ -16,10 +16,10 @@ CREATE OR REPLACE FUNCTION queen.kv_put_if_v1(
 ) RETURNS SETOF queen.kv_result_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '5s'
 SET enable_seqscan = off
 AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._kv_tenant(p_tenant_id, p_namespace, p_key);
 BEGIN
     IF p_expect IS NULL OR p_expect < 0 THEN
@@ -27,6 +27,7 @@ BEGIN
     END IF;
     RETURN NEXT queen._kv_put(v_tenant, p_namespace, p_key, p_value, queen._kv_expiry(p_value, p_ttl_seconds), p_expect,
         clock_timestamp());
+    v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.kv_put_if_v1(text, text, jsonb, bigint, integer, uuid) IS
 'Stores a value if the key has the version p_expect, or is absent and p_expect is 0. Otherwise applied is false, and '

@@ -15,9 +15,9 @@ CREATE OR REPLACE FUNCTION queen.kv_put_v1(
 ) RETURNS SETOF queen.kv_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '5s'
 AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._kv_tenant(p_tenant_id, p_namespace, p_key);
     v_now timestamptz := clock_timestamp();
     v_expires_at timestamptz := queen._kv_expiry(p_value, p_ttl_seconds);
@@ -25,6 +25,7 @@ DECLARE
 BEGIN
     v_version := (queen._kv_put(v_tenant, p_namespace, p_key, p_value, v_expires_at, NULL, v_now)).version;
     RETURN NEXT ROW(p_namespace, p_key, p_value, v_version, v_expires_at, v_now)::queen.kv_row;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.kv_put_v1(text, text, jsonb, integer, uuid) IS
 'Stores a JSON value of up to 64 KiB under a namespace and key, replacing any existing value. It expires after '

@@ -22,9 +22,9 @@ SET enable_bitmapscan = off
 SET jit = off
 SET enable_sort = off
 SET enable_incremental_sort = off
-SET lock_timeout = '50ms'
 AS $$
 DECLARE
+    v_timeout text;
     v_now timestamptz := clock_timestamp();
     v_tenants uuid[] := queen._due_tenants(v_now);
     v_tenant uuid;
@@ -40,6 +40,7 @@ BEGIN
     ELSIF NOT queen._timers_fire() THEN
         RETURN;
     END IF;
+    v_timeout := queen._limit_lock_wait('50ms');
     v_shares := least(cardinality(v_tenants), 20);
     FOR v_tenant IN SELECT u FROM unnest(v_tenants) u ORDER BY random() LIMIT v_shares
     LOOP
@@ -50,6 +51,7 @@ BEGIN
         FROM queen._fire_timers(v_tenant, greatest(p_max_rows / v_shares, 1), v_now,
             p_max_attempts, p_backoff_min_ms, p_backoff_max_ms) f;
     END LOOP;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.log_fire_timers_step_v1(integer, integer, integer, integer) IS
 'Pushes the messages of due timers and deletes the timers. Returns one row per partition. A rejected push is '

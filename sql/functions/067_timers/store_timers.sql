@@ -8,7 +8,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'queue must not be empty', 'queue');
     ELSIF coalesce(octet_length(p_timer_key), 0) NOT BETWEEN 1 AND 1024 THEN
         PERFORM queen._raise('QN400', 'timer_key must have 1 to 1024 bytes', 'timer_key');
-    ELSIF p_timer_key COLLATE "C" ~ '[\x01-\x1f\x7f]' THEN
+    ELSIF p_timer_key COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]' THEN
         PERFORM queen._raise('QN400', 'timer_key holds a control character', 'timer_key');
     END IF;
 END $$;
@@ -30,7 +30,7 @@ BEGIN
     ELSIF r.transaction_id IS NOT NULL THEN
         PERFORM queen._check_items(ARRAY[r.transaction_id], NULL);
     END IF;
-    IF strpos(r.payload, '\u') > 0 THEN
+    IF strpos(r.payload, E'\\u') > 0 THEN
         PERFORM queen._check_surrogates(ARRAY[r.payload::json]);
     END IF;
 END $$;

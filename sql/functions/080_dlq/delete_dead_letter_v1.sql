@@ -1,7 +1,7 @@
 /*
  * Deletes one dead letter.
  *
- * Locks:     as _delete_dead_letters, under a lock_timeout of 5 s.
+ * Locks:     as _delete_dead_letters.
  * Isolation: READ COMMITTED only.
  * Bounds:    one row.
  * Raises:    55P03 if the row stays locked for 5 s.
@@ -12,7 +12,6 @@ CREATE OR REPLACE FUNCTION queen.delete_dead_letter_v1(
 ) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '5s'
 SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);

@@ -1,7 +1,7 @@
 /*
  * Deletes a batch of matching dead letters, oldest first.
  *
- * Locks:     as _delete_dead_letters, under a lock_timeout of 5 s.
+ * Locks:     as _delete_dead_letters.
  * Isolation: READ COMMITTED only.
  * Bounds:    p_max_rows rows (at most 1000), plus the rows that the filters skip.
  * Raises:    QN400 for p_max_rows below 1; 55P03 if a row stays locked for 5 s.
@@ -23,7 +23,6 @@ CREATE OR REPLACE FUNCTION queen.delete_dead_letters_step_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_custom_plan
-SET lock_timeout = '5s'
 SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);

@@ -2,7 +2,7 @@
  * Deletes a batch of dead letters of a queue or consumer group and returns the count. Waits for a dead letter that is
  * being replayed, and counts it only if it still exists afterwards.
  *
- * Locks:     the dead letters, FOR UPDATE in (partition, id) order, under a lock_timeout of 5 s.
+ * Locks:     as _delete_dead_letters.
  * Isolation: READ COMMITTED only.
  * Bounds:    p_max_rows rows (at most 10000).
  * Raises:    QN400 for p_max_rows below 1 or a NULL queue; 55P03 if a row stays locked for 5 s.
@@ -14,8 +14,7 @@ CREATE OR REPLACE FUNCTION queen.delete_dead_letters_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '5s' AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
@@ -39,19 +38,22 @@ REVOKE ALL ON FUNCTION queen.delete_dead_letters_v1(text, text, integer, uuid) F
 /*
  * Deletes dead letters by id. All code that locks several dead letters must use this lock order.
  *
- * Locks:     the dead letters, FOR UPDATE in (partition, id) order.
+ * Locks:     the dead letters, FOR UPDATE in (partition, id) order; waits at most 5 s, or the caller's
+ *            lock_timeout if that is shorter.
  * Isolation: READ COMMITTED.
  * Bounds:    the given ids.
  */
 CREATE OR REPLACE FUNCTION queen._delete_dead_letters(p_ids uuid[]) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_held uuid[];
     v_count integer;
 BEGIN
     v_held := ARRAY(SELECT d.id FROM queen.log_dlq d WHERE d.id = ANY (p_ids) ORDER BY d.partition_id, d.id FOR UPDATE);
     DELETE FROM queen.log_dlq d WHERE d.id = ANY (v_held);
     GET DIAGNOSTICS v_count = ROW_COUNT;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN v_count;
 END $$;
 REVOKE ALL ON FUNCTION queen._delete_dead_letters(uuid[]) FROM PUBLIC;

@@ -12,8 +12,7 @@ CREATE OR REPLACE FUNCTION queen.delete_message_v1(
     p_tenant_id uuid DEFAULT NULL
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '5s' AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN

@@ -4,7 +4,7 @@
  * encrypted queue, the server passes its encrypted form as p_sealed_payload, which is otherwise ignored.
  *
  * Locks:     a missing queue and partition by name, the destination partition FOR NO KEY UPDATE, the dead letter FOR
- *            UPDATE; under a lock_timeout of 5 s.
+ *            UPDATE; waits at most 5 s, or the caller's lock_timeout if that is shorter.
  * Isolation: READ COMMITTED only: the dead letter is read after the wait.
  * Bounds:    one message.
  * Raises:    QN503 while pushes are paused; QN400 for an invalid name or if p_sealed_payload is not an envelope;
@@ -20,11 +20,11 @@ CREATE OR REPLACE FUNCTION queen.replay_dead_letter_v1(
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '5s'
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     r_from queen.dead_letter_row;
     r_to record;
@@ -44,6 +44,7 @@ BEGIN
     IF r_part.id IS NOT NULL THEN
         RETURN QUERY SELECT * FROM queen._replay_dead_letters(r_part, r_to.queue, r_to.win, r_to.encrypted, ARRAY[p_id],
             false, p_sealed_payload);
+        v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN;
     ELSIF r_from.id IS NOT NULL AND (p_queue IS NOT NULL OR p_partition IS NOT NULL) THEN
         PERFORM queen._raise('40001', 'the destination was removed meanwhile; retry the call');
@@ -57,6 +58,7 @@ BEGIN
     r_out.transaction_id := coalesce(r_from.transaction_id, '');
     r_out.failed_at := coalesce(r_from.failed_at, 'epoch');
     RETURN NEXT r_out;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text) IS
 'Atomically moves a dead letter to the end of its partition, or to another queue or partition. It becomes a new '

@@ -13,7 +13,6 @@ CREATE OR REPLACE FUNCTION queen.retry_message_v1(
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '5s'
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 AS $$

@@ -9,7 +9,8 @@ CREATE OR REPLACE FUNCTION queen._find_message(
     p_log_start bigint,
     p_transaction_id text
 ) RETURNS bigint
-LANGUAGE plpgsql STABLE AS $$
+LANGUAGE plpgsql STABLE
+SET gin_fuzzy_search_limit = 0 AS $$
 DECLARE
     v_hash bigint := hashtextextended(p_transaction_id COLLATE "C", queen._id_seed(p_partition_id));
     v_at bigint;

@@ -68,7 +68,8 @@ LANGUAGE sql STABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._matching_frames(queen.log_segments, text, text, text) FROM PUBLIC;
 
--- Returns the rows of the deduplication index that may hold a transaction id.
+-- Returns the rows of the deduplication index that may hold a transaction id. The caller turns off
+-- gin_fuzzy_search_limit, with which a GIN index omits rows at random.
 CREATE OR REPLACE FUNCTION queen._hashed_segments(
     p_partition_id uuid,
     p_transaction_id text,

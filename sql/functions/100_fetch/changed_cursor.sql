@@ -32,7 +32,7 @@ DECLARE
     v_part text[];
 BEGIN
     v_part := CASE WHEN char_length(p_cursor) <= 400 THEN
-        regexp_match(p_cursor, '^([nt])\|([0-9a-f]{8})\|(([0-9a-f-]{36})\|(\d{1,16})\|(\d{1,16})\|(.*))$') END;
+        regexp_match(p_cursor, E'^([nt])\\|([0-9a-f]{8})\\|(([0-9a-f-]{36})\\|(\\d{1,16})\\|(\\d{1,16})\\|(.*))$') END;
     IF v_part[2] = left(md5(v_part[1] || v_part[3]), 8) THEN
         mode := v_part[1];
         queue_id := v_part[4];

@@ -53,7 +53,7 @@ REVOKE ALL ON FUNCTION queen.get_replication_v1() FROM PUBLIC;
 CREATE OR REPLACE FUNCTION queen._required_standbys(p_names text) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_names = '' THEN 0
-        ELSE coalesce(substring(lower(p_names) FROM '^\s*(?:first\s|any\s)?\s*(\d+)\s*\(')::integer, 1) END
+        ELSE coalesce(substring(lower(p_names) FROM E'^\\s*(?:first\\s|any\\s)?\\s*(\\d+)\\s*\\(')::integer, 1) END
 $$;
 REVOKE ALL ON FUNCTION queen._required_standbys(text) FROM PUBLIC;
 

@@ -37,7 +37,7 @@ BEGIN
             FROM queen.retention_history h
             LEFT JOIN queen.queues q ON q.id = h.queue_id
             WHERE h.executed_at >= v_from AND h.executed_at <= v_to AND h.tenant_id = v_tenant
-              AND h.retention_type NOT LIKE '\_\_%'
+              AND h.retention_type NOT LIKE E'\\_\\_%'
               AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
         )
         SELECT json_build_object(

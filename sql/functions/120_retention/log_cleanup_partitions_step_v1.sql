@@ -26,7 +26,7 @@ AS $$
 DECLARE
     r_out queen.step_row;
     v_now timestamptz := coalesce(p_now, clock_timestamp());
-    v_before timestamptz := v_now - make_interval(days => least(greatest(coalesce(p_days, 30), 1), 100000));
+    v_before timestamptz := v_now - make_interval(hours => 24 * least(greatest(coalesce(p_days, 30), 1), 100000));
     v_max integer := least(p_max_rows, 1000);
     v_candidates uuid[];
     v_ids uuid[];

@@ -18,12 +18,14 @@ SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 SET enable_bitmapscan = off
 SET jit = off
-SET lock_timeout = '5s'
 AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
 BEGIN
     PERFORM queen._require_whole_server();
     RETURN NEXT queen._retention_step(p_partition_id, p_before, NULL, NULL, NULL, NULL, NULL, p_max_rows,
         'max_wait_time_eviction');
+    v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.log_evict_max_wait_step_v1(uuid, timestamptz, integer) IS
 'Enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the cutoff. Unread and '

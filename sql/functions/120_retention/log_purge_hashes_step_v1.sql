@@ -21,9 +21,9 @@ SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 SET enable_bitmapscan = off
 SET jit = off
-SET lock_timeout = '5s'
 AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     r_out queen.retention_step_row;
     r_part queen.log_partitions;
     r_cut record;
@@ -34,6 +34,7 @@ BEGIN
     r_out := ROW(0, 0, 0, 0, 0, NULL, true);
     IF NOT pg_try_advisory_xact_lock_shared(queen._lock_id('retention')) THEN
         RETURN NEXT r_out;
+        v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN;
     END IF;
     r_out.reclaimed := queen._reclaim_hashes(p_partition_id, v_rows);
@@ -45,6 +46,7 @@ BEGIN
     IF r_part.id IS NULL THEN
         r_out.done := r_out.reclaimed = 0;
         RETURN NEXT r_out;
+        v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN;
     END IF;
     r_out.log_start := r_part.log_start;
@@ -58,6 +60,7 @@ BEGIN
     END IF;
     r_out.done := r_out.segments = 0 AND r_out.reclaimed < v_rows;
     RETURN NEXT r_out;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.log_purge_hashes_step_v1(uuid, timestamptz, integer) IS
 'Removes a batch of old transaction ids from a partition''s deduplication index. They are no longer detected as '

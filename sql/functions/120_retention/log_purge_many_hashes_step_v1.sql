@@ -20,9 +20,9 @@ SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 SET enable_bitmapscan = off
 SET jit = off
-SET lock_timeout = '5s'
 AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_purged integer[];
     v_start bigint;
     r_cut record;
@@ -35,6 +35,7 @@ BEGIN
     END IF;
     v_purged := array_fill(0, ARRAY[cardinality(p_partition_ids)]);
     IF NOT pg_try_advisory_xact_lock_shared(queen._lock_id('retention')) THEN
+        v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN v_purged;
     END IF;
     FOR v_i IN 1 .. cardinality(p_partition_ids)
@@ -52,6 +53,7 @@ BEGIN
         WHERE p.id = p_partition_ids[v_i];
         v_purged[v_i] := r_cut.hash_rows;
     END LOOP;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN v_purged;
 END $$;
 COMMENT ON FUNCTION queen.log_purge_many_hashes_step_v1(uuid[], timestamptz[]) IS

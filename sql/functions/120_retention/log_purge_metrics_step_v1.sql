@@ -19,7 +19,7 @@ AS $$
 DECLARE
     r_out queen.step_row;
     v_before timestamptz := coalesce(p_now, clock_timestamp())
-        - make_interval(days => least(greatest(coalesce(p_days, 90), 1), 100000));
+        - make_interval(hours => 24 * least(greatest(coalesce(p_days, 90), 1), 100000));
     v_max integer := least(p_max_rows, 10000);
     v_rows integer;
     r record;

@@ -25,8 +25,9 @@ SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 SET enable_bitmapscan = off
 SET jit = off
-SET lock_timeout = '5s'
 AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
 BEGIN
     PERFORM queen._require_whole_server();
     IF NOT queen._is_list(p_idle_groups) THEN
@@ -34,6 +35,7 @@ BEGIN
     END IF;
     RETURN NEXT queen._retention_step(p_partition_id, p_age_before, p_completed_before, p_max_bytes, p_max_messages,
         p_idle_groups, p_idle_before, p_max_rows, 'retention');
+    v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.log_retention_step_v1(uuid, timestamptz, timestamptz, bigint, bigint, text[], timestamptz,
     integer) IS

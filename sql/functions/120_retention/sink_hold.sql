@@ -11,7 +11,7 @@ DECLARE
 BEGIN
     IF p_queue COLLATE "C" ~ '[^A-Za-z0-9._~-]' THEN
         SELECT string_agg(CASE WHEN c.ch COLLATE "C" ~ '^[A-Za-z0-9._~-]$' THEN c.ch
-            ELSE regexp_replace(upper(encode(convert_to(c.ch, 'UTF8'), 'hex')), '(..)', '%\1', 'g') END,
+            ELSE regexp_replace(upper(encode(convert_to(c.ch, 'UTF8'), 'hex')), '(..)', E'%\\1', 'g') END,
             '' ORDER BY c.n)
         INTO v_name
         FROM regexp_split_to_table(p_queue, '') WITH ORDINALITY c (ch, n);
@@ -26,7 +26,7 @@ REVOKE ALL ON FUNCTION queen._sink_key(text, text, text) FROM PUBLIC;
 -- Returns a JSON integer of up to 16 digits, or NULL for any other value.
 CREATE OR REPLACE FUNCTION queen._sink_number(p_value jsonb) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT CASE WHEN p_value::text COLLATE "C" ~ '^\d{1,16}$' THEN p_value::text::bigint END
+    SELECT CASE WHEN p_value::text COLLATE "C" ~ E'^\\d{1,16}$' THEN p_value::text::bigint END
 $$;
 REVOKE ALL ON FUNCTION queen._sink_number(jsonb) FROM PUBLIC;
 
@@ -34,7 +34,8 @@ REVOKE ALL ON FUNCTION queen._sink_number(jsonb) FROM PUBLIC;
 CREATE OR REPLACE FUNCTION queen._sink_time(p_value jsonb) RETURNS timestamptz
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    IF p_value::text COLLATE "C" ~ '^"\d{4}-\d\d-\d\d[Tt]\d\d:\d\d:\d\d(\.\d{1,9})?([Zz]|[+-]\d\d:\d\d)"$' THEN
+    IF p_value::text COLLATE "C"
+        ~ E'^"\\d{4}-\\d\\d-\\d\\d[Tt]\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,9})?([Zz]|[+-]\\d\\d:\\d\\d)"$' THEN
         RETURN (p_value #>> '{}')::timestamptz;
     END IF;
     RETURN 'epoch'::timestamptz + queen._sink_number(p_value) * interval '1 microsecond';

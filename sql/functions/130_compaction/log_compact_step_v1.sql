@@ -16,7 +16,6 @@ CREATE OR REPLACE FUNCTION queen.log_compact_step_v1(
 ) RETURNS SETOF queen.compact_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
-SET lock_timeout = '1s'
 SET plan_cache_mode = force_generic_plan
 SET enable_seqscan = off
 SET enable_bitmapscan = off
@@ -27,6 +26,7 @@ SET jit = off
 SET work_mem = '32MB'
 AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait('1s');
     r_rule record;
     r_at queen.log_compaction;
     r_out queen.compact_row;
@@ -61,6 +61,7 @@ BEGIN
     r_out.frames_read := coalesce(r_out.frames_read, 0);
     r_out.frames_kept := coalesce(r_out.frames_kept, 0);
     RETURN NEXT r_out;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.log_compact_step_v1(uuid, integer, timestamptz) IS
 'Runs one bounded compaction step on a partition. Compaction keeps the newest message of each key, messages without a '

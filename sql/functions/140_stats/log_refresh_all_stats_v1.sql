@@ -22,9 +22,9 @@ SET plan_cache_mode = force_custom_plan
 SET jit = off
 SET work_mem = '64MB'
 SET enable_sort = off
-SET enable_seqscan = on
-SET lock_timeout = '5s' AS $$
+SET enable_seqscan = on AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_busy boolean := false;
     v_at timestamptz;
     v_updated integer := 0;
@@ -43,6 +43,7 @@ BEGIN
         FROM queen._store_queue_stats(p_due_only IS NOT TRUE, v_at) s;
         PERFORM queen._roll_up_stats(v_updated > 0 OR p_due_only IS NOT TRUE, v_at);
     END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN (
         SELECT json_strip_nulls(json_build_object(
             'engine', 'segments',

@@ -14,9 +14,9 @@ SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off
 SET plan_cache_mode = force_custom_plan
-SET enable_seqscan = on
-SET lock_timeout = '5s' AS $$
+SET enable_seqscan = on AS $$
 DECLARE
+    v_timeout text := queen._limit_lock_wait();
     v_busy boolean;
     v_since timestamptz;
     v_scan boolean;
@@ -50,6 +50,7 @@ BEGIN
         SELECT s.updated, s.changed INTO v_updated, v_changed
         FROM queen._store_retained_bytes(v_queues, v_bytes, v_segments, clock_timestamp()) s;
     END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_strip_nulls(json_build_object(
         'queuesUpdated', v_updated,
         'queuesChanged', v_changed,

@@ -48,7 +48,7 @@ REVOKE ALL ON FUNCTION queen._lock_stream_state(uuid, uuid, uuid, text[], text[]
 CREATE OR REPLACE FUNCTION queen._window_end(p_value json) RETURNS numeric
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
-    v_end json := replace(p_value::text, '\u0000', '\u0001')::json -> 'windowEnd';
+    v_end json := replace(p_value::text, E'\\u0000', E'\\u0001')::json -> 'windowEnd';
 BEGIN
     RETURN CASE WHEN json_typeof(v_end) = 'number' THEN v_end::text::numeric END;
 END $$;

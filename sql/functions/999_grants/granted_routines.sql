@@ -89,7 +89,7 @@ LANGUAGE sql STABLE AS $$
         UNION ALL
         SELECT 'queen_server', p.oid::regprocedure
         FROM pg_catalog.pg_proc p
-        WHERE p.pronamespace = 'queen'::regnamespace AND p.proname NOT LIKE '\_%'
+        WHERE p.pronamespace = 'queen'::regnamespace AND p.proname NOT LIKE E'\\_%'
 $$;
 REVOKE ALL ON FUNCTION queen._granted_routines() FROM PUBLIC;
 
