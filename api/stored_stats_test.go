@@ -91,14 +91,14 @@ func TestGroupStatsAndPins(t *testing.T) {
 	for field, want := range map[string]string{"consumerGroup": "stuck idle done", "lag": "11 7 2", "laggingPartitions": "2 2 1", "stuckPartitions": "1 0 0"} {
 		require.Equal(t, want, ts.column(groups, "groups", field), field)
 	}
-	for field, want := range map[string]string{"consumerGroup": "idle stuck", "messages": "5 9", "holdsBack": "false true"} {
+	for field, want := range map[string]string{"consumerGroup": "idle stuck done", "messages": "7 11 2", "holdsBack": "false true true"} {
 		require.Equal(t, want, ts.column(pins, "pins", field), field)
 	}
 	require.Equal(t, "7", ts.column(groups+"&search=DL", "groups", "lag"))
 
 	ts.send("DELETE", "/api/v1/consumer-groups/stuck", "")
 	require.Equal(t, "idle done", ts.column(groups, "groups", "consumerGroup"), "a deleted group disappears at once")
-	require.Equal(t, "idle", ts.column(pins, "pins", "consumerGroup"))
+	require.Equal(t, "idle done", ts.column(pins, "pins", "consumerGroup"))
 	ts.refreshStats()
 	require.Equal(t, 2, ts.count(`SELECT count(*) FROM queen.group_stats`))
 }

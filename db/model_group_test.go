@@ -90,13 +90,14 @@ func (r *modelRun) deleteGroup() modelCall {
 // forget drops the cursors of a group. A retained subscription in mode new becomes a timestamp subscription, because no
 // cursor separates old from new messages any more.
 func (q *modelQueue) forget(group string, whole bool) (dropped int) {
+	sub, registered := q.subs[group]
 	for _, p := range q.parts {
+		p.restarted[group] = registered && !whole
 		if p.cursors[group] != nil {
 			delete(p.cursors, group)
 			dropped++
 		}
 	}
-	sub, registered := q.subs[group]
 	switch {
 	case whole:
 		delete(q.subs, group)

@@ -256,8 +256,8 @@ func itemOf(list []*string, item int) *string {
 
 // learnPart reads the id that a new partition got.
 func (r *modelRun) learnPart(p *modelPart, queue string) {
-	err := r.conn.QueryRow(r.ctx, `SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
-		WHERE q.deleted_at IS NULL AND q.name = $1 AND p.name = $2`, queue, p.name).Scan(&p.id)
+	err := r.conn.QueryRow(r.ctx, `SELECT p.id, p.created_at FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
+		WHERE q.deleted_at IS NULL AND q.name = $1 AND p.name = $2`, queue, p.name).Scan(&p.id, &p.createdAt)
 	require.NoError(r.t, err, "partition %s of %s", p.name, queue)
 }
 

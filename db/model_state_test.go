@@ -55,6 +55,8 @@ type modelPart struct {
 	stamps              []time.Time // of the same segments
 	txnsFrom            int64       // below it no hash row is left
 	queue               *modelQueue
+	createdAt           time.Time
+	restarted           map[string]bool // groups that lost their cursors, but not their subscription, while it existed
 }
 
 type modelFrame struct {
@@ -114,7 +116,7 @@ func (m *model) clone() *model {
 		for n, p := range q.parts {
 			np := *p
 			np.queue, np.frames, np.segments, np.bases, np.stamps = nq, slices.Clone(p.frames), slices.Clone(p.segments), slices.Clone(p.bases), slices.Clone(p.stamps)
-			np.cursors = map[string]*modelCursor{}
+			np.cursors, np.restarted = map[string]*modelCursor{}, maps.Clone(p.restarted)
 			for g, cur := range p.cursors {
 				copied := *cur
 				np.cursors[g] = &copied
@@ -142,7 +144,7 @@ func (m *model) ensure(queue string) *modelQueue {
 func (q *modelQueue) ensure(part string) *modelPart {
 	p := q.parts[part]
 	if p == nil {
-		p = &modelPart{name: part, queue: q, cursors: map[string]*modelCursor{}}
+		p = &modelPart{name: part, queue: q, cursors: map[string]*modelCursor{}, restarted: map[string]bool{}}
 		q.parts[part] = p
 	}
 	return p
@@ -261,15 +263,26 @@ func (p *modelPart) contact(group string, wish modelSub) *modelCursor {
 	}
 	if group == queueMode {
 		wish = modelSub{mode: "all"}
-	} else if sub, ok := p.queue.subs[group]; ok {
-		wish = sub
-		if wish.mode == "new" {
-			wish.mode = "all" // a partition without a cursor came after the registration
-		}
 	}
 	c := &modelCursor{committed: p.seed(wish), batchEnd: -1, attemptOffset: -1}
+	if _, subscribed := p.queue.subs[group]; subscribed {
+		c.committed = p.unstarted(group)
+	}
 	p.cursors[group] = c
 	return c
+}
+
+// unstarted is the position of a subscribed group that has no cursor. It must receive everything, deleted or not, from
+// a partition that is newer than its subscription.
+func (p *modelPart) unstarted(group string) int64 {
+	sub := p.queue.subs[group]
+	if sub.mode != "timestamp" || group == queueMode {
+		sub.mode, sub.since = "all", time.Time{}
+	}
+	if at := p.seed(sub); at >= p.logStart || p.createdAt.Before(sub.since) || p.restarted[group] {
+		return at
+	}
+	return -1
 }
 
 // register is the first queue-wide pop of a group: it seeds every partition.

@@ -56,7 +56,7 @@ func (r *modelRun) sweep() {
 // group without an activity row counts as active.
 func (r *modelRun) ageGroups(p *modelPart) map[string]bool {
 	var some []string
-	for _, g := range sortedKeys(p.cursors) {
+	for _, g := range []string{queueMode, "g", "H", "L"} {
 		if r.chance(60) {
 			some = append(some, g)
 		}
@@ -125,21 +125,30 @@ func (r *modelRun) cutOff(p *modelPart) *time.Time {
 	return &at
 }
 
-// slowest is the smallest cursor, -1 without any.
+// slowest is the position of the slowest group that reads the partition, -1 without any.
 func (p *modelPart) slowest() int64 { return p.slowestBut(nil) }
 
-// slowestBut ignores idle groups without a live lease, unless all groups are idle.
+// slowestBut ignores idle groups without a live lease, unless all groups are idle. A subscribed group counts even if it
+// has not started the partition.
 func (p *modelPart) slowestBut(idle map[string]bool) int64 {
-	slowest, first := int64(-1), true
+	var positions []int64
 	for g, c := range p.cursors {
-		if (!idle[g] || c.live) && (first || c.committed < slowest) {
-			slowest, first = c.committed, false
+		if !idle[g] || c.live {
+			positions = append(positions, c.committed)
 		}
 	}
-	if first && len(idle) > 0 {
+	for g := range p.queue.subs {
+		if p.cursors[g] == nil && !idle[g] {
+			positions = append(positions, p.unstarted(g))
+		}
+	}
+	switch {
+	case len(positions) > 0:
+		return slices.Min(positions)
+	case len(idle) > 0:
 		return p.slowestBut(nil)
 	}
-	return slowest
+	return -1
 }
 
 // boundary returns the offset at which a step must stop. It never splits a segment.

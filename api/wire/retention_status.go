@@ -22,7 +22,7 @@ type PinPage struct {
 	Next string `json:"next,omitempty" doc:"Pass as after to get the next page. Absent on the last page."`
 }
 
-// Pin is a group whose cursors are behind, as of the last statistics refresh.
+// Pin is a group that has unread messages, as of the last statistics refresh.
 type Pin struct {
 	ConsumerGroup string     `json:"consumerGroup" example:"billing"`
 	Partitions    int64      `json:"partitions" doc:"Partitions in which its cursor is behind." example:"2"`

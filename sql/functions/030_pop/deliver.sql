@@ -29,6 +29,13 @@ BEGIN
         WHILE p_batches[v_batch].partition_id <> r_slice.partition_id LOOP
             v_batch := v_batch + 1;
         END LOOP;
+        IF v_last_slices[v_batch] IS NULL AND r_slice.segment_base > p_batches[v_batch].first_offset THEN
+            -- Retention has deleted the start of the batch since it was chosen.
+            SELECT nullif(coalesce(p_batches[v_batch].skipped, 0)
+                + greatest(least(p.log_start, r_slice.segment_base) - p_batches[v_batch].committed - 1, 0), 0)
+            INTO r_slice.skipped
+            FROM queen.log_partitions p WHERE p.id = r_slice.partition_id;
+        END IF;
         v_bytes := v_bytes + pg_column_size(r_slice.payloads);
         EXIT WHEN v_bytes > 16777216 AND v_last_slices[v_batch] IS NOT NULL;
         v_slices := array_append(v_slices, r_slice);

@@ -1,7 +1,7 @@
 /*
  * Counts the lag of every group that has a subscription or a cursor, for one tenant or, if p_tenant_id is NULL, for
- * all. A registered group lags by all messages of the partitions that it has not read. The rate is 0. Callers disable
- * nested loops.
+ * all. The result agrees with _group_positions, but uses joins instead of a lookup per partition. The rate is 0.
+ * Callers disable nested loops.
  *
  * Isolation: any; one statement.
  * Bounds:    partitions x groups; segment lookups only for unsettled partitions and lagging cursors.
@@ -16,7 +16,7 @@ LANGUAGE sql STABLE AS $$
         WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
     ),
     registered AS (
-        SELECT m.queue_id, m.consumer_group
+        SELECT m.queue_id, m.consumer_group, m AS subscription
         FROM queen.consumer_groups_metadata m
         JOIN live q ON q.id = m.queue_id
         WHERE m.partition_name = '' AND m.namespace = '' AND m.task = ''
@@ -44,12 +44,14 @@ LANGUAGE sql STABLE AS $$
         SELECT
             h.queue_id, r.consumer_group,
             count(*) AS lagging,
-            sum(h.head_offset - h.log_start + 1 - h.removed_frames)::bigint AS lag,
+            sum(o.lag)::bigint AS lag,
             min((SELECT s.at FROM queen._pending_since(
-                h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.log_start - 1) s)) AS oldest
+                h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, d.done) s)) AS oldest
         FROM queen.partition_head h
         JOIN registered r ON r.queue_id = h.queue_id
-        WHERE h.head_offset - h.log_start + 1 > h.removed_frames
+        CROSS JOIN LATERAL (SELECT greatest(queen._unstarted_position(r.subscription, h.id), h.log_start - 1) AS done) d
+        CROSS JOIN LATERAL (SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done) AS lag) o
+        WHERE o.lag > 0
           AND NOT EXISTS (
               SELECT FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = r.consumer_group)
         GROUP BY h.queue_id, r.consumer_group
@@ -57,7 +59,7 @@ LANGUAGE sql STABLE AS $$
     SELECT
         queue_id, consumer_group, r.queue_id IS NOT NULL, coalesce(c.partitions, 0),
         coalesce(c.lagging, 0) + coalesce(u.lagging, 0), coalesce(c.lag, 0) + coalesce(u.lag, 0),
-        least(c.oldest, u.oldest), coalesce(c.lagging, 0), coalesce(c.lag, 0), c.oldest,
+        least(c.oldest, u.oldest),
         coalesce(c.stuck, 0), coalesce(c.leases, 0), coalesce(c.consumed, 0), 0::double precision
     FROM registered r
     LEFT JOIN unread u USING (queue_id, consumer_group)

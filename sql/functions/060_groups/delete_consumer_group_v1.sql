@@ -55,8 +55,10 @@ BEGIN
     ELSE
         -- Mode new relies on the cursors created at registration. Without them, only the registration time separates
         -- old messages from new ones.
-        UPDATE queen.consumer_groups_metadata m SET subscription_mode = 'timestamp'
-        WHERE m.queue_id = ANY (v_queue_ids) AND m.consumer_group = p_group AND m.subscription_mode = 'new';
+        UPDATE queen.consumer_groups_metadata m
+        SET subscription_mode = CASE m.subscription_mode WHEN 'new' THEN 'timestamp' ELSE m.subscription_mode END,
+            cursors_deleted_at = clock_timestamp()
+        WHERE m.queue_id = ANY (v_queue_ids) AND m.consumer_group = p_group;
     END IF;
     PERFORM FROM queen.log_consumers c
     WHERE c.consumer_group = p_group
@@ -68,7 +70,11 @@ BEGIN
     WHERE p.queue_id = ANY (v_queue_ids) AND c.partition_id = p.id AND c.consumer_group = p_group;
     GET DIAGNOSTICS v_count = ROW_COUNT;
     DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = ANY (v_queue_ids) AND w.consumer_group = p_group;
+    DELETE FROM queen.unreported_skips s WHERE s.queue_id = ANY (v_queue_ids) AND s.consumer_group = p_group;
     PERFORM queen._delete_activity(u.id, p_group) FROM unnest(v_queue_ids) u (id);
+    -- A group that stays subscribed still holds messages, so groupIdleSeconds must be able to release them.
+    PERFORM queen._touch_group(m.queue_id, p_group) FROM queen.consumer_groups_metadata m
+    WHERE m.queue_id = ANY (v_queue_ids) AND m.consumer_group = p_group;
     PERFORM queen._record_queue_changes(v_queue_ids);
     v_timeout := set_config('lock_timeout', v_timeout, true);
     IF p_queue IS NOT NULL THEN

@@ -1,6 +1,5 @@
 /*
- * Returns the lag of a tenant's groups: one row per cursor, plus one per partition that a registered group has not
- * read yet, where all messages are pending.
+ * Returns the lag of a tenant's groups, with one row for each of _group_positions.
  *
  * Isolation: any; one statement.
  * Bounds:    partitions x groups of the tenant; one segment lookup per unsettled partition and two per lagging
@@ -29,20 +28,10 @@ LANGUAGE sql STABLE AS $$
                THEN (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, d.done + 1) o) END
     FROM queen.queues q
     JOIN queen.partition_head h ON h.queue_id = q.id
-    CROSS JOIN LATERAL (
-        SELECT c.consumer_group, true AS has_cursor, c.committed, c.worker_id, c.lease_expires_at, c.total_consumed
-        FROM queen.log_consumers c
-        WHERE c.partition_id = h.id AND (p_group IS NULL OR c.consumer_group = p_group)
-        UNION ALL
-        SELECT m.consumer_group, false, -1, NULL, NULL, 0
-        FROM queen.consumer_groups_metadata m
-        WHERE m.queue_id = q.id AND m.partition_name = '' AND m.namespace = '' AND m.task = ''
-          AND (p_group IS NULL OR m.consumer_group = p_group)
-          AND NOT EXISTS (SELECT FROM queen.log_consumers c
-              WHERE c.partition_id = h.id AND c.consumer_group = m.consumer_group)
-    ) g
+    CROSS JOIN LATERAL queen._group_positions(h.id, q.id) g
     CROSS JOIN LATERAL (SELECT greatest(g.committed, h.log_start - 1) AS done) d
     WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
+      AND (p_group IS NULL OR g.consumer_group = p_group COLLATE "C")
     OFFSET 0 -- look up oldest_at once, however often the caller uses it
 $$;
 REVOKE ALL ON FUNCTION queen._group_lag(uuid, text) FROM PUBLIC;

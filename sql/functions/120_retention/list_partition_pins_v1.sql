@@ -1,9 +1,9 @@
 /*
- * Returns the slowest cursors of each partition that has pending messages, including ties. As in retention, idle
+ * Returns the slowest groups of each partition that has pending messages, including ties. As in retention, idle
  * groups are ignored unless all groups are idle.
  *
  * Isolation: any; one statement.
- * Bounds:    the cursors of the tenant, or of the named queue.
+ * Bounds:    partitions x groups of the tenant, or of the named queue.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_partition_pins_v1(
@@ -38,15 +38,16 @@ SET jit = off AS $$
             min(l.committed) FILTER (WHERE l.consumer_group <> ALL (q.idle)) OVER (),
             min(l.committed) OVER ()) AS slowest,
             bool_and(l.consumer_group = ANY (q.idle)) OVER () AS all_idle
-        FROM queen.log_consumers l WHERE l.partition_id = h.id
+        FROM queen._group_positions(h.id, q.id) l
     ) c
     CROSS JOIN LATERAL (SELECT greatest(c.committed, h.log_start - 1) AS done) d
     LEFT JOIN LATERAL (
         SELECT max(x.last_active_at) AS last_active_at FROM queen.group_activity x
-        WHERE x.queue_id = q.id AND x.consumer_group = c.consumer_group
+        WHERE x.queue_id = q.id AND x.consumer_group = c.consumer_group COLLATE "C"
     ) a ON true
-    WHERE c.committed = c.slowest AND (c.all_idle OR c.consumer_group <> ALL (q.idle)) AND h.head_offset > d.done
-    ORDER BY q.name, h.name COLLATE "C", c.consumer_group
+    WHERE d.done = greatest(c.slowest, h.log_start - 1) AND (c.all_idle OR c.consumer_group <> ALL (q.idle))
+      AND h.head_offset > d.done
+    ORDER BY q.name, h.name COLLATE "C", c.consumer_group COLLATE "C"
 $$;
 COMMENT ON FUNCTION queen.list_partition_pins_v1(text, uuid) IS
 'Returns the rows of partition_pins, optionally for one queue. They show which group prevents a partition''s messages '

@@ -1,6 +1,7 @@
 /*
  * Deletes partitions that have no segments, dead letters or stream state, and no write, new cursor or lease in the last
- * p_days days (at least 1). Records each in retention_history. A later push to the name creates a new partition.
+ * p_days days (at least 1). Records each in retention_history. A later push to the name creates a new partition, in
+ * which each group is told how many messages it has missed.
  *
  * Empty partitions that must be kept would be examined again by every call. With p_resume, a call examines only
  * p_max_rows partitions, after those of the previous call, and starts again when it has reached the end.
@@ -66,6 +67,12 @@ BEGIN
             INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type)
             SELECT q.tenant_id, q.id, v_id, '__partition_deleted__'
             FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE p.id = v_id;
+            INSERT INTO queen.unreported_skips (queue_id, consumer_group, partition, partition_id, skipped)
+            SELECT p.queue_id, g.consumer_group, p.name, p.id, n.skipped
+            FROM queen.log_partitions p
+            CROSS JOIN LATERAL queen._group_positions(p.id, p.queue_id) g
+            CROSS JOIN LATERAL (SELECT coalesce(g.skipped, 0) + p.log_start - 1 - g.committed AS skipped) n
+            WHERE p.id = v_id AND n.skipped > 0;
             DELETE FROM queen.log_txns t WHERE t.partition_id = v_id;
             DELETE FROM queen.log_partitions p WHERE p.id = v_id;
             r_out.worked := r_out.worked + 1;

@@ -36,6 +36,7 @@ BEGIN
             ('queue_lag_metrics', 'bucket_time'),
             ('queue_parked_replica', 'bucket_time'),
             ('retention_history', 'executed_at'),
+            ('unreported_skips', 'removed_at'),
             ('queue_size_history', 'hour_at'),
             ('system_metrics', 'timestamp')
         ) t (tab, col)

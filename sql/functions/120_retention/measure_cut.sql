@@ -1,5 +1,6 @@
 /*
- * Counts the segments, frames, bytes and unread frames in a range of whole segments.
+ * Counts the segments, frames, bytes and unread frames in a range of whole segments. A frame is unread if it is so
+ * for any group, idle or not, or if no group reads the partition.
  *
  * Bounds:    the segments in the range.
  */
@@ -20,8 +21,9 @@ LANGUAGE sql STABLE AS $$
         false)::queen.retention_cut_row
     FROM queen.log_segments s
     CROSS JOIN (
-        SELECT coalesce(min(coalesce(l.committed, -1)), -1) AS slowest FROM queen.log_consumers l
-        WHERE l.partition_id = p_partition_id
+        SELECT coalesce(min(g.committed), -1) AS slowest
+        FROM queen._owner(p_partition_id) o
+        CROSS JOIN LATERAL queen._group_positions(p_partition_id, o.queue_id) g
     ) c
     WHERE s.partition_id = p_partition_id AND s.base_offset >= p_from AND s.base_offset < p_to
 $$;

@@ -81,10 +81,10 @@ LANGUAGE sql STABLE AS $$
         GROUP BY c.queue_id, c.consumer_group
     ),
     registered AS MATERIALIZED (
-        SELECT m.queue_id, m.consumer_group FROM queen.consumer_groups_metadata m
+        SELECT m.queue_id, m.consumer_group, m AS subscription FROM queen.consumer_groups_metadata m
         WHERE m.queue_id = ANY (p_queue_ids) AND m.partition_name = '' AND m.namespace = '' AND m.task = ''
     ),
-    -- A registered group lags by all messages of the partitions in which it has no cursor.
+    -- A registered group also lags in the partitions in which it has no cursor; see _group_positions.
     incomplete AS MATERIALIZED (
         SELECT r.* FROM registered r
         JOIN sizes s USING (queue_id)
@@ -92,12 +92,14 @@ LANGUAGE sql STABLE AS $$
         WHERE coalesce(g.with_messages, 0) < s.with_messages
     ),
     unread AS (
-        SELECT p.queue_id, r.consumer_group, count(*) AS lagging, sum(p.total)::bigint AS lag,
+        SELECT p.queue_id, r.consumer_group, count(*) AS lagging, sum(o.lag)::bigint AS lag,
             min((SELECT s.at FROM queen._pending_since(
-                p.id, p.log_start, p.head, p.removed_frames, p.oldest_live_at, p.log_start - 1) s)) AS oldest
+                p.id, p.log_start, p.head, p.removed_frames, p.oldest_live_at, d.done) s)) AS oldest
         FROM partitions p
         JOIN incomplete r ON r.queue_id = p.queue_id
-        WHERE EXISTS (SELECT FROM incomplete) AND p.total > 0
+        CROSS JOIN LATERAL (SELECT greatest(queen._unstarted_position(r.subscription, p.id), p.log_start - 1) AS done) d
+        CROSS JOIN LATERAL (SELECT queen._owed(p.id, p.log_start, p.head, p.removed_frames, d.done) AS lag) o
+        WHERE EXISTS (SELECT FROM incomplete) AND o.lag > 0
           AND NOT EXISTS (SELECT FROM cursors c WHERE c.id = p.id AND c.consumer_group = r.consumer_group)
         GROUP BY p.queue_id, r.consumer_group
     ),
@@ -142,7 +144,7 @@ LANGUAGE sql STABLE AS $$
         ARRAY(
             SELECT ROW(queue_id, consumer_group, r.queue_id IS NOT NULL, coalesce(g.partitions, 0),
                 coalesce(g.lagging, 0) + coalesce(u.lagging, 0), coalesce(g.lag, 0) + coalesce(u.lag, 0),
-                least(g.oldest, u.oldest), coalesce(g.lagging, 0), coalesce(g.lag, 0), g.oldest,
+                least(g.oldest, u.oldest),
                 coalesce(g.stuck, 0), coalesce(g.leases, 0), coalesce(g.consumed, 0), 0)::queen.group_stats
             FROM registered r
             LEFT JOIN unread u USING (queue_id, consumer_group)

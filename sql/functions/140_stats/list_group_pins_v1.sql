@@ -25,19 +25,19 @@ BEGIN
     END IF;
     RETURN (
         WITH counted AS (
-            SELECT s.*, queen._time_rank(s.pinned_since) AS rank,
+            SELECT s.*, queen._time_rank(s.oldest_pending_at) AS rank,
                 bool_and(s.consumer_group = ANY (v_idle)) OVER () AS all_idle
             FROM queen.group_stats s
-            WHERE s.queue_id = r_queue.id AND s.partitions > 0
+            WHERE s.queue_id = r_queue.id
               AND (NOT s.registered OR s.consumer_group IN (
                   SELECT m.consumer_group FROM queen.consumer_groups_metadata m WHERE m.queue_id = r_queue.id))
         )
         SELECT queen._page_document('pins',
             array_agg(json_build_object(
                 'consumerGroup', g.consumer_group,
-                'partitions', g.pinned_partitions,
-                'messages', g.pinned_messages,
-                'pinnedSince', queen._utc_ms(g.pinned_since),
+                'partitions', g.lagging_partitions,
+                'messages', g.lag,
+                'pinnedSince', queen._utc_ms(g.oldest_pending_at),
                 'lastActiveAt', queen._utc_ms((
                     SELECT max(a.last_active_at) FROM queen.group_activity a
                     WHERE a.queue_id = g.queue_id AND a.consumer_group = g.consumer_group)),
@@ -50,13 +50,13 @@ BEGIN
             p_limit)
         FROM (
             SELECT * FROM counted c
-            WHERE c.pinned_messages > 0
+            WHERE c.lag > 0
               AND (p_after IS NULL OR (c.rank, c.consumer_group) > (r_after.rank, r_after.name))
             ORDER BY c.rank, c.consumer_group
             LIMIT p_limit + 1
         ) g);
 END $$;
 COMMENT ON FUNCTION queen.list_group_pins_v1(text, integer, text, uuid) IS
-'Returns a page of the groups whose cursors were behind at the last statistics refresh, and whether each delays '
+'Returns a page of the groups that had unread messages at the last statistics refresh, and whether each delays '
 'completedRetentionSeconds. partition_pins has the current state of each partition.';
 REVOKE ALL ON FUNCTION queen.list_group_pins_v1(text, integer, text, uuid) FROM PUBLIC;

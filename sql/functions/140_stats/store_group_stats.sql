@@ -24,7 +24,7 @@ BEGIN
     INSERT INTO queen.group_stats
     SELECT
         c.queue_id, c.consumer_group, c.registered, c.partitions, c.lagging_partitions, c.lag, c.oldest_pending_at,
-        c.pinned_partitions, c.pinned_messages, c.pinned_since, c.stuck_partitions, c.leases, c.consumed,
+        c.stuck_partitions, c.leases, c.consumed,
         -- The first count of an old queue is a baseline, not traffic.
         CASE WHEN s.pushed_total IS NULL THEN 0
             ELSE greatest(c.consumed - coalesce(g.consumed, 0), 0) / queen._seconds_between(s.last_computed_at, p_at)
@@ -36,8 +36,7 @@ BEGIN
     ON CONFLICT ON CONSTRAINT group_stats_pkey DO UPDATE
     SET registered = EXCLUDED.registered, partitions = EXCLUDED.partitions,
         lagging_partitions = EXCLUDED.lagging_partitions, lag = EXCLUDED.lag,
-        oldest_pending_at = EXCLUDED.oldest_pending_at, pinned_partitions = EXCLUDED.pinned_partitions,
-        pinned_messages = EXCLUDED.pinned_messages, pinned_since = EXCLUDED.pinned_since,
+        oldest_pending_at = EXCLUDED.oldest_pending_at,
         stuck_partitions = EXCLUDED.stuck_partitions, leases = EXCLUDED.leases, consumed = EXCLUDED.consumed,
         consumed_per_second = EXCLUDED.consumed_per_second;
 END $$;

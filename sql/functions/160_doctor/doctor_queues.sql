@@ -22,27 +22,28 @@ SET work_mem = '32MB' AS $$
             queen._tenant_argument(g.queue))
     FROM (
         SELECT
-            q.id, q AS queue, c.consumer_group, q.group_idle_seconds,
-            count(*) AS partitions, sum(h.head_offset - greatest(c.committed, h.log_start - 1)) AS behind,
+            q.id, q AS queue, p.consumer_group, q.group_idle_seconds,
+            count(*) AS partitions, sum(h.head_offset - greatest(p.committed, h.log_start - 1)) AS behind,
             coalesce(min(a.last_active_at), max(greatest(c.created_at, c.lease_acquired_at))) AS active_at,
             greatest(max(c.lease_expires_at), min(a.leased_until)) AS leased_until
         FROM queen.queues q
         JOIN queen.partition_head h ON h.queue_id = q.id
-        JOIN queen.log_consumers c ON c.partition_id = h.id
+        CROSS JOIN LATERAL queen._group_positions(h.id, q.id) p
+        LEFT JOIN queen.log_consumers c ON c.partition_id = h.id AND c.consumer_group = p.consumer_group
         LEFT JOIN (
             SELECT x.queue_id, x.consumer_group, max(x.last_active_at) AS last_active_at,
                 max(x.leased_until) AS leased_until
             FROM queen.group_activity x
             GROUP BY x.queue_id, x.consumer_group
-        ) a ON a.queue_id = q.id AND a.consumer_group = c.consumer_group
+        ) a ON a.queue_id = q.id AND a.consumer_group = p.consumer_group
         WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
           AND q.retention_enabled AND q.completed_retention_seconds > 0 AND q.cleanup_policy <> 'compact'
           AND h.oldest_live_at < clock_timestamp() - q.completed_retention_seconds * interval '1 s'
-          AND c.committed < h.head_offset
+          AND p.committed < h.head_offset
           AND CASE WHEN a.last_active_at >= clock_timestamp() - p_stuck THEN false ELSE
-              (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, greatest(c.committed + 1, h.log_start)) o)
+              (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, greatest(p.committed + 1, h.log_start)) o)
               < clock_timestamp() - q.completed_retention_seconds * interval '1 s' END
-        GROUP BY q.id, q.name, c.consumer_group
+        GROUP BY q.id, q.name, p.consumer_group
     ) g
     WHERE g.active_at < clock_timestamp() - p_stuck AND coalesce(g.leased_until < clock_timestamp(), true)
       -- A group that has been idle for longer than groupIdleSeconds no longer delays retention.

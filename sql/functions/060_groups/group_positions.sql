@@ -1,0 +1,80 @@
+/*
+ * Defines which messages are unread. Returns a row for each group that reads a partition: those that have a cursor in
+ * it, and those that are subscribed to its queue and have not started it yet. A stored message is unread for a group if
+ * its offset is above committed. Lag counts these messages, completedRetentionSeconds keeps them, and if another rule
+ * deletes them, the group's next delivery from the partition reports them as skipped.
+ *
+ * committed is below the log start if such messages have been deleted. The function is inlined.
+ *
+ * Isolation: any; one statement, so a group whose first cursor is being created appears exactly once.
+ * Bounds:    the cursors of the partition and the subscriptions of the queue.
+ */
+CREATE OR REPLACE FUNCTION queen._group_positions(p_partition_id uuid, p_queue_id uuid) RETURNS TABLE (
+    consumer_group text,
+    has_cursor boolean,
+    committed bigint,
+    skipped bigint,
+    worker_id text,
+    lease_expires_at timestamptz,
+    total_consumed bigint
+)
+LANGUAGE sql STABLE AS $$
+    SELECT c.consumer_group, true, c.committed, c.skipped, c.worker_id, c.lease_expires_at, c.total_consumed
+    FROM queen.log_consumers c
+    WHERE c.partition_id = p_partition_id
+    UNION ALL
+    SELECT m.consumer_group, false, queen._unstarted_position(m, p_partition_id), NULL, NULL, NULL, 0::bigint
+    FROM queen.consumer_groups_metadata m
+    WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = ''
+      AND (SELECT true FROM queen.log_consumers c
+           WHERE c.partition_id = p_partition_id AND c.consumer_group = m.consumer_group) IS NULL
+$$;
+REVOKE ALL ON FUNCTION queen._group_positions(uuid, uuid) FROM PUBLIC;
+
+/*
+ * Returns the position of a subscribed group in a partition in which it has no cursor. Its first pop creates the cursor
+ * there. The function is inlined.
+ *
+ * Registration creates a cursor in every partition. One without a cursor was therefore committed later, whatever its
+ * timestamps say, and the group must receive all its messages. The exceptions are a subscription from a given time, and
+ * one whose cursors were deleted.
+ */
+CREATE OR REPLACE FUNCTION queen._unstarted_position(
+    r_subscription queen.consumer_groups_metadata,
+    p_partition_id uuid
+) RETURNS bigint
+LANGUAGE sql STABLE AS $$
+    SELECT CASE
+        WHEN r_subscription.subscription_mode = 'timestamp' AND r_subscription.consumer_group <> '__QUEUE_MODE__'
+            THEN queen._position_since(p_partition_id, r_subscription.subscription_timestamp,
+                r_subscription.cursors_deleted_at)
+        WHEN r_subscription.cursors_deleted_at IS NOT NULL
+            THEN queen._position_since(p_partition_id, '-infinity', r_subscription.cursors_deleted_at)
+        ELSE -1 END
+$$;
+REVOKE ALL ON FUNCTION queen._unstarted_position(queen.consumer_groups_metadata, uuid) FROM PUBLIC;
+
+/*
+ * Returns the position before the first stored message from p_since on, or the head if there is none. Deleted messages
+ * count as missed only if the partition is newer than both times. In an older one, they may have preceded p_since, or
+ * have been read before the group restarted.
+ *
+ * Bounds:    three index lookups, and a binary search if the oldest message is before p_since.
+ */
+CREATE OR REPLACE FUNCTION queen._position_since(
+    p_partition_id uuid,
+    p_since timestamptz,
+    p_restarted_at timestamptz
+) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r_head queen.partition_head;
+BEGIN
+    SELECT * INTO r_head FROM queen.partition_head h WHERE h.id = p_partition_id;
+    IF (SELECT o.at FROM queen._oldest_pending_at(p_partition_id, r_head.log_start, r_head.log_start) o) < p_since THEN
+        RETURN coalesce(queen._first_base_since(p_partition_id, r_head.log_start, r_head.head_offset, p_since) - 1,
+            r_head.head_offset);
+    END IF;
+    RETURN CASE WHEN r_head.created_at >= greatest(p_since, p_restarted_at) THEN -1 ELSE r_head.log_start - 1 END;
+END $$;
+REVOKE ALL ON FUNCTION queen._position_since(uuid, timestamptz, timestamptz) FROM PUBLIC;
