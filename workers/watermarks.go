@@ -17,7 +17,7 @@ const (
 	// A step checks walkRows partitions. Nothing waits for the result, so steps are walkPause apart, or less in
 	// proportion to a shorter interval.
 	walkRows  = 5000
-	walkPause = 10 * time.Second
+	walkPause = 20 * time.Second
 )
 
 // RetentionWalk returns the loop that verifies and repairs each partition's oldest-message and oldest-hash

@@ -57,6 +57,8 @@ func (t *idleTarget) fill(ctx context.Context, dsn string) error {
 	}
 	_, err = conn.Exec(ctx, fmt.Sprintf("%s SELECT pg_temp.fill(%d, %d)", script, t.queues, t.partitionsPerQueue))
 	if err == nil {
+		// A refresh treats what was written in the last seven seconds as still changing.
+		time.Sleep(8 * time.Second)
 		_, err = conn.Exec(ctx, `ANALYZE; SELECT queen.log_refresh_all_stats_v1(), queen.log_refresh_retained_bytes_v1()`)
 	}
 	return errors.Join(err, conn.Close(ctx))

@@ -54,10 +54,27 @@ BEGIN
     PERFORM queen.configure_queue_v1('q', '{"retentionEnabled": true, "completedRetentionSeconds": 60}');
     PERFORM queen.push_v1('q', '1', 'last'), pg_temp.consume('g', 'last'), pg_temp.age('1 hour');
     INSERT INTO queen.log_partitions (queue_id, name, oldest_live_at)
-    SELECT id, 'unread' || i, now() - interval '1 day' + i * interval '1 s' FROM queen.queues, generate_series(1, 6000) i;
+    SELECT id, 'unread' || i, now() - interval '1 day' + i * interval '1 s' FROM queen.queues, generate_series(1, 3000) i;
     ASSERT pg_temp.due() = '';
     UPDATE queen.group_activity SET last_active_at = clock_timestamp();
     ASSERT pg_temp.due() = 'last', 'activity does not restart an unfinished round';
+    UPDATE queen.queues SET deleted_at = now();
+END $$;
+
+-- Queues with many unread partitions take turns, and a queue without any does not wait for them.
+DO $$
+BEGIN
+    INSERT INTO queen.queues (name, retention_enabled, completed_retention_seconds) SELECT 'u' || i, true, 60 FROM generate_series(1, 40) i;
+    INSERT INTO queen.log_partitions (queue_id, name, oldest_live_at)
+    SELECT id, 'unread' || i, now() - interval '1 day' + i * interval '1 s' FROM queen.queues, generate_series(1, 100) i WHERE deleted_at IS NULL;
+    PERFORM queen.push_v1('u' || i, '1', 'read'), queen.pop_v1('u' || i, 1, NULL, 'read', p_auto_ack => true) FROM generate_series(1, 40) i;
+    PERFORM queen.configure_queue_v1('q', '{"retentionEnabled": true, "completedRetentionSeconds": 60}');
+    PERFORM queen.push_v1('q', '1', 'alone'), pg_temp.consume('g', 'alone'), pg_temp.age('1 hour');
+    UPDATE queen.group_activity SET last_active_at = now() + interval '1 hour';
+    ASSERT pg_temp.due() = 'alone' || repeat(' read', 25), 'the budget lasts for 25 queues';
+    ASSERT pg_temp.due() LIKE 'alone read%';
+    ASSERT (SELECT count(*) FROM queen.maintenance_scans s JOIN queen.queues q ON q.id = s.queue_id
+        WHERE q.name LIKE 'u%') = 40, 'the others come first in the next call';
     UPDATE queen.queues SET deleted_at = now();
 END $$;
 

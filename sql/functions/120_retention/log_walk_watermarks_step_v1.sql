@@ -45,6 +45,12 @@ BEGIN
             r_out.mended := r_out.mended + queen._repair_watermarks(r.id);
         END IF;
     END LOOP;
+    IF r_out.mended > 0 THEN
+        -- A repaired time may lie behind the position of _scan_consumed. A locked position is being advanced, and the
+        -- next activity of a group resets it.
+        DELETE FROM queen.maintenance_scans s WHERE s.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.maintenance_scans x WHERE x.task = 'retention_completed' FOR UPDATE SKIP LOCKED));
+    END IF;
     r_out.done := r_out.worked < v_max;
     RETURN NEXT r_out;
 END $$;

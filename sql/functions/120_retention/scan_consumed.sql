@@ -5,11 +5,14 @@
  * Each queue is scanned in rounds, oldest message first, up to its cutoff. An ack does not record which partition it
  * made deletable, so after any activity of a group the next round starts from the beginning. Without activity it starts
  * at the first partition that the last round found, whose step may have failed, or else at the last cutoff. An unread
- * backlog is therefore read only once, and again each day in case a row was edited by hand.
+ * backlog is therefore read only once.
+ *
+ * The queues share a budget of partitions that may be passed over, and those whose round began first come first. When
+ * it is spent, a queue advances only as long as it finds something to delete.
  *
  * Locks:     the positions of the scanned queues.
  * Isolation: READ COMMITTED.
- * Bounds:    per queue, p_max_rows partitions returned; about 5,000 others read in all, and at least 10 per queue.
+ * Bounds:    per queue, p_max_rows partitions returned; about 2,500 others read in all, and one per queue.
  */
 CREATE OR REPLACE FUNCTION queen._scan_consumed(
     r_rules queen.retention_cutoff_row[],
@@ -26,45 +29,56 @@ DECLARE
     r_queue record;
     r record;
     v_found integer;
-    v_passed integer;
+    v_budget integer := 2500;
+    v_allowed integer;
+    v_slowest bigint;
+    v_consumed boolean;
     v_last timestamptz;
     v_stopped_at timestamptz;
     v_return_to timestamptz;
 BEGIN
-    FOR r_queue IN SELECT s.*, count(*) OVER () AS queues FROM queen._consumed_scans(r_rules, p_horizon) s
+    FOR r_queue IN
+        SELECT s.*, count(*) OVER () AS queues FROM queen._consumed_scans(r_rules, p_horizon) s
+        ORDER BY s.last_started_at NULLS FIRST
     LOOP
         v_found := 0;
-        v_passed := 0;
+        v_allowed := least(greatest(2500 / r_queue.queues, 100), v_budget);
+        v_last := NULL;
         v_stopped_at := NULL;
         v_return_to := r_queue.return_to;
         -- A loop, so that the scan can stop at either of two limits.
         FOR r IN
-            SELECT p.id, p.oldest_live_at, p.log_start,
-                queen._slowest_active(p.id, p.queue_id, r_queue.idle_groups, r_queue.idle_before, true) AS slowest
+            SELECT p.id, p.oldest_live_at, p.log_start
             FROM queen.log_partitions p
             WHERE p.queue_id = r_queue.queue_id AND p.oldest_live_at >= r_queue.scan_from
               AND p.oldest_live_at < r_queue.scan_before
             ORDER BY p.oldest_live_at
         LOOP
+            v_slowest := queen._slowest_active(r.id, r_queue.queue_id, r_queue.idle_groups, r_queue.idle_before, true);
+            v_consumed := v_slowest >= r.log_start;
+            IF v_consumed THEN
+                v_consumed := v_slowest >= (
+                    SELECT s.end_offset FROM queen.log_segments s
+                    WHERE s.partition_id = r.id AND s.base_offset >= r.log_start
+                    ORDER BY s.base_offset LIMIT 1);
+            END IF;
             -- The position is a time, so it cannot lie between partitions that share one.
-            IF (v_found >= p_max_rows OR v_passed >= greatest(5000 / r_queue.queues, 10))
-                AND r.oldest_live_at > v_last THEN
+            IF r.oldest_live_at IS DISTINCT FROM v_last
+                AND (v_found >= p_max_rows OR v_allowed <= 0 AND v_consumed IS NOT TRUE) THEN
                 v_stopped_at := r.oldest_live_at;
                 EXIT;
             END IF;
             v_last := r.oldest_live_at;
-            IF r.slowest >= r.log_start AND r.slowest >= (
-                SELECT s.end_offset FROM queen.log_segments s
-                WHERE s.partition_id = r.id AND s.base_offset >= r.log_start
-                ORDER BY s.base_offset LIMIT 1
-            ) THEN
+            IF v_consumed THEN
                 v_found := v_found + 1;
                 v_return_to := least(v_return_to, r.oldest_live_at);
                 RETURN QUERY SELECT r_queue.queue_id, r.id, r.oldest_live_at;
             ELSE
-                v_passed := v_passed + 1;
+                v_allowed := v_allowed - 1;
+                v_budget := v_budget - 1;
             END IF;
         END LOOP;
+        CONTINUE WHEN v_last IS NULL AND v_stopped_at IS NOT NULL; -- it has not advanced
         PERFORM queen._store_task_position('retention_completed', r_queue.queue_id, r_queue.settings,
             coalesce(v_stopped_at, least(v_return_to, r_queue.scan_before)), p_started_at => r_queue.started_at,
             p_return_to => CASE WHEN v_stopped_at IS NOT NULL THEN v_return_to END);
@@ -89,11 +103,12 @@ CREATE OR REPLACE FUNCTION queen._consumed_scans(
     scan_from timestamptz,
     scan_before timestamptz,
     started_at timestamptz,
+    last_started_at timestamptz,
     return_to timestamptz
 )
 LANGUAGE sql STABLE AS $$
     SELECT r.queue_id, r.idle_groups, r.idle_before, g.settings, f.scan_from, r.completed_before,
-        CASE WHEN n.restart THEN p_horizon ELSE s.started_at END, coalesce(s.return_to, 'infinity')
+        CASE WHEN n.restart THEN p_horizon ELSE s.started_at END, s.started_at, coalesce(s.return_to, 'infinity')
     FROM unnest(r_rules) r
     CROSS JOIN LATERAL (
         SELECT max(a.last_active_at) AS active_at,
@@ -103,8 +118,9 @@ LANGUAGE sql STABLE AS $$
     ) g
     CROSS JOIN LATERAL (SELECT * FROM queen._task_position('retention_completed', r.queue_id, g.settings) OFFSET 0) s
     CROSS JOIN LATERAL (
-        SELECT s.started_at IS NULL OR s.return_to IS NULL AND (g.active_at >= s.started_at
-            OR s.started_at NOT BETWEEN p_horizon - interval '1 day' AND p_horizon) AS restart
+        -- A round from the future means that the clock has stepped back.
+        SELECT s.started_at IS NULL
+            OR s.return_to IS NULL AND (g.active_at >= s.started_at OR s.started_at > p_horizon) AS restart
     ) n
     CROSS JOIN LATERAL (SELECT CASE WHEN n.restart THEN '-infinity' ELSE s.scanned_to END AS scan_from) f
     WHERE r.completed_before IS NOT NULL AND (s.return_to IS NOT NULL OR (
