@@ -560,6 +560,25 @@ func TestDeleteEndsWaitingPops(t *testing.T) {
 	require.Zero(t, ts.count(`SELECT base_offset FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.deleted_at IS NULL`))
 }
 
+// A consumer's wait ends with the deletion of its queue, and the pushes can arrive before it pops again.
+func TestConsumerOfNewMessagesOutlivesItsQueue(t *testing.T) {
+	t.Parallel()
+	for _, path := range []string{"/api/v1/pop/queue/q?", "/api/v1/pop/queue/q/partition/p?"} {
+		ts := newTestServer(t)
+		pop := path + "wait=true&batch=100&consumerGroup=g&subscriptionMode=new&timeout="
+		ts.pushOne("q", "p", `"old"`)
+		require.Equal(t, http.StatusNoContent, ts.get(pop+"1").Status)
+		waiting := ts.popLater(pop + "60000")
+		ts.waitForWaiters(1)
+		require.Equal(t, http.StatusOK, ts.send("DELETE", "/api/v1/resources/queues/q", "").Status)
+		require.Equal(t, http.StatusNoContent, (<-waiting).Status)
+		ts.pushSeries("q", "p", 50)
+		got := ts.get(pop + "1000")
+		require.Equal(t, http.StatusOK, got.Status, path)
+		require.Len(t, decoded[struct{ Messages []any }](t, got).Messages, 50, path)
+	}
+}
+
 // A control character in any name, on any route, is a 400 before the database is
 // asked; nothing is made.
 func TestControlCharactersAreRejectedOnEveryRoute(t *testing.T) {

@@ -659,6 +659,7 @@ func (r *modelRun) deleteQueue() modelCall {
 				r.m.dead = slices.DeleteFunc(r.m.dead, func(d modelDead) bool { return d.part == p.id })
 			}
 			delete(r.m.queues, queue)
+			r.learnFormerGroups()
 		},
 	}
 }

@@ -83,7 +83,20 @@ func (r *modelRun) deleteGroup() modelCall {
 				}
 			}
 			require.Equal(r.t, want, got.DeletedPartitions)
+			r.learnFormerGroups()
 		},
+	}
+}
+
+// learnFormerGroups reads which groups were active when their queue was deleted, because the model has no activity.
+func (r *modelRun) learnFormerGroups() {
+	for _, name := range []string{"orders", "a.b.c"} {
+		var groups []string
+		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT array_agg(consumer_group) FROM queen.former_subscriptions WHERE queue = $1`, name).Scan(&groups))
+		r.m.former[name] = groups
+		if q := r.m.queues[name]; q != nil {
+			q.returning = groups
+		}
 	}
 }
 

@@ -18,6 +18,8 @@ const queueMode = "__QUEUE_MODE__"
 type model struct {
 	queues map[string]*modelQueue
 	dead   []modelDead
+	// former are the groups that were active on a deleted queue, by its name.
+	former map[string][]string
 	// safe is the newest safe time that was read.
 	safe time.Time
 }
@@ -27,6 +29,8 @@ type modelQueue struct {
 	parts   map[string]*modelPart
 	// subs are the durable subscriptions by group.
 	subs map[string]modelSub
+	// returning are the former groups of its name.
+	returning []string
 	// shown are the 21 options as they are read back.
 	shown map[string]any
 }
@@ -106,13 +110,15 @@ func (d modelDead) String() string {
 	return fmt.Sprint(d.part, d.group, d.offset, d.id, d.txn, payload, d.retries, d.reason, key, " ", deref(d.trace), " ", deref(d.sub))
 }
 
-func newModel() *model { return &model{queues: map[string]*modelQueue{}} }
+func newModel() *model {
+	return &model{queues: map[string]*modelQueue{}, former: map[string][]string{}}
+}
 
 // clone copies everything that an operation may change.
 func (m *model) clone() *model {
-	c := &model{queues: map[string]*modelQueue{}, dead: slices.Clone(m.dead), safe: m.safe}
+	c := &model{queues: map[string]*modelQueue{}, dead: slices.Clone(m.dead), safe: m.safe, former: maps.Clone(m.former)}
 	for name, q := range m.queues {
-		nq := &modelQueue{options: q.options, parts: map[string]*modelPart{}, subs: maps.Clone(q.subs), shown: maps.Clone(q.shown)}
+		nq := &modelQueue{options: q.options, parts: map[string]*modelPart{}, subs: maps.Clone(q.subs), shown: maps.Clone(q.shown), returning: q.returning}
 		for n, p := range q.parts {
 			np := *p
 			np.queue, np.frames, np.segments, np.bases, np.stamps = nq, slices.Clone(p.frames), slices.Clone(p.segments), slices.Clone(p.bases), slices.Clone(p.stamps)
@@ -132,7 +138,7 @@ func (m *model) clone() *model {
 func (m *model) ensure(queue string) *modelQueue {
 	q := m.queues[queue]
 	if q == nil {
-		q = &modelQueue{parts: map[string]*modelPart{}, subs: map[string]modelSub{}, shown: defaultOptions(),
+		q = &modelQueue{parts: map[string]*modelPart{}, subs: map[string]modelSub{}, shown: defaultOptions(), returning: m.former[queue],
 			options: modelOptions{dedupWindow: 3600, retryLimit: 3, dlq: true, dlqAfter: true}}
 		labels := append(strings.Split(queue, "."), "")
 		q.merge(map[string]any{"leaseTime": 60, "namespace": labels[0], "task": labels[1]})
@@ -256,6 +262,14 @@ func (p *modelPart) seed(s modelSub) int64 {
 	return p.head()
 }
 
+// start is where a group starts that was not subscribed. One from a deleted queue of this name receives everything.
+func (p *modelPart) start(group string, wish modelSub) int64 {
+	if wish.mode != "timestamp" && slices.Contains(p.queue.returning, group) {
+		return -1
+	}
+	return p.seed(wish)
+}
+
 // contact returns the group's cursor, creating it from the stored subscription or else from the pop's arguments.
 func (p *modelPart) contact(group string, wish modelSub) *modelCursor {
 	if c := p.cursors[group]; c != nil {
@@ -264,7 +278,7 @@ func (p *modelPart) contact(group string, wish modelSub) *modelCursor {
 	if group == queueMode {
 		wish = modelSub{mode: "all"}
 	}
-	c := &modelCursor{committed: p.seed(wish), batchEnd: -1, attemptOffset: -1}
+	c := &modelCursor{committed: p.start(group, wish), batchEnd: -1, attemptOffset: -1}
 	if _, subscribed := p.queue.subs[group]; subscribed {
 		c.committed = p.unstarted(group)
 	}
@@ -296,7 +310,7 @@ func (q *modelQueue) register(group string, wish modelSub) {
 	q.subs[group] = wish
 	for _, p := range q.parts {
 		if p.cursors[group] == nil {
-			p.cursors[group] = &modelCursor{committed: p.seed(wish), batchEnd: -1, attemptOffset: -1}
+			p.cursors[group] = &modelCursor{committed: p.start(group, wish), batchEnd: -1, attemptOffset: -1}
 		}
 	}
 }

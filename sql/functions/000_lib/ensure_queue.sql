@@ -1,7 +1,7 @@
 /*
  * Returns the id of the named queue, creating it with the column defaults if it does not exist.
  *
- * Locks:     none if the queue exists; otherwise the new row and its name.
+ * Locks:     none if the queue exists; otherwise the new row and its name, then as _register_label_groups.
  * Isolation: READ COMMITTED, with a new snapshot for each attempt. At higher levels a lost race raises 40001.
  * Bounds:    three attempts of one index lookup each.
  * Raises:    QN400 for an invalid name; 40001 if the queue is deleted concurrently on every attempt.
@@ -13,6 +13,7 @@ CREATE OR REPLACE FUNCTION queen._ensure_queue(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_id uuid;
+    r_queue queen.queues;
 BEGIN
     -- An attempt fails only if the queue that conflicted with the insert has since been deleted.
     FOR v_round IN 1..3 LOOP
@@ -28,9 +29,10 @@ BEGIN
         INSERT INTO queen.queues (tenant_id, name, namespace, task)
         VALUES (p_tenant_id, p_queue, split_part(p_queue, '.', 1), split_part(p_queue, '.', 2))
         ON CONFLICT (tenant_id, name) WHERE deleted_at IS NULL DO NOTHING
-        RETURNING id INTO v_id;
+        RETURNING * INTO r_queue;
         IF FOUND THEN
-            RETURN v_id;
+            PERFORM queen._register_label_groups(r_queue, true);
+            RETURN r_queue.id;
         END IF;
     END LOOP;
     PERFORM queen._raise('40001', format('queue %s is being deleted and created at the same time', to_json(p_queue)));

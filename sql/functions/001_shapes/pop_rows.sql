@@ -81,7 +81,8 @@ SELECT
     NULL::integer AS window_seconds,
     NULL::integer AS min_pop_wait_time,
     NULL::integer AS max_deliveries,
-    NULL::boolean AS random_order      -- the previous pop rolled back; see _shuffled_partitions
+    NULL::boolean AS random_order,     -- the previous pop rolled back; see _shuffled_partitions
+    NULL::timestamptz AS new_since     -- if set, mode new starts at this time instead of at the head
 WHERE false;
 
 -- The range of offsets that a pop is about to deliver from one partition.

@@ -63,9 +63,9 @@ REVOKE ALL ON FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean
 /*
  * Creates or updates the queue row from parsed column values.
  *
- * Locks:     as configure_queue_v1.
+ * Locks:     as configure_queue_v1; if the labels change, then as _register_label_groups.
  * Isolation: READ COMMITTED.
- * Bounds:    one row.
+ * Bounds:    one row, and as _register_label_groups.
  * Raises:    40001, 55P03.
  */
 CREATE OR REPLACE FUNCTION queen._configure_queue(
@@ -77,7 +77,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_columns jsonb := p_columns;
     r_queue queen.queues;
-    v_encrypted boolean;
+    r_before queen.queues;
+    v_is_new boolean := false;
 BEGIN
     -- An attempt fails only if the queue that conflicted with the insert has since been deleted.
     FOR v_round IN 1..3 LOOP
@@ -91,6 +92,7 @@ BEGIN
         ON CONFLICT (tenant_id, name) WHERE deleted_at IS NULL DO NOTHING
         RETURNING * INTO r_queue;
         IF FOUND THEN
+            v_is_new := true;
             v_columns := queen._parse_options(NULL, true) || v_columns;
             EXIT;
         END IF;
@@ -100,9 +102,12 @@ BEGIN
             to_json(p_queue)));
     END IF;
 
-    v_encrypted := r_queue.encryption_enabled;
+    r_before := r_queue;
     r_queue := queen._store_options(r_queue, v_columns);
-    IF r_queue.encryption_enabled AND NOT v_encrypted THEN
+    IF v_is_new OR (r_queue.namespace, r_queue.task) IS DISTINCT FROM (r_before.namespace, r_before.task) THEN
+        PERFORM queen._register_label_groups(r_queue, v_is_new);
+    END IF;
+    IF r_queue.encryption_enabled AND NOT r_before.encryption_enabled THEN
         PERFORM queen._notify_encrypted(p_tenant_id, p_queue);
     END IF;
     IF NOT r_queue.retention_enabled

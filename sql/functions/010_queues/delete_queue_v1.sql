@@ -5,7 +5,7 @@
  *
  * Locks:     the queue row FOR NO KEY UPDATE; waits for a configuration change, but not for a push, pop or ack.
  * Isolation: READ COMMITTED only.
- * Bounds:    one row of queues.
+ * Bounds:    one row of queues, and the queue's groups.
  * Raises:    55P03 if the row stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.delete_queue_v1(
@@ -17,10 +17,12 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
+    r_queue queen.queues;
 BEGIN
     PERFORM queen._require_read_committed();
     UPDATE queen.queues q SET deleted_at = clock_timestamp()
-    WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL;
+    WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
+    RETURNING * INTO r_queue;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     IF NOT FOUND THEN
         RETURN json_build_object(
@@ -29,6 +31,7 @@ BEGIN
             'existed', false,
             'message', 'Queue not found, nothing was deleted');
     END IF;
+    PERFORM queen._remember_subscriptions(r_queue);
     RETURN json_build_object('deleted', true, 'queue', p_queue, 'existed', true);
 END $$;
 COMMENT ON FUNCTION queen.delete_queue_v1(text, uuid) IS

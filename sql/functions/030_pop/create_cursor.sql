@@ -23,7 +23,12 @@ BEGIN
     IF NOT FOUND AND r_pop.subscription_mode IS NULL THEN
         RETURN r_batch;
     ELSIF NOT FOUND THEN
-        SELECT queen._seed_cursor(r_batch.partition_id, s.mode, s.since) INTO v_position
+        SELECT CASE
+            WHEN queen._is_returning(r_pop.queue_id, v_group, s.mode) THEN -1
+            WHEN s.mode = 'new' AND r_pop.new_since IS NOT NULL
+                THEN queen._seed_cursor(r_batch.partition_id, 'timestamp', r_pop.new_since)
+            ELSE queen._seed_cursor(r_batch.partition_id, s.mode, s.since) END
+        INTO v_position
         FROM queen._subscription(v_group, r_pop.subscription_mode, r_pop.subscription_from) s;
     END IF;
     -- SKIP LOCKED avoids waiting for a deletion of the partition, which may need cursors that this call holds. ON

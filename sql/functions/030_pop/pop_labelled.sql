@@ -3,6 +3,9 @@
  * matches any. Creates no queue. conflates tells whether the group conflates on any of the queues, and conflict whether
  * p_conflation differs from its setting on any.
  *
+ * After its first pop, a group is registered on a matching queue as soon as that appears. It can still meet an unknown
+ * one, if both happened at the same time or a lock was busy. The messages since its first pop then count as new.
+ *
  * Locks:     as _register_unless_busy, in queue id order; then as _pop.
  * Raises:    QN400 if both labels are empty or one is invalid, and as _check_pop.
  */
@@ -21,6 +24,7 @@ DECLARE
     r_queue queen._pop_request;
     r_found record;
     v_queues queen._pop_request[] := '{}';
+    v_names text[];
     v_name text;
     v_limit integer;
 BEGIN
@@ -31,7 +35,16 @@ BEGIN
     PERFORM queen._check_name(coalesce(p_namespace, ''), 'namespace'), queen._check_name(coalesce(p_task, ''), 'task');
     conflict := false;
     -- Registration can wait briefly, so it follows id order.
-    FOR v_name IN SELECT q.name FROM queen._labelled(r_pop.tenant_id, p_namespace, p_task) q ORDER BY q.id LOOP
+    SELECT ARRAY(SELECT q.name FROM queen._labelled(r_pop.tenant_id, p_namespace, p_task) q ORDER BY q.id),
+           min(l.subscribed_at)
+    INTO v_names, r_pop.new_since
+    FROM queen.label_subscriptions l
+    WHERE l.tenant_id = r_pop.tenant_id AND l.consumer_group = r_pop.consumer_group
+      AND l.namespace = coalesce(p_namespace, '') AND l.task = coalesce(p_task, '');
+    IF r_pop.new_since IS NULL THEN
+        PERFORM queen._subscribe_to_labels(r_pop, coalesce(p_namespace, ''), coalesce(p_task, ''), p_conflation);
+    END IF;
+    FOREACH v_name IN ARRAY v_names LOOP
         r_queue := queen._subscribe(r_pop, v_name, false, p_conflation, coalesce(p_waited_ms, 0));
         CONTINUE WHEN r_queue.conflates IS NULL;
         PERFORM queen._touch_group(r_queue.queue_id, r_pop.consumer_group,

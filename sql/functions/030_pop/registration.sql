@@ -1,6 +1,6 @@
 /*
  * Registers a group on a queue and creates its cursor in every existing partition. The first caller's subscription and
- * conflation settings are kept.
+ * conflation settings are kept. For p_new_since, see _pop_request.
  *
  * Locks:     the group's shared lock and watermark lock, the registration row, then the new cursors.
  * Bounds:    one row per partition, once per group.
@@ -12,7 +12,8 @@ CREATE OR REPLACE FUNCTION queen._register_group(
     p_group text,
     p_mode text,
     p_from text,
-    p_conflation boolean DEFAULT false
+    p_conflation boolean DEFAULT false,
+    p_new_since timestamptz DEFAULT NULL
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -20,10 +21,18 @@ DECLARE
     v_id uuid;
     v_watermark timestamptz := queen._quiet_mark();
     v_seeded bigint;
+    v_returning boolean;
+    v_start text;
 BEGIN
     PERFORM pg_advisory_xact_lock_shared(queen._tenant_group_lock(p_tenant_id, p_group));
     PERFORM pg_advisory_xact_lock(queen._floor_lock(p_queue_id, p_group));
     r_sub := queen._subscription(p_group, p_mode, p_from);
+    v_returning := queen._is_returning(p_queue_id, p_group, r_sub.mode);
+    v_start := r_sub.mode;
+    IF r_sub.mode = 'new' AND p_new_since IS NOT NULL THEN
+        v_start := 'timestamp';
+        r_sub.since := p_new_since;
+    END IF;
     INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
         subscription_timestamp, conflation)
     VALUES (p_tenant_id, p_group, p_queue_id, r_sub.mode, r_sub.since, p_conflation)
@@ -35,9 +44,10 @@ BEGIN
     DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
     -- As _seed_cursor, for all partitions in one statement.
     INSERT INTO queen.log_consumers (partition_id, consumer_group, committed)
-    SELECT h.id, p_group, CASE r_sub.mode
-        WHEN 'all' THEN greatest(h.log_start - 1, -1)
-        WHEN 'new' THEN h.head_offset
+    SELECT h.id, p_group, CASE
+        WHEN v_returning THEN -1
+        WHEN v_start = 'all' THEN greatest(h.log_start - 1, -1)
+        WHEN v_start = 'new' THEN h.head_offset
         ELSE coalesce((
             SELECT s.base_offset - 1
             FROM queen.log_segments s
@@ -53,14 +63,14 @@ BEGIN
     ON CONFLICT (partition_id, consumer_group) DO NOTHING;
     -- A group that starts at every head has nothing pending, so its scan can skip the existing partitions.
     GET DIAGNOSTICS v_seeded = ROW_COUNT;
-    IF r_sub.mode = 'new'
+    IF v_start = 'new' AND NOT v_returning
         AND v_seeded = (SELECT count(*) FROM queen.log_partitions p WHERE p.queue_id = p_queue_id) THEN
         PERFORM queen._start_watermark(p_queue_id, p_group, v_watermark);
     END IF;
 EXCEPTION WHEN foreign_key_violation THEN
     PERFORM queen._raise('40001', 'the queue was deleted meanwhile; retry the call');
 END $$;
-REVOKE ALL ON FUNCTION queen._register_group(uuid, uuid, text, text, text, boolean) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._register_group(uuid, uuid, text, text, text, boolean, timestamptz) FROM PUBLIC;
 
 -- Calls _register_group, first creating the queue unless p_queue_id is given. Returns whether the group conflates. If a
 -- lock is unavailable for 50 ms, it changes nothing and returns NULL, and the next pop tries again.
@@ -71,7 +81,8 @@ CREATE OR REPLACE FUNCTION queen._register_unless_busy(
     p_mode text,
     p_from text,
     p_conflation boolean DEFAULT false,
-    p_queue_id uuid DEFAULT NULL
+    p_queue_id uuid DEFAULT NULL,
+    p_new_since timestamptz DEFAULT NULL
 ) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -86,7 +97,7 @@ BEGIN
     IF v_queue_id IS NULL THEN
         v_queue_id := queen._ensure_queue(p_queue, p_tenant_id);
     END IF;
-    PERFORM queen._register_group(v_queue_id, p_tenant_id, p_group, p_mode, p_from, p_conflation);
+    PERFORM queen._register_group(v_queue_id, p_tenant_id, p_group, p_mode, p_from, p_conflation, p_new_since);
     PERFORM set_config('lock_timeout', v_before, true);
     RETURN (
         SELECT m.conflation FROM queen.consumer_groups_metadata m
@@ -95,4 +106,5 @@ BEGIN
 EXCEPTION WHEN lock_not_available THEN
     RETURN NULL; -- the rollback also restores lock_timeout
 END $$;
-REVOKE ALL ON FUNCTION queen._register_unless_busy(text, uuid, text, text, text, boolean, uuid) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._register_unless_busy(text, uuid, text, text, text, boolean, uuid, timestamptz)
+    FROM PUBLIC;

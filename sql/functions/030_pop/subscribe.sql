@@ -46,20 +46,20 @@ BEGIN
     END IF;
     PERFORM queen._check_name(p_queue, 'queue'), queen._check_pop(r_pop, p_conflation);
     r_pop.subscription_mode := coalesce(r_pop.subscription_mode, 'all');
-    r_pop.subscription_from := queen._since_wait(r_pop.subscription_mode, r_pop.subscription_from, p_waited_ms);
+    r_pop.new_since := least(r_pop.new_since, queen._wait_start(p_waited_ms));
     IF r_loaded.conflates IS NULL AND (CASE WHEN r_loaded.queue_id IS NULL
         THEN NOT p_one_partition AND p_waited_ms IS NULL ELSE NOT p_one_partition OR p_conflation END) THEN
         -- A first pop that rolled back left no cursor, but its registration locked the queue row.
         r_pop.random_order := (SELECT queen._rolled_back(q.xmax) FROM queen.queues q WHERE q.id = r_loaded.queue_id);
         PERFORM queen._register_unless_busy(p_queue, r_pop.tenant_id, r_pop.consumer_group, r_pop.subscription_mode,
-            r_pop.subscription_from, p_conflation IS TRUE, r_loaded.queue_id);
+            r_pop.subscription_from, p_conflation IS TRUE, r_loaded.queue_id, r_pop.new_since);
         r_loaded := queen._load_queue(r_pop, p_queue);
     END IF;
     IF r_loaded.conflates <> (p_conflation IS TRUE) THEN
         PERFORM queen._report_conflation_conflict(r_pop.consumer_group, r_loaded.conflates);
     END IF;
     r_loaded.subscription_mode := r_pop.subscription_mode;
-    r_loaded.subscription_from := r_pop.subscription_from;
+    r_loaded.new_since := r_pop.new_since;
     RETURN r_loaded;
 END $$;
 REVOKE ALL ON FUNCTION queen._subscribe(queen._pop_request, text, boolean, boolean, integer) FROM PUBLIC;

@@ -1,8 +1,9 @@
 /*
  * Deletes a consumer group from one queue or from all queues.
  *
- * Locks:     the (tenant, group) advisory lock: exclusive, or with p_queue shared and followed by the (queue, group)
- *            locks; the registrations; then the cursors in partition id order. Waits up to 5 s for each.
+ * Locks:     as _forget_later_queues; the (tenant, group) advisory lock: exclusive, or with p_queue shared and followed
+ *            by the (queue, group) locks; the registrations; then the cursors in partition id order. Waits up to 5 s
+ *            for each.
  * Isolation: READ COMMITTED only.
  * Bounds:    one row per partition; without p_queue, one index lookup per partition of the tenant.
  * Raises:    QN400 for an invalid name or another isolation level; 55P03 if a cursor stays locked for 5 s.
@@ -28,6 +29,9 @@ DECLARE
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_group, 'consumerGroup');
+    IF v_delete_metadata THEN
+        PERFORM queen._forget_later_queues(v_tenant, p_group, p_queue);
+    END IF;
     IF p_queue IS NOT NULL THEN
         PERFORM queen._check_name(p_queue, 'queue');
         PERFORM pg_advisory_xact_lock_shared(queen._tenant_group_lock(v_tenant, p_group));
@@ -90,3 +94,23 @@ COMMENT ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid) IS
 'is false, only the cursors are deleted and the group restarts from its stored subscription. Deleting an unknown '
 'group is not an error.';
 REVOKE ALL ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid) FROM PUBLIC;
+
+/*
+ * Ends a group's subscriptions to future queues, or only to those named p_queue. Deleted from one queue, the group stays
+ * subscribed to its labels, but its next pop by labels must not return to the messages from before the deletion.
+ *
+ * Locks:     the subscriptions; waits for transactions that are creating a queue with their labels.
+ */
+CREATE OR REPLACE FUNCTION queen._forget_later_queues(p_tenant_id uuid, p_group text, p_queue text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    DELETE FROM queen.former_subscriptions f
+    WHERE f.tenant_id = p_tenant_id AND f.consumer_group = p_group AND (p_queue IS NULL OR f.queue = p_queue);
+    IF p_queue IS NULL THEN
+        DELETE FROM queen.label_subscriptions l WHERE l.tenant_id = p_tenant_id AND l.consumer_group = p_group;
+    ELSE
+        UPDATE queen.label_subscriptions l SET subscribed_at = clock_timestamp()
+        WHERE l.tenant_id = p_tenant_id AND l.consumer_group = p_group;
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._forget_later_queues(uuid, text, text) FROM PUBLIC;

@@ -33,6 +33,8 @@ BEGIN
     WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
       AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = m.queue_id AND q.deleted_at IS NOT NULL);
     GET DIAGNOSTICS v_rows = ROW_COUNT;
+    UPDATE queen.label_subscriptions l SET subscription_mode = 'timestamp', subscription_timestamp = v_since
+    WHERE l.tenant_id = v_tenant AND l.consumer_group = p_group;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object(
         'success', true,

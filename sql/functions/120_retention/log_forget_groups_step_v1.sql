@@ -1,5 +1,6 @@
 /*
- * Deletes the group activity records of removed queues, and superseded records older than an hour.
+ * Deletes the group activity records of removed queues, and superseded records older than an hour. Also deletes the
+ * expired former_subscriptions, of which there are few.
  *
  * Locks:     rows of group_activity, SKIP LOCKED.
  * Isolation: READ COMMITTED only.
@@ -30,6 +31,9 @@ BEGIN
         LIMIT v_rows
         FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS r_out.worked = ROW_COUNT;
+    DELETE FROM queen.former_subscriptions f
+    WHERE f.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.former_subscriptions x WHERE x.expires_at < clock_timestamp() FOR UPDATE SKIP LOCKED));
     r_out.done := r_out.worked < v_rows;
     RETURN NEXT r_out;
 END $$;

@@ -1,7 +1,7 @@
 /*
  * Defines the retention policy; the retention steps only apply the cutoffs returned here. No stored value causes an
  * error: a negative age or limit disables its rule, and a queue whose sink checkpoint is missing or invalid falls
- * back to retentionSinkHoldMaxSeconds.
+ * back to retentionSinkHoldMaxSeconds. completedRetentionSeconds waits for _returning_groups.
  *
  * Isolation: READ COMMITTED.
  * Bounds:    one row per queue and one index lookup per queue with a sink. With groupIdleSeconds, also the queue's
@@ -27,6 +27,7 @@ BEGIN
         CASE WHEN w.deletes AND q.retention_seconds > 0
              THEN least(v_now - make_interval(secs => q.retention_seconds), h.hold_before) END,
         CASE WHEN w.deletes AND q.completed_retention_seconds > 0
+                  AND (SELECT true FROM queen._returning_groups(q.id, v_now) LIMIT 1) IS NULL
              THEN least(v_now - make_interval(secs => q.completed_retention_seconds), h.hold_before) END,
         CASE WHEN q.max_wait_time_seconds > 0 THEN v_now - make_interval(secs => q.max_wait_time_seconds) END,
         v_now - make_interval(secs => greatest(q.dedup_window_seconds, q.completed_retention_seconds, 900)),

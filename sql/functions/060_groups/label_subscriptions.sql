@@ -1,0 +1,56 @@
+-- Records a group's first pop by labels, so that it also receives the messages of queues that appear while it is away.
+CREATE OR REPLACE FUNCTION queen._subscribe_to_labels(
+    r_pop queen._pop_request,
+    p_namespace text,
+    p_task text,
+    p_conflation boolean
+) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.label_subscriptions (tenant_id, consumer_group, namespace, task, subscription_mode,
+        subscription_timestamp, conflation)
+    SELECT r_pop.tenant_id, r_pop.consumer_group, p_namespace, p_task, s.mode, s.since, p_conflation IS TRUE
+    FROM queen._subscription(r_pop.consumer_group, r_pop.subscription_mode, r_pop.subscription_from) s;
+END $$;
+REVOKE ALL ON FUNCTION queen._subscribe_to_labels(queen._pop_request, text, text, boolean) FROM PUBLIC;
+
+/*
+ * Registers the groups that have subscribed to the labels of a queue. Call it when the queue is created, with p_is_new,
+ * and when its labels change.
+ *
+ * A new queue needs neither cursors nor advisory locks, of which a transaction that creates many queues would take too
+ * many. A subscription that this transaction cannot see is made up for by the group's next pop; see _pop_labelled.
+ *
+ * Locks:     the subscriptions FOR KEY SHARE SKIP LOCKED, which delays a deletion of their group; unless p_is_new, then
+ *            as _register_group.
+ * Bounds:    the label subscriptions of the tenant; unless p_is_new, the queue's partitions for each new group.
+ */
+CREATE OR REPLACE FUNCTION queen._register_label_groups(r_queue queen.queues, p_is_new boolean) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r queen.label_subscriptions;
+BEGIN
+    -- If a group has several matching subscriptions, the oldest decides.
+    FOR r IN
+        SELECT * FROM queen.label_subscriptions l
+        WHERE l.tenant_id = r_queue.tenant_id AND l.namespace IN ('', r_queue.namespace) AND l.task IN ('', r_queue.task)
+        ORDER BY l.consumer_group, l.subscribed_at
+        FOR KEY SHARE SKIP LOCKED
+    LOOP
+        IF p_is_new THEN
+            INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
+                subscription_timestamp, conflation)
+            VALUES (r.tenant_id, r.consumer_group, r_queue.id, r.subscription_mode, r.subscription_timestamp,
+                r.conflation)
+            ON CONFLICT DO NOTHING;
+        ELSE
+            PERFORM queen._register_group(r_queue.id, r.tenant_id, r.consumer_group, r.subscription_mode,
+                CASE r.subscription_mode WHEN 'timestamp' THEN queen._utc(r.subscription_timestamp) END, r.conflation);
+        END IF;
+        -- Without any recorded activity, the group could never become idle.
+        PERFORM queen._touch_group(r_queue.id, r.consumer_group)
+        WHERE NOT EXISTS (
+            SELECT FROM queen.group_activity a WHERE a.queue_id = r_queue.id AND a.consumer_group = r.consumer_group);
+    END LOOP;
+END $$;
+REVOKE ALL ON FUNCTION queen._register_label_groups(queen.queues, boolean) FROM PUBLIC;
