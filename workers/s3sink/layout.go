@@ -49,6 +49,19 @@ func windowNumber(key string) (k int64) {
 	return k
 }
 
+var objectName = regexp.MustCompile(`^w-\d{10}-(\d{16})-(\d{16})\.(?:jsonl(?:\.zst|\.gz)?|parquet)$`)
+
+// windowBounds returns the start and end in the key of an object, in microseconds.
+func windowBounds(key string) (start, end int64, ok bool) {
+	match := objectName.FindStringSubmatch(path.Base(key))
+	if match == nil {
+		return 0, 0, false
+	}
+	start, _ = strconv.ParseInt(match[1], 10, 64)
+	end, _ = strconv.ParseInt(match[2], 10, 64)
+	return start, end, true
+}
+
 // maxEscapedName keeps a path element within the limit of file systems.
 const maxEscapedName = 200
 

@@ -17,18 +17,31 @@ const (
 
 var parquetCodecs = map[string]compress.Codec{"zstd": &zstd.Codec{Level: zstd.SpeedFastest}, "snappy": &parquet.Snappy}
 
+// portableParquet selects plain values in version 1 pages, which every reader supports. The vectorized readers of many
+// Spark and Iceberg versions reject the delta encodings that the library prefers.
+var portableParquet = []parquet.WriterOption{parquet.DataPageVersion(1), parquet.DefaultEncodingFor(parquet.ByteArray, &parquet.Plain)}
+
+// deltaParquet reproduces, byte for byte, the objects of releases that used the delta encodings. It is needed when such
+// an object is gone but its manifest, which has its checksum, remains.
+var deltaParquet = []parquet.WriterOption{
+	parquet.CreatedBy("github.com/parquet-go/parquet-go", "0.33.0", ""),
+	parquet.SchemaOf(new(record), parquet.StructTag(`parquet:"offset,delta"`, "Offset")),
+}
+
 type parquetEncoder struct {
 	out        *parquet.GenericWriter[record]
 	batch      []record
 	groupBytes int
 }
 
-func newParquetEncoder(w io.Writer, codec, queue string) *parquetEncoder {
-	return &parquetEncoder{out: parquet.NewGenericWriter[record](w,
+func newParquetEncoder(w io.Writer, codec, queue string, encodings ...parquet.WriterOption) *parquetEncoder {
+	options := []parquet.WriterOption{
 		parquet.Compression(parquetCodecs[codec]),
 		// Statistics would copy whole payloads into the footer.
 		parquet.SkipPageBounds("payload"), parquet.SkipPageStatistics("payload"),
-		parquet.KeyValueMetadata("queen.envelope", "1"), parquet.KeyValueMetadata("queen.queue", queue))}
+		parquet.KeyValueMetadata("queen.envelope", "1"), parquet.KeyValueMetadata("queen.queue", queue),
+	}
+	return &parquetEncoder{out: parquet.NewGenericWriter[record](w, append(options, encodings...)...)}
 }
 
 func (e *parquetEncoder) write(r *record) error {

@@ -13,7 +13,7 @@ import (
 // record is an archived message.
 type record struct {
 	Partition     string  `parquet:"partition,dict"`
-	Offset        int64   `parquet:"offset,delta"`
+	Offset        int64   `parquet:"offset"`
 	TransactionID string  `parquet:"transaction_id"`
 	Time          int64   `parquet:"ts,timestamp(microsecond)"`
 	Payload       string  `parquet:"payload,optional"`
@@ -90,7 +90,7 @@ func (e Encoding) newEncoder(w io.Writer, queue string) (encoder, error) {
 	case extensions[e] == "":
 		return nil, fmt.Errorf("unknown format %q with compression %q", e.Format, e.Compression)
 	case e.Format == "parquet":
-		return newParquetEncoder(w, e.Compression, queue), nil
+		return newParquetEncoder(w, e.Compression, queue, portableParquet...), nil
 	}
 	return newJSONLEncoder(w, e.Compression)
 }

@@ -3,6 +3,7 @@ package s3sink
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -36,6 +37,7 @@ type RestoreOptions struct {
 	Append    bool // allow a target that has other messages
 	AllowGaps bool // skip what is missing, damaged or lost
 	DryRun    bool // check and count, but store nothing
+	Restart   bool // begin a new restore, whatever earlier runs with this filter have stored
 }
 
 // Restoration is the result of a restore.
@@ -48,6 +50,8 @@ type Restoration struct {
 	Resumed  bool       `json:"resumed"`  // an earlier run had processed some or all of the range
 	End      *time.Time `json:"end"`      // of the last window available to this restore
 	Problems []Problem  `json:"problems"`
+	// Emptied means that an earlier run was found, but the target no longer had any messages.
+	Emptied bool `json:"emptied"`
 }
 
 // Restore pushes archived messages to a queue, in their order within each partition. Running it again with the same
@@ -67,11 +71,17 @@ type restore struct {
 	done     int64         // records in finished objects
 	previous indexedObject // the last one that is completely stored
 	batch    db.RestoreParams
-	bytes    int // of batch
+	bytes    int   // of batch
+	restarts int64 // of this restore, including that of this run
 }
 
-func (r *restore) run(ctx context.Context) (err error) {
-	if r.index, err = r.archive.readIndex(ctx, escapeName(r.options.Queue), r.options.Filter); err != nil {
+func (r *restore) run(ctx context.Context) error {
+	sinks, err := r.target.ListSinkStatus(ctx, nil)
+	if err != nil {
+		return err
+	}
+	sinks = slices.DeleteFunc(sinks, func(s db.SinkStatusRow) bool { return s.Queue != r.options.Queue })
+	if r.index, err = r.archive.readIndex(ctx, escapeName(r.options.Queue), r.options.Filter, r.commit(sinks)); err != nil {
 		return err
 	}
 	r.result.Objects, r.result.End = len(r.index.objects), r.index.endTime()
@@ -79,23 +89,32 @@ func (r *restore) run(ctx context.Context) (err error) {
 	if err := r.addProblems(r.index.problems...); err != nil {
 		return err
 	}
-	positions, err := r.positions(ctx, r.index.objects, r.options.Append)
+	positions, err := r.begin(ctx)
 	if err != nil {
 		return err
 	}
 	if r.options.To == r.options.Queue {
-		if err := r.excludeOwnWindows(ctx); err != nil {
+		if err := r.excludeOwnWindows(ctx, len(sinks) > 0); err != nil {
 			return err
 		}
 	}
 	return r.restoreObjects(ctx, positions)
 }
 
+// commit returns the last window of the queue if the target's database is the one that writes this archive.
+func (r *restore) commit(sinks []db.SinkStatusRow) Commit {
+	for _, s := range sinks {
+		if s.Destination != nil && *s.Destination == r.archive.destination.String() {
+			return CommitOf(s.Windows, s.ArchivedUntil, s.LastCommitAt)
+		}
+	}
+	return Commit{}
+}
+
 // restoreObjects continues from the last object that an earlier run reached. Filling a gap before that object would
 // store older messages after newer ones.
 func (r *restore) restoreObjects(ctx context.Context, positions []int64) error {
 	reached := lastPositive(positions)
-	r.result.Resumed = reached >= 0
 	for i, o := range r.index.objects {
 		var err error
 		switch {
@@ -130,7 +149,7 @@ func (r *restore) addProblems(problems ...Problem) error {
 
 // restoreObject stores the selected rows of an object that come after position.
 func (r *restore) restoreObject(ctx context.Context, o indexedObject, position int64) error {
-	r.startBatch(sourceID(o.SHA256, r.options.Filter), position)
+	r.startBatch(r.source(o), position)
 	var row int64
 	err := r.archive.readObject(ctx, o, func(m *record) error {
 		row++

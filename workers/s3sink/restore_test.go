@@ -165,6 +165,8 @@ func TestDefectsAreFound(t *testing.T) {
 		c.damage(f.files(queue), manifests)
 		require.Equal(t, c.problems, strings.Join(f.problems(queue, Filter{}), " "), queue)
 
+		// Only the archive is examined here. The sink's database would know that the last window is not an upload.
+		f.exec(`SELECT queen.delete_sink_v1('default', $1)`, queue)
 		_, err := f.restore(RestoreOptions{Queue: queue, To: queue + "-copy"})
 		require.Equal(t, map[bool]error{true: ErrIncomplete}[c.strict != c.withGaps], err, queue)
 		require.Equal(t, c.strict, payloads(f.stored(queue+"-copy")), queue)
@@ -174,4 +176,31 @@ func TestDefectsAreFound(t *testing.T) {
 		f.backdate(0)
 	}
 	require.Empty(t, f.problems("expired", Filter{Since: new(past.Add(time.Hour))}))
+}
+
+func TestRemovedNewestWindowsAreFound(t *testing.T) {
+	f := setup(t)
+	f.archiveWindows(3)
+	status, objects := f.status("q"), f.files("q")
+	commits := map[string]Commit{"q": CommitOf(status.Windows, status.ArchivedUntil, status.LastCommitAt), "idle": {}}
+	verify := func(filter Filter) (kinds []string) {
+		results, err := f.archive().VerifyAgainst(t.Context(), "", filter, commits)
+		require.NoError(t, err)
+		require.Len(t, results, 1)
+		require.True(t, results[0].EndChecked)
+		for _, p := range results[0].Problems {
+			kinds = append(kinds, p.Kind)
+		}
+		return kinds
+	}
+	require.Empty(t, verify(Filter{}))
+	for k := int64(3); k > 0; k-- {
+		require.NoError(t, os.Remove(filepath.Join(f.Dir, layout{"queen", "q"}.manifest(k))))
+		require.Equal(t, []string{"missing", "stray"}, verify(Filter{}), "a committed window is not pending")
+		require.NoError(t, os.Remove(objects[k-1]))
+		require.Equal(t, []string{"missing"}, verify(Filter{}))
+		require.Empty(t, verify(Filter{Since: status.ArchivedUntil}))
+		_, err := f.restore(RestoreOptions{Queue: "q", To: "copy"})
+		require.ErrorIs(t, err, ErrIncomplete)
+	}
 }

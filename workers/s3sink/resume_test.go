@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -120,3 +121,84 @@ func TestReplacedFolderStopsTheQueue(t *testing.T) {
 		require.Equal(t, "1 2", payloads(f.archived(queue)))
 	}
 }
+
+// empty makes retention delete all messages of a queue.
+func (f *fixture) empty(queue string) {
+	f.backdate(10 * time.Hour)
+	f.exec(`SELECT queen.configure_queue_v1($1, '{"retentionEnabled": true, "retentionSeconds": 1}')`, queue)
+	f.retain(queue)
+	require.Empty(f.t, f.stored(queue))
+}
+
+func TestRestartRestoresAgain(t *testing.T) {
+	f := setup(t)
+	f.archiveWindows(3)
+	check := func(o RestoreOptions, restored int, emptied bool, want string) {
+		t.Helper()
+		o.Queue, o.To = "q", "copy"
+		result, err := f.restore(o)
+		require.NoError(t, err)
+		require.Equal(t, []any{int64(restored), emptied, want}, []any{result.Restored, result.Emptied, payloads(f.stored("copy"))})
+	}
+	check(RestoreOptions{}, 3, false, "1 2 3")
+	check(RestoreOptions{}, 0, false, "1 2 3")
+	f.empty("copy")
+	check(RestoreOptions{Restart: true, DryRun: true}, 3, false, "")
+	check(RestoreOptions{Append: true}, 0, true, "")
+
+	restart := RestoreOptions{Queue: "q", To: "copy", Restart: true}
+	_, err := f.archive().Restore(t.Context(), watchedTarget{db.New(f.db.Pool), func(db.RestoreParams) error { return errInjected }}, restart)
+	require.ErrorIs(t, err, errInjected)
+	_, err = f.restore(restart)
+	require.ErrorContains(t, err, "is not empty")
+	check(RestoreOptions{}, 2, false, "1 2 3")
+	check(RestoreOptions{Restart: true, Append: true}, 3, false, "1 2 3 1 2 3")
+	check(RestoreOptions{}, 0, false, "1 2 3 1 2 3")
+}
+
+func TestRestartInPlaceSkipsTheCopiesOfEarlierRuns(t *testing.T) {
+	f := setup(t)
+	f.archiveWindows(2)
+	f.empty("q")
+	for range 2 {
+		_, err := f.restore(RestoreOptions{Queue: "q", To: "q", Restart: true})
+		require.NoError(t, err)
+		require.Equal(t, "1 2", payloads(f.stored("q")))
+		f.backdate(5 * time.Hour)
+		f.drain(f.sink(), "q")
+		f.empty("q")
+	}
+	require.Equal(t, "1 2 1 2", payloads(f.archived("q"))[:7])
+}
+
+// The sink has stored a window's manifest and crashed before the commit. Then the object is removed.
+func TestObjectOfAStoredManifestIsWrittenAgain(t *testing.T) {
+	f := setup(t)
+	for _, queue := range []string{"unchanged", "compacted"} {
+		f.exec(`SELECT queen.configure_queue_v1($1, '{"cleanupPolicy": "compact"}')`, queue)
+		f.push(queue, 0, "1", "2")
+		s := f.sink("QUEEN_S3_FORMAT=parquet")
+		s.queries = uncommitted{s.queries}
+		_, err := f.step(s, queue)
+		require.ErrorIs(t, err, errInjected)
+		require.NoError(t, os.Remove(f.files(queue)[0]))
+		want := "1 2"
+		if queue == "compacted" {
+			f.compact(queue)
+			_, err = f.step(f.sink(), queue)
+			require.ErrorIs(t, err, errConflict)
+			require.ErrorContains(t, err, "remove that manifest")
+			require.Empty(t, f.files(queue), "an object that contradicts its manifest")
+			require.NoError(t, os.Remove(filepath.Join(f.Dir, layout{"queen", queue}.manifest(1))))
+			want = "2"
+		}
+		f.drain(f.sink(), queue)
+		require.Equal(t, want, payloads(f.archived(queue)))
+		require.Empty(t, f.problems(queue, Filter{}))
+	}
+}
+
+// uncommitted fails to commit windows.
+type uncommitted struct{ db.Querier }
+
+func (uncommitted) SinkCommit(context.Context, db.SinkCommitParams) error { return errInjected }

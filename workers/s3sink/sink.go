@@ -29,6 +29,9 @@ const (
 	parallelism = 2
 	// databaseRetry is the pause after a transient database error. It is short so that the sink follows a failover.
 	databaseRetry = 500 * time.Millisecond
+	// bucketRetry is how long a failing request is repeated within a run. It is short so that the status shows the
+	// failure and other queues get their turn.
+	bucketRetry = time.Second
 )
 
 // Sink copies queues to an archive. Several servers can run the same sink; each queue has one owner at a time.
@@ -46,7 +49,7 @@ type Sink struct {
 
 // New returns a sink without contacting the database or the destination. decrypt is needed only with cfg.Decrypt.
 func New(cfg Config, pool *pgxpool.Pool, decrypt func(payload string) (string, error), log *slog.Logger) (*Sink, error) {
-	store, err := openStore(cfg.Destination)
+	store, err := openStore(cfg.Destination, patience{limit: bucketRetry})
 	if err != nil {
 		return nil, err
 	}

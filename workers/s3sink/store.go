@@ -15,27 +15,31 @@ import (
 var (
 	// ErrDenied matches errors caused by wrong credentials or missing permissions.
 	ErrDenied = errors.New("access to the bucket was denied")
+	// ErrUnavailable matches errors of a bucket that kept failing in a way that may pass.
+	ErrUnavailable = errors.New("the bucket is unavailable")
 
 	errExists  = errors.New("the object already exists")
 	errMissing = errors.New("the object is missing")
+	// errUnreadable marks an object that exists, but that the bucket serves to no one in its present state.
+	errUnreadable = errors.New("unavailable")
 )
 
 // store holds immutable objects.
 type store interface {
 	// put creates an object atomically and durably, or returns errExists.
 	put(ctx context.Context, key string, c content) error
-	// get copies an object to w, or returns errMissing.
+	// get copies an object to w, or returns errMissing or errUnreadable.
 	get(ctx context.Context, key string, w io.Writer) error
 	// list returns the keys that begin with prefix.
 	list(ctx context.Context, prefix string) ([]string, error)
 	close()
 }
 
-func openStore(d Destination) (store, error) {
+func openStore(d Destination, p patience) (store, error) {
 	if d.Dir != "" {
 		return folder(d.Dir), nil
 	}
-	return openBucket(d)
+	return openBucket(d, p)
 }
 
 // probe checks that a store is writable and never overwrites an object.

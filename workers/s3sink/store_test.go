@@ -19,7 +19,7 @@ import (
 func testStore(t *testing.T, env map[string]string, settings ...string) store {
 	d, err := DestinationFromEnv(s3test.Getenv(env, settings...), "")
 	require.NoError(t, err)
-	s, err := openStore(d)
+	s, err := openStore(d, patience{limit: bucketRetry})
 	require.NoError(t, err)
 	t.Cleanup(s.close)
 	return s

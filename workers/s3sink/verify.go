@@ -17,6 +17,8 @@ type Verification struct {
 	Bytes    int64      `json:"bytes"`
 	End      *time.Time `json:"end"` // of the last window
 	Problems []Problem  `json:"problems"`
+	// EndChecked means that the last window was compared with the sink's database.
+	EndChecked bool `json:"endChecked"`
 }
 
 // Intact reports whether the archive is as the sink wrote it. Recorded losses and a pending object do not count.
@@ -25,26 +27,36 @@ func (v Verification) Intact() bool {
 }
 
 // Verify downloads and decodes the selected objects of a queue, or of all queues if queue is empty.
-func (a *Archive) Verify(ctx context.Context, queue string, f Filter) (results []Verification, err error) {
-	names := []string{escapeName(queue)}
+func (a *Archive) Verify(ctx context.Context, queue string, f Filter) ([]Verification, error) {
+	return a.VerifyAgainst(ctx, queue, f, nil)
+}
+
+// VerifyAgainst is Verify, and also checks that the archive reaches the commits, which are keyed by queue.
+func (a *Archive) VerifyAgainst(ctx context.Context, queue string, f Filter, commits map[string]Commit) (results []Verification, err error) {
+	queues := map[string]string{escapeName(queue): queue}
 	if queue == "" {
-		if names, err = a.escapedNames(ctx); err != nil {
+		if queues, err = a.queues(ctx, commits); err != nil {
 			return nil, err
 		}
 	}
-	for _, name := range names {
-		result, err := a.verifyQueue(ctx, name, f)
+	for _, name := range slices.Sorted(maps.Keys(queues)) {
+		commit, known := commits[queues[name]]
+		result, err := a.verifyQueue(ctx, name, f, commit)
 		if err != nil {
 			return nil, err
+		}
+		if result.EndChecked = known; known {
+			result.Queue = queues[name]
 		}
 		results = append(results, result)
 	}
 	return results, nil
 }
 
-// escapedNames returns the queues that have a manifest or an object.
-func (a *Archive) escapedNames(ctx context.Context) ([]string, error) {
-	names := map[string]bool{}
+// queues finds the queues that have a manifest, an object or a committed window. It maps each escaped name to the name
+// in commits, if there is one.
+func (a *Archive) queues(ctx context.Context, commits map[string]Commit) (map[string]string, error) {
+	queues := map[string]string{}
 	for _, prefix := range []string{a.destination.Prefix + "/_queen/", a.destination.Prefix + "/queue="} {
 		keys, err := a.store.list(ctx, prefix)
 		if err != nil {
@@ -52,18 +64,23 @@ func (a *Archive) escapedNames(ctx context.Context) ([]string, error) {
 		}
 		for _, key := range keys {
 			if name, _, ok := strings.Cut(strings.TrimPrefix(key, prefix), "/"); ok && windowNumber(key) > 0 {
-				names[name] = true
+				queues[name] = ""
 			}
 		}
 	}
-	if len(names) == 0 {
+	for queue, commit := range commits {
+		if _, stored := queues[escapeName(queue)]; stored || commit.Window > 0 {
+			queues[escapeName(queue)] = queue
+		}
+	}
+	if len(queues) == 0 {
 		return nil, fmt.Errorf("%w in %s", ErrNotArchived, a.destination)
 	}
-	return slices.Sorted(maps.Keys(names)), nil
+	return queues, nil
 }
 
-func (a *Archive) verifyQueue(ctx context.Context, name string, f Filter) (Verification, error) {
-	x, err := a.readIndex(ctx, name, f)
+func (a *Archive) verifyQueue(ctx context.Context, name string, f Filter, commit Commit) (Verification, error) {
+	x, err := a.readIndex(ctx, name, f, commit)
 	if err != nil {
 		return Verification{}, err
 	}

@@ -96,7 +96,7 @@ func (w *window) recordIntent(ctx context.Context) error {
 	p, keys := &w.plan, layout{w.cfg.Destination.Prefix, escapeName(w.queue)}
 	p.Format, p.Compression = w.cfg.Encoding.Format, w.cfg.Encoding.Compression
 	p.Key, p.Manifest = keys.object(p.K, p.TStart, p.TEnd, w.cfg.Encoding), keys.manifest(p.K)
-	if err := w.store.get(ctx, p.Manifest, io.Discard); err == nil {
+	if err := w.store.get(ctx, p.Manifest, io.Discard); err == nil || errors.Is(err, errUnreadable) {
 		return foreignObject(p.Manifest)
 	} else if !errors.Is(err, errMissing) {
 		return err

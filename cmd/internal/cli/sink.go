@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -33,13 +34,9 @@ func newSinkStatusCmd() *cobra.Command {
 				return err
 			}
 			defer c.Close()
-			var list wire.SinkList
-			text, err := c.Sinks(cmd.Context())
-			if err == nil {
-				err = client.Decode(text, &list)
-			}
+			list, err := listSinks(cmd.Context(), c)
 			if err != nil {
-				return fmt.Errorf("list sinks: %w", err)
+				return err
 			}
 			var items []any
 			for _, s := range list.Sinks {
@@ -51,6 +48,17 @@ func newSinkStatusCmd() *cobra.Command {
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
 	return cmd
+}
+
+func listSinks(ctx context.Context, c client.Client) (list wire.SinkList, err error) {
+	text, err := c.Sinks(ctx)
+	if err == nil {
+		err = client.Decode(text, &list)
+	}
+	if err != nil {
+		return list, fmt.Errorf("list sinks: %w", err)
+	}
+	return list, nil
 }
 
 func sinkTable(sinks []wire.SinkStatus) term.Table {
@@ -118,50 +126,14 @@ func (f *archiveFlags) with(cmd *cobra.Command, read func(*s3sink.Archive, s3sin
 	defer archive.Close()
 	progress := newArchiveProgress(cmd.ErrOrStderr())
 	defer progress.clear()
-	archive.Progress = progress.update
-	if err = read(archive, filter); errors.Is(err, s3sink.ErrDenied) {
+	archive.Progress, archive.Retrying = progress.update, progress.retrying
+	switch err = read(archive, filter); {
+	case errors.Is(err, s3sink.ErrDenied):
 		return term.WithCode(term.ExitAuth, err)
+	case errors.Is(err, s3sink.ErrUnavailable):
+		return term.WithCode(term.ExitServer, err)
 	}
 	return err
-}
-
-func newSinkVerifyCmd() *cobra.Command {
-	var flags archiveFlags
-	cmd := &cobra.Command{
-		Use:   "verify [QUEUE]",
-		Short: "Check archived objects against their manifests",
-		Long: `Verify reads the objects of one queue, or of all queues, and exits with 5 if any
-is missing, damaged or not listed in a manifest. It also reports messages that
-were deleted before they were archived. It needs no database.
-
-` + archiveHelp,
-		Example: `  regent sink verify orders --dir archive`,
-		Args:    cobra.MaximumNArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			var results []s3sink.Verification
-			err := flags.with(cmd, func(archive *s3sink.Archive, filter s3sink.Filter) (err error) {
-				results, err = archive.Verify(cmd.Context(), append(args, "")[0], filter)
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			var items []any
-			var lines []string
-			for _, v := range results {
-				items = append(items, v)
-				lines = append(lines, fmt.Sprintf("%s: verified %s in %s (%s); the archive ends at %s", v.Queue,
-					term.Count(v.Records, "message"), term.Count(v.Objects, "object"), term.FormatSize(v.Bytes), formatTime(v.End)))
-				lines = append(lines, archiveProblemLines(v.Problems)...)
-				if !v.Intact() {
-					err = term.WithCode(term.ExitCheck, errors.New("the archive has missing, damaged or stray objects"))
-				}
-			}
-			return errors.Join(flags.format.PrintList(cmd, results, items, func() term.Table { return term.Lines(lines...) }), err)
-		},
-	}
-	flags.addFlags(cmd)
-	return cmd
 }
 
 func archiveProblemLines(problems []s3sink.Problem) (lines []string) {

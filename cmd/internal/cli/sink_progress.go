@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"sync"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -19,6 +20,9 @@ type archiveProgress struct {
 	queue   string
 	started time.Time // when queue was first reported
 	initial int64     // what was done then
+
+	mu       sync.Mutex // manifests are read concurrently
+	notified time.Time  // of a failing request
 }
 
 func newArchiveProgress(out io.Writer) *archiveProgress {
@@ -40,6 +44,17 @@ func (p *archiveProgress) update(queue string, done, total int64) {
 	left := time.Duration(float64(time.Since(p.started)) * float64(total-done) / float64(done-p.initial))
 	fmt.Fprintf(p.out, layout, fmt.Sprintf("%s: %s of %s (%d%%), %s left", term.OneLine(queue, 20),
 		humanize.Comma(done), term.Count(total, "message"), 100*done/max(total, 1), left.Round(time.Second)))
+}
+
+// retrying tells the user why the command seems to hang.
+func (p *archiveProgress) retrying(err error, left time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if time.Since(p.notified) >= 10*time.Second {
+		p.notified = time.Now()
+		p.clear()
+		fmt.Fprintf(p.out, "regent: %s; trying again for up to %s\n", term.OneLine(err.Error(), 300), left.Round(time.Second))
+	}
 }
 
 func (p *archiveProgress) clear() {

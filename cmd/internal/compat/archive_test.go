@@ -3,6 +3,8 @@ package compat
 import (
 	"encoding/json"
 	"fmt"
+	"os"
+	"path/filepath"
 
 	"github.com/stretchr/testify/require"
 )
@@ -26,18 +28,34 @@ func (in *installation) writeArchives(released *tree) {
 		in.archiveMessages(format, "old")
 		stop()
 		require.Equal(in.t, 3, in.restore(released, format, format, format+"-resumed"))
+		in.reopenWindow(format, format, false)
+		in.reopenWindow(format, format+"-encrypted", true)
+	}
+}
+
+// reopenWindow leaves a queue's only window as a crash before its commit does. If the object is then lost, the next
+// version must write the very bytes that the manifest lists.
+func (in *installation) reopenWindow(format, queue string, loseObject bool) {
+	key := format + "/_queen/" + queue + "/windows/0000000001.json"
+	manifest := readFile(in.t, filepath.Join(in.dir, "archive", key))
+	in.exec(`SELECT queen._put_sink_value($1, $2, 'committed', jsonb_build_object('k', 0, 'tEnd', m -> 'tStart')),
+			queen._put_sink_value($1, $2, 'intent', m || jsonb_build_object('key', m #> '{objects,0,key}', 'manifest', $4::text))
+		FROM CAST($3::text AS jsonb) m`, format, queue, manifest, key)
+	if loseObject {
+		require.NoError(in.t, os.RemoveAll(filepath.Join(in.dir, "archive", format, "queue="+queue)))
 	}
 }
 
 // continueArchives adds windows to the archives of writeArchives, verifies them and restores old and new messages.
-func (in *installation) continueArchives() {
+func (in *installation) continueArchives(released *tree) {
 	const messages = `SELECT (p, m."offset", m.transaction_id, m.key, m.payload)::text
 		FROM unnest('{a,b}'::text[]) p, LATERAL queen.read_v1($1, p) m ORDER BY p, m."offset"`
 	for _, format := range archiveFormats {
-		in.runSink(current, format, "verify")
+		in.runSink(current, format, "verify", format)
 		stop := in.serve(current, sinkSettings(format)...)
 		in.archiveMessages(format, "new")
-		in.runSink(current, format, "verify")
+		in.runSink(current, format, "verify", "--dsn", in.dsn)
+		in.runSink(released, format, "verify")
 
 		require.Equal(in.t, 3, in.restore(current, format, format, format+"-resumed"), "the release's restore is continued")
 		require.Equal(in.t, 6, in.restore(current, format, format, format+"-whole"))

@@ -76,7 +76,7 @@ func testUpgrade(t *testing.T, in *installation, released *tree, upgrade func())
 		in.requireEnvelopesAreBound()
 		in.fireTimers()
 		stop()
-		in.continueArchives()
+		in.continueArchives(released)
 	}
 	in.run(current, "", "verify")
 }

@@ -70,8 +70,13 @@ func (t *Flags) Resolve(cmd *cobra.Command) (to Connection, err error) {
 	case name != "":
 		return to, fmt.Errorf("context %q has neither an address nor a database (see \"regent context set --help\")", name)
 	default:
-		SetSource(cmd, "the default")
+		SetSource(cmd, defaultSource)
 		to.URL = DefaultURL
 	}
 	return to, nil
 }
+
+const defaultSource = "the default"
+
+// IsDefault reports whether Resolve has chosen DefaultURL because no setting names a server.
+func IsDefault(cmd *cobra.Command) bool { return cmd.Annotations[SourceAnnotation] == defaultSource }
