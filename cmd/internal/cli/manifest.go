@@ -1,11 +1,9 @@
 package cli
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strconv"
@@ -27,6 +25,7 @@ type manifestQueue struct {
 // manifestReader collects a manifest's queues and errors.
 type manifestReader struct {
 	name   string // of the file, for errors
+	isJSON bool
 	queues []manifestQueue
 	seen   map[string]int // line by queue
 	errs   []error
@@ -34,20 +33,13 @@ type manifestReader struct {
 
 // readManifest reads YAML documents, or JSON: each is a queue or a list of queues.
 func readManifest(name string, text []byte) ([]manifestQueue, error) {
-	if json.Valid(text) { // JSON allows tabs as whitespace; YAML does not
-		text = bytes.ReplaceAll(text, []byte("\t"), []byte(" "))
+	documents, isJSON, err := parseManifest(name, text)
+	if err != nil {
+		return nil, err
 	}
-	r := &manifestReader{name: name, seen: map[string]int{}}
-	for dec := yaml.NewDecoder(bytes.NewReader(text)); ; {
-		var doc yaml.Node
-		err := dec.Decode(&doc)
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
-		}
-		r.document(doc.Content[0])
+	r := &manifestReader{name: name, isJSON: isJSON, seen: map[string]int{}}
+	for _, document := range documents {
+		r.document(document)
 	}
 	if len(r.errs) == 0 && len(r.queues) == 0 {
 		return nil, fmt.Errorf("%s names no queue", name)
@@ -196,7 +188,7 @@ func (r *manifestReader) option(name, field string, n *yaml.Node, into map[strin
 	case text == "null": // quoted, so it is a name
 		into[o.option] = client.JSONText(text)
 	default:
-		into[o.option], err = o.apiValue(n.Value)
+		into[o.option], err = o.apiValue(optionText(n, r.isJSON))
 	}
 	if err != nil {
 		r.addError(n.Line, "%s: %w", field, err)

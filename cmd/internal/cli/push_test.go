@@ -115,6 +115,21 @@ func TestPushContinuesAfterCorrection(t *testing.T) {
 	}
 }
 
+func TestPushOfOneLineArrayNamesTheFormat(t *testing.T) {
+	t.Parallel()
+	backend := []string{"--url", clitest.Shared(t).URL}
+	file := clitest.WriteFile(t, `[{"shop":"a"},{"shop":"b"}]`)
+	for _, flags := range []string{"--partition-key shop", "--id-key shop", "--key [*].shop", "--key shop --format json"} {
+		got := clitest.Call(t, "", clitest.With(backend, append([]string{"push", "one-line", file}, strings.Fields(flags)...)...)...)
+		require.Equal(t, term.ExitUser, got.Code, flags)
+		require.Contains(t, got.Err, "--format array", flags)
+	}
+	succeed(t, backend, "", "push", "one-line", file, "--id-key", "shop", "--format", "array")
+	require.Equal(t, `{"shop":"a"} {"shop":"b"}`, payloads(t, "one-line"))
+	nested := clitest.Call(t, "[[1]]", clitest.With(backend, "push", "one-line", "--id-key", "shop", "--format", "array")...)
+	require.Contains(t, nested.Err, `nothing at $["shop"]; nothing after it`)
+}
+
 func TestPushFormats(t *testing.T) {
 	t.Parallel()
 	backend := []string{"--url", clitest.Shared(t).URL}

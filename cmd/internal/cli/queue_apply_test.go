@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/text/encoding/unicode"
 
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/clitest"
@@ -80,6 +81,35 @@ func TestManifestErrors(t *testing.T) {
 		require.Error(t, err, text)
 		require.Contains(t, client.ErrorLine(err, ""), want, text)
 		require.Equal(t, term.ExitUser, term.ExitCode(err), text)
+	}
+}
+
+func TestEveryValidJSONManifestIsRead(t *testing.T) {
+	t.Parallel()
+	const party = `{"queue":"party","namespace":"\ud83c\udf89","options":{"leaseTime":30.0}}` + "\n"
+	wide, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(party)
+	require.NoError(t, err)
+	for text, namespace := range map[string]string{
+		party: "🎉", wide: "🎉", "\ufeff\t" + party: "🎉", party + `{"queue":"b"}`: "🎉",
+		`{"queue":"party","namespace":"a\/b","options":{"leaseTime":3e1}}`:                        "a/b",
+		"{\"queue\"\n:\"party\",\"namespace\":\"a \u2028 b\",\"options\":{\"leaseTime\":30.000}}": "a \u2028 b",
+		"queue: party\nnamespace: yaml\noptions: {leaseTime: 30.0}":                               "yaml",
+		"{queue: party, namespace: flow, options: {leaseTime: 0.3e+2}}":                           "flow",
+	} {
+		queues, err := readManifest("m", []byte(text))
+		require.NoError(t, err, text)
+		require.Equal(t, map[string]json.RawMessage{"namespace": client.JSONText(namespace), "leaseTime": json.RawMessage("30")}, queues[0].req.Options, text)
+	}
+	for text, want := range map[string]string{
+		"{\"queue\":\"a\",\n\"options\":{\"leaseTime\":30.5}}": `m.json:2: options.leaseTime: "30.5" is not`,
+		"{\"queue\":\"a\",\n\"queue\":\"b\"}":                  `m.json:2: mapping key "queue" already defined at line 1`,
+		"{\"queue\":\"\\ud83c\\udf89\"\n\"task\":\"b\"}":       "m.json:2: not JSON: ",
+		"{\n\"queue\":\"\\ud83c\"}":                            "m.json:2: not JSON: ",
+		`{"queue":"a","options":{"ttl":1e999999999}}`:          "m.json:1: options.ttl: ",
+		"queue: a\noptions: {retryLimit: 1.000}":               `m.json:2: options.retryLimit: "1.000" is not`,
+	} {
+		_, err := readManifest("m.json", []byte(text))
+		require.ErrorContains(t, err, want, text)
 	}
 }
 

@@ -54,6 +54,7 @@ func testUpgrade(t *testing.T, in *installation, released *tree, upgrade func())
 	tenant := in.storeForTenant(released)
 	if released.release >= 2 {
 		in.scheduleTimers()
+		in.interruptCSVPush(released)
 	}
 	in.spoolMessages()
 	stop()
@@ -75,6 +76,7 @@ func testUpgrade(t *testing.T, in *installation, released *tree, upgrade func())
 	if released.release >= 2 {
 		in.requireEnvelopesAreBound()
 		in.fireTimers()
+		in.resumeCSVPush(current)
 		stop()
 		in.continueArchives(released)
 	}
@@ -136,6 +138,21 @@ func (in *installation) interruptFilePush(r *tree) {
 func (in *installation) resumeFilePush(r *tree) {
 	in.run(r, "", "push", "file", "input.ndjson", "--skip-bad", "--yes")
 	require.Equal(in.t, []string{"1", "2", "4"}, in.pop("file"))
+}
+
+// interruptCSVPush stops at an inch mark, which release 2 rejects, after a field whose CR LF it stores as LF.
+func (in *installation) interruptCSVPush(r *tree) {
+	in.exec(`SELECT queen.configure_queue_v1('csv', '{"dedupWindowSeconds": 0}')`)
+	const text = "item\r\n\"a\r\nb\\r\nc\"\r\n\r\n27\" monitor\r\n\"d\r\ne\"\r\n"
+	require.NoError(in.t, os.WriteFile(filepath.Join(in.dir, "input.csv"), []byte(text), 0o600))
+	out, err := in.command(r, "push", "csv", "input.csv").CombinedOutput()
+	require.Error(in.t, err)
+	require.FileExists(in.t, filepath.Join(in.dir, "input.csv.regent-progress"), "%s", out)
+}
+
+func (in *installation) resumeCSVPush(r *tree) {
+	in.run(r, "", "push", "csv", "input.csv")
+	require.Equal(in.t, []string{`{"item":"a\nb\\r\nc"}`, `{"item":"27\" monitor"}`, `{"item":"d\r\ne"}`}, in.pop("csv"))
 }
 
 const otherTenant = "b0000000-0000-4000-8000-000000000001"

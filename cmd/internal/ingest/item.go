@@ -32,6 +32,7 @@ type itemMaker struct {
 	partitionKey, idKey *jsonpath.Path
 	key                 *jsonpath.Path // nil: no message has one
 	idPrefix            string         // of the ids of lines when idKey is nil
+	elements            bool           // the records are already the elements of an array
 }
 
 // parsePath reads a JSONPath; a.b is short for $.a.b. Empty means none.
@@ -116,6 +117,9 @@ func (m itemMaker) keys(l records.Record, it *client.PushItem) (err error) {
 		if err == nil {
 			err = checkKey(it.Key)
 		}
+	}
+	if _, isArray := doc.([]any); err != nil && isArray && !m.elements {
+		err = fmt.Errorf("%w; the record is an array, and --format array reads its elements", err)
 	}
 	if err != nil {
 		return &records.Error{Line: l.Line, Reason: err.Error()}

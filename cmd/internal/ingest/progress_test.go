@@ -1,6 +1,8 @@
 package ingest
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"io"
 	"math/rand/v2"
 	"os"
@@ -10,6 +12,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/records"
 )
 
 func TestTrackerWaitsForGaps(t *testing.T) {
@@ -141,4 +145,13 @@ func TestProgressMismatchMessages(t *testing.T) {
 		require.Contains(t, old.restarting(now), c.repeats, name)
 		require.Equal(t, c.repeats != "", strings.Contains(old.restarting(now), "without --id-key"), name)
 	}
+}
+
+// Progress files hold this digest from the time when CR LF in a CSV field was read as LF.
+func TestCSVDigestIgnoresTheFormOfLineBreaks(t *testing.T) {
+	t.Parallel()
+	p := prefix{csv: true}
+	p.add(records.Record{Data: []byte(`{"a":"b\r\nc\\r\nd\r"}`)})
+	want := sha256.Sum256([]byte(`{"a":"b\nc\\r\nd\r"}` + "\n"))
+	require.Equal(t, hex.EncodeToString(want[:]), p.digest())
 }

@@ -1,8 +1,8 @@
 package records
 
 import (
+	"bufio"
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
@@ -22,7 +22,8 @@ var dataField = regexp.MustCompile(`^[-+]?\d[-\d.,:/TZ ]*$`)
 // csvReader returns each row as an object of strings, keyed by the header.
 type csvReader struct {
 	in         *recordLimiter
-	csv        *csv.Reader
+	rows       rowScanner
+	delimiter  rune
 	header     []string
 	headerLine int64
 	line       int64 // of the last row
@@ -38,12 +39,16 @@ func newCSVReader(h *lookahead, o Options) (c *csvReader, err error) {
 			return nil, err
 		}
 	}
+	if strings.ContainsRune("\"\r\n\uFFFD", delimiter) {
+		return nil, fmt.Errorf("%q cannot be the delimiter", delimiter)
+	}
 	// In a file whose header reads "a, b", the spaces belong to the delimiter.
 	first, d := string(h.line(0)), string(delimiter)
 	spaced := delimiter != '\t' && strings.Contains(first, d) && strings.Count(first, d+" ") == strings.Count(first, d)
 	c.in = &recordLimiter{r: skipBOM(h.rewind())}
-	c.csv = csv.NewReader(c.in)
-	c.csv.Comma, c.csv.FieldsPerRecord, c.csv.TrimLeadingSpace = delimiter, -1, spaced
+	lines := bufio.NewReader(c.in)
+	c.rows = rowScanner{readLine: func() ([]byte, error) { return lines.ReadBytes('\n') }, delimiter: []byte(d), trim: spaced}
+	c.delimiter = delimiter
 	if declared != 0 {
 		_, err = c.row()
 	}
@@ -68,7 +73,7 @@ func (c *csvReader) checkHeader(confirmed bool) string {
 		switch {
 		case !utf8.ValidString(name), strings.Contains(name, "\x00"):
 			return notUTF8
-		case strings.Contains(name, "\r"):
+		case strings.Count(name, "\r") > strings.Count(name, "\r\n"):
 			return "lines end with CR alone; save the file with LF or CRLF"
 		case name != "" && seen[name]:
 			return fmt.Sprintf("column %.60q appears twice in the header", name)
@@ -82,19 +87,14 @@ func (c *csvReader) checkHeader(confirmed bool) string {
 
 func (c *csvReader) row() ([]string, error) {
 	c.in.used = 0
-	fields, err := c.csv.Read()
-	if parse, ok := errors.AsType[*csv.ParseError](err); ok {
-		return nil, &Error{Line: int64(parse.StartLine), Reason: "not CSV: " + parse.Err.Error(), Fatal: true}
-	}
+	fields, err := c.rows.row()
 	if errors.Is(err, errTooLong) {
-		return nil, &Error{Line: c.line + 1, Reason: tooLong + ", or a quote is not closed", Fatal: true}
+		return nil, &Error{Line: c.rows.start, Reason: tooLong + ", or a quote is not closed", Fatal: true}
 	}
-	if err != nil {
-		return nil, err
+	if err == nil {
+		c.line = c.rows.start
 	}
-	line, _ := c.csv.FieldPos(0)
-	c.line = int64(line)
-	return fields, nil
+	return fields, err
 }
 
 func (c *csvReader) next() (Record, error) {

@@ -3,12 +3,10 @@ package records
 import (
 	"bufio"
 	"bytes"
-	"encoding/csv"
 	"encoding/json"
 	"errors"
 	"io"
 	"path/filepath"
-	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -84,13 +82,16 @@ func looksLikeCSV(h *lookahead) bool {
 		return true
 	}
 	delimiter, err := detectDelimiter(h)
-	names := splitRow(h.line(0), delimiter)
-	for _, name := range names {
+	if err != nil {
+		return false
+	}
+	header, row := h.firstRows(delimiter)
+	for _, name := range header.fields {
 		if first, _ := utf8.DecodeRuneInString(strings.TrimSpace(name)); !unicode.IsLetter(first) && first != '_' {
 			return false
 		}
 	}
-	return err == nil && len(names) > 1 && !json.Valid(h.line(1)) && len(splitRow(h.line(1), delimiter)) == len(names)
+	return len(header.fields) > 1 && !json.Valid(h.line(1)) && len(row.fields) == len(header.fields)
 }
 
 const delimiters = ",;\t|"
@@ -105,12 +106,18 @@ func declaredDelimiter(h *lookahead) rune {
 
 // detectDelimiter returns the delimiter in the header. If there are several, the first row decides.
 func detectDelimiter(h *lookahead) (rune, error) {
-	found := slices.DeleteFunc([]rune(delimiters), func(d rune) bool { return len(splitRow(h.line(0), d)) < 2 })
+	found := preferWellQuoted([]rune(delimiters), func(d rune) (fits, bareQuote bool) {
+		header, _ := h.firstRows(d)
+		return len(header.fields) > 1, header.bareQuote
+	})
 	if len(found) == 0 {
 		return ',', nil
 	}
 	if len(found) > 1 {
-		found = slices.DeleteFunc(found, func(d rune) bool { return len(splitRow(h.line(0), d)) != len(splitRow(h.line(1), d)) })
+		found = preferWellQuoted(found, func(d rune) (fits, bareQuote bool) {
+			header, row := h.firstRows(d)
+			return len(row.fields) == len(header.fields), row.bareQuote
+		})
 	}
 	if len(found) != 1 {
 		return 0, errors.New("the CSV header contains several possible delimiters: choose one with --delimiter")
@@ -118,13 +125,42 @@ func detectDelimiter(h *lookahead) (rune, error) {
 	return found[0], nil
 }
 
-// splitRow returns the fields of one line, or nil if it is not a complete row.
-func splitRow(line []byte, delimiter rune) []string {
-	r := csv.NewReader(bytes.NewReader(line))
-	r.Comma, r.TrimLeadingSpace = delimiter, delimiter != '\t'
-	fields, err := r.Read()
-	if err != nil {
-		return nil
+// preferWellQuoted returns the candidates that fit. Those that leave a quote in an unquoted field count only if no
+// other fits, because a wrong delimiter does that too: a comma would split a;"b,c".
+func preferWellQuoted(candidates []rune, try func(rune) (fits, bareQuote bool)) []rune {
+	var wellQuoted, others []rune
+	for _, d := range candidates {
+		if fits, bareQuote := try(d); fits && bareQuote {
+			others = append(others, d)
+		} else if fits {
+			wellQuoted = append(wellQuoted, d)
+		}
 	}
-	return fields
+	if len(wellQuoted) > 0 {
+		return wellQuoted
+	}
+	return others
+}
+
+// sampleRow is a row as one delimiter splits it. It has no fields if it is absent or malformed.
+type sampleRow struct {
+	fields    []string
+	bareQuote bool
+}
+
+// firstRows returns the first two rows that are not blank lines.
+func (h *lookahead) firstRows(delimiter rune) (header, row sampleRow) {
+	s := rowScanner{delimiter: []byte(string(delimiter)), trim: delimiter != '\t'}
+	s.readLine = func() ([]byte, error) {
+		if line := h.line(int(s.line)); line != nil {
+			return line, nil
+		}
+		return nil, io.EOF
+	}
+	next := func() sampleRow {
+		s.bareQuote = false
+		fields, _ := s.row()
+		return sampleRow{fields, s.bareQuote}
+	}
+	return next(), next()
 }

@@ -82,7 +82,7 @@ func NewReader(in io.Reader, o Options) (*Reader, error) {
 		if err != nil {
 			return nil, err
 		}
-		r.next, r.Delimiter = rows.next, rows.csv.Comma
+		r.next, r.Delimiter = rows.next, rows.delimiter
 	case JSON, Array:
 		r.next = newJSONReader(skipBOM(head.rewind()), r.Format == Array).next
 	default:

@@ -38,6 +38,16 @@ func decode(in io.Reader) (text io.Reader, transcoded bool, err error) {
 	return r, transcoded, nil
 }
 
+// Text returns the content of a small file as UTF-8 without a byte order mark. It accepts the encodings that NewReader
+// does.
+func Text(data []byte) ([]byte, error) {
+	text, _, err := decode(bytes.NewReader(data))
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(skipBOM(text))
+}
+
 // skipBOM drops a leading byte order mark. A read error recurs on the next read.
 func skipBOM(in io.Reader) io.Reader {
 	r := bufio.NewReaderSize(in, 64<<10)

@@ -12,7 +12,6 @@ import (
 	"unicode"
 
 	"github.com/spf13/cobra"
-	"go.yaml.in/yaml/v3"
 	xterm "golang.org/x/term"
 
 	"regent.local/regent/db/input"
@@ -103,31 +102,6 @@ func WriteJSON(out io.Writer, doc any, indent string) error {
 		return fmt.Errorf("encode output: %w", err)
 	}
 	return writeData(out, buf.Bytes())
-}
-
-// WriteYAML goes through JSON, which keeps the order of keys and the names.
-func WriteYAML(out io.Writer, doc any) error {
-	var buf bytes.Buffer
-	if err := WriteJSON(&buf, doc, ""); err != nil {
-		return err
-	}
-	var node yaml.Node
-	if err := yaml.Unmarshal(buf.Bytes(), &node); err != nil {
-		return fmt.Errorf("encode output: %w", err)
-	}
-	blockStyle(&node)
-	text, err := yaml.Marshal(&node)
-	if err != nil {
-		return fmt.Errorf("encode output: %w", err)
-	}
-	return writeData(out, text)
-}
-
-func blockStyle(n *yaml.Node) {
-	n.Style = 0
-	for _, child := range n.Content {
-		blockStyle(child)
-	}
 }
 
 // WriteAll writes text to out.

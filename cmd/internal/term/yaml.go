@@ -1,0 +1,87 @@
+package term
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"go.yaml.in/yaml/v3"
+)
+
+// WriteYAML goes through JSON, which keeps the order of keys and the names.
+func WriteYAML(out io.Writer, doc any) error {
+	var buf bytes.Buffer
+	if err := WriteJSON(&buf, doc, ""); err != nil {
+		return err
+	}
+	nodes, err := JSONNodes(buf.Bytes(), jsontext.AllowInvalidUTF8(true))
+	if err != nil {
+		return fmt.Errorf("encode output: %w", err)
+	}
+	text, err := yaml.Marshal(nodes[0])
+	if err != nil {
+		return fmt.Errorf("encode output: %w", err)
+	}
+	return writeData(out, text)
+}
+
+// JSONNodes reads a sequence of JSON values as YAML nodes with line numbers. The YAML parser cannot do this: it rejects
+// or alters some valid JSON, such as surrogate pairs, long keys and tabs.
+func JSONNodes(text []byte, options ...jsontext.Options) (nodes []*yaml.Node, err error) {
+	r := &jsonNodeReader{text: text, line: 1}
+	r.dec = jsontext.NewDecoder(bytes.NewReader(text), append(options, jsontext.AllowDuplicateNames(true))...)
+	for {
+		n, err := r.node()
+		if errors.Is(err, io.EOF) {
+			return nodes, nil
+		} else if err != nil {
+			return nil, err
+		}
+		nodes = append(nodes, n)
+	}
+}
+
+type jsonNodeReader struct {
+	dec    *jsontext.Decoder
+	text   []byte
+	offset int64 // up to which lines have been counted
+	line   int
+}
+
+func (r *jsonNodeReader) node() (*yaml.Node, error) {
+	token, err := r.dec.ReadToken()
+	if err != nil {
+		return nil, err
+	}
+	r.line += bytes.Count(r.text[r.offset:r.dec.InputOffset()], []byte("\n"))
+	r.offset = r.dec.InputOffset()
+	n := &yaml.Node{Kind: yaml.ScalarNode, Line: r.line}
+	switch token.Kind() {
+	case '{':
+		n.Kind, n.Tag = yaml.MappingNode, "!!map"
+		return n, r.children(n, '}')
+	case '[':
+		n.Kind, n.Tag = yaml.SequenceNode, "!!seq"
+		return n, r.children(n, ']')
+	case '"':
+		n.Tag = "!!str"
+	case 'n':
+		n.Tag = "!!null"
+	}
+	n.Value = token.String()
+	return n, nil
+}
+
+func (r *jsonNodeReader) children(parent *yaml.Node, end jsontext.Kind) error {
+	for r.dec.PeekKind() != end {
+		child, err := r.node()
+		if err != nil {
+			return err
+		}
+		parent.Content = append(parent.Content, child)
+	}
+	_, err := r.dec.ReadToken()
+	return err
+}
