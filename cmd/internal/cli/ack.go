@@ -123,7 +123,7 @@ func (f *ackFlags) calls(in io.Reader, args []string) ([]ackCall, error) {
 
 // readMessages keeps the order of the input.
 func (f *ackFlags) readMessages(in io.Reader) (calls []ackCall, err error) {
-	lines, err := records.NewReader(in, records.Options{})
+	lines, err := records.NewReader(in, records.Options{Elements: true})
 	if err != nil {
 		return nil, fmt.Errorf("standard input: %w", err)
 	}
@@ -152,7 +152,7 @@ func (f *ackFlags) readMessages(in io.Reader) (calls []ackCall, err error) {
 }
 
 func (f *ackFlags) itemOf(l records.Record) (group string, item client.AckItem, err error) {
-	var m client.Message
+	var m struct{ PartitionID, TransactionID, LeaseID, ConsumerGroup string }
 	if err := json.Unmarshal(l.Data, &m); err != nil {
 		return "", client.AckItem{}, &records.Error{Line: l.Line, Reason: "not a message: " + err.Error()}
 	}

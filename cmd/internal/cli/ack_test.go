@@ -26,3 +26,14 @@ func TestAckReadsWhatPopPrints(t *testing.T) {
 	_, err = f.calls(strings.NewReader(popped+"{}\n"), []string{"-"})
 	require.ErrorContains(t, err, "line 4")
 }
+
+func TestAckReadsArraysAndOnlyTheFieldsItNeeds(t *testing.T) {
+	t.Parallel()
+	const a, b = `{"partitionId":"p","transactionId":"a","offset":0.0}`, `{"partitionId":"p","transactionId":"b"}`
+	for _, text := range []string{a + "\n" + b, "[" + a + "," + b + "]", "[" + a + "]\n[]\n[" + b + "]", "[\n" + a + ",\n" + b + "\n]"} {
+		calls, err := new(ackFlags).readMessages(strings.NewReader(text))
+		require.NoError(t, err, text)
+		require.Len(t, calls, 1)
+		require.Equal(t, []string{"a", "b"}, []string{calls[0].items[0].TransactionID, calls[0].items[1].TransactionID})
+	}
+}

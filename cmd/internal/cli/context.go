@@ -183,7 +183,7 @@ func (flags *contextFlags) readSecrets(in io.Reader) error {
 			continue
 		}
 		text, err := bufio.NewReader(in).ReadString('\n')
-		if *value = strings.TrimSpace(text); *value == "" {
+		if *value = strings.TrimSpace(strings.TrimPrefix(text, "\ufeff")); *value == "" {
 			return errors.Join(errors.New("standard input is empty"), ignoreEOF(err))
 		}
 	}

@@ -397,3 +397,10 @@ func TestDatabaseURLRejectsABadPort(t *testing.T) {
 		require.NoError(t, err, "%s does not ask for it", cmd.Name())
 	}
 }
+
+func TestSecretFromStandardInputLosesItsByteOrderMark(t *testing.T) {
+	t.Parallel()
+	flags := contextFlags{token: "-"}
+	require.NoError(t, flags.readSecrets(strings.NewReader("\ufeffabc\r\n")))
+	require.Equal(t, "abc", flags.token)
+}

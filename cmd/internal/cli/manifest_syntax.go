@@ -40,7 +40,20 @@ func parseManifest(name string, data []byte) (documents []*yaml.Node, isJSON boo
 	if syntax, ok := errors.AsType[*jsontext.SyntacticError](jsonErr); ok && meantAsJSON {
 		return nil, false, fmt.Errorf("%s:%d: not JSON: %w", name, 1+bytes.Count(text[:syntax.ByteOffset], []byte("\n")), syntax.Err)
 	}
-	return nil, false, fmt.Errorf("%s: %w", name, err)
+	return nil, false, fmt.Errorf("%s: %w%s", name, err, invisibleCause(string(text)))
+}
+
+// invisibleCause points out white space that YAML does not accept and that an editor does not show.
+func invisibleCause(text string) string {
+	for i, line := range strings.Split(text, "\n") {
+		switch {
+		case strings.HasPrefix(strings.TrimLeft(line, " "), "\t"):
+			return fmt.Sprintf(" (line %d is indented with a tab)", i+1)
+		case strings.Contains(line, "\u00a0"):
+			return fmt.Sprintf(" (line %d contains a no-break space)", i+1)
+		}
+	}
+	return ""
 }
 
 var (

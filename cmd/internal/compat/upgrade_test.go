@@ -140,10 +140,10 @@ func (in *installation) resumeFilePush(r *tree) {
 	require.Equal(in.t, []string{"1", "2", "4"}, in.pop("file"))
 }
 
-// interruptCSVPush stops at an inch mark, which release 2 rejects, after a field whose CR LF it stores as LF.
+// interruptCSVPush stops at an inch mark, which release 2 rejects, after fields whose line breaks it reads differently.
 func (in *installation) interruptCSVPush(r *tree) {
 	in.exec(`SELECT queen.configure_queue_v1('csv', '{"dedupWindowSeconds": 0}')`)
-	const text = "item\r\n\"a\r\nb\\r\nc\"\r\n\r\n27\" monitor\r\n\"d\r\ne\"\r\n"
+	const text = "item\r\n\"a\r\nb\\r\nc\"\r\n\r\nx\r\r\n27\" monitor\r\n\"d\r\ne\"\r\n"
 	require.NoError(in.t, os.WriteFile(filepath.Join(in.dir, "input.csv"), []byte(text), 0o600))
 	out, err := in.command(r, "push", "csv", "input.csv").CombinedOutput()
 	require.Error(in.t, err)
@@ -152,7 +152,7 @@ func (in *installation) interruptCSVPush(r *tree) {
 
 func (in *installation) resumeCSVPush(r *tree) {
 	in.run(r, "", "push", "csv", "input.csv")
-	require.Equal(in.t, []string{`{"item":"a\nb\\r\nc"}`, `{"item":"27\" monitor"}`, `{"item":"d\r\ne"}`}, in.pop("csv"))
+	require.Equal(in.t, []string{`{"item":"a\nb\\r\nc"}`, `{"item":"x\r"}`, `{"item":"27\" monitor"}`, `{"item":"d\r\ne"}`}, in.pop("csv"))
 }
 
 const otherTenant = "b0000000-0000-4000-8000-000000000001"

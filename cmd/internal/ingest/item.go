@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -18,10 +20,11 @@ import (
 )
 
 const (
-	maxNameChars = 255
-	maxIDBytes   = 64<<10 - 1
-	maxKeyBytes  = 1 << 10
-	manyBrackets = 9000 // fewer cannot exceed the server's nesting limit
+	maxNameChars  = 255
+	maxIDBytes    = 64<<10 - 1
+	maxKeyBytes   = 1 << 10
+	manyBrackets  = 9000 // fewer cannot exceed the server's nesting limit
+	maxNamesShown = 12   // of a record's fields, in an error
 	// DefaultPartName is the partition of messages that name none.
 	DefaultPartName = "Default"
 )
@@ -177,6 +180,9 @@ func decodeLine(data []byte) (doc any, err error) {
 func whyInvalid(data []byte) string {
 	var v json.RawMessage
 	if err := json.Unmarshal(data, &v); err != nil {
+		if bytes.Contains(data, []byte("\r")) && strings.Contains(err.Error(), "after top-level") {
+			return "lines end with CR alone; save the file with LF or CRLF"
+		}
 		if data[0] != '{' && data[0] != '[' || len(data) == 1 || strings.Contains(err.Error(), "after top-level") {
 			return "not JSON: " + err.Error() + " (--format selects another input format)"
 		}
@@ -190,7 +196,7 @@ func scalarAt(path *jsonpath.Path, doc any) (string, error) {
 	found := path.Select(doc)
 	switch len(found) {
 	case 0:
-		return "", fmt.Errorf("nothing at %s", path)
+		return "", fmt.Errorf("nothing at %s%s", path, fieldNames(doc))
 	case 1:
 	default:
 		return "", fmt.Errorf("%d values at %s, want one", len(found), path)
@@ -204,4 +210,21 @@ func scalarAt(path *jsonpath.Path, doc any) (string, error) {
 		return fmt.Sprint(v), nil
 	}
 	return "", fmt.Errorf("the value at %s is not a string, a number or a boolean", path)
+}
+
+// fieldNames shows the first fields of an object, which reveals a misspelled name or a wrong header row.
+func fieldNames(doc any) string {
+	object, _ := doc.(map[string]any)
+	var names []string
+	for i, name := range slices.Sorted(maps.Keys(object)) {
+		if i == maxNamesShown {
+			names = append(names, "...")
+			break
+		}
+		names = append(names, fmt.Sprintf("%.40q", name))
+	}
+	if names == nil {
+		return ""
+	}
+	return "; the record has the fields " + strings.Join(names, ", ")
 }

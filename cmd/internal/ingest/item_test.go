@@ -47,6 +47,8 @@ func TestBadLines(t *testing.T) {
 		{"a", "", `{"a":1,}`, "not JSON"},
 		{"", "", "\"\xff\"", "not UTF-8"},
 		{"a", "", `{"b":1}`, "nothing at"},
+		{"shop", "", `{"Shop":1,"ID":2}`, `nothing at $["shop"]; the record has the fields "ID", "Shop"`},
+		{"a", "", "{\"a\":1}\r{\"a\":2}", "lines end with CR alone"},
 		{"a", "", `[1]`, "nothing at"},
 		{"a.*", "", `{"a":[1,2]}`, "2 values at"},
 		{"a", "", `{"a":null}`, "not a string"},

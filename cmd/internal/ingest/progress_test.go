@@ -147,11 +147,16 @@ func TestProgressMismatchMessages(t *testing.T) {
 	}
 }
 
-// Progress files hold this digest from the time when CR LF in a CSV field was read as LF.
-func TestCSVDigestIgnoresTheFormOfLineBreaks(t *testing.T) {
+// The digests are those that release 2 saved, which read the line breaks in these rows differently.
+func TestDigestOfCSVRowsIsStable(t *testing.T) {
 	t.Parallel()
-	p := prefix{csv: true}
-	p.add(records.Record{Data: []byte(`{"a":"b\r\nc\\r\nd\r"}`)})
-	want := sha256.Sum256([]byte(`{"a":"b\nc\\r\nd\r"}` + "\n"))
+	in, err := records.NewReader(strings.NewReader("a,\"b\r\nc\"\r\n\"1\r\n2\\r\nx\",3\r\r\n\r\r\n4,5\r\n"), records.Options{Format: records.CSV})
+	require.NoError(t, err)
+	var p prefix
+	for rec, err := in.Next(); err != io.EOF; rec, err = in.Next() {
+		require.NoError(t, err)
+		p.add(rec)
+	}
+	want := sha256.Sum256([]byte(`{"a":"1\n2\\r\nx","b\nc":"3\r"}` + "\n\n" + `{"a":"4","b\nc":"5"}` + "\n"))
 	require.Equal(t, hex.EncodeToString(want[:]), p.digest())
 }

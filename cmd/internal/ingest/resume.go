@@ -1,7 +1,6 @@
 package ingest
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -11,7 +10,6 @@ import (
 	"hash"
 	"io"
 	"os"
-	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -26,22 +24,13 @@ type prefix struct {
 	hash     hash.Hash
 	payloads int64
 	only     []byte // the payload, while there is exactly one
-	csv      bool
 }
-
-// csvLineBreaks turns CR LF into LF in a JSON text. Released progress files have the digest of CSV rows in this form.
-// The first pair keeps an escaped backslash from being taken for the start of an escape.
-var csvLineBreaks = strings.NewReplacer(`\\`, `\\`, `\r\n`, `\n`)
 
 func (p *prefix) add(rec records.Record) {
 	if p.hash == nil {
 		p.hash = sha256.New()
 	}
-	if p.csv && bytes.Contains(rec.Data, []byte(`\r\n`)) {
-		_, _ = csvLineBreaks.WriteString(p.hash, string(rec.Data)) // a hash never fails
-	} else {
-		p.hash.Write(rec.Data)
-	}
+	p.hash.Write(rec.Fingerprint())
 	p.hash.Write([]byte{'\n'})
 	if len(rec.Data) == 0 {
 		return

@@ -2,6 +2,7 @@ package records
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -31,6 +32,9 @@ type csvReader struct {
 }
 
 func newCSVReader(h *lookahead, o Options) (c *csvReader, err error) {
+	if endsLinesWithCR(h) {
+		h = newLookahead(h.rewind(), '\r')
+	}
 	declared := declaredDelimiter(h)
 	delimiter := cmp.Or(o.Delimiter, declared)
 	c = &csvReader{guessed: delimiter == 0}
@@ -47,7 +51,7 @@ func newCSVReader(h *lookahead, o Options) (c *csvReader, err error) {
 	spaced := delimiter != '\t' && strings.Contains(first, d) && strings.Count(first, d+" ") == strings.Count(first, d)
 	c.in = &recordLimiter{r: skipBOM(h.rewind())}
 	lines := bufio.NewReader(c.in)
-	c.rows = rowScanner{readLine: func() ([]byte, error) { return lines.ReadBytes('\n') }, delimiter: []byte(d), trim: spaced}
+	c.rows = rowScanner{readLine: func() ([]byte, error) { return lines.ReadBytes(h.end) }, delimiter: []byte(d), trim: spaced}
 	c.delimiter = delimiter
 	if declared != 0 {
 		_, err = c.row()
@@ -74,7 +78,7 @@ func (c *csvReader) checkHeader(confirmed bool) string {
 		case !utf8.ValidString(name), strings.Contains(name, "\x00"):
 			return notUTF8
 		case strings.Count(name, "\r") > strings.Count(name, "\r\n"):
-			return "lines end with CR alone; save the file with LF or CRLF"
+			return fmt.Sprintf("column %.60q contains a CR; save the file with LF or CRLF line ends", name)
 		case name != "" && seen[name]:
 			return fmt.Sprintf("column %.60q appears twice in the header", name)
 		case !confirmed && dataField.MatchString(name):
@@ -103,25 +107,42 @@ func (c *csvReader) next() (Record, error) {
 	if err != nil || blank(fields) {
 		return rec, err
 	}
-	if rec.Data, err = c.object(fields); err != nil {
+	if rec.Data, err = c.object(c.header, fields); err != nil {
 		return rec, &Error{Line: c.line, Reason: err.Error()}
+	}
+	if c.rows.extraCRs > 0 || bytes.Contains(rec.Data, []byte(`\r\n`)) {
+		rec.released = c.released(fields)
 	}
 	return rec, nil
 }
 
+// released encodes a row as release 2 did. It read CR LF inside a field as LF, and took only one CR for part of the
+// line break.
+func (c *csvReader) released(fields []string) []byte {
+	header, fields := slices.Clone(c.header), slices.Clone(fields)
+	for _, texts := range [][]string{header, fields} {
+		for i, text := range texts {
+			texts[i] = strings.ReplaceAll(text, "\r\n", "\n")
+		}
+	}
+	fields[len(fields)-1] += strings.Repeat("\r", c.rows.extraCRs)
+	data, _ := c.object(header, fields)
+	return data
+}
+
 // object encodes a row. Columns without a name must be empty and are omitted.
-func (c *csvReader) object(fields []string) (data []byte, err error) {
-	n := min(len(fields), len(c.header))
+func (c *csvReader) object(header, fields []string) (data []byte, err error) {
+	n := min(len(fields), len(header))
 	switch {
-	case !blank(fields[n:]), !blank(c.header[n:]):
-		return nil, fmt.Errorf("the number of fields is %d, but the header on line %d has %d", len(fields), c.headerLine, len(c.header))
-	case c.guessed && len(c.header) == 1 && strings.ContainsAny(fields[0], delimiters[1:]):
+	case !blank(fields[n:]), !blank(header[n:]):
+		return nil, fmt.Errorf("the number of fields is %d, but the header on line %d has %d", len(fields), c.headerLine, len(header))
+	case c.guessed && len(header) == 1 && strings.ContainsAny(fields[0], delimiters[1:]):
 		return nil, fmt.Errorf("contains a delimiter that the header on line %d lacks; remove any title row or set --delimiter", c.headerLine)
-	case n > 1 && slices.Equal(fields, c.header):
+	case n > 1 && slices.Equal(fields, header):
 		return nil, errors.New("repeats the header")
 	}
 	separator := byte('{')
-	for i, name := range c.header[:n] {
+	for i, name := range header[:n] {
 		if name == "" {
 			if !blank(fields[i : i+1]) {
 				return nil, fmt.Errorf("column %d has no name in the header on line %d", i+1, c.headerLine)

@@ -20,6 +20,9 @@ type rowScanner struct {
 	start     int64  // line on which the current row starts
 	rest      []byte // what is left of the line
 	bareQuote bool   // an unquoted field has contained a quote
+	// extraCRs counts the CRs before the current row's line break. A program that writes CR LF to a file in text mode
+	// on Windows leaves one, so they are no part of the last field.
+	extraCRs int
 }
 
 // row returns the next row that is not an empty line, or io.EOF. A syntax error is a fatal *Error.
@@ -36,7 +39,9 @@ func (s *rowScanner) row() (fields []string, err error) {
 		}
 		var field []byte
 		if !bytes.HasPrefix(s.rest, []byte(`"`)) {
-			field = s.unquoted()
+			if field = s.unquoted(); bytes.Contains(field, []byte("\n")) {
+				return nil, s.syntaxError("this line has an LF, but the header ends with CR alone")
+			}
 		} else if field, err = s.quoted(); errors.Is(err, io.EOF) {
 			return nil, s.syntaxError("the quote that opens field %d is not closed", len(fields)+1)
 		} else if err != nil {
@@ -44,7 +49,7 @@ func (s *rowScanner) row() (fields []string, err error) {
 		}
 		fields = append(fields, string(field))
 	}
-	if len(withoutBreak(s.rest)) > 0 {
+	if s.extraCRs = len(withoutBreak(s.rest)); len(bytes.TrimRight(s.rest, "\r\n")) > 0 {
 		return nil, s.syntaxError(`field %d continues after its closing quote on line %d; write a quote inside quotes as ""`, len(fields), s.line)
 	}
 	return fields, nil
@@ -60,7 +65,7 @@ func (s *rowScanner) advance() (err error) {
 
 // unquoted reads up to the next delimiter. A quote is an ordinary character here, as it is in spreadsheets.
 func (s *rowScanner) unquoted() []byte {
-	field, _, _ := bytes.Cut(withoutBreak(s.rest), s.delimiter)
+	field, _, _ := bytes.Cut(bytes.TrimRight(withoutBreak(s.rest), "\r"), s.delimiter)
 	s.rest = s.rest[len(field):]
 	s.bareQuote = s.bareQuote || bytes.IndexByte(field, '"') >= 0
 	return field

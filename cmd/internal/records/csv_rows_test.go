@@ -30,6 +30,10 @@ func TestRowsAreThoseOfEncodingCSV(t *testing.T) {
 				require.True(t, s.bareQuote, "%q", text)
 				break
 			}
+			if errors.Is(wantErr, csv.ErrQuote) && err == nil {
+				require.Positive(t, s.extraCRs, "%q", text)
+				break
+			}
 			require.Equal(t, wantErr == nil, err == nil, "%q", text)
 			if err != nil {
 				break
@@ -37,6 +41,7 @@ func TestRowsAreThoseOfEncodingCSV(t *testing.T) {
 			for j := range got {
 				got[j] = strings.ReplaceAll(got[j], "\r\n", "\n")
 			}
+			got[len(got)-1] += strings.Repeat("\r", s.extraCRs)
 			line, _ := standard.FieldPos(0)
 			require.Equal(t, []any{want, int64(line)}, []any{got, s.start}, "%q", text)
 		}

@@ -17,11 +17,12 @@ type lookahead struct {
 	rest  io.Reader
 	seen  bytes.Buffer
 	r     *bufio.Reader
+	end   byte // of a line
 	lines [][]byte
 }
 
-func newLookahead(in io.Reader) *lookahead {
-	h := &lookahead{rest: in}
+func newLookahead(in io.Reader, end byte) *lookahead {
+	h := &lookahead{rest: in, end: end}
 	h.r = bufio.NewReader(io.TeeReader(io.LimitReader(in, MaxSize+1), &h.seen))
 	return h
 }
@@ -29,7 +30,7 @@ func newLookahead(in io.Reader) *lookahead {
 // line returns the non-blank line with index i, trimmed, or nil if there is none.
 func (h *lookahead) line(i int) []byte {
 	for len(h.lines) <= i {
-		text, err := h.r.ReadBytes('\n')
+		text, err := h.r.ReadBytes(h.end)
 		if text = trimLine(text); len(text) > 0 {
 			h.lines = append(h.lines, text)
 		} else if err != nil {
@@ -50,6 +51,8 @@ func detectFormat(h *lookahead, o Options) string {
 	switch {
 	case o.Delimiter != 0:
 		return CSV
+	case o.Elements && bytes.HasPrefix(first, []byte("[")):
+		return Array
 	case first == nil, valid && first[0] != '"':
 		return NDJSON
 	case ext == ".csv", ext == ".tsv":
@@ -92,6 +95,24 @@ func looksLikeCSV(h *lookahead) bool {
 		}
 	}
 	return len(header.fields) > 1 && !json.Valid(h.line(1)) && len(row.fields) == len(header.fields)
+}
+
+// endsLinesWithCR reports whether a CR alone ends the header of a CSV text, as in files from classic Mac OS. A CR with
+// no text after it on the line, or right before a delimiter, is only white space after a column name.
+func endsLinesWithCR(h *lookahead) bool {
+	quoted := false
+	for i := 0; (i == 0 || quoted) && h.line(i) != nil; i++ {
+		line := h.line(i) // trimmed, so a CR is never last
+		for at, c := range line {
+			switch {
+			case c == '"' && (quoted || at == 0 || strings.ContainsRune(delimiters+`" `, rune(line[at-1]))):
+				quoted = !quoted
+			case c == '\r' && !quoted:
+				return !strings.ContainsRune(delimiters, rune(line[at+1]))
+			}
+		}
+	}
+	return false
 }
 
 const delimiters = ",;\t|"

@@ -29,6 +29,16 @@ type Record struct {
 	Line int64  // the line on which it starts
 	End  int64  // input bytes consumed; exact only for uncompressed UTF-8 NDJSON
 	Data []byte // empty for a blank line or row; NDJSON lines are not validated
+
+	released []byte // Data as release 2 read it, if that differs
+}
+
+// Fingerprint returns the text that stands for the record in a progress file's digest. It is the same in all releases.
+func (r Record) Fingerprint() []byte {
+	if r.released != nil {
+		return r.released
+	}
+	return r.Data
 }
 
 // Error describes an invalid record.
@@ -49,6 +59,8 @@ type Options struct {
 	Name      string // the file name, whose extension helps detection
 	// Noisy means that lines of arbitrary text are expected, so they do not indicate CSV.
 	Noisy bool
+	// Elements means that no record is an array, so that even one on a single line is read as its elements.
+	Elements bool
 }
 
 // Reader returns the records of a stream in order.
@@ -72,7 +84,7 @@ func NewReader(in io.Reader, o Options) (*Reader, error) {
 		return nil, err
 	}
 	r.transcoded = transcoded
-	head := newLookahead(text)
+	head := newLookahead(text, '\n')
 	if r.Format == "" || r.Format == Auto {
 		r.Format = detectFormat(head, o)
 	}

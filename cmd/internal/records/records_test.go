@@ -100,7 +100,9 @@ func TestIrregularInput(t *testing.T) {
 		{csv, "a,b\n1,\"27\" monitor\"\n2,\"x\"\n", "line 2: not CSV: field 2 continues after its closing quote"},
 		{csv, "a,b\na,b\n1,\xe9", "line 2: repeats the header | line 3: not UTF-8"},
 		{csv, "a,a\n1,2", `line 1: column "a" appears twice`},
-		{csv, "a,b\r1,2\r", "line 1: lines end with CR"},
+		{csv, "a;b\r1;\"x\r\ny\rz\"\r\r2;3\r", `{"a":"1","b":"x\r\ny\rz"} | {"a":"2","b":"3"}`},
+		{csv, "\"a\nb\"\r1\r2\r\n3", `{"a\nb":"1"} | {"a\nb":"2"} | line 4: not CSV: this line has an LF`},
+		{csv, "a,b\r\r\n1,2\r\r\n3,\"4\r\"\r\r\n", `{"a":"1","b":"2"} | {"a":"3","b":"4\r"}`},
 		{csv, "Title,\na,b", "line 2: column 2 has no name"},
 		{csv, "Title\na;b", "line 2: contains a delimiter"},
 		{csv, "x,2024\ny,1", `line 1: "2024" looks like data`},
@@ -127,7 +129,10 @@ func TestLineNumbersOffsetsAndLimit(t *testing.T) {
 	longest := strings.Repeat("1", MaxSize)
 	r, err := NewReader(strings.NewReader("\ufeff1\r\n\n  2 \n"+longest+"\n"+longest+"1\n"), Options{})
 	require.NoError(t, err)
-	for _, want := range []Record{{1, 1, 6, []byte("1")}, {2, 2, 7, nil}, {3, 3, 12, []byte("2")}, {4, 4, 13 + MaxSize, []byte(longest)}} {
+	for _, want := range []Record{
+		{No: 1, Line: 1, End: 6, Data: []byte("1")}, {No: 2, Line: 2, End: 7}, {No: 3, Line: 3, End: 12, Data: []byte("2")},
+		{No: 4, Line: 4, End: 13 + MaxSize, Data: []byte(longest)},
+	} {
 		got, err := r.Next()
 		require.NoError(t, err)
 		require.True(t, reflect.DeepEqual(want, got), "line %d", want.Line)
