@@ -54,7 +54,7 @@ BEGIN
     PERFORM queen.configure_queue_v1('q', '{"retentionEnabled": true, "completedRetentionSeconds": 60}');
     PERFORM queen.push_v1('q', '1', 'last'), pg_temp.consume('g', 'last'), pg_temp.age('1 hour');
     INSERT INTO queen.log_partitions (queue_id, name, oldest_live_at)
-    SELECT id, 'unread' || i, now() - interval '1 day' + i * interval '1 s' FROM queen.queues, generate_series(1, 3000) i;
+    SELECT id, 'unread' || i, now() - interval '1 day' + i * interval '1 s' FROM queen.queues, generate_series(1, 1500) i;
     ASSERT pg_temp.due() = '';
     UPDATE queen.group_activity SET last_active_at = clock_timestamp();
     ASSERT pg_temp.due() = 'last', 'activity does not restart an unfinished round';
@@ -71,10 +71,10 @@ BEGIN
     PERFORM queen.configure_queue_v1('q', '{"retentionEnabled": true, "completedRetentionSeconds": 60}');
     PERFORM queen.push_v1('q', '1', 'alone'), pg_temp.consume('g', 'alone'), pg_temp.age('1 hour');
     UPDATE queen.group_activity SET last_active_at = now() + interval '1 hour';
-    ASSERT pg_temp.due() = 'alone' || repeat(' read', 25), 'the budget lasts for 25 queues';
-    ASSERT pg_temp.due() LIKE 'alone read%';
-    ASSERT (SELECT count(*) FROM queen.maintenance_scans s JOIN queen.queues q ON q.id = s.queue_id
-        WHERE q.name LIKE 'u%') = 40, 'the others come first in the next call';
+    ASSERT pg_temp.due() = 'alone' || repeat(' read', 10), 'the budget lasts for ten queues';
+    ASSERT (
+        SELECT count(DISTINCT d.queue) FROM generate_series(1, 5) i, queen.log_retention_due_v1(100 + i, p_resume => true) d
+    ) = 41, 'each gets its turn, although all are active';
     UPDATE queen.queues SET deleted_at = now();
 END $$;
 

@@ -8,11 +8,11 @@
  * backlog is therefore read only once.
  *
  * The queues share a budget of partitions that may be passed over, and those whose round began first come first. When
- * it is spent, a queue advances only as long as it finds something to delete.
+ * it is spent, an unfinished round waits, and a new one advances only as long as it finds something to delete.
  *
  * Locks:     the positions of the scanned queues.
  * Isolation: READ COMMITTED.
- * Bounds:    per queue, p_max_rows partitions returned; about 2,500 others read in all, and one per queue.
+ * Bounds:    per queue, p_max_rows partitions returned; about 1,000 others read in all, and one per queue.
  */
 CREATE OR REPLACE FUNCTION queen._scan_consumed(
     r_rules queen.retention_cutoff_row[],
@@ -29,7 +29,7 @@ DECLARE
     r_queue record;
     r record;
     v_found integer;
-    v_budget integer := 2500;
+    v_budget integer := 1000;
     v_allowed integer;
     v_slowest bigint;
     v_consumed boolean;
@@ -39,13 +39,14 @@ DECLARE
 BEGIN
     FOR r_queue IN
         SELECT s.*, count(*) OVER () AS queues FROM queen._consumed_scans(r_rules, p_horizon) s
-        ORDER BY s.last_started_at NULLS FIRST
+        ORDER BY s.last_started_at NULLS FIRST, s.return_to IS NULL
     LOOP
+        CONTINUE WHEN v_budget <= 0 AND r_queue.return_to IS NOT NULL;
         v_found := 0;
-        v_allowed := least(greatest(2500 / r_queue.queues, 100), v_budget);
+        v_allowed := least(greatest(1000 / r_queue.queues, 100), v_budget);
         v_last := NULL;
         v_stopped_at := NULL;
-        v_return_to := r_queue.return_to;
+        v_return_to := coalesce(r_queue.return_to, 'infinity');
         -- A loop, so that the scan can stop at either of two limits.
         FOR r IN
             SELECT p.id, p.oldest_live_at, p.log_start
@@ -78,7 +79,6 @@ BEGIN
                 v_budget := v_budget - 1;
             END IF;
         END LOOP;
-        CONTINUE WHEN v_last IS NULL AND v_stopped_at IS NOT NULL; -- it has not advanced
         PERFORM queen._store_task_position('retention_completed', r_queue.queue_id, r_queue.settings,
             coalesce(v_stopped_at, least(v_return_to, r_queue.scan_before)), p_started_at => r_queue.started_at,
             p_return_to => CASE WHEN v_stopped_at IS NOT NULL THEN v_return_to END);
@@ -108,7 +108,7 @@ CREATE OR REPLACE FUNCTION queen._consumed_scans(
 )
 LANGUAGE sql STABLE AS $$
     SELECT r.queue_id, r.idle_groups, r.idle_before, g.settings, f.scan_from, r.completed_before,
-        CASE WHEN n.restart THEN p_horizon ELSE s.started_at END, s.started_at, coalesce(s.return_to, 'infinity')
+        CASE WHEN n.restart THEN p_horizon ELSE s.started_at END, s.started_at, s.return_to
     FROM unnest(r_rules) r
     CROSS JOIN LATERAL (
         SELECT max(a.last_active_at) AS active_at,
