@@ -87,6 +87,19 @@ func (q *Queries) PurgeDeadLettersStep(ctx context.Context, maxRows int32) (Step
 	return i, err
 }
 
+const repairSearchesStep = `-- name: RepairSearchesStep :one
+SELECT worked, done FROM queen.log_repair_searches_step_v1()
+`
+
+// RepairSearchesStep checks the next batch of partitions for pending messages that the pops of a group would not
+// find, and repairs that.
+func (q *Queries) RepairSearchesStep(ctx context.Context) (StepRow, error) {
+	row := q.db.QueryRow(ctx, repairSearchesStep)
+	var i StepRow
+	err := row.Scan(&i.Worked, &i.Done)
+	return i, err
+}
+
 const replaySpool = `-- name: ReplaySpool :one
 SELECT replayed, position, groups, frames FROM queen.log_replay_spool_v1(
     p_spool_id => $1::uuid,

@@ -574,7 +574,7 @@ type SinkStatusRow struct {
 	SafeTimeHeldBy *string
 }
 
-// The next step of a sink on a queue. action is wait (for wait_ms), open (record an intent for window k) or resume (finish the recorded intent). version is that of the pointer. The last four columns are set only for resume.
+// The next step of a sink on a queue. action is wait (for wait_ms), open (record an intent for window k) or resume (finish the recorded intent). version is that of the pointer. The columns from format to manifest are set only for resume. rewound means that repair_clock_v1 has moved the pointer back since the previous window.
 type SinkWindowRow struct {
 	Action      string
 	WaitMs      int64
@@ -586,6 +586,7 @@ type SinkWindowRow struct {
 	Compression string
 	Key         string
 	Manifest    string
+	Rewound     bool
 }
 
 // Delivered messages of one segment. Message i has the offset first_offset + i, or offsets[i] after compaction. With k = offset - segment_base, its id is message_ids[k], or id_base + k if that array is NULL. Both count from 0. lease_id is empty with autoAck. skipped, on the first slice of a partition, counts the offsets that retention deleted unread.

@@ -330,6 +330,9 @@ type Querier interface {
 	ReleaseTask(ctx context.Context, arg ReleaseTaskParams) (bool, error)
 	// RenewTask extends a task claim, or returns false if the claim was lost or the task was paused.
 	RenewTask(ctx context.Context, task string, fence int64) (bool, error)
+	// RepairSearchesStep checks the next batch of partitions for pending messages that the pops of a group would not
+	// find, and repairs that.
+	RepairSearchesStep(ctx context.Context) (StepRow, error)
 	// ReplayDeadLetter atomically moves a dead letter to the end of its partition, or to another queue or
 	// partition.
 	ReplayDeadLetter(ctx context.Context, arg ReplayDeadLetterParams) (ReplayRow, error)

@@ -326,7 +326,7 @@ func (q *Queries) SinkLosses(ctx context.Context, arg SinkLossesParams) ([]SinkL
 }
 
 const sinkPlan = `-- name: SinkPlan :one
-SELECT action, wait_ms, version, k, t_start, t_end, format, compression, key, manifest FROM queen.log_sink_plan_v1(
+SELECT action, wait_ms, version, k, t_start, t_end, format, compression, key, manifest, rewound FROM queen.log_sink_plan_v1(
     p_sink => $1::text,
     p_queue => $2::text,
     p_fence => $3::bigint,
@@ -366,6 +366,7 @@ func (q *Queries) SinkPlan(ctx context.Context, arg SinkPlanParams) (SinkWindowR
 		&i.Compression,
 		&i.Key,
 		&i.Manifest,
+		&i.Rewound,
 	)
 	return i, err
 }

@@ -11,7 +11,7 @@ import (
 // cleanupEvery is the interval between partition cleanups across all servers.
 const cleanupEvery = time.Minute
 
-// cleanUp deletes unused partitions and old metrics. Errors are logged and do not fail the sweep.
+// cleanUp deletes unused partitions and old metrics, and repairs searches. Errors are logged and do not fail the sweep.
 func (s *sweeper) cleanUp(ctx context.Context, sum *sweepTotals) {
 	if err := s.deleteUnused(ctx, sum); err != nil && ctx.Err() == nil {
 		s.log.Warn("partition cleanup failed", "error", err)
@@ -22,6 +22,11 @@ func (s *sweeper) cleanUp(ctx context.Context, sum *sweepTotals) {
 	sum.metrics = n
 	if err != nil && ctx.Err() == nil {
 		s.log.Warn("metrics purge failed", "error", err)
+	}
+	if n, err = drainSteps(ctx, s.q.RepairSearchesStep); err != nil && ctx.Err() == nil {
+		s.log.Warn("search repair failed", "error", err)
+	} else if n > 0 {
+		s.log.Warn("repaired searches that missed pending partitions", "groups", n)
 	}
 }
 

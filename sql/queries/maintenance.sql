@@ -51,3 +51,8 @@ SELECT * FROM queen.log_forget_spool_v1(
 -- name: ListEncryptedQueues :many
 -- ListEncryptedQueues returns the encrypted queues of all tenants.
 SELECT * FROM queen.log_encrypted_queues_v1();
+
+-- name: RepairSearchesStep :one
+-- RepairSearchesStep checks the next batch of partitions for pending messages that the pops of a group would not
+-- find, and repairs that.
+SELECT * FROM queen.log_repair_searches_step_v1();

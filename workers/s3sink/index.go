@@ -197,7 +197,7 @@ func (x *index) addManifest(m *manifest, f Filter) {
 		}
 	}
 	if f.overlaps(m.Start, m.End) {
-		if m.Start < x.end {
+		if m.Start < x.end && !m.Rewound {
 			x.problems = append(x.problems, Problem{"damaged", x.manifest(m.K), "the window overlaps the previous one"})
 		}
 		for _, o := range m.Objects {

@@ -20,6 +20,8 @@ type manifest struct {
 	K     int64  `json:"k"`
 	Start int64  `json:"tStart"`
 	End   int64  `json:"tEnd"`
+	// Rewound allows the window to begin before the previous one ended, because that was written by a wrong clock.
+	Rewound bool `json:"rewound,omitempty"`
 	Encoding
 	Layout  string   `json:"layout"`
 	Objects []object `json:"objects"`

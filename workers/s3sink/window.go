@@ -49,6 +49,7 @@ func (w *window) archive(ctx context.Context) (committed bool, err error) {
 	m := &manifest{
 		Sink: w.cfg.Name, Queue: w.queue, K: w.plan.K, Start: w.plan.TStart.UnixMicro(), End: w.plan.TEnd.UnixMicro(),
 		Encoding: Encoding{w.plan.Format, w.plan.Compression}, Layout: "merged", Lost: []loss{}, Writer: w.holder,
+		Rewound: w.plan.Rewound,
 	}
 	for _, step := range []func(context.Context, *manifest) error{w.storeObject, w.storeManifest, w.commit} {
 		if err := step(ctx, m); err != nil {

@@ -11,11 +11,13 @@ SELECT
     ''::text AS format,
     ''::text AS compression,
     ''::text AS key,
-    ''::text AS manifest
+    ''::text AS manifest,
+    false AS rewound
 WHERE false;
 COMMENT ON VIEW queen.sink_window_row IS
 'The next step of a sink on a queue. action is wait (for wait_ms), open (record an intent for window k) or resume '
-'(finish the recorded intent). version is that of the pointer. The last four columns are set only for resume.';
+'(finish the recorded intent). version is that of the pointer. The columns from format to manifest are set only '
+'for resume. rewound means that repair_clock_v1 has moved the pointer back since the previous window.';
 
 CREATE OR REPLACE VIEW queen.sink_segment_row AS
 SELECT

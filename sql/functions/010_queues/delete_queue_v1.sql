@@ -23,15 +23,15 @@ BEGIN
     UPDATE queen.queues q SET deleted_at = clock_timestamp()
     WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
     RETURNING * INTO r_queue;
+    PERFORM queen._remember_subscriptions(r_queue);
     v_timeout := set_config('lock_timeout', v_timeout, true);
-    IF NOT FOUND THEN
+    IF r_queue.id IS NULL THEN
         RETURN json_build_object(
             'deleted', false,
             'queue', p_queue,
             'existed', false,
             'message', 'Queue not found, nothing was deleted');
     END IF;
-    PERFORM queen._remember_subscriptions(r_queue);
     RETURN json_build_object('deleted', true, 'queue', p_queue, 'existed', true);
 END $$;
 COMMENT ON FUNCTION queen.delete_queue_v1(text, uuid) IS

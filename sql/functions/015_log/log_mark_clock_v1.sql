@@ -15,6 +15,11 @@ DECLARE
     r_out queen.step_row;
     v_at timestamptz := queen._mark_clock();
 BEGIN
+    -- A reading that is far ahead needs a mark of its own, which tells since when the clock has been behind it.
+    INSERT INTO queen.clock_marks (marked_at, xid)
+    SELECT f.at, pg_current_xact_id() FROM queen._clock_floor() f (at)
+    WHERE f.at > v_at + interval '1 minute' AND NOT EXISTS (SELECT FROM queen.clock_marks m WHERE m.marked_at >= f.at)
+    ON CONFLICT DO NOTHING;
     DELETE FROM queen.clock_marks m WHERE m.ctid = ANY (ARRAY(
         SELECT x.ctid FROM queen.clock_marks x WHERE x.marked_at < v_at - interval '1 day'
         ORDER BY x.marked_at LIMIT 1000 FOR UPDATE SKIP LOCKED));
@@ -42,8 +47,8 @@ REVOKE ALL ON FUNCTION queen.log_mark_clock_v1() FROM PUBLIC;
  * stepped back meanwhile, a push with a later id could use an earlier timestamp. The row locks allocate the id after
  * the snapshot that sees the marks. A transaction that already has an id assigns none, because it may predate them.
  *
- * The guarantee does not cover a push above READ COMMITTED that is open while the clock steps back: its snapshot may
- * be older than the mark and its id later. A mark with by_search set does not indicate that the settler is running.
+ * A push above READ COMMITTED may have a snapshot that is older than the mark and an id that is later, and relies on
+ * _clock_floor instead. A mark with by_search set does not indicate that the settler is running.
  * A search needs only one mark in each second of the clock, because last_write_at has no finer resolution.
  *
  * Locks:     the newest marks without an id, FOR UPDATE SKIP LOCKED.
@@ -69,6 +74,9 @@ BEGIN
     SELECT v_at, v_none, p_by_search
     WHERE NOT (p_by_search AND EXISTS (SELECT FROM queen.clock_marks m WHERE m.marked_at > date_trunc('second', v_at)))
     ON CONFLICT DO NOTHING;
+    IF FOUND THEN
+        PERFORM queen._raise_clock_floor(v_at);
+    END IF;
     RETURN v_at;
 END $$;
 REVOKE ALL ON FUNCTION queen._mark_clock(boolean) FROM PUBLIC;

@@ -3,8 +3,8 @@
  * each group. p_partition_tids has the locked row of each group's partition, or NULL to leave the group out. No
  * partition may occur twice. For p_message_ids, see _push_groups.
  *
- * A timestamp is never below the transaction's start, the previous segment or the newest clock mark, so a clock that
- * steps back cannot undercut a safe time or a scan watermark.
+ * A timestamp is never below the transaction's start, the previous segment, the newest clock mark or _clock_floor, so
+ * a clock that steps back cannot undercut a safe time or a scan watermark.
  *
  * Locks:     the caller must have locked the partition rows in an earlier statement.
  * Bounds:    one or two index lookups per group, and as _find_stored and _write_segments.
@@ -24,7 +24,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_group queen._placed_group;
     v_groups queen._placed_group[];
-    v_now timestamptz := greatest(clock_timestamp(), now());
+    v_now timestamptz := greatest(clock_timestamp(), now(), queen._clock_floor());
     v_stored bigint[];
 BEGIN
     v_groups := ARRAY(

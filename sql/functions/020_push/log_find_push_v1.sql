@@ -25,7 +25,7 @@ BEGIN
     r_out.status := 'queued';
     -- Timestamps increase with the offset, so the loop can stop at the first older one.
     FOR r_seg IN
-        SELECT s.partition_id, s.base_offset, s.id_base, s.created_at,
+        SELECT s.partition_id, s.base_offset, s.id_base, s.created_at, s.original_created_at,
             (s.end_offset - s.base_offset + 1)::integer AS frames
         FROM queen.log_segments s
         WHERE s.partition_id = p_partition_id
@@ -33,7 +33,7 @@ BEGIN
         ORDER BY s.base_offset DESC
     LOOP
         EXIT WHEN r_seg.created_at < p_started_at;
-        CONTINUE WHEN r_seg.id_base <> queen._id_base(r_seg.created_at, p_nonce);
+        CONTINUE WHEN r_seg.id_base <> queen._id_base(coalesce(r_seg.original_created_at, r_seg.created_at), p_nonce);
         r_out.partition_id := r_seg.partition_id;
         r_out.base_offset := r_seg.base_offset;
         r_out.id_base := r_seg.id_base;

@@ -1,6 +1,13 @@
+-- Returns how long a consumer may be silent before and after the deletion of its queue, and still count as running.
+CREATE OR REPLACE FUNCTION queen._return_period() RETURNS interval
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT interval '5 minutes'
+$$;
+REVOKE ALL ON FUNCTION queen._return_period() FROM PUBLIC;
+
 /*
- * Remembers the groups that have used a deleted queue in the last five minutes or may hold a lease on it, for another
- * five. Their consumers are probably still running, and a push can create the queue again before their next pop. Those
+ * Remembers the groups that have used a deleted queue within _return_period or may hold a lease on it, for as long
+ * again. Their consumers are probably still running, and a push can create the queue again before their next pop. Those
  * that subscribe to new messages would then skip everything pushed in between.
  *
  * The groups are not registered on the new queue until they return, because the deletion is meant to remove the others.
@@ -10,7 +17,7 @@
 CREATE OR REPLACE FUNCTION queen._remember_subscriptions(r_queue queen.queues) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    c_period CONSTANT interval := '5 minutes';
+    c_period CONSTANT interval := queen._return_period();
 BEGIN
     INSERT INTO queen.former_subscriptions (tenant_id, queue, consumer_group, deleted_queue_id, expires_at)
     SELECT DISTINCT r_queue.tenant_id, r_queue.name, a.consumer_group, r_queue.id, r_queue.deleted_at + c_period

@@ -102,7 +102,8 @@ LANGUAGE sql STABLE AS $$
         GROUP BY q.dead_letter_retention_seconds
     ) c
     CROSS JOIN LATERAL (SELECT * FROM queen._task_position('dead_letters', c.ids[1], c.settings) OFFSET 0) s
-    WHERE (SELECT min(l.failed_at) FROM queen.log_dlq l WHERE l.failed_at >= s.scanned_to) < c.before
+    WHERE s.scanned_to > c.before -- the clock has stepped back, so the position must follow
+       OR (SELECT min(l.failed_at) FROM queen.log_dlq l WHERE l.failed_at >= s.scanned_to) < c.before
     ORDER BY c.ids[1]
 $$;
 REVOKE ALL ON FUNCTION queen._dead_letter_lifetimes(timestamptz) FROM PUBLIC;

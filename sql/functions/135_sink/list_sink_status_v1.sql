@@ -9,6 +9,11 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off
 AS $$
+DECLARE
+    -- While this is in the future, so are the timestamps of new messages, and no window reaches them.
+    v_latest timestamptz := queen._clamp_time(queen._latest_clock());
+    v_soon timestamptz := clock_timestamp() + interval '1 minute';
+    v_stalled_at timestamptz := CASE WHEN v_latest > v_soon THEN queen._clock_stepped_back_at() END;
 BEGIN
     IF queen._tenant(p_tenant_id) <> queen._sink_tenant() THEN
         RETURN;
@@ -18,18 +23,23 @@ BEGIN
         CASE
             WHEN w.missing THEN 'missing'
             WHEN NOT l.enabled THEN 'paused'
+            WHEN c.ahead THEN 'failing'
             WHEN greatest(l.next_due_at, l.lease_until, q.created_at) < clock_timestamp() - interval '5 minutes'
                 THEN 'stopped'
             ELSE coalesce(a.failure, 'ok')
         END,
         a.destination, a.owner, queen._clamp_time(nullif(a.archived_until, 'epoch')),
         CASE WHEN w.missing THEN 0
-            ELSE queen._age_seconds(coalesce(nullif(a.archived_until, 'epoch'), q.created_at)) END::bigint,
+            ELSE queen._age_seconds(least(coalesce(nullif(a.archived_until, 'epoch'), q.created_at), v_stalled_at))
+        END::bigint,
         a.windows, a.records, a.bytes,
         a.records_lost + (
             SELECT coalesce(sum(x.records), 0)::bigint FROM queen.sink_losses x
             WHERE x.queue = a.queue AND x.sink = a.sink),
-        coalesce(q.retention_sink_hold = a.sink, false), a.last_commit_at, a.last_error, a.last_error_at,
+        coalesce(q.retention_sink_hold = a.sink, false), a.last_commit_at,
+        CASE WHEN c.ahead THEN format('the database clock stepped back, and the sink waits until %s; if the clock is '
+            'right now, call queen.repair_clock_v1()', queen._utc(c.until)) ELSE a.last_error END,
+        CASE WHEN c.ahead THEN coalesce(v_stalled_at, clock_timestamp()) ELSE a.last_error_at END,
         a.safe_time_held_by
     FROM queen.sink_queues a
     CROSS JOIN LATERAL (
@@ -41,6 +51,9 @@ BEGIN
         OFFSET 0
     ) q ON true
     CROSS JOIN LATERAL (SELECT q.created_at IS NULL AND NOT queen._sink_is_active(a) AS missing) w
+    CROSS JOIN LATERAL (
+        SELECT t.until, t.until > v_soon AS ahead FROM greatest(v_latest, queen._clamp_time(a.archived_until)) t (until)
+    ) c
     ORDER BY a.sink, a.queue;
 END $$;
 COMMENT ON FUNCTION queen.list_sink_status_v1(uuid) IS

@@ -38,7 +38,10 @@ BEGIN
         RETURN NEXT r_out;
         RETURN;
     END IF;
+    -- If the clock is ahead only for a moment, no mark may record it, and later messages would lie behind the pointer.
+    PERFORM queen._raise_clock_floor(v_began);
     r_safe := queen._safe_time(r_out.t_start);
+    r_safe.safe_time := least(r_safe.safe_time, v_began);
     r_next := queen._next_sink_window(p_sink, p_queue, r_out.t_start, r_safe.safe_time, p_target_bytes,
         queen._task_period(p_max_window_ms));
 
@@ -82,7 +85,8 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_pointer queen.kv := queen._sink_value(p_sink, p_queue, 'committed');
     v_intent jsonb := (queen._sink_value(p_sink, p_queue, 'intent')).value;
-    r_out queen.sink_window_row := ROW('wait', 0, r_pointer.version, 1, NULL, 'epoch', '', '', '', '');
+    r_out queen.sink_window_row := ROW('wait', 0, r_pointer.version, 1, NULL, 'epoch', '', '', '', '',
+        (r_pointer.value ? 'rewound') IS TRUE);
 BEGIN
     IF r_pointer.version IS NULL THEN
         SELECT a.archived_until INTO r_out.t_start FROM queen.sink_queues a

@@ -1,6 +1,5 @@
 /*
- * Reports a stopped settler, unsettled partitions, overdue or paused tasks, unreclaimed deleted queues and a clock
- * that has stepped back.
+ * Reports a stopped settler, unsettled partitions, overdue or paused tasks and unreclaimed deleted queues.
  *
  * Bounds:    the tasks; partitions whose head is not settled.
  */
@@ -24,14 +23,6 @@ LANGUAGE sql VOLATILE AS $$
     FROM queen.log_partitions p
     WHERE NOT p.settled AND p.last_write_at < clock_timestamp() - p_late
     HAVING count(*) > 0
-    UNION ALL
-    SELECT
-        'clock', 'error', format('database %s', current_database()),
-        format('the clock stepped back: the last clock mark is %s s ahead; new messages use that time meanwhile',
-            ceil(extract(epoch FROM queen._clamp_time(m.at) - clock_timestamp()))),
-        format('SELECT pg_sleep(%s);', ceil(extract(epoch FROM queen._clamp_time(m.at) - clock_timestamp())))
-    FROM mark m
-    WHERE m.at > clock_timestamp() + interval '1 second'
     UNION ALL
     SELECT
         'maintenance', 'warning', format('task %s', l.task), 'it is paused on all servers',

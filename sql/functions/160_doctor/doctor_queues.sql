@@ -86,10 +86,9 @@ LANGUAGE sql VOLATILE AS $$
     SELECT
         'retention', 'warning', queen._queue_label(q),
         format('the first message of %s is from the future (latest: %s), which blocks deletion by age until then. '
-            'The statements delete the first segment of each', queen._pluralize(count(*), 'partition'),
+            'If the clock is right, the statement moves it to the present', queen._pluralize(count(*), 'partition'),
             queen._utc(max(p.oldest_live_at))),
-        string_agg(format('SELECT queen.log_retention_step_v1(%L, p_age_before => ''infinity'', p_max_rows => 1);',
-            p.id), E'\n' ORDER BY p.id)
+        'SELECT queen.repair_clock_v1();'
     FROM queen.queues q
     JOIN queen.log_partitions p ON p.queue_id = q.id
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)

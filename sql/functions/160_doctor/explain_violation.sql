@@ -18,6 +18,7 @@ LANGUAGE sql STABLE AS $$
             ('dead letter', 'a dead letter refers to a message that was never stored'),
             ('hash', 'a deduplication entry does not match its transaction id'),
             ('head', 'the partition does not end at its last segment'),
+            ('hidden', 'a group''s pops do not find a partition with pending messages'),
             ('id range', 'the deduplication index records the wrong range of transaction ids'),
             ('ids', 'message ids do not follow the timestamps'),
             ('last write', 'the time of the last push is wrong, so pops can miss the partition'),

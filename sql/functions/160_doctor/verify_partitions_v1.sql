@@ -35,6 +35,7 @@ BEGIN
         queen._explain_violation(v.check_name, v.finding)
     FROM (
         SELECT * FROM queen._verify_partitions(CASE WHEN p_from_offset <= 0 THEN v_ids ELSE '{}' END)
+        UNION ALL SELECT * FROM queen._verify_searches(CASE WHEN p_from_offset <= 0 THEN v_ids ELSE '{}' END)
         UNION ALL SELECT * FROM queen._verify_segments(v_ids, p_from_offset, p_to_offset)
         UNION ALL SELECT * FROM queen._verify_hash_rows(v_ids, p_from_offset, p_to_offset)
         UNION ALL SELECT * FROM queen._verify_frames(v_ids, p_from_offset, p_to_offset)

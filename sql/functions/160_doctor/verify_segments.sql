@@ -21,7 +21,10 @@ LANGUAGE sql STABLE AS $$
                 x.partition_id, x.base_offset, x.end_offset, x.created_at, x.id_base, x.frames, x.bytes,
                 x.orig_bytes, x.cum_bytes, x.offsets IS NOT NULL AS rewritten, x.end_offset - x.base_offset + 1 AS span,
                 lag(x.end_offset) OVER w AS before_end, lag(x.created_at) OVER w AS before_at,
-                lag(x.cum_bytes) OVER w AS before_cum, lag(x.id_base) OVER w AS before_id
+                lag(x.cum_bytes) OVER w AS before_cum,
+                coalesce(x.original_created_at, x.created_at) AS id_at,
+                -- A segment whose timestamp was repaired keeps its ids, which are ahead of later ones.
+                lag(CASE WHEN x.original_created_at IS NULL THEN x.id_base END) OVER w AS before_id
             FROM queen.log_segments x
             WHERE x.partition_id = p.id AND x.base_offset < p_to
               -- Include the segment before the range, to compare the first one with it.
@@ -59,11 +62,11 @@ LANGUAGE sql STABLE AS $$
            OR s.bytes > s.orig_bytes OR (NOT s.rewritten AND s.bytes <> s.orig_bytes)
         UNION ALL
         SELECT 'ids', format('id base %s is no UUIDv7 of the stamp %s, or not above %s before it', s.id_base,
-            s.created_at, s.before_id)
+            s.id_at, s.before_id)
         WHERE ('x' || left(replace(s.id_base::text, '-', ''), 12))::bit(48)::bigint
-            <> floor(extract(epoch FROM s.created_at) * 1000)
+            <> floor(extract(epoch FROM s.id_at) * 1000)
            OR ('x' || substr(s.id_base::text, 16, 3))::bit(12)::integer
-               <> extract(microseconds FROM s.created_at)::bigint % 1000
+               <> extract(microseconds FROM s.id_at)::bigint % 1000
            OR substr(s.id_base::text, 15, 1) <> '7' OR substr(s.id_base::text, 20, 1) NOT IN ('8', '9', 'a', 'b')
            OR right(s.id_base::text, 5) <> '00000' OR s.before_id >= s.id_base
         UNION ALL

@@ -139,6 +139,8 @@ BEGIN
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;
+    PERFORM queen.log_repair_searches_step_v1();
+    COMMIT;
     PERFORM queen.log_release_task_v1('retention', v_fence, true);
     COMMIT;
 END $$;

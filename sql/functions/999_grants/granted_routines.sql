@@ -68,6 +68,7 @@ LANGUAGE sql STABLE AS $$
                 'log_release_task_v1', 'log_reclaim_step_v1', 'log_retention_due_v1', 'log_cleanup_partitions_step_v1',
                 'log_purge_metrics_step_v1', 'log_walk_watermarks_step_v1', 'get_retention_preview_v1',
                 'get_retention_series_v1', 'log_purge_many_hashes_step_v1', 'log_advance_compaction_step_v1']),
+            ('queen_admin', ARRAY['repair_clock_v1', 'log_repair_searches_step_v1']),
             ('queen_reader', ARRAY['get_timeline_v1', 'get_replication_v1']),
             ('queen_writer', ARRAY['get_timeline_v1']),
             ('queen_admin', ARRAY['get_timeline_v1', 'get_replication_v1']),

@@ -1,0 +1,112 @@
+/*
+ * Gives the segments from the future the timestamps p_now + 1 microsecond, + 2 and so on, and returns their number.
+ * Within a queue they keep their order, also relative to the pointers of sinks, so each is still archived exactly once.
+ * Updating a segment takes longer than a microsecond, so the clock has passed these times by the commit.
+ *
+ * Locks:     the caller has called _stop_writers, and holds the pointers.
+ */
+CREATE OR REPLACE FUNCTION queen._repair_message_times(p_now timestamptz) RETURNS bigint
+LANGUAGE plpgsql VOLATILE
+SET plan_cache_mode = force_custom_plan AS $$
+DECLARE
+    v_ids uuid[] := ARRAY(
+        SELECT p.id FROM queen.log_partitions p
+        -- The partition row can be two seconds behind its last segment.
+        WHERE greatest(p.last_write_at + interval '2 seconds', p.last_stamp, p.oldest_live_at, p.created_at) > p_now);
+    v_segments bigint;
+BEGIN
+    PERFORM queen._repair_sink_pointers(v_ids, p_now);
+    UPDATE queen.log_segments s
+    SET created_at = p_now + f.rank * interval '1 microsecond',
+        original_created_at = coalesce(s.original_created_at, s.created_at)
+    FROM queen._future_segments(v_ids, p_now) f
+    WHERE s.partition_id = f.partition_id AND s.base_offset = f.base_offset;
+    GET DIAGNOSTICS v_segments = ROW_COUNT;
+    UPDATE queen.log_txns t
+    SET created_at = coalesce((
+        SELECT s.created_at FROM queen.log_segments s
+        JOIN queen.log_partitions p ON p.id = s.partition_id AND s.base_offset >= p.log_start
+        WHERE s.partition_id = t.partition_id AND s.base_offset = t.base_offset), p_now)
+    WHERE t.partition_id = ANY (v_ids) AND t.created_at > p_now;
+    UPDATE queen.log_dirty d SET created_at = p_now WHERE d.partition_id = ANY (v_ids) AND d.created_at > p_now;
+    UPDATE queen.log_compaction c SET due_at = p_now WHERE c.partition_id = ANY (v_ids) AND c.due_at > p_now;
+    UPDATE queen.log_partitions p
+    SET last_stamp = h.stamp, last_write_at = date_trunc('second', coalesce(h.stamp, p_now)),
+        oldest_live_at = w.live_at, oldest_txn_at = w.txn_at, created_at = least(p.created_at, p_now)
+    FROM queen.log_partitions o
+    CROSS JOIN LATERAL queen._oldest_times(o.id, o.log_start, o.txns_start) w
+    CROSS JOIN LATERAL (
+        SELECT coalesce((
+            SELECT s.created_at FROM queen.log_segments s
+            WHERE s.partition_id = o.id AND s.base_offset >= o.log_start
+            ORDER BY s.base_offset DESC LIMIT 1), CASE WHEN o.last_stamp > p_now THEN p_now ELSE o.last_stamp END) AS stamp
+    ) h
+    WHERE o.id = ANY (v_ids) AND p.id = o.id;
+    PERFORM queen._record_queue_changes(ARRAY(
+        SELECT DISTINCT p.queue_id FROM queen.log_partitions p WHERE p.id = ANY (v_ids)));
+    RETURN v_segments;
+END $$;
+REVOKE ALL ON FUNCTION queen._repair_message_times(timestamptz) FROM PUBLIC;
+
+-- Returns the visible segments of the given partitions that are stamped after p_now, with the rank of each timestamp. A
+-- sink follows a queue's name, so a deleted queue and its successor are ranked together.
+CREATE OR REPLACE FUNCTION queen._future_segments(p_partition_ids uuid[], p_now timestamptz)
+RETURNS TABLE (tenant_id uuid, queue text, partition_id uuid, base_offset bigint, created_at timestamptz, rank bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT q.tenant_id, q.name, h.id, s.base_offset, s.created_at,
+           dense_rank() OVER (PARTITION BY q.tenant_id, q.name ORDER BY s.created_at)
+    FROM queen.partition_head h
+    JOIN queen.queues q ON q.id = h.queue_id
+    CROSS JOIN LATERAL (
+        SELECT x.base_offset, x.created_at FROM queen.log_segments x
+        WHERE x.partition_id = h.id AND x.created_at > p_now AND x.base_offset >= (
+            SELECT CASE WHEN h.oldest_live_at > p_now THEN h.log_start
+                ELSE queen._first_base_since(h.id, h.log_start, h.head_offset, p_now) END)
+        OFFSET 0
+    ) s
+    WHERE h.id = ANY (p_partition_ids)
+$$;
+REVOKE ALL ON FUNCTION queen._future_segments(uuid[], timestamptz) FROM PUBLIC;
+
+/*
+ * Moves each sink's pointer that lies in the future to just after the new timestamp of the last segment before it. Call
+ * it before the segments are changed. This includes the pointers of other programs that hold a queue's messages.
+ *
+ * The next window of such a sink can begin before the previous one ended. The pointer notes that for its manifest.
+ */
+CREATE OR REPLACE FUNCTION queen._repair_sink_pointers(p_partition_ids uuid[], p_now timestamptz) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    WITH pointer AS MATERIALIZED (
+        SELECT s.tenant_id, s.queue, s.sink, k.key, queen._sink_time(k.value -> 'tEnd') AS at
+        FROM (
+            SELECT queen._sink_tenant() AS tenant_id, a.queue, a.sink FROM queen.sink_queues a
+            UNION
+            SELECT q.tenant_id, q.name, q.retention_sink_hold FROM queen.queues q WHERE q.retention_sink_hold <> ''
+        ) s
+        JOIN queen.kv k ON k.tenant_id = s.tenant_id AND k.namespace = 'queen-s3'
+            AND k.key = queen._sink_key(s.sink, s.queue, 'committed')
+    ),
+    moved AS MATERIALIZED (
+        SELECT p.tenant_id, p.queue, p.sink, p.key, p_now + (coalesce(max(f.rank), 0) + 1) * interval '1 microsecond' AS at
+        FROM pointer p
+        LEFT JOIN queen._future_segments(p_partition_ids, p_now) f
+            ON f.tenant_id = p.tenant_id AND f.queue = p.queue AND f.created_at < p.at
+        WHERE p.at > p_now
+        GROUP BY p.tenant_id, p.queue, p.sink, p.key
+    )
+    UPDATE queen.kv k
+    SET value = k.value || jsonb_build_object('rewound', true, 'tEnd', CASE jsonb_typeof(k.value -> 'tEnd')
+            WHEN 'number' THEN to_jsonb((extract(epoch FROM m.at) * 1000000)::bigint)
+            ELSE to_jsonb(queen._utc(m.at)) END),
+        version = DEFAULT
+    FROM moved m
+    WHERE k.tenant_id = m.tenant_id AND k.namespace = 'queen-s3' AND k.key = m.key;
+    UPDATE queen.sink_queues a
+    SET planned_end = NULL, registered_at = least(a.registered_at, p_now),
+        archived_until = coalesce(queen._sink_time((queen._sink_value(a.sink, a.queue, 'committed')).value -> 'tEnd'),
+            least(a.archived_until, p_now))
+    WHERE greatest(a.archived_until, a.planned_end, a.registered_at) > p_now;
+    UPDATE queen.sink_losses l SET first_at = least(l.first_at, p_now), last_at = p_now WHERE l.last_at > p_now;
+END $$;
+REVOKE ALL ON FUNCTION queen._repair_sink_pointers(uuid[], timestamptz) FROM PUBLIC;

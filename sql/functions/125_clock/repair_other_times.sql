@@ -1,0 +1,83 @@
+-- The functions in this file are the smaller parts of repair_clock_v1. A period that began after p_now, such as a lease,
+-- begins again at p_now, so that it never ends early.
+
+-- Makes the maintenance tasks due that last ran in the future, and ends their claims. The fence keeps a holder that is
+-- still running from doing harm. A sink's runs are at most minutes apart.
+CREATE OR REPLACE FUNCTION queen._repair_task_times(p_now timestamptz) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    UPDATE queen.maintenance_leases l
+    SET next_due_at = least(l.next_due_at, p_now), lease_until = NULL, holder = NULL,
+        last_start_at = CASE WHEN l.last_start_at > p_now THEN p_now ELSE l.last_start_at END,
+        last_end_at = CASE WHEN l.last_end_at > p_now THEN p_now ELSE l.last_end_at END
+    WHERE greatest(l.last_start_at, l.last_end_at) > p_now
+       OR l.next_due_at > p_now + queen._task_period(l.period_ms) + interval '5 minutes'
+       OR l.lease_until > p_now + queen._task_lease_ms(l.period_ms, false) * interval '1 ms';
+END $$;
+REVOKE ALL ON FUNCTION queen._repair_task_times(timestamptz) FROM PUBLIC;
+
+/*
+ * Repairs scan watermarks, subscriptions, leases, back-offs and activity.
+ *
+ * Locks:     the changed rows. Cursors and activity SKIP LOCKED, because their holders may be waiting for this call.
+ */
+CREATE OR REPLACE FUNCTION queen._repair_group_times(p_now timestamptz) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    DELETE FROM queen.consumer_watermarks w WHERE w.last_empty_scan_at > p_now;
+    UPDATE queen.log_consumers c
+    SET lease_expires_at = c.lease_expires_at - greatest(c.claimed_at - p_now, '0'),
+        lease_acquired_at = c.lease_acquired_at - greatest(c.claimed_at - p_now, '0'),
+        retry_at = c.retry_at - greatest(c.claimed_at - p_now, '0'),
+        claimed_at = c.claimed_at - greatest(c.claimed_at - p_now, '0'),
+        created_at = least(c.created_at, p_now)
+    WHERE c.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.log_consumers x WHERE greatest(x.claimed_at, x.created_at) > p_now
+        FOR NO KEY UPDATE SKIP LOCKED));
+    UPDATE queen.group_activity a
+    SET last_active_at = p_now, leased_until = a.leased_until - (a.last_active_at - p_now), round_started_at = NULL,
+        scan_held = NULL, scan_write_at = NULL, scan_stamp = NULL
+    WHERE a.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.group_activity x WHERE x.last_active_at > p_now AND isfinite(x.last_active_at)
+        FOR NO KEY UPDATE SKIP LOCKED));
+    -- A subscription time that is not after the registration was read from the clock. A later one is the user's choice.
+    UPDATE queen.consumer_groups_metadata m
+    SET subscription_timestamp = CASE WHEN m.subscription_timestamp BETWEEN p_now AND m.created_at THEN p_now
+            ELSE m.subscription_timestamp END,
+        created_at = least(m.created_at, p_now),
+        cursors_deleted_at = CASE WHEN m.cursors_deleted_at > p_now THEN p_now ELSE m.cursors_deleted_at END
+    WHERE greatest(m.created_at, m.cursors_deleted_at) > p_now;
+    UPDATE queen.label_subscriptions l
+    SET subscription_timestamp = CASE l.subscription_mode WHEN 'new' THEN least(l.subscription_timestamp, p_now)
+            ELSE l.subscription_timestamp END,
+        subscribed_at = p_now
+    WHERE l.subscribed_at > p_now;
+    UPDATE queen.former_subscriptions f SET expires_at = p_now + queen._return_period()
+    WHERE f.expires_at > p_now + queen._return_period();
+END $$;
+REVOKE ALL ON FUNCTION queen._repair_group_times(timestamptz) FROM PUBLIC;
+
+-- Repairs queues, dead letters, keys and the positions of maintenance. Timers stay, because their time may have been
+-- given as an absolute one. So do counters that existed before, because an increment does not renew their expiry.
+CREATE OR REPLACE FUNCTION queen._repair_other_times(p_now timestamptz) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    UPDATE queen.queues q
+    SET created_at = least(q.created_at, p_now),
+        deleted_at = CASE WHEN q.deleted_at > p_now THEN p_now ELSE q.deleted_at END
+    WHERE greatest(q.created_at, q.deleted_at) > p_now;
+    UPDATE queen.log_dlq d SET failed_at = p_now WHERE d.failed_at > p_now;
+    UPDATE queen.kv k
+    SET expires_at = k.expires_at - (k.updated_at - p_now), updated_at = p_now, created_at = least(k.created_at, p_now)
+    WHERE k.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.kv x
+        WHERE x.updated_at > p_now AND (x.created_at > p_now OR jsonb_typeof(x.value) <> 'number')
+        FOR NO KEY UPDATE SKIP LOCKED));
+    -- Maintenance would take these rows for recent changes until the clock has reached them.
+    UPDATE queen.queue_changes c SET changed_at = p_now WHERE c.changed_at > p_now;
+    UPDATE queen.retention_history h SET executed_at = p_now WHERE h.executed_at > p_now;
+    DELETE FROM queen.maintenance_scans s WHERE s.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.maintenance_scans x WHERE greatest(x.scanned_to, x.started_at) > p_now
+        FOR UPDATE SKIP LOCKED));
+END $$;
+REVOKE ALL ON FUNCTION queen._repair_other_times(timestamptz) FROM PUBLIC;
