@@ -1,7 +1,10 @@
 package console_test
 
 import (
+	"io"
 	"net/http"
+	"net/http/cookiejar"
+	"net/http/httptest"
 	"net/url"
 	"strings"
 	"testing"
@@ -54,4 +57,30 @@ func TestConsoleSetting(t *testing.T) {
 	}
 	_, err := api.ConfigFromEnv(func(name string) (string, bool) { return "readonly", name == "REGENT_CONSOLE" })
 	require.ErrorContains(t, err, "REGENT_CONSOLE must be on, read-only or off")
+}
+
+// Browsers share cookies among the ports of a host.
+func TestServersOnOneHostKeepSeparateLogins(t *testing.T) {
+	s := newSite(t, requireKeys)
+	jar, err := cookiejar.New(nil)
+	require.NoError(t, err)
+	browser := http.Client{Jar: jar}
+	page := func(r *http.Response, err error) string {
+		require.NoError(t, err)
+		defer r.Body.Close()
+		body, err := io.ReadAll(r.Body)
+		require.NoError(t, err)
+		return string(body)
+	}
+	var consoles []string
+	for _, role := range []string{"read-only", "admin"} {
+		server := httptest.NewServer(s.handler)
+		t.Cleanup(server.Close)
+		consoles = append(consoles, server.URL+"/console/")
+		page(browser.PostForm(server.URL+"/console/login", url.Values{"token": {s.newKey(role, "")}}))
+	}
+	require.Contains(t, page(browser.Get(consoles[0])), "read-only-key")
+	page(browser.PostForm(consoles[0]+"logout", nil))
+	require.NotContains(t, page(browser.Get(consoles[0])), "read-only-key")
+	require.Contains(t, page(browser.Get(consoles[1])), "admin-key")
 }

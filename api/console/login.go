@@ -2,6 +2,7 @@ package console
 
 import (
 	"net/http"
+	"net/url"
 	"regexp"
 	"strings"
 
@@ -26,8 +27,16 @@ func tokenOf(r *http.Request) string {
 	return cookieValue(r, tokenCookie)
 }
 
+// cookieName adds the port of the request, because browsers share cookies among the ports of a host.
+func cookieName(r *http.Request, name string) string {
+	if port := (&url.URL{Host: r.Host}).Port(); port != "" {
+		return name + "_" + port
+	}
+	return name
+}
+
 func cookieValue(r *http.Request, name string) string {
-	if cookie, err := r.Cookie(name); err == nil {
+	if cookie, err := r.Cookie(cookieName(r, name)); err == nil {
 		return cookie.Value
 	}
 	return ""
@@ -37,7 +46,7 @@ func cookieValue(r *http.Request, name string) string {
 // browser limits it to the directory of the request: /console, including a proxy's prefix.
 func (r *request) setCookie(w http.ResponseWriter, name, value string) {
 	cookie := &http.Cookie{
-		Name: name, Value: value, HttpOnly: true, SameSite: http.SameSiteLaxMode,
+		Name: cookieName(r.Request, name), Value: value, HttpOnly: true, SameSite: http.SameSiteLaxMode,
 		Secure: r.TLS != nil || strings.HasPrefix(r.Header.Get("Origin"), "https:"),
 	}
 	if value == "" {
