@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/db"
 	"regent.local/regent/workers"
 )
 
@@ -55,5 +56,31 @@ func TestLoopDoesNotBackOffWhileDisconnected(t *testing.T) {
 		loop.Run(ctx)
 		require.Equal(t, 60, attempts)
 		require.Equal(t, 2, strings.Count(log.String(), "step failed"))
+	})
+}
+
+// failingTimers is a database in which every timer step fails.
+type failingTimers struct {
+	db.Querier
+	attempts []time.Time
+}
+
+func (q *failingTimers) FireTimersStep(context.Context, db.FireTimersStepParams) ([]db.TimerFireRow, error) {
+	q.attempts = append(q.attempts, time.Now())
+	return nil, &pgconn.PgError{Code: "53100"}
+}
+
+// Timers fire within about a second of the end of a fault, however long it lasted. The clock is simulated.
+func TestTimersRetryEverySecond(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+		defer cancel()
+		var log strings.Builder
+		q := &failingTimers{}
+		workers.Timers(q, workers.TimerConfig{Every: 100 * time.Millisecond}, nil, slog.New(slog.NewTextHandler(&log, nil))).Run(ctx)
+		last := len(q.attempts) - 1
+		require.InDelta(t, 1, q.attempts[last].Sub(q.attempts[last-1]).Seconds(), 0.1)
+		require.Less(t, strings.Count(log.String(), "step failed"), 20)
 	})
 }

@@ -4,6 +4,7 @@
 package workers
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -39,11 +40,13 @@ type Loop struct {
 	Jitter time.Duration
 	// Timeout bounds one step; 0 means no bound but the loop's context.
 	Timeout time.Duration
+	// MaxBackoff limits the pause after repeated failures; 0 means 30 seconds.
+	MaxBackoff time.Duration
 	// Lease, if set, restricts the loop to one server at a time. See Singleton.
 	Lease *Lease
 	// Step is the work.
 	Step Step
-	// Log receives a debug line for each run and a warning for each failure.
+	// Log receives a debug line for each run and warnings about failures.
 	Log *slog.Logger
 }
 
@@ -66,8 +69,8 @@ func newLoop(name string, every time.Duration, log *slog.Logger, step func(conte
 }
 
 const (
-	// maxBackoff bounds the pause after repeated failures.
-	maxBackoff = 30 * time.Second
+	// defaultMaxBackoff is also the interval at which a lasting failure is logged.
+	defaultMaxBackoff = 30 * time.Second
 	// reconnectPause replaces the back-off while the database is unreachable, so that work resumes soon after a failover.
 	reconnectPause = time.Second
 )
@@ -81,7 +84,8 @@ func (l *Loop) Run(ctx context.Context) {
 	}
 }
 
-// runUntilSuccess repeats a failed run until ctx ends. It logs an unreachable database once per maxBackoff.
+// runUntilSuccess repeats a failed run until ctx ends. It logs the first failures, and later ones or an
+// unreachable database once per defaultMaxBackoff.
 func (l *Loop) runUntilSuccess(ctx context.Context) {
 	var logged time.Time
 	backoff := l.backoff()
@@ -94,7 +98,7 @@ func (l *Loop) runUntilSuccess(ctx context.Context) {
 		if !disconnected {
 			pause, _ = backoff.Next()
 		}
-		if !disconnected || time.Since(logged) >= maxBackoff {
+		if !disconnected && failures <= 3 || time.Since(logged) >= defaultMaxBackoff {
 			logged = time.Now()
 			l.Log.Warn("maintenance step failed", "loop", l.Name, "failures", failures, "error", err)
 		}
@@ -150,9 +154,9 @@ func (l *Loop) once(ctx context.Context) (Result, error) {
 	return l.Step(ctx)
 }
 
-// backoff doubles the interval after each consecutive failure, up to maxBackoff, and adds the loop's jitter.
+// backoff doubles the interval after each consecutive failure, up to MaxBackoff, and adds the loop's jitter.
 func (l *Loop) backoff() retry.Backoff {
-	doubling := retry.WithCappedDuration(maxBackoff, retry.NewExponential(max(2*l.Every, time.Nanosecond)))
+	doubling := retry.WithCappedDuration(cmp.Or(l.MaxBackoff, defaultMaxBackoff), retry.NewExponential(max(2*l.Every, time.Nanosecond)))
 	return retry.BackoffFunc(func() (time.Duration, bool) {
 		pause, stop := doubling.Next()
 		return pause + l.jitter(), stop

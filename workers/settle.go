@@ -19,10 +19,12 @@ const (
 // Settle returns the loop that records clock marks and writes the heads of idle partitions to their rows. Any number of
 // servers may run it, because the steps skip locked rows.
 func Settle(q db.Querier, log *slog.Logger) *Loop {
-	return newLoop("settle", settleEvery, log, func(ctx context.Context) (db.StepRow, error) {
+	loop := newLoop("settle", settleEvery, log, func(ctx context.Context) (db.StepRow, error) {
 		if _, err := q.MarkClock(ctx); err != nil {
 			return db.StepRow{}, fmt.Errorf("mark the clock: %w", err)
 		}
 		return q.SettleHeadsStep(ctx, settleRows, int32(settleQuiet/time.Second))
 	})
+	loop.MaxBackoff = settleEvery // without new clock marks, safeTime on a standby stops
+	return loop
 }

@@ -25,7 +25,7 @@ func Timers(q db.Querier, cfg TimerConfig, observe func([]db.TimerFireRow), log 
 		BackoffMinMs: int32(cmp.Or(cfg.BackoffMin, time.Second).Milliseconds()),
 		BackoffMaxMs: int32(cmp.Or(cfg.BackoffMax, time.Minute).Milliseconds()),
 	}
-	return newLoop("timers", cfg.Every, log, func(ctx context.Context) (db.StepRow, error) {
+	loop := newLoop("timers", cfg.Every, log, func(ctx context.Context) (db.StepRow, error) {
 		step := db.StepRow{Done: true}
 		rows, err := q.FireTimersStep(ctx, args)
 		for _, row := range rows {
@@ -41,4 +41,6 @@ func Timers(q db.Querier, cfg TimerConfig, observe func([]db.TimerFireRow), log 
 		}
 		return step, err
 	})
+	loop.MaxBackoff = max(cfg.Every, time.Second) // every pause makes due timers later
+	return loop
 }
