@@ -287,7 +287,7 @@ func TestLeaseExtensionNeverRefuses(t *testing.T) {
 		require.Equal(t, got.NewExpiresAt, got.LeaseExpiresAt)
 		return got
 	}
-	for _, body := range []string{``, `{}`, `{"seconds":null}`, `{"seconds":"x"}`, `{"seconds":1.5}`, `not json`, `[]`, `{"seconds":60} x`, `{"seconds":-5}`, `{"seconds":0}`} {
+	for _, body := range []string{``, `{}`, `{"seconds":null}`, `{"seconds":"x"}`, `not json`, `[]`, `{"seconds":60} x`, `{"seconds":-5}`, `{"seconds":0}`} {
 		began := time.Now()
 		ts.sql(`UPDATE queen.log_consumers SET lease_expires_at = clock_timestamp() + interval '40 s'`)
 		got := extend(body)
@@ -298,6 +298,18 @@ func TestLeaseExtensionNeverRefuses(t *testing.T) {
 			want = 40 // one second from now would shorten it
 		}
 		lasts(want, began, body)
+	}
+	for body, want := range map[string]int{`{"seconds":120.0}`: 120, `{"seconds":1.5e2}`: 150, `{"seconds":199.5}`: 200, `{"seconds":"300"}`: 300} {
+		began := time.Now()
+		ts.sql(`UPDATE queen.log_consumers SET lease_expires_at = clock_timestamp() + interval '40 s'`)
+		extend(body)
+		lasts(want, began, body)
+	}
+	for body, want := range map[string]string{
+		``: `^$`, `{"seconds":null}`: `^$`, `{"seconds":9}`: `^$`, `{"second":9}`: `"second".*seconds`,
+		`{"seconds":"10m"}`: `seconds must be a number.*60 seconds`, `{"seconds":"NaN"}`: `must be a number`, `seconds=9`: `bad body.*60 seconds`,
+	} {
+		require.Regexp(t, want, ts.post("/api/v1/lease/"+m.LeaseID+"/extend", body).Header.Get("Regent-Warning"), body)
 	}
 	began := time.Now()
 	extend(`{"seconds":500}`)

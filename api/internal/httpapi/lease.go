@@ -1,12 +1,16 @@
 package httpapi
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"math"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/go-json-experiment/json/jsontext"
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
@@ -26,6 +30,7 @@ const defaultExtension = 60
 type extendInput struct {
 	LeaseID string `path:"leaseId" doc:"The value from the popped message." example:"01890a5d-ac96-7000-8000-7d9f3b1e4a52"`
 	RawBody []byte
+	memberWarnings
 }
 
 func (h *leaseHandler) register(api huma.API) {
@@ -70,7 +75,7 @@ func (h *leaseHandler) extendLeases(ctx context.Context, in *extendLeasesInput) 
 func (h *leaseHandler) extendLease(ctx context.Context, in *extendInput) (*rawReply, error) {
 	var row db.LeaseRow
 	if codec.CheckID(in.LeaseID) == "" {
-		args := db.ExtendLeaseParams{LeaseID: in.LeaseID, Seconds: extension(in.RawBody), TenantID: auth.Tenant(ctx)}
+		args := db.ExtendLeaseParams{LeaseID: in.LeaseID, Seconds: in.seconds(), TenantID: auth.Tenant(ctx)}
 		err := h.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
 			row, err = q.ExtendLease(ctx, args)
 			return err
@@ -82,24 +87,35 @@ func (h *leaseHandler) extendLease(ctx context.Context, in *extendInput) (*rawRe
 	return &rawReply{ContentType: "application/json", Body: renderExtension(in.LeaseID, row)}, nil
 }
 
-// extension returns the requested seconds, or the default for any body that it cannot read.
-func extension(body []byte) int32 {
-	s := codec.NewScanner(body)
-	seconds := int64(defaultExtension)
+// seconds returns the requested length. Queen MQ clients rely on an extension never being rejected, so a body that
+// cannot be read gets the default and a warning.
+func (in *extendInput) seconds() int32 {
+	if len(bytes.TrimSpace(in.RawBody)) == 0 {
+		return defaultExtension
+	}
+	s, seconds := codec.NewScanner(in.RawBody), int32(defaultExtension)
 	err := s.Document(func(name string) error {
 		if name != "seconds" {
 			return s.Skip()
 		}
 		text, err := s.Raw()
-		if n, bad := strconv.ParseInt(text, 10, 64); bad == nil {
-			seconds = n
+		if err != nil || text == "null" {
+			return err
 		}
-		return err
+		number := jsontext.Value(strings.Trim(text, `"`))
+		if number.Kind() != '0' || !number.IsValid() {
+			return wire.BadField(name, "must be a number")
+		}
+		n, _ := strconv.ParseFloat(strings.TrimSpace(string(number)), 64) // a number out of range becomes an infinity
+		seconds = int32(min(max(math.Ceil(n), 1), math.MaxInt32))
+		return nil
 	})
 	if err != nil {
+		in.response.AppendHeader(warningHeader, fmt.Sprintf("%v; the lease is extended by %d seconds", err, defaultExtension))
 		return defaultExtension
 	}
-	return int32(min(max(seconds, 1), 1<<31-1))
+	in.warnOf(s.Unknown(), []string{"seconds"})
+	return seconds
 }
 
 func renderExtension(lease string, row db.LeaseRow) []byte {
