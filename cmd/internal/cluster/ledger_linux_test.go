@@ -95,40 +95,49 @@ func (l *ledger) startClients(s *server) {
 	})
 }
 
-// startMirror copies the queue by offset through a read-only server.
+// startMirror copies the queue by offset through a read-only server. A standby also shows pushes that were never
+// confirmed and that a failover discards, so the mirror starts again on each new timeline.
 func (l *ledger) startMirror(s *server) {
 	l.readers.Go(func() {
+		var timeline int64
 		for ; l.reading.Err() == nil; time.Sleep(500 * time.Millisecond) {
-			for partition, numbers := range l.fetch(s, l.snapshot(l.mirrored)) {
-				l.record(l.mirrored, partition, numbers...)
+			switch response := l.fetch(s, l.snapshot(l.mirrored)); response.Timeline {
+			case 0: // the request failed, or the standby is disconnected
+			case timeline:
+				for _, entry := range response.Entries {
+					assert.Contains(l.t, []string{"", "REPLICA_LAG"}, entry.Error)
+					for _, record := range entry.Records {
+						l.record(l.mirrored, entry.Partition, record.Payload)
+					}
+				}
+			default:
+				timeline = response.Timeline
+				l.mu.Lock()
+				clear(l.mirrored)
+				l.mu.Unlock()
 			}
 		}
 	})
 }
 
-// fetch returns messages that follow those in have, or none if the request fails.
-func (l *ledger) fetch(s *server, have sequences) sequences {
+type fetchResponse struct {
+	Timeline int64
+	Entries  []struct {
+		Partition, Error string
+		Records          []struct{ Payload int }
+	}
+}
+
+// fetch returns the messages that follow those in have, or an empty response if the request fails.
+func (l *ledger) fetch(s *server, have sequences) (response fetchResponse) {
 	var entries []string
 	for _, partition := range l.partitions {
 		entries = append(entries, fmt.Sprintf(`{"queue":%q,"partition":%q,"offset":%d}`, queue, partition, len(have[partition])))
 	}
-	var response struct {
-		Entries []struct {
-			Partition, Error string
-			Records          []struct{ Payload int }
-		}
-	}
 	if status, body := request(s.address, "/api/v1/fetch", `{"entries":[`+strings.Join(entries, ",")+`]}`); status == http.StatusOK {
 		assert.NoError(l.t, json.Unmarshal(body, &response))
 	}
-	got := sequences{}
-	for _, entry := range response.Entries {
-		assert.Contains(l.t, []string{"", "REPLICA_LAG"}, entry.Error)
-		for _, record := range entry.Records {
-			got[entry.Partition] = append(got[entry.Partition], record.Payload)
-		}
-	}
-	return got
+	return response
 }
 
 // awaitProgress waits for a further confirmation to every producer, so that the next fault meets all of them.
