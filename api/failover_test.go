@@ -32,9 +32,9 @@ func (rs *replicaSet) onBothHosts(change func(*Config)) *testServer {
 	return newTestServerOn(rs.t, standby, change)
 }
 
-func (rs *replicaSet) await(what string, condition func() bool) {
-	rs.t.Helper()
-	require.Eventually(rs.t, condition, time.Minute, 20*time.Millisecond, what)
+func (ts *testServer) await(what string, condition func() bool) {
+	ts.t.Helper()
+	require.Eventually(ts.t, condition, time.Minute, 20*time.Millisecond, what)
 }
 
 // timelines returns the timelines that fetch and partitions/changed report.

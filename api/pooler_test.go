@@ -72,6 +72,63 @@ func TestWorksBehindATransactionPooler(t *testing.T) {
 	require.Equal(t, http.StatusOK, two.send("DELETE", "/api/v1/resources/queues/q", "").Status)
 }
 
+// A pooler's backend continues a push after the pooler has exited. The push must not commit once the server has sent
+// it again. In session mode, nothing in the server's configuration says that there is a pooler.
+func TestPushIsStoredOnceWhenThePoolerRestarts(t *testing.T) {
+	t.Parallel()
+	const sessionMode = `pool_mode = session
+default_pool_size = 20
+ignore_startup_parameters = client_min_messages,default_transaction_isolation,statement_timeout,lock_timeout,idle_in_transaction_session_timeout
+`
+	for name, c := range map[string]struct {
+		settings, execMode string
+		spool              bool
+	}{
+		"session mode":              {sessionMode, "cache_statement", false},
+		"session mode with a spool": {sessionMode, "cache_statement", true},
+		"transaction mode":          {"", "cache_describe", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			db := dbtest.New(t)
+			pooler := dbtest.StartPoolerWith(t, db.Pool.Config().ConnConfig, c.settings)
+			ts := newTestServerOn(t, db, withoutListener, func(cfg *Config) {
+				cfg.DatabaseURL, cfg.ExecMode, cfg.PoolSize, cfg.AcquireTimeout = pooler.DSN(db.Name), c.execMode, 8, time.Minute
+				if c.spool {
+					cfg.BufferDir = t.TempDir()
+				}
+			})
+			ts.pushOne("q", "p", "0")
+			release := sync.OnceFunc(ts.holdPartition("q", "p"))
+			defer release()
+			answer := make(chan reply, 1)
+			go func() {
+				r, _ := ts.try(t.Context(), "POST", "/api/v1/push", `{"items":[{"queue":"q","partition":"p","payload":1}]}`)
+				answer <- r
+			}()
+			first := ts.blocked()
+			pooler.Kill()
+			pooler.Start()
+			if c.spool {
+				require.Contains(t, string((<-answer).Body), "buffered")
+				go func() {
+					for t.Context().Err() == nil && ts.maintenance().BufferedMessages > 0 {
+						_, _, _ = ts.DrainSpool(t.Context())
+					}
+					answer <- reply{Status: http.StatusCreated}
+				}()
+			}
+			ts.await("the push is sent again", func() bool { return ts.blocked() != first })
+			release()
+			require.Equal(t, http.StatusCreated, (<-answer).Status)
+			ts.await("the first push ends", func() bool {
+				return ts.count(fmt.Sprintf(`SELECT count(*) FROM pg_stat_activity WHERE pid = %d`, first)) == 0
+			})
+			require.Equal(t, []string{"0", `"held"`, "1"}, ts.storedIn("q"))
+		})
+	}
+}
+
 // Behind a pooler, notifications arrive over a direct connection if one is configured. With or without them, a waiting
 // pop is woken and does not have to poll.
 func TestWakeUpsBehindATransactionPooler(t *testing.T) {

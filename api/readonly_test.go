@@ -1,6 +1,7 @@
 package api
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -105,4 +106,62 @@ func TestStandbyReportsLag(t *testing.T) {
 	reader.sql(`SELECT pg_wal_replay_resume()`)
 	require.Contains(t, string((<-fetched).Body), `"payload":2`)
 	rs.await("ready", ready)
+}
+
+// A mistyped name must not look like a delay that will pass.
+func TestStandbyThatIsCurrentReportsAnUnknownQueue(t *testing.T) {
+	t.Parallel()
+	rs := newReplicaSet(t)
+	reader := rs.onBothHosts(func(c *Config) { c.ReadOnly = true })
+	for path, body := range map[string]string{
+		"/api/v1/fetch":              `{"entries":[{"queue":"typo","offset":0}]}`,
+		"/api/v1/partitions/changed": `{"entries":[{"queue":"typo"}]}`,
+	} {
+		rs.await(path, func() bool {
+			rs.pushOne("q", "p", "0")
+			rs.awaitReplay(reader)
+			return strings.Contains(string(reader.post(path, body).Body), "UNKNOWN_TOPIC_OR_PARTITION")
+		})
+	}
+	for _, call := range []string{`read_v1('typo')`, `read_v1('q', 'typo')`, `partitions_changed_v1('typo')`} {
+		rs.await(call, func() bool {
+			rs.pushOne("q", "p", "0")
+			rs.awaitReplay(reader)
+			_, err := reader.db.Pool.Exec(t.Context(), "SELECT queen."+call)
+			return err != nil && strings.Contains(err.Error(), "QN404")
+		})
+	}
+	require.Contains(t, string(reader.post("/api/v1/fetch", `{"entries":[{"queue":"q","offset":9}]}`).Body), "REPLICA_LAG")
+}
+
+// A commit that waits for the synchronous standby is already visible on other standbys, but not yet on the primary.
+// A reader that falls back to the primary must not be told that the offset it has reached is out of range.
+func TestPrimaryCanBeBehindAStandby(t *testing.T) {
+	t.Parallel()
+	rs := newReplicaSet(t)
+	onStandby := rs.onBothHosts(func(c *Config) { c.ReadOnly = true })
+	onPrimary := newTestServerOn(t, rs.db, func(c *Config) { c.ReadOnly = true })
+	fetch := func(ts *testServer, offset int) string {
+		return string(ts.post("/api/v1/fetch", fmt.Sprintf(`{"entries":[{"queue":"q","offset":%d}]}`, offset)).Body)
+	}
+	waitFor := func(names string, synchronous int) {
+		rs.sql(`ALTER SYSTEM SET synchronous_standby_names = '` + names + `'`)
+		rs.sql(`SELECT pg_reload_conf()`)
+		rs.await(names, func() bool {
+			return rs.count(`SELECT synchronous_standbys FROM queen.get_replication_v1()`) == synchronous
+		})
+	}
+	rs.pushOne("q", "Default", "0")
+	require.Contains(t, fetch(onPrimary, 2), "OFFSET_OUT_OF_RANGE")
+
+	waitFor("absent", 0)
+	pusher := rs.db.Session(t, "pusher")
+	pusher.Go(`SELECT queen.push_v1('q', '1')`)
+	rs.await("the standby has it", func() bool { return strings.Contains(fetch(onStandby, 1), `"payload":1`) })
+	rs.await("the commit waits", func() bool { return rs.count(`SELECT waiting_commits FROM queen.get_replication_v1()`) > 0 })
+	require.Contains(t, fetch(onPrimary, 2), "REPLICA_LAG")
+
+	waitFor("*", 1)
+	require.NoError(t, pusher.Wait(t))
+	require.NotContains(t, fetch(onPrimary, 2), "error")
 }

@@ -12,6 +12,16 @@ import (
 	"github.com/google/uuid"
 )
 
+const abandonPush = `-- name: AbandonPush :exec
+SELECT queen.log_abandon_push_v1(p_call_id => $1::bigint)
+`
+
+// AbandonPush prevents the push with this CallID from committing, unless it already has.
+func (q *Queries) AbandonPush(ctx context.Context, callID int64) error {
+	_, err := q.db.Exec(ctx, abandonPush, callID)
+	return err
+}
+
 const ack = `-- name: Ack :many
 SELECT item, success, error, lease_released, dlq, noop, conflated FROM queen.log_ack_v2(
     p_partition_ids => $1::uuid[],
@@ -810,7 +820,8 @@ SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, firs
     p_tenant_id => $9::uuid,
     p_trace_ids => ($10::queen.opt_text[])::text[],
     p_producer_subs => ($11::queen.opt_text[])::text[],
-    p_sealed => $12::boolean[])
+    p_sealed => $12::boolean[],
+    p_call_id => $13::bigint)
 `
 
 type PushParams struct {
@@ -826,6 +837,7 @@ type PushParams struct {
 	TraceIds       []*string
 	ProducerSubs   []*string
 	Sealed         []bool
+	CallID         *int64
 }
 
 // Push stores groups of messages. Group g is Counts[g] consecutive items for (Queues[g], Partitions[g]).
@@ -843,6 +855,7 @@ func (q *Queries) Push(ctx context.Context, arg PushParams) ([]PushRow, error) {
 		arg.TraceIds,
 		arg.ProducerSubs,
 		arg.Sealed,
+		arg.CallID,
 	)
 	if err != nil {
 		return nil, err

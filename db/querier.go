@@ -13,6 +13,8 @@ import (
 )
 
 type Querier interface {
+	// AbandonPush prevents the push with this CallID from committing, unless it already has.
+	AbandonPush(ctx context.Context, callID int64) error
 	// Ack acknowledges messages by transaction id. Group g is Counts[g] consecutive items with the same partition,
 	// consumer group and lease.
 	Ack(ctx context.Context, arg AckParams) ([]AckRow, error)

@@ -78,7 +78,13 @@ const (
 	setupTimeout = 30 * time.Second
 	// asyncCommitKey marks a connection whose user chose synchronous_commit=off.
 	asyncCommitKey = "regent.asyncCommit"
+	// directKey marks a connection whose process ID is that of its backend.
+	directKey = "regent.direct"
 )
+
+// Direct reports whether conn is known to have a backend of its own, with the process ID that it announces. A pooler
+// announces a made-up one, even in session mode.
+func Direct(conn *pgconn.PgConn) bool { return conn.CustomData()[directKey] == true }
 
 // setup prepares each new session.
 type setup struct {
@@ -90,7 +96,7 @@ type setup struct {
 // A pooler announces a process ID of its own, so $3 identifies a direct connection.
 // synchronous_commit is also set when it is on, so that a reload cannot turn it off.
 const setupQuery = `
-	SELECT pg_catalog.set_config(s.key, s.value, false)
+	SELECT pg_catalog.pg_backend_pid() = $3::bigint, pg_catalog.count(pg_catalog.set_config(s.key, s.value, false))
 	FROM (
 		SELECT key, value FROM pg_catalog.json_each_text($1::json)
 		UNION ALL
@@ -105,8 +111,10 @@ func (s setup) run(ctx context.Context, conn *pgconn.PgConn) error {
 	conn.CustomData()[asyncCommitKey] = s.explicitCommit && cmp.Or(s.settings["synchronous_commit"], "off") == "off"
 	settings, _ := json.Marshal(s.settings) // strings always encode
 	args := [][]byte{settings, fmt.Append(nil, s.explicitCommit), fmt.Append(nil, conn.PID()), fmt.Append(nil, s.dedicated)}
-	if _, err := conn.ExecParams(ctx, setupQuery, args, nil, nil, nil).Close(); err != nil {
-		return fmt.Errorf("set up the session: %w", err)
+	result := conn.ExecParams(ctx, setupQuery, args, nil, nil, nil).Read()
+	if result.Err != nil {
+		return fmt.Errorf("set up the session: %w", result.Err)
 	}
+	conn.CustomData()[directKey] = string(result.Rows[0][0]) == "t"
 	return nil
 }

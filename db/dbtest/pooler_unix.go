@@ -60,6 +60,12 @@ func findPooler(t testing.TB) string {
 // StartPooler starts a pooler in front of the given server.
 func StartPooler(t testing.TB, target *pgx.ConnConfig) *Pooler {
 	t.Helper()
+	return StartPoolerWith(t, target, "")
+}
+
+// StartPoolerWith is StartPooler with further lines for pgbouncer.ini, which override the usual ones.
+func StartPoolerWith(t testing.TB, target *pgx.ConnConfig, overrides string) *Pooler {
+	t.Helper()
 	path := findPooler(t)
 	dir, err := os.MkdirTemp("", "regent-pooler-")
 	require.NoError(t, err)
@@ -85,7 +91,7 @@ server_login_retry = 1
 logfile = %[3]s/log
 pidfile = %[3]s/pid
 `, target.Host, target.Port, dir)
-	require.NoError(t, os.WriteFile(filepath.Join(dir, "ini"), []byte(settings), 0o644))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "ini"), []byte(settings+overrides), 0o644))
 	p.Start()
 	return p
 }

@@ -42,8 +42,13 @@ func CheckReplicated(ctx context.Context, conn *pgx.Conn) error {
 // commits an empty WAL record, because a transaction that writes nothing does not wait. Every error
 // matches dberr.ErrNotReplicated.
 func AwaitReplication(ctx context.Context, conn *pgx.Conn) error {
-	_, err := conn.Exec(ctx, `SELECT pg_catalog.pg_logical_emit_message(true, 'regent', ''::text)
-		WHERE pg_catalog.current_setting('synchronous_standby_names') <> ''`)
+	// Two statements, because PostgreSQL checks the privilege to call a function even if no row needs it.
+	var synchronous bool
+	err := conn.QueryRow(ctx, `SELECT pg_catalog.current_setting('synchronous_standby_names') <> ''
+		AND pg_catalog.current_setting('synchronous_commit') NOT IN ('off', 'local')`).Scan(&synchronous)
+	if err == nil && synchronous {
+		_, err = conn.Exec(ctx, `SELECT pg_catalog.pg_logical_emit_message(true, 'regent', ''::text)`)
+	}
 	if err != nil {
 		// The cause is not wrapped: it must not make the preceding call look safe to retry.
 		return fmt.Errorf("%w: %v", dberr.ErrNotReplicated, err)

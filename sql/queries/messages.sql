@@ -12,7 +12,12 @@ SELECT * FROM queen.log_push_v1(
     p_tenant_id => @tenant_id::uuid,
     p_trace_ids => (@trace_ids::queen.opt_text[])::text[],
     p_producer_subs => (@producer_subs::queen.opt_text[])::text[],
-    p_sealed => @sealed::boolean[]);
+    p_sealed => @sealed::boolean[],
+    p_call_id => sqlc.narg(call_id)::bigint);
+
+-- name: AbandonPush :exec
+-- AbandonPush prevents the push with this CallID from committing, unless it already has.
+SELECT queen.log_abandon_push_v1(p_call_id => @call_id::bigint);
 
 -- name: FindPush :many
 -- FindPush returns the segments stored by the push with this nonce, or none if it did not commit.

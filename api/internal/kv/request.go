@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"unicode/utf8"
 
 	jsonv2 "github.com/go-json-experiment/json"
@@ -27,8 +28,8 @@ type Batch struct {
 	Cost       quota.Call
 	Unknown    []string // member names that are ignored
 
-	kinds        []string // the op member of each operation
-	alwaysWrites bool     // it has an unconditional put
+	kinds []string // the op member of each operation
+	wrote bool     // its last execution changed a key
 }
 
 // Len returns the number of operations. A nil Batch has none.
@@ -125,7 +126,6 @@ func (b *Batch) add(op operation) {
 	var kind string
 	_ = jsonv2.Unmarshal(op["op"], &kind) // the stored functions reject an invalid one
 	b.kinds = append(b.kinds, kind)
-	b.alwaysWrites = b.alwaysWrites || kind == "put" && op["expect"] == nil
 	switch kind {
 	case "put", "putIfAbsent", "incr":
 		b.Cost.KVWrite = true
@@ -136,4 +136,15 @@ func (b *Batch) add(op operation) {
 	default:
 		b.Cost.KVRead = true
 	}
+}
+
+// record notes whether results show a changed key. A delete that only finds its key absent reports version 0.
+func (b *Batch) record(results []byte) {
+	type outcome struct {
+		Applied bool  `json:"applied"`
+		Version int64 `json:"version"`
+	}
+	var outcomes []outcome
+	b.wrote = b.Cost.KVWrite && jsonv2.Unmarshal(results, &outcomes) == nil &&
+		slices.ContainsFunc(outcomes, func(o outcome) bool { return o.Applied && o.Version > 0 })
 }

@@ -59,6 +59,7 @@ func (s *Store) Apply(ctx context.Context, tenant uuid.UUID, b *Batch) (results 
 	began := time.Now()
 	err = s.run(ctx, tenant, b, func(ctx context.Context, q db.Querier) (err error) {
 		results, err = q.ApplyKVWithLimits(ctx, db.ApplyKVWithLimitsParams{Operations: b.Operations, Limits: b.Limits, TenantID: tenant})
+		b.record(results)
 		return err
 	})
 	s.Count(b, results, err)
@@ -134,7 +135,7 @@ func (s *Store) run(ctx context.Context, tenant uuid.UUID, b *Batch, fn func(con
 func (s *Store) write(ctx context.Context, b *Batch, fn func(context.Context, db.Querier) error) error {
 	return s.pool.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 		err := fn(ctx, db.New(connect.UTF8(conn)))
-		if err == nil && !b.alwaysWrites || Precondition(err) != nil {
+		if err == nil && !b.wrote || Precondition(err) != nil {
 			return cmp.Or(s.pool.AwaitReplication(ctx, conn), err)
 		}
 		return err

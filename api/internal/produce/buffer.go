@@ -123,7 +123,7 @@ func (p *Producer) buffer(batches []*pushBatch, unknown *unknownCommitError) {
 		accepted = append(accepted, b)
 		var commit *spool.UnknownCommit
 		if unknown != nil {
-			commit = &spool.UnknownCommit{Nonce: unknown.nonces[i], PID: unknown.pid, Started: unknown.started}
+			commit = &spool.UnknownCommit{Nonce: unknown.nonces[i], PID: unknown.call.pid, CallID: unknown.call.id, Started: unknown.call.started}
 		}
 		records = append(records, p.spoolRecords(b, commit)...)
 	}

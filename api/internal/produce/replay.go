@@ -211,7 +211,8 @@ func (p *Producer) withoutStored(ctx context.Context, records []*spool.Record) (
 	if r.UnknownCommit == nil {
 		return records, nil
 	}
-	rows, err := p.findStored(ctx, r.Tenant, []sentGroup{{r.Queue, r.Partition, r.UnknownCommit.Nonce}}, r.UnknownCommit.PID, r.UnknownCommit.Started)
+	call := sentCall{pid: r.UnknownCommit.PID, id: r.UnknownCommit.CallID, started: r.UnknownCommit.Started}
+	rows, err := p.findStored(ctx, r.Tenant, []sentGroup{{r.Queue, r.Partition, r.UnknownCommit.Nonce}}, call)
 	if err != nil {
 		return nil, err
 	}

@@ -13,16 +13,23 @@ import (
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/db"
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/session"
 )
 
+// sentCall identifies the database call of a push, which may still be running.
+type sentCall struct {
+	pid     uint32
+	id      *int64 // set if pid does not identify the backend
+	started time.Time
+}
+
 // unknownCommitError reports that a push got no response and may have committed.
 type unknownCommitError struct {
-	nonces  []int64 // one per group
-	pid     uint32  // the backend, which may still be running the push
-	started time.Time
-	cause   error
+	call   sentCall
+	nonces []int64 // one per group
+	cause  error
 }
 
 func (e *unknownCommitError) Error() string {
@@ -43,7 +50,11 @@ func (p *Producer) pushOnce(args db.PushParams) (rows []db.PushRow, err error) {
 	e := &unknownCommitError{nonces: args.Nonces}
 	sent := false
 	err = p.pool.CallConn(context.Background(), func(ctx context.Context, conn *pgx.Conn) (err error) {
-		e.pid, e.started, sent = conn.PgConn().PID(), time.Now(), true
+		e.call, sent = sentCall{pid: conn.PgConn().PID(), started: time.Now()}, true
+		if p.pooled(conn) {
+			e.call.id = &args.Nonces[0] // it is new for each attempt that may have committed
+		}
+		args.CallID = e.call.id
 		rows, err = db.New(conn).Push(ctx, args)
 		if err == nil && onlyDuplicates(rows) {
 			err = p.pool.AwaitReplication(ctx, conn)
@@ -77,7 +88,7 @@ type sentGroup struct {
 
 // findStored returns the segments that a push with an unknown outcome stored, after making sure
 // that it can no longer commit. Grp in each row is an index into groups.
-func (p *Producer) findStored(ctx context.Context, tenant uuid.UUID, groups []sentGroup, pid uint32, started time.Time) ([]db.FoundPushRow, error) {
+func (p *Producer) findStored(ctx context.Context, tenant uuid.UUID, groups []sentGroup, call sentCall) ([]db.FoundPushRow, error) {
 	args := db.FindPushesParams{TenantID: tenant}
 	for _, group := range groups {
 		args.Queues = append(args.Queues, group.queue)
@@ -86,11 +97,10 @@ func (p *Producer) findStored(ctx context.Context, tenant uuid.UUID, groups []se
 	}
 	var rows []db.FoundPushRow
 	err := p.pool.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
-		age := time.Since(started)
-		if err := p.fence(ctx, conn, pid, age); err != nil {
+		if err := p.fence(ctx, conn, call); err != nil {
 			return err
 		}
-		args.WithinSeconds = int32(min((age+clockLeeway).Seconds()+1, 1<<31-1))
+		args.WithinSeconds = int32(min((time.Since(call.started)+clockLeeway).Seconds()+1, 1<<31-1))
 		found, err := db.New(conn).FindPushes(ctx, args)
 		if err != nil {
 			return err
@@ -101,16 +111,24 @@ func (p *Producer) findStored(ctx context.Context, tenant uuid.UUID, groups []se
 	return rows, err
 }
 
-// fence terminates the backend of the push. A pooler hides which backend that is, so behind one it
-// waits for all running pushes.
-func (p *Producer) fence(ctx context.Context, conn *pgx.Conn, pid uint32, age time.Duration) error {
-	if pid == conn.PgConn().PID() {
-		return nil // the same session, or the same made-up pid of a pooler
-	}
-	if p.cfg.BehindPooler {
+// pooled reports whether conn may lead to a pooler.
+func (p *Producer) pooled(conn *pgx.Conn) bool {
+	return p.cfg.BehindPooler || !connect.Direct(conn.PgConn())
+}
+
+// fence returns once the call can no longer commit. A call on a direct connection has no id, because checking
+// one would slow down every push; its backend is terminated instead.
+func (p *Producer) fence(ctx context.Context, conn *pgx.Conn, call sentCall) error {
+	switch {
+	case call.id != nil:
+		return db.New(conn).AbandonPush(ctx, *call.id)
+	case p.pooled(conn):
+		// The spool has the call from an earlier release or another connection string.
 		return session.AwaitCalls(ctx, conn, "%log_push_v1(%")
+	case call.pid == conn.PgConn().PID():
+		return nil
 	}
-	return session.End(ctx, conn, pid, age)
+	return session.End(ctx, conn, call.pid, time.Since(call.started))
 }
 
 // resolve gives results to the items that a push with an unknown outcome stored. Items that stay
@@ -123,7 +141,7 @@ func (p *Producer) resolve(batches []*pushBatch, slots [][]*result, e *unknownCo
 	ctx, cancel := context.WithTimeout(context.Background(), p.cfg.AcquireTimeout)
 	defer cancel()
 	for {
-		rows, err := p.findStored(ctx, batches[0].Key.Tenant, groups, e.pid, e.started)
+		rows, err := p.findStored(ctx, batches[0].Key.Tenant, groups, e.call)
 		if err == nil {
 			return p.applyFound(batches, slots, rows)
 		}

@@ -56,6 +56,7 @@ type Item struct {
 type UnknownCommit struct {
 	Nonce   int64     `json:"nonce"`
 	PID     uint32    `json:"pid"`
+	CallID  *int64    `json:"call,omitempty"` // only for a push through a pooler
 	Started time.Time `json:"started"`
 }
 

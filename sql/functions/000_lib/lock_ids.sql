@@ -62,3 +62,10 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_query_id::text || ':' || p_partition_id::text COLLATE "C", 0)
 $$;
 REVOKE ALL ON FUNCTION queen._stream_state_lock(uuid, uuid) FROM PUBLIC;
+
+-- Orders the commit of a push and its abandonment.
+CREATE OR REPLACE FUNCTION queen._push_call_lock(p_call_id bigint) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT hashint8extended(p_call_id, 20)
+$$;
+REVOKE ALL ON FUNCTION queen._push_call_lock(bigint) FROM PUBLIC;

@@ -2,7 +2,7 @@
  * Calls log_find_push_v1 for each group of a push. It takes names, because the push itself may have created the
  * partition.
  *
- * Isolation: READ COMMITTED; the caller first makes sure that the push's backend has exited.
+ * Isolation: READ COMMITTED; the caller first makes sure that the push can no longer commit.
  * Bounds:    the segments written in the last p_within_seconds.
  * Raises:    QN400 for mismatched arrays.
  */

@@ -2,14 +2,15 @@
  * Pushes groups of messages for a server. Group g is p_counts[g] consecutive items for (p_queues[g], p_partitions[g]).
  * Missing queues and partitions are created. A group never stores a transaction id twice; across groups and calls, the
  * queue's deduplication window applies. p_nonces (42 random bits per group) lets log_find_push_v1 resolve an unknown
- * commit outcome.
+ * commit outcome. With a random p_call_id, log_abandon_push_v1 can stop the call; this needs READ COMMITTED.
  *
  * A group fails with QN409 if it has plaintext for an encrypted queue, or if p_sealed disagrees with the queue. Without
  * p_sealed, any payload shaped like an envelope counts as one.
  *
  * Locks:     missing queues in name order, missing partitions, then partitions in id order, FOR NO KEY UPDATE.
  * Isolation: any; above READ COMMITTED, a concurrent push causes 40001.
- * Raises:    QN400 for mismatched arrays or invalid names; 40001 if a partition is deleted concurrently.
+ * Raises:    QN400 for mismatched arrays or invalid names; 40001 if a partition is deleted concurrently; QN503 if
+ *            the call has been abandoned.
  */
 CREATE OR REPLACE FUNCTION queen.log_push_v1(
     p_queues text[],
@@ -23,7 +24,8 @@ CREATE OR REPLACE FUNCTION queen.log_push_v1(
     p_tenant_id uuid DEFAULT NULL,
     p_trace_ids text[] DEFAULT NULL,
     p_producer_subs text[] DEFAULT NULL,
-    p_sealed boolean[] DEFAULT NULL
+    p_sealed boolean[] DEFAULT NULL,
+    p_call_id bigint DEFAULT NULL
 ) RETURNS SETOF queen.push_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -46,13 +48,16 @@ BEGIN
         v_rows := queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces,
             p_skip_locked, queen._tenant(p_tenant_id), p_trace_ids, p_producer_subs, p_sealed);
     END IF;
+    IF p_call_id IS NOT NULL THEN
+        PERFORM queen._check_not_abandoned(p_call_id);
+    END IF;
     FOREACH r_row IN ARRAY coalesce(v_rows, '{}') LOOP
         RETURN NEXT r_row;
     END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.log_push_v1(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,
-    text[], text[], boolean[]) IS
+    text[], text[], boolean[], bigint) IS
 'Pushes groups of messages to partitions in one call. Returns one row per stored segment and one for the duplicates '
 'of each group.';
 REVOKE ALL ON FUNCTION queen.log_push_v1(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,
-    text[], text[], boolean[]) FROM PUBLIC;
+    text[], text[], boolean[], bigint) FROM PUBLIC;

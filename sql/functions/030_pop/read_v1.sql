@@ -2,7 +2,8 @@
  * Reads messages of one partition without writing anything.
  *
  * Bounds:    p_max_rows messages, at most 10,000.
- * Raises:    QN404 for an unknown queue or partition (QN503 on a standby); QN400 if p_max_rows is below 1.
+ * Raises:    QN404 for an unknown queue or partition, or QN503 if a standby cannot tell; QN400 if p_max_rows is
+ *            below 1.
  */
 CREATE OR REPLACE FUNCTION queen.read_v1(
     p_queue text,
@@ -27,7 +28,7 @@ BEGIN
     JOIN queen.partition_head h ON h.queue_id = q.id AND h.name = p_partition
     WHERE q.tenant_id = queen._current_tenant() AND q.name = p_queue AND q.deleted_at IS NULL;
     IF r_head.id IS NULL THEN
-        IF pg_is_in_recovery() THEN
+        IF queen._may_exist_elsewhere(queen._current_tenant(), p_queue, p_partition) THEN
             PERFORM queen._raise('QN503', 'the partition has not reached this standby, or does not exist');
         END IF;
         PERFORM queen._raise('QN404', 'Queue or partition not found', 'p_queue');

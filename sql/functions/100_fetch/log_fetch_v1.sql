@@ -44,6 +44,11 @@ BEGIN
         WHERE q.tenant_id = queen._tenant(p_tenant_id) AND q.name = p_queues[v_i] AND q.deleted_at IS NULL;
         r_out := queen._fetch_bounds(v_i - 1, r_head.queue_id IS NOT NULL, r_head.log_start, r_head.head_offset,
             p_offsets[v_i]);
+        IF (CASE WHEN r_head.queue_id IS NULL THEN queen._may_exist_elsewhere(queen._tenant(p_tenant_id), p_queues[v_i])
+            WHEN p_offsets[v_i] > r_out.high_watermark THEN queen._may_exist_elsewhere(queen._tenant(p_tenant_id),
+                p_queues[v_i], p_partitions[v_i], p_offsets[v_i]) END) THEN
+            r_out.error := 'REPLICA_LAG';
+        END IF;
         RETURN NEXT r_out;
         CONTINUE WHEN r_out.error IS NOT NULL OR r_out.high_watermark = p_offsets[v_i];
         v_max := least(greatest(coalesce(p_max_bytes[v_i], 1048576), 1), 8388608);
@@ -94,8 +99,7 @@ COMMENT ON FUNCTION queen.log_fetch_v1(text[], text[], bigint[], integer[], uuid
 'for each entry has the bounds of its log. From psql, read_v1 is more convenient.';
 REVOKE ALL ON FUNCTION queen.log_fetch_v1(text[], text[], bigint[], integer[], uuid) FROM PUBLIC;
 
--- Builds the first row of an entry: the log bounds and the error, if any. A standby cannot know whether a queue or
--- a later offset exists on the primary.
+-- Builds the first row of an entry: the log bounds and the error, if any.
 CREATE OR REPLACE FUNCTION queen._fetch_bounds(
     p_entry integer,
     p_known boolean,
@@ -111,7 +115,6 @@ BEGIN
     r_out.high_watermark := coalesce(p_head + 1, 0);
     r_out.log_start := coalesce(p_log_start, 0);
     r_out.error := CASE
-        WHEN (NOT p_known OR p_offset > r_out.high_watermark) AND pg_is_in_recovery() THEN 'REPLICA_LAG'
         WHEN NOT p_known THEN 'UNKNOWN_TOPIC_OR_PARTITION'
         WHEN p_offset < r_out.log_start OR p_offset > r_out.high_watermark THEN 'OFFSET_OUT_OF_RANGE'
     END;

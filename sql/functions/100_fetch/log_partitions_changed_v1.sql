@@ -54,8 +54,8 @@ BEGIN
         SELECT q.id INTO v_queue_id FROM queen.queues q
         WHERE q.tenant_id = queen._tenant(p_tenant_id) AND q.name = p_queues[v_i] AND q.deleted_at IS NULL;
         r_out.error := CASE
-            WHEN v_queue_id IS NULL AND pg_is_in_recovery() THEN 'REPLICA_LAG'
-            WHEN v_queue_id IS NULL THEN 'UNKNOWN_TOPIC_OR_PARTITION'
+            WHEN v_queue_id IS NULL THEN CASE WHEN queen._may_exist_elsewhere(queen._tenant(p_tenant_id), p_queues[v_i])
+                THEN 'REPLICA_LAG' ELSE 'UNKNOWN_TOPIC_OR_PARTITION' END
             WHEN p_afters[v_i] IS NOT NULL AND (
                 r_cursor.mode IS DISTINCT FROM CASE WHEN p_sinces[v_i] IS NULL THEN 'n' ELSE 't' END
                 OR r_cursor.queue_id <> v_queue_id::text) THEN 'BAD_CURSOR'

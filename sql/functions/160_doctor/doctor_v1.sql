@@ -40,6 +40,7 @@ BEGIN
         UNION ALL SELECT * FROM queen._doctor_sessions(p_old_seconds * interval '1 s')
         UNION ALL SELECT * FROM queen._doctor_slots(p_wal_bytes)
         UNION ALL SELECT * FROM queen._doctor_replication(v_late)
+        UNION ALL SELECT * FROM queen._doctor_standby_wait()
         UNION ALL SELECT * FROM queen._doctor_maintenance(v_late)
         UNION ALL SELECT * FROM queen._doctor_clock()
         UNION ALL SELECT * FROM queen._doctor_groups(v_tenant, p_stuck_seconds * interval '1 s')
