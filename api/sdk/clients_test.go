@@ -82,7 +82,8 @@ type toolChain struct {
 var (
 	node = toolChain{dir: "ts", build: []string{"npm", "run", "--silent", "pretest"},
 		fetch: [][]string{{"npm", "ci", "--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts"}}}
-	python = toolChain{dir: "python", fetch: [][]string{
+	// Without bytecode, which the environment may keep Python from writing, each worker takes seconds to start.
+	python = toolChain{dir: "python", build: []string{pythonProgram, "-m", "compileall", "-q", "regent"}, fetch: [][]string{
 		{"python3", "-c", "import sys; assert sys.version_info >= (3, 11)"},
 		{"python3", "-m", "venv", filepath.Dir(filepath.Dir(pythonProgram))},
 		{pythonProgram, "-m", "pip", "install", "--quiet", "-r", "test/requirements.txt"}}}

@@ -5,12 +5,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -22,15 +23,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api"
-	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/db/dbtest"
 )
 
 // waitLimit bounds every wait of a scenario. It is far below the workers' pop wait of one hour.
 const waitLimit = time.Minute
-
-// dropConnection, as fixture.outage, closes connections without a response.
-const dropConnection = -1
 
 // fixture is the database, server and worker process of one scenario in one language.
 type fixture struct {
@@ -40,11 +37,16 @@ type fixture struct {
 	url, gate string
 	pushed    int
 	worker    *exec.Cmd
-	// output holds what all workers printed, and a line for each request: "request PATH", and
-	// "delay MS" for the back-off that a failed ack asked for.
+	// output holds what all workers printed, and the lines of fixture.proxy.
 	output transcript
-	// outage, if not 0, is the status with which a proxy responds instead of the server.
+	// outage, if not 0, is the status with which the proxy responds instead of the server.
 	outage atomic.Int32
+	// released makes the proxy hide what the released servers do not have.
+	released atomic.Bool
+	// intercept, if set, sees each request first, and reports whether it has responded.
+	intercept atomic.Pointer[func(http.ResponseWriter, *request) bool]
+	// connections has the client address of each request as a key.
+	connections sync.Map
 }
 
 type transcript struct {
@@ -87,28 +89,6 @@ func newFixture(t *testing.T, l language) *fixture {
 	return f
 }
 
-func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Request) {
-	status := int(f.outage.Load())
-	body, _ := io.ReadAll(r.Body)
-	r.Body = io.NopCloser(bytes.NewReader(body))
-	f.output.addLine("request", r.URL.Path)
-	var request rest.AckBatchRequest
-	_ = json.Unmarshal(body, &request) // other requests have no acks
-	for _, ack := range request.Acknowledgments {
-		if ack.DefaultRetryAfterMs != nil {
-			f.output.addLine("delay", *ack.DefaultRetryAfterMs)
-		}
-	}
-	switch status {
-	case 0:
-		server.ServeHTTP(w, r)
-	case dropConnection:
-		panic(http.ErrAbortHandler)
-	default:
-		http.Error(w, "a proxy's page", status)
-	}
-}
-
 // query returns the only column of a statement's rows.
 func (f *fixture) query(sql string, args ...any) []string {
 	f.Helper()
@@ -128,6 +108,14 @@ func (f *fixture) push(partition string, actions ...string) {
 		f.pushed++
 		f.query(`SELECT status FROM queen.push_v1('q', $1, $2, $3)`, job{f.pushed, action}, partition, fmt.Sprint(f.pushed))
 	}
+}
+
+// spread pushes a job to each of n new partitions, in one transaction.
+func (f *fixture) spread(n int, action string) {
+	f.query(`SELECT r.status FROM (
+		SELECT array_agg(json_build_object('n', i, 'do', $3::text)) AS jobs, array_agg('p' || i) AS names, array_agg(i::text) AS ids
+		FROM generate_series($1::int + 1, $1 + $2::int) i) j, queen.push_many_v1('q', jobs, names, ids) r`, f.pushed, n, action)
+	f.pushed += n
 }
 
 func (f *fixture) start(cfg workerConfig) {
@@ -182,6 +170,28 @@ func (f *fixture) handled() string {
 func (f *fixture) await(n int, text string) {
 	f.Helper()
 	require.Eventually(f, func() bool { return strings.Count(f.output.String(), text) >= n }, waitLimit, 5*time.Millisecond, "%d times %q", n, text)
+}
+
+// awaitLine waits until a line that starts with word matches pattern.
+func (f *fixture) awaitLine(word, pattern string) {
+	f.Helper()
+	require.Eventually(f, func() bool { return f.count(word, pattern) > 0 }, waitLimit, 5*time.Millisecond, "%s %s", word, pattern)
+}
+
+// count returns the number of lines that start with word and whose rest matches pattern.
+func (f *fixture) count(word, pattern string) int {
+	matcher := regexp.MustCompile("^(" + pattern + ")$")
+	return len(slices.DeleteFunc(f.lines(word), func(rest string) bool { return !matcher.MatchString(rest) }))
+}
+
+// awaitLeases waits until the group holds n leases.
+func (f *fixture) awaitLeases(n int) {
+	f.Helper()
+	require.Eventually(f, func() bool { return f.leases() == n }, waitLimit, 5*time.Millisecond, "%d leases", n)
+}
+
+func (f *fixture) leases() int {
+	return len(f.query(`SELECT worker_id FROM queen.log_consumers WHERE worker_id IS NOT NULL`))
 }
 
 // awaitDone waits until the group's cursors have passed n messages.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -33,12 +34,14 @@ var languages = []language{
 
 const hourMs = 3_600_000
 
-// scenarios are what every client must do. The long ones use real time and default options.
-var scenarios = []struct {
+// A scenario is something that every client must do. The long ones use real time and default options.
+type scenario struct {
 	name string
 	long bool
 	run  func(*fixture)
-}{
+}
+
+var scenarios = []scenario{
 	{name: "the back-off grows with each attempt", run: func(f *fixture) {
 		f.push("a", "ok", "fail", "ok")
 		f.start(workerConfig{BackoffMs: 8})
@@ -183,6 +186,25 @@ var scenarios = []struct {
 		require.ElementsMatch(f, []string{`["é\"\\"] k`, `null`, `"text"`},
 			f.query(`SELECT concat_ws(' ', payload, key) FROM queen.log_segments, unnest(payloads, keys) AS m (payload, key)`))
 	}},
+	{name: "concurrent pushes reuse their connections", run: func(f *fixture) {
+		const callers, rounds = 30, 8
+		var arrived atomic.Int32
+		f.onRequest(func(http.ResponseWriter, *request) bool { // each round needs all its connections at once
+			for n := arrived.Add(1); arrived.Load() < (n+callers-1)/callers*callers && f.Context().Err() == nil; {
+				time.Sleep(time.Millisecond)
+			}
+			return false
+		})
+		f.start(workerConfig{Callers: callers, Rounds: rounds})
+		f.requireExit(0)
+		require.Len(f, f.lines("request"), callers*rounds)
+		connections := 0
+		for range f.connections.Range {
+			connections++
+		}
+		// A request can start before the connection of the previous one is back in the pool.
+		require.LessOrEqual(f, connections, 2*callers)
+	}},
 	{name: "five seconds of failures dead-letter nothing", long: true, run: func(f *fixture) {
 		for i := range 200 {
 			f.push(fmt.Sprint(i%10), "fail")
@@ -218,7 +240,7 @@ func (f *fixture) requireDelays(want ...int) {
 
 func TestScenarios(t *testing.T) {
 	t.Parallel()
-	for _, scenario := range scenarios {
+	for _, scenario := range slices.Concat(scenarios, leaseScenarios) {
 		for _, l := range languages {
 			t.Run(scenario.name+"/"+l.name, func(t *testing.T) {
 				t.Parallel()

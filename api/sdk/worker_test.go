@@ -14,6 +14,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	_ "github.com/jackc/pgx/v5/stdlib"
+	"golang.org/x/sync/errgroup"
 
 	"regent.local/regent/api/sdk/go"
 	"regent.local/regent/api/sdk/go/rest"
@@ -30,12 +31,15 @@ type workerConfig struct {
 	// Gate is the path of a file that the test creates to let handlers continue.
 	Gate string `json:"gate"`
 	// DSN makes the worker push in transactions instead of consuming.
-	DSN         string `json:"dsn,omitempty"`
-	Concurrency int    `json:"concurrency,omitempty"`
-	BackoffMs   int    `json:"backoffMs,omitempty"`
-	GraceMs     int    `json:"graceMs,omitempty"`
-	LeaseMs     int    `json:"leaseMs,omitempty"`
-	Tries       int    `json:"tries,omitempty"`
+	DSN string `json:"dsn,omitempty"`
+	// Callers makes the worker push instead: that many messages at once, in each of Rounds.
+	Callers     int `json:"callers,omitempty"`
+	Rounds      int `json:"rounds,omitempty"`
+	Concurrency int `json:"concurrency,omitempty"`
+	BackoffMs   int `json:"backoffMs,omitempty"`
+	GraceMs     int `json:"graceMs,omitempty"`
+	LeaseMs     int `json:"leaseMs,omitempty"`
+	Tries       int `json:"tries,omitempty"`
 }
 
 // job is the payload of a scenario's message. Do tells the handler what to do.
@@ -63,6 +67,9 @@ func runGoWorker(config string) error {
 	if err != nil {
 		return err
 	}
+	if cfg.Callers > 0 {
+		return cfg.pushConcurrently(ctx, c)
+	}
 	ms := func(n int) time.Duration { return time.Duration(n) * time.Millisecond }
 	return regent.Consume(ctx, c, "q", regent.Consumer{
 		Group: "g", Wait: time.Hour, Concurrency: cfg.Concurrency, Backoff: ms(cfg.BackoffMs), Grace: ms(cfg.GraceMs), Lease: ms(cfg.LeaseMs),
@@ -73,10 +80,10 @@ func runGoWorker(config string) error {
 			}
 			fmt.Println("hook -")
 		}),
-	}, cfg.handle)
+	}, func(ctx context.Context, m regent.Message[job]) error { return cfg.handle(ctx, c, m) })
 }
 
-func (cfg workerConfig) handle(ctx context.Context, m regent.Message[job]) error {
+func (cfg workerConfig) handle(ctx context.Context, c *regent.Client, m regent.Message[job]) error {
 	fmt.Println("run", m.Value.N, m.DeliveryAttempt)
 	gate := func() error { _, err := os.Stat(cfg.Gate); return err }
 	switch m.Value.Do {
@@ -94,11 +101,34 @@ func (cfg workerConfig) handle(ctx context.Context, m regent.Message[job]) error
 		return fmt.Errorf("%w: never", regent.ErrDead)
 	case "crash":
 		os.Exit(9)
+	case "slow":
+		time.Sleep(300 * time.Millisecond)
+	case "commit":
+		var tx regent.Transaction
+		tx.Ack(m.PoppedMessage)
+		_, err := c.Commit(ctx, &tx)
+		return err
 	case "wait":
 		for gate() != nil && ctx.Err() == nil {
 			time.Sleep(10 * time.Millisecond)
 		}
 		return ctx.Err()
+	}
+	return nil
+}
+
+func (cfg workerConfig) pushConcurrently(ctx context.Context, c *regent.Client) error {
+	for range cfg.Rounds {
+		var callers errgroup.Group
+		for n := range cfg.Callers {
+			callers.Go(func() error {
+				_, err := regent.Push(ctx, c, "q", regent.Item[int]{Value: n})
+				return err
+			})
+		}
+		if err := callers.Wait(); err != nil {
+			return err
+		}
 	}
 	return nil
 }

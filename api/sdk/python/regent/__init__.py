@@ -14,15 +14,16 @@ import httpx
 
 from . import _http, _steps, _transaction
 from ._async_client import AsyncRegent
-from ._consumer import Options, canceled
 from ._http import check
 from ._kv import KV, AsyncKV, Entry, WriteResult
+from ._options import Options
 from ._outbox import Pushed, push_in_transaction, push_in_transaction_async
 from ._streams import AsyncStream, Cycle, Stream
-from ._threads import BlockingConsumer
+from ._threads import BlockingWorker
 from ._timers import AsyncTimers, Timers
 from ._transaction import Transaction
 from ._types import DeadLetter, ErrorHook, Handler, Item, LeaseLost, Message, RegentError, RolledBack
+from ._worker import canceled
 from .rest.api.messages import push
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.push_result import PushResult
@@ -82,7 +83,7 @@ class Regent:
             queue=queue, handle=handle, group=group, batch=batch, wait=wait, lease=lease, start=start, stop=stop,
             concurrency=concurrency, backoff=backoff, grace=grace, on_error=on_error, tries=self._tries,
         )
-        BlockingConsumer(options, self.rest.get_httpx_client()).run_blocking()
+        BlockingWorker(options, self.rest.get_httpx_client()).run_blocking()
 
     def kv(self, namespace: str) -> KV:
         """Return one namespace of the key-value store."""

@@ -6,11 +6,12 @@ from typing import Self
 import httpx
 
 from . import _http, _steps, _transaction
-from ._consumer import Consumer, Options
 from ._kv import AsyncKV
+from ._options import Options
 from ._streams import AsyncStream
 from ._timers import AsyncTimers
 from ._types import ErrorHook, Handler, Item, RegentError
+from ._worker import Worker
 from .rest.api.messages import push
 from .rest.models.push_result import PushResult
 
@@ -75,7 +76,7 @@ class AsyncRegent:
             queue: The queue's name.
             handle: The handler. It must not block the event loop, which also renews the leases.
             group: The consumer group, or None for queue mode.
-            batch: The maximum number of messages per pop.
+            batch: The maximum number of messages that a pop takes from one partition.
             wait: How long one pop waits for messages.
             lease: How long a batch stays reserved if the process dies.
             start: Where a new group starts: "all" or "new".
@@ -90,7 +91,7 @@ class AsyncRegent:
             queue=queue, handle=handle, group=group, batch=batch, wait=wait, lease=lease, start=start, stop=stop,
             concurrency=concurrency, backoff=backoff, grace=grace, on_error=on_error, tries=self._tries,
         )  # fmt: skip
-        await Consumer(options, self.rest.get_async_httpx_client().request).run()
+        await Worker(options, self.rest.get_async_httpx_client().request).run()
 
     def kv(self, namespace: str) -> AsyncKV:
         """Return one namespace of the key-value store."""

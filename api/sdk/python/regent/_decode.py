@@ -5,25 +5,23 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from .rest.models.pop_response import PopResponse
-
 _TOKEN = re.compile(rb'"data":|"(?:[^"\\]++|\\.)*+"|[][{},]')
 _MESSAGE_DEPTH = 3  # {"messages": [{
 
 
-def decode_pop(content: bytes) -> PopResponse:
+def decode_pop(content: bytes) -> dict[str, Any]:
     """Decode a response. Where a payload cannot be decoded, the message's data is the exception.
 
     Python rejects some valid JSON: deep nesting and integers with thousands of digits.
     """
     try:
-        body = json.loads(content)
+        body: dict[str, Any] = json.loads(content)
     except (RecursionError, ValueError):
         parts = list(_split_at_payloads(content))
         body = json.loads(b"null".join(parts[::2]))
         for message, payload in zip(body["messages"], parts[1::2], strict=True):
             message["data"] = _decode_payload(payload)
-    return PopResponse.from_dict(body)
+    return body
 
 
 def _decode_payload(payload: bytes) -> Any:

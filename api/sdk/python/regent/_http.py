@@ -22,8 +22,9 @@ PUSH_TRIES = 8
 
 def new_client(url: str, token: str | None, timeout: float) -> AuthenticatedClient:
     """Return a client for the generated functions."""
-    # Every waiting pop holds a connection, so a limit could keep acks and renewals from being sent.
-    arguments = {"limits": httpx.Limits(max_connections=None, max_keepalive_connections=20)}
+    # Every waiting pop holds a connection, so a limit could keep acks and renewals from being sent. httpx examines
+    # all idle connections for each request, so keeping more of them would cost more than it saves.
+    arguments = {"limits": httpx.Limits(max_connections=None, max_keepalive_connections=100, keepalive_expiry=30)}
     if token:
         return AuthenticatedClient(base_url=url, token=token, timeout=httpx.Timeout(timeout), httpx_args=arguments)
     # The generated functions are annotated with AuthenticatedClient, but work with either class.

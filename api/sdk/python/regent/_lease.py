@@ -1,156 +1,57 @@
-"""Processes one popped batch: runs the handlers, renews the lease and sends the acks."""
+"""The state of one lease, and the acks for it."""
 
 import asyncio
-import inspect
-import random
-import re
-import traceback
-from typing import TYPE_CHECKING
+from typing import Any
 
-import httpx
+Popped = dict[str, Any]
+"""A message as the server sent it. It becomes a PoppedMessage only when its handler starts."""
 
-from ._types import DeadLetter, LeaseLost, Message, RegentError
-from ._waiting import Interrupted, interruptible, sleep
-from .rest.models.ack_batch_request import AckBatchRequest
-from .rest.models.ack_item import AckItem
-from .rest.models.pop_response import PopResponse
-from .rest.models.popped_message import PoppedMessage
-from .rest.types import UNSET
-
-if TYPE_CHECKING:
-    from ._consumer import Consumer
-
-_ACK_INTERVAL = 0.1  # how often completed messages are acknowledged while a batch is in progress
-_FINAL_ACK_TIMEOUT = 5  # how long an ack may take once the grace period is over
-_MAX_BACKOFF = 86_400  # the server takes the delay as 32 bits of milliseconds
-_MAX_ERROR_LENGTH = 4000
+Ack = dict[str, Any]
+"""An item of an ack request."""
 
 
 class Lease:
-    """One popped batch, which belongs to a single partition."""
+    """One popped batch, which belongs to a single partition. Times are those of time.monotonic."""
 
-    def __init__(self, consumer: "Consumer", popped: PopResponse):
-        self._consumer, self._popped = consumer, popped
-        self._pending: list[AckItem] = []
-        self._sending = asyncio.Lock()  # held during an ack request, so that acks arrive in order
-        self._finished = asyncio.Event()
-        self._abandoned = False  # the lease is lost or an ack has failed; no further handler starts
-        self._fatal: Exception | None = None
-        # If an id occurs twice, a retried ack of its first occurrence would complete the second.
-        self._ack_early = len({m.transaction_id for m in popped.messages}) == len(popped.messages)
+    def __init__(self, messages: list[Popped], separate: bool, ahead: bool, received: float):
+        self.id: str = messages[0]["leaseId"]
+        self.partition: str = messages[0]["partitionId"]
+        self.messages, self.received = messages, received
+        self.separate = separate  # the server marked the response with separateLeases, and so accepts acks by offset
+        self.ahead = ahead  # the pop had leaseAhead, so the lease may wait for a slot
+        # If a transaction id occurs twice, the batch cannot be acknowledged in parts, because a retried ack of the
+        # first occurrence would complete the second.
+        self.distinct = len({m["transactionId"] for m in messages}) == len(messages)
+        # A first message that has been delivered before may have crashed a consumer.
+        self.redelivered: bool = messages[0]["deliveryAttempt"] > 1
 
-    async def process(self) -> None:
-        """Handle and acknowledge the messages until one fails or the consumer stops."""
-        background = asyncio.gather(self._keep_renewing(), self._keep_flushing())
-        try:
-            last = await self._handle_all()
-        finally:
-            self._finished.set()
-            await background
-        self._pending.append(last)
-        await self._flush()
-        if self._fatal:
-            raise self._fatal
+        # An expiry counts toward the queue's maxDeliveries if the lease was not taken ahead or has been extended.
+        self.counts = not ahead
+        self.holds_slot = False
+        self.completed = 0  # the number of messages whose handler has succeeded
+        self.finished = False  # no further handler will run
+        self.ending: Ack | None = None  # for the first message that is not completed, if the lease ends early
+        self.abandoned = False  # the lease is lost or an ack has failed; nothing more is started or sent
+        self.superseded = False  # a later lease has shown all these messages to be done
 
-    async def _handle_all(self) -> AckItem:
-        """Return the ack that ends the lease. After any status but completed the server releases the rest."""
-        messages = self._popped.messages
-        for m in messages:
-            if self._consumer.stop_requested() or self._abandoned:
-                return _new_ack(m, "retry")
-            # delivery_attempt counts the attempts at the batch's first message.
-            ack = await self._handle_one(m, m.delivery_attempt if m is messages[0] else 1)
-            if ack.status != "completed" or m is messages[-1]:
-                break
-            async with self._sending:
-                self._pending.append(ack)
-            if self._ack_early and messages[0].delivery_attempt > 1:
-                await self._flush()  # the next message may have crashed the previous consumer
-            await asyncio.sleep(0)  # handlers that never suspend would otherwise block the other tasks
-        return ack
+        self.sent = 0  # the number of completed messages that have been put in a request
+        self.due = False  # there may be more to send
+        self.sending = False  # a request is in flight
+        self.answered: asyncio.Event | None = None  # set when nothing is due or in flight
 
-    async def _handle_one(self, m: PoppedMessage, attempt: int) -> AckItem:
-        consumer = self._consumer
-        try:
-            if isinstance(m.data, Exception):  # see decode_pop
-                raise m.data
-            result = await consumer.call_handler(Message(m.data, m))
-            if inspect.isawaitable(result):
-                await interruptible(result, consumer.canceled)
-        except (Exception, asyncio.CancelledError) as error:  # a handler may await a task that was canceled
-            if (task := asyncio.current_task()) and task.cancelling() and isinstance(error, asyncio.CancelledError):
-                consumer.cancel()  # the event loop is shutting down
-            if consumer.canceled.is_set():
-                await consumer.report("handler canceled", error, m)
-                return _new_ack(m, "retry")
-            await consumer.report("handler failed", error, m)
-            ack = _new_ack(m, "dlq" if isinstance(error, DeadLetter) else "failed")
-            ack.error = _error_text(error)
-            if ack.status == "failed":
-                ack.default_retry_after_ms = _backoff_ms(consumer.options.backoff, attempt)
-            return ack
-        return _new_ack(m, "completed")
+        self.renewed = received
+        self.renewing = False
 
-    async def _keep_flushing(self) -> None:
-        while self._ack_early and await sleep(_ACK_INTERVAL, self._finished):
-            await self._flush()
+    def follows(self, earlier: "Lease") -> bool:
+        """Report whether this lease begins after the end of an earlier lease of its partition."""
+        first, last = self.messages[0].get("offset"), earlier.messages[-1].get("offset")
+        return first is not None and last is not None and first > last
 
-    async def _flush(self) -> None:
-        """Send the pending acks. Retry until the grace period is over, and always make one attempt."""
-        consumer = self._consumer
-        async with self._sending:
-            if not self._pending or self._abandoned:
-                return
-            body = AckBatchRequest(acknowledgments=self._pending, consumer_group=consumer.options.group or UNSET)
-            self._pending = []
-            try:
-                response = await consumer.retry(
-                    lambda: consumer.request("POST", "/api/v1/ack/batch", json=body.to_dict()),
-                    consumer.canceled,
-                    _FINAL_ACK_TIMEOUT,
-                )
-            except (RegentError, httpx.TransportError, Interrupted) as error:
-                await self._abandon("ack failed", error)
-                self._fatal = None if consumer.canceled.is_set() else error
-                return
-            for result in response.json():
-                if not result["success"]:
-                    await self._lost(result["error"])
+    def ack(self, index: int, status: str, **members: object) -> Ack:
+        """Return an ack for one of the messages."""
+        ids = {"transactionId": self.messages[index]["transactionId"], "partitionId": self.partition}
+        return {**ids, "leaseId": self.id, "status": status, **members}
 
-    async def _keep_renewing(self) -> None:
-        seconds = self._consumer.lease_seconds
-        path = f"/api/v1/lease/{self._popped.lease_id}/extend"
-        while await sleep(seconds / 3, self._finished) and not self._abandoned:
-            try:
-                request = self._consumer.request("POST", path, json={"seconds": seconds}, timeout=max(seconds / 4, 1))
-                if not (await interruptible(request, self._finished)).json()["success"]:
-                    await self._lost("it could not be renewed")
-            except Interrupted:
-                return
-            except (RegentError, httpx.TransportError) as error:
-                await self._consumer.report("lease renewal failed", error)
-
-    async def _lost(self, reason: str) -> None:
-        await self._abandon("lease lost", LeaseLost(f"lease lost on partition {self._popped.partition!r}: {reason}"))
-
-    async def _abandon(self, what: str, error: Exception) -> None:
-        if not self._abandoned:
-            self._abandoned = True
-            await self._consumer.report(what, error)
-
-
-def _new_ack(m: PoppedMessage, status: str) -> AckItem:
-    return AckItem(
-        transaction_id=m.transaction_id, partition_id=str(m.partition_id), lease_id=m.lease_id, status=status
-    )
-
-
-def _backoff_ms(first: float, attempt: int) -> int:
-    """Return 1, 4, 16 or 64 times first, plus up to 25% of jitter."""
-    return int(1000 * min(first * 4 ** min(attempt - 1, 3) * random.uniform(1, 1.25), _MAX_BACKOFF))
-
-
-def _error_text(error: BaseException) -> str:
-    """Return an exception's type and message in a form that PostgreSQL can store."""
-    text = str(error) if isinstance(error, DeadLetter) else "".join(traceback.format_exception_only(error)).strip()
-    return re.sub("[\0\ud800-\udfff]", "\ufffd", text[:_MAX_ERROR_LENGTH])
+    def unstarted_ack(self) -> Ack:
+        """Return the ack that releases the whole lease without counting a delivery attempt."""
+        return self.ack(0, "retry", unstarted=True)

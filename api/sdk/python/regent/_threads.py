@@ -17,9 +17,10 @@ from typing import Any, TypeVar
 
 import httpx
 
-from ._consumer import Consumer, Options
+from ._options import Options
 from ._types import Message
 from ._waiting import Interrupted
+from ._worker import Worker
 
 T = TypeVar("T")
 
@@ -37,12 +38,19 @@ class _Pool:
         self._calls: queue.SimpleQueue[tuple[Callable[[], Any], Future[Any]] | None] = queue.SimpleQueue()
         self._on_exit = on_exit
         for _ in range(threads):
-            threading.Thread(target=self.serve, name="regent", daemon=True).start()
+            self._add_thread()
+
+    def _add_thread(self) -> None:
+        threading.Thread(target=self.serve, name="regent", daemon=True).start()
+
+    def submit(self, function: Callable[[], T]) -> Future[T]:
+        future: Future[T] = Future()
+        self._calls.put((function, future))
+        return future
 
     async def run(self, function: Callable[..., T], *args: Any, **kwargs: Any) -> T:
-        future: Future[T] = Future()
-        self._calls.put((functools.partial(contextvars.copy_context().run, function, *args, **kwargs), future))
-        return await asyncio.wrap_future(future)
+        call = functools.partial(contextvars.copy_context().run, function, *args, **kwargs)
+        return await asyncio.wrap_future(self.submit(call))
 
     def serve(self) -> None:
         """Run calls in this thread until the pool is closed."""
@@ -61,6 +69,21 @@ class _Pool:
         self._calls.put(None)
 
 
+class _GrowingPool(_Pool):
+    """A pool that adds a thread whenever all are busy, so that no call waits for another."""
+
+    def __init__(self, on_exit: Callable[[BaseException], None]):
+        super().__init__(0, on_exit)
+        self._idle = threading.Semaphore(0)
+
+    def submit(self, function: Callable[[], T]) -> Future[T]:
+        if not self._idle.acquire(blocking=False):
+            self._add_thread()
+        future = super().submit(function)
+        future.add_done_callback(lambda _: self._idle.release())
+        return future
+
+
 def _complete(function: Callable[[], T], future: Future[T]) -> None:
     if not future.set_running_or_notify_cancel():
         return
@@ -72,8 +95,8 @@ def _complete(function: Callable[[], T], future: Future[T]) -> None:
         future.set_exception(error)
 
 
-class BlockingConsumer(Consumer):
-    """A Consumer whose requests and handlers block."""
+class BlockingWorker(Worker):
+    """A Worker whose requests and handlers block."""
 
     pop_linger = _MAX_WAIT + 4
 
@@ -81,7 +104,7 @@ class BlockingConsumer(Consumer):
         self._error: BaseException | None = None
         self._event_loop = asyncio.new_event_loop()
         self._handlers = _Pool(options.concurrency - 1, self._exit)
-        self._requests = _Pool(2 * options.concurrency, self._exit)  # an ack and a renewal can overlap
+        self._requests = _GrowingPool(self._exit)
         options = dataclasses.replace(options, wait=min(options.wait, _MAX_WAIT))
         super().__init__(options, functools.partial(self._requests.run, client.request))
 

@@ -12,29 +12,36 @@ class Interrupted(Exception):
     """An operation was given up because the consumer is stopping."""
 
 
-async def sleep(seconds: float, event: asyncio.Event) -> bool:
-    """Return True after the given time, or False as soon as the event is set."""
-    with contextlib.suppress(TimeoutError):
-        async with asyncio.timeout(seconds):
-            await event.wait()
-    return not event.is_set()
+class Interrupter(asyncio.Event):
+    """An event that ends the waits that were started through it."""
 
+    def __init__(self) -> None:
+        super().__init__()
+        self._lingers: dict[asyncio.Timeout, float] = {}
 
-async def interruptible(work: Awaitable[T], event: asyncio.Event, linger: float = 0) -> T:
-    """Await work. If it still runs linger seconds after the event, cancel it and raise Interrupted."""
+    def set(self) -> None:
+        if not self.is_set():
+            for timeout, linger in self._lingers.items():
+                timeout.reschedule(asyncio.get_running_loop().time() + linger)
+        super().set()
 
-    async def interrupt(timeout: asyncio.Timeout) -> None:
-        await event.wait()
-        timeout.reschedule(asyncio.get_running_loop().time() + linger)
+    async def sleep(self, seconds: float) -> bool:
+        """Return True after the given time, or False as soon as the event is set."""
+        with contextlib.suppress(TimeoutError):
+            async with asyncio.timeout(seconds):
+                await self.wait()
+        return not self.is_set()
 
-    try:
-        async with asyncio.timeout(None) as timeout:
-            watcher = asyncio.create_task(interrupt(timeout))
-            try:
-                return await work
-            finally:
-                watcher.cancel()
-    except TimeoutError:
-        if timeout.expired():
-            raise Interrupted("the consumer is stopping") from None
-        raise
+    async def limit(self, work: Awaitable[T], linger: float = 0) -> T:
+        """Await work. If it still runs linger seconds after the event, cancel it and raise Interrupted."""
+        try:
+            async with asyncio.timeout(linger if self.is_set() else None) as timeout:
+                self._lingers[timeout] = linger
+                try:
+                    return await work
+                finally:
+                    del self._lingers[timeout]
+        except TimeoutError:
+            if timeout.expired():
+                raise Interrupted("the consumer is stopping") from None
+            raise

@@ -78,3 +78,18 @@ class Handlers(unittest.TestCase):
 
         asyncio.run(run())
         self.assertEqual(available(self.queue), [2, 3, 4])
+
+    def test_ending_the_event_loop_releases_the_rest(self) -> None:
+        async def run() -> asyncio.Task[None]:
+            async def handle(m: Message) -> None:
+                if m.value == 2:
+                    started.set()
+                    await asyncio.Event().wait()
+
+            started = asyncio.Event()
+            task = asyncio.create_task(AsyncRegent(URL).consume(self.queue, handle, concurrency=2))
+            await started.wait()
+            return task
+
+        self.assertTrue(asyncio.run(run()).cancelled())
+        self.assertEqual(available(self.queue), [2, 3])

@@ -7,10 +7,12 @@ import signal
 import sys
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from typing import Any
 
 import regent
-from regent import Item, Message
+from regent import AsyncRegent, Item, Message, Regent, Transaction
 
 CONFIG = json.loads(os.environ["REGENT_TEST_WORKER"])
 ITEMS = [Item(['é"\\'], id="a", key="k"), Item(None, partition="p"), Item(1, id="a"), Item("text")]
@@ -42,16 +44,24 @@ def must_wait(m: Message) -> bool:
     return m.value["do"] == "wait" and not os.path.exists(CONFIG["gate"])
 
 
-def handle(m: Message) -> None:
+def handle(client: Regent, m: Message) -> None:
     begin(m)
+    if m.value["do"] == "slow":
+        time.sleep(0.3)
+    if m.value["do"] == "commit":
+        client.commit(Transaction().ack(m))
     while must_wait(m):
         if regent.canceled():
             raise InterruptedError
         time.sleep(0.01)
 
 
-async def handle_async(m: Message) -> None:
+async def handle_async(client: AsyncRegent, m: Message) -> None:
     begin(m)
+    if m.value["do"] == "slow":
+        await asyncio.sleep(0.3)
+    if m.value["do"] == "commit":
+        await client.commit(Transaction().ack(m))
     while must_wait(m):
         await asyncio.sleep(0.01)
 
@@ -78,9 +88,18 @@ def show(results: list[regent.Pushed]) -> None:
 
 
 def main() -> None:
-    if "dsn" not in CONFIG:
-        regent.Regent(CONFIG["url"], tries=CONFIG.get("tries")).consume("q", handle, **options(threading.Event()))
-        return
+    client = Regent(CONFIG["url"], tries=CONFIG.get("tries"))
+    if "dsn" in CONFIG:
+        push_in_transactions()
+    elif "callers" in CONFIG:
+        with ThreadPoolExecutor(CONFIG["callers"]) as callers:
+            for _ in range(CONFIG["rounds"]):
+                list(callers.map(lambda n: client.push("q", Item(n)), range(CONFIG["callers"])))
+    else:
+        client.consume("q", partial(handle, client), **options(threading.Event()))
+
+
+def push_in_transactions() -> None:
     import psycopg.rows
 
     with psycopg.connect(CONFIG["dsn"]) as connection:
@@ -91,10 +110,17 @@ def main() -> None:
 
 
 async def main_async() -> None:
-    if "dsn" not in CONFIG:
-        async with regent.AsyncRegent(CONFIG["url"], tries=CONFIG.get("tries")) as client:
-            await client.consume("q", handle_async, **options(asyncio.Event()))
-        return
+    async with AsyncRegent(CONFIG["url"], tries=CONFIG.get("tries")) as client:
+        if "dsn" in CONFIG:
+            await push_in_transactions_async()
+        elif "callers" in CONFIG:
+            for _ in range(CONFIG["rounds"]):
+                await asyncio.gather(*(client.push("q", Item(n)) for n in range(CONFIG["callers"])))
+        else:
+            await client.consume("q", partial(handle_async, client), **options(asyncio.Event()))
+
+
+async def push_in_transactions_async() -> None:
     import psycopg
 
     async with await psycopg.AsyncConnection.connect(CONFIG["dsn"]) as connection:

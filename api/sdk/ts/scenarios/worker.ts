@@ -1,16 +1,18 @@
 // The TypeScript worker of ../../scenarios_test.go. workerConfig in ../../worker_test.go describes it.
 import { existsSync, mkdirSync, statSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DeadLetter, pushInTransaction, Regent, type ConsumeOptions, type Handler, type Item } from '../src/index.js';
+import { DeadLetter, pushInTransaction, Regent, Transaction, type ConsumeOptions, type Handler, type Item } from '../src/index.js';
 
-type Config = ConsumeOptions & { url: string; gate: string; dsn?: string; tries?: number };
+type Config = ConsumeOptions & { url: string; gate: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
 const config = JSON.parse(process.env.REGENT_TEST_WORKER ?? '') as Config;
+const regent = new Regent(config.url, config);
 
 function print(...words: (string | number)[]): void {
   writeSync(1, `${words.join(' ')}\n`);
 }
 
-const handle: Handler<{ n: number; do: string }> = async ({ value, deliveryAttempt, signal }) => {
+const handle: Handler<{ n: number; do: string }> = async (message) => {
+  const { value, deliveryAttempt, signal } = message;
   print('run', value.n, deliveryAttempt);
   if (value.do === 'fail') statSync(config.gate);
   if (value.do === 'fail once' && mkdirSync(`${config.gate}${value.n}`, { recursive: true })) throw new Error('first attempt');
@@ -18,6 +20,8 @@ const handle: Handler<{ n: number; do: string }> = async ({ value, deliveryAttem
   if (value.do === 'bad text') throw new Error(`cut \ud83d \0 ${'x'.repeat(5000)}`);
   if (value.do === 'dead') throw new DeadLetter('never');
   if (value.do === 'crash') process.exit(9);
+  if (value.do === 'slow') await sleep(300);
+  if (value.do === 'commit') await regent.commit(new Transaction().ack(message));
   while (value.do === 'wait' && !existsSync(config.gate)) await sleep(10, undefined, { signal });
 };
 
@@ -31,7 +35,13 @@ async function consume(): Promise<void> {
     print('hook', message?.transactionId ?? '-');
     if (message) throw new Error('a broken hook must not end the loop');
   };
-  await new Regent(config.url, config).consume('q', { ...config, group: 'g', waitMs: 3_600_000, signal: stop.signal, onError }, handle);
+  await regent.consume('q', { ...config, group: 'g', waitMs: 3_600_000, signal: stop.signal, onError }, handle);
+}
+
+async function pushConcurrently(callers: number, rounds = 0): Promise<void> {
+  for (let round = 0; round < rounds; round++) {
+    await Promise.all(Array.from({ length: callers }, (_, value) => regent.push('q', { value })));
+  }
 }
 
 async function pushInTransactions(dsn: string): Promise<void> {
@@ -49,4 +59,6 @@ async function pushInTransactions(dsn: string): Promise<void> {
   await client.end();
 }
 
-await (config.dsn ? pushInTransactions(config.dsn) : consume());
+if (config.dsn) await pushInTransactions(config.dsn);
+else if (config.callers) await pushConcurrently(config.callers, config.rounds);
+else await consume();

@@ -7,7 +7,7 @@
 import { createClient, createConfig, type Client } from './gen/client/index.js';
 import { push, transaction } from './gen/sdk.gen.js';
 import type { PoppedMessage, PushResult, TransactionResult } from './gen/types.gen.js';
-import { Consumer, type ConsumeOptions, type Handler } from './consumer.js';
+import type { ConsumeOptions, Handler } from './consumer.js';
 import { check, RegentError, RolledBack } from './errors.js';
 import { Caller } from './caller.js';
 import { pushItems } from './items.js';
@@ -15,6 +15,7 @@ import { KV } from './kv.js';
 import { Stream, type StreamOptions } from './stream.js';
 import { Timers } from './timers.js';
 import type { Transaction } from './transaction.js';
+import { Worker } from './worker.js';
 
 export * as api from './gen/sdk.gen.js';
 export type * from './gen/types.gen.js';
@@ -91,7 +92,7 @@ export class Regent {
    * redelivered after a back-off, until the queue's retryLimit is reached. Delivery is at least once.
    */
   async consume<T>(queue: string, options: ConsumeOptions, handle: Handler<T>): Promise<void> {
-    await new Consumer(this.client, this.tries ?? Infinity, queue, { ...options }, handle).run();
+    await new Worker(this.client, this.tries ?? Infinity, queue, { ...options }, handle as Handler<unknown>).run();
   }
 
   /** Returns one namespace of the key-value store, with values of type T. */

@@ -1,9 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { RegentError } from './errors.js';
 
+/** How long a worker waits for a response, in addition to a pop's wait. */
+export const RESPONSE_TIMEOUT_MS = 60_000;
+
 /** Reports whether an error is a connection error, a proxy's report of one, or retryable. */
 export function transient(error: unknown): boolean {
   return !(error instanceof RegentError) || error.retryable || [408, 502, 504].includes(error.status);
+}
+
+/** Reports whether an error is a response with one of the statuses. */
+export function hasStatus(error: unknown, ...statuses: number[]): boolean {
+  return error instanceof RegentError && statuses.includes(error.status);
 }
 
 /** Returns a delay that doubles from 100 ms to 10 s, with jitter, and honors Retry-After. */

@@ -1,0 +1,152 @@
+"""Sends the results of a worker's leases."""
+
+import asyncio
+import itertools
+from typing import TYPE_CHECKING, Any
+
+import httpx
+
+from ._lease import Ack, Lease
+from ._types import RegentError
+from ._waiting import Interrupted
+
+if TYPE_CHECKING:
+    from ._worker import Worker
+
+_ACK_INTERVAL = 0.1  # how often completed messages are acknowledged while a batch is in progress
+# How long a request holds back the next one. A cursor that a transaction has locked can delay the response by seconds.
+_SLOW_ACK = 0.05
+_FINAL_ACK_TIMEOUT = 5  # how long an ack may take once the grace period is over
+_LEASE_ENDED = "invalid or expired lease"  # the error of an ack whose lease has expired or has been taken over
+
+Parts = dict[Lease, list[Ack]]
+"""The items of one request."""
+
+
+class Acker:
+    """Results that arrive while a request is in flight share the next one.
+
+    A lease is in at most one request at a time, so its acks arrive in order.
+    """
+
+    def __init__(self, worker: "Worker"):
+        self._worker = worker
+        self._next: list[Lease] = []  # leases that are due and not being sent
+        self._next_request: asyncio.Handle | None = None  # the call of _send_next that is scheduled
+        self._timer: asyncio.TimerHandle | None = None  # for the progress of running leases
+
+    def submit(self, lease: Lease) -> None:
+        """Have a lease's results sent with the next request."""
+        if not lease.due and not lease.sending:
+            self._next.append(lease)
+            self._next_request = self._next_request or asyncio.get_running_loop().call_soon(self._send_next)
+        lease.due = True
+
+    async def progress(self, lease: Lease) -> None:
+        """Record that a message other than the last has been completed."""
+        lease.completed += 1
+        if lease.distinct and lease.redelivered:  # the next message may have crashed the previous consumer
+            lease.answered = asyncio.Event()
+            self.submit(lease)
+            await lease.answered.wait()
+        elif lease.distinct and not self._timer:
+            self._timer = asyncio.get_running_loop().call_later(_ACK_INTERVAL, self._submit_running)
+
+    def _submit_running(self) -> None:
+        self._timer = None
+        for lease in self._worker.scheduler.running.values():
+            if lease.distinct and lease.completed > lease.sent:
+                self.submit(lease)
+
+    def _send_next(self) -> None:
+        """Start a request. The next one follows when it is answered or has become slow."""
+        self._next_request = None
+        if parts := self._collect():
+            self._next_request = asyncio.get_running_loop().call_later(_SLOW_ACK, self._send_next)
+            self._start(parts, self._next_request)
+        self._worker.scheduler.dispatch()
+
+    def _collect(self) -> Parts:
+        parts = {}
+        for lease in self._next:
+            items = _unsent_acks(lease)
+            lease.due, lease.sending, lease.sent = False, bool(items), lease.completed
+            if items:
+                parts[lease] = items
+            else:
+                self._settle(lease)
+        self._next = []
+        return parts
+
+    def _start(self, parts: Parts, successor: asyncio.Handle | None = None) -> None:
+        def finish(again: set[Lease] | None) -> None:
+            for lease, items in parts.items():
+                if again and lease in again:
+                    self._start({lease: items})
+                else:
+                    lease.abandoned |= again is None
+                    self._finish_request(lease)
+            if successor and successor is self._next_request:
+                successor.cancel()
+                self._send_next()
+            self._worker.scheduler.dispatch()
+
+        self._worker.spawn(self._send(parts), finish)
+
+    async def _send(self, parts: Parts) -> set[Lease] | None:
+        """Make one request. Return None if it was given up, and otherwise the leases to send again separately.
+
+        Those are the leases whose failure may have been caused by sharing the request. For one lease alone, the server
+        responds with an error that can be retried if the failure is temporary.
+        """
+        worker, again = self._worker, set()
+        try:
+            results = iter(await self._post([item for items in parts.values() for item in items]))
+        except (RegentError, httpx.TransportError, Interrupted) as error:
+            if len(parts) > 1 and isinstance(error, RegentError) and error.status == 413:
+                return set(parts)
+            await worker.report("ack failed", error)
+            if not worker.canceled.is_set():
+                worker.fail(error)
+            return None
+        for lease, items in parts.items():
+            reasons = [result["error"] for result in itertools.islice(results, len(items)) if not result["success"]]
+            if reasons and len(parts) > 1 and reasons[0] != _LEASE_ENDED:
+                again.add(lease)
+            elif reasons:
+                await worker.lose(lease, reasons[0])
+        return again
+
+    async def _post(self, items: list[Ack]) -> Any:
+        """Return a result for each item. Retry until the grace period is over, and always make one attempt."""
+        worker, group = self._worker, self._worker.options.group
+        body = {"acknowledgments": items, **({"consumerGroup": group} if group else {})}
+        response = await worker.retry(
+            lambda: worker.request("POST", "/api/v1/ack/batch", json=body), worker.canceled, _FINAL_ACK_TIMEOUT
+        )
+        return response.json()
+
+    def _finish_request(self, lease: Lease) -> None:
+        due, lease.due, lease.sending = lease.due, False, False
+        if due:
+            self.submit(lease)
+        else:
+            self._settle(lease)
+
+    def _settle(self, lease: Lease) -> None:
+        """Called when nothing of a lease is due or in flight."""
+        if lease.answered:
+            lease.answered.set()
+        if lease.finished:
+            self._worker.scheduler.end(lease)
+
+
+def _unsent_acks(lease: Lease) -> list[Ack]:
+    """Return the items for a lease's new results."""
+    if lease.abandoned:
+        return []
+    completed = range(lease.sent, lease.completed)
+    if completed and lease.separate and lease.distinct and not lease.ending:
+        # An older server ignores the offset and finds the same message by its id.
+        return [lease.ack(completed[-1], "completed", offset=lease.messages[completed[-1]]["offset"])]
+    return [lease.ack(i, "completed") for i in completed] + ([lease.ending] if lease.ending else [])

@@ -1,0 +1,111 @@
+"""Extends a worker's running leases."""
+
+import asyncio
+import contextlib
+import time
+from typing import TYPE_CHECKING, Any
+
+import httpx
+
+from ._fetch import MAX_LEASES_PER_POP
+from ._lease import Lease
+from ._types import RegentError
+from ._waiting import Interrupted, Interrupter
+
+if TYPE_CHECKING:
+    from ._worker import Worker
+
+_LOCKED_PAUSE = 0.1  # the delay before another attempt to confirm a lease whose cursor is locked
+
+Extension = dict[str, Any] | RegentError | httpx.TransportError
+"""The server's result for one lease, or the error that left the outcome unknown."""
+
+
+class Renewer:
+    """Extends the running leases together.
+
+    It never extends one that is waiting, because the server takes an extension to mean that the lease has started.
+    """
+
+    def __init__(self, worker: "Worker"):
+        self._worker = worker
+        self._closed = Interrupter()
+        self._timer: asyncio.TimerHandle | None = None
+
+    def start(self) -> None:
+        """Check twelve times per lease time for leases that have used a quarter, so each is renewed within a third.
+
+        A renewal that fails or finds its cursor locked is repeated at the next check.
+        """
+        worker = self._worker
+        self._timer = asyncio.get_running_loop().call_later(worker.lease_seconds / 12, self.start)
+        before = time.monotonic() - worker.lease_seconds / 4
+        running = worker.scheduler.running.values()
+        due = [lease for lease in running if not lease.abandoned and not lease.renewing and lease.renewed <= before]
+        for lease in due:
+            lease.renewing = lease.counts = True
+        for i in range(0, len(due), MAX_LEASES_PER_POP):
+            worker.spawn(self._renew(due[i : i + MAX_LEASES_PER_POP]), lambda _: None)
+
+    def close(self) -> None:
+        self._closed.set()
+        if self._timer:
+            self._timer.cancel()
+
+    async def confirm(self, lease: Lease) -> bool:
+        """Extend a lease that was taken ahead, and report whether it can start.
+
+        It then counts toward maxDeliveries if its handler crashes the process.
+        """
+        worker, lease.counts = self._worker, True
+
+        async def extend() -> dict[str, Any]:
+            [result] = await self._extend([lease])
+            if isinstance(result, Exception):
+                raise result
+            return result
+
+        try:
+            while (result := await worker.retry(extend, worker.stopping)).get("locked"):
+                if not await worker.stopping.sleep(_LOCKED_PAUSE):
+                    return False
+        except Interrupted:
+            return False
+        except (RegentError, httpx.TransportError) as error:
+            worker.fail(error)
+            return False
+        if not result["success"]:
+            await worker.lose(lease, "it could not be renewed")
+        return not lease.abandoned
+
+    async def _renew(self, leases: list[Lease]) -> None:
+        sent, failure = time.monotonic(), None
+        with contextlib.suppress(Interrupted):
+            for lease, result in zip(leases, await self._closed.limit(self._extend(leases)), strict=True):
+                lease.renewing = False
+                if lease.finished:
+                    continue
+                if isinstance(result, Exception):
+                    failure = result
+                elif result["success"]:
+                    lease.renewed = sent
+                elif not result.get("locked"):
+                    await self._worker.lose(lease, "it could not be renewed")
+        if failure:
+            await self._worker.report("lease renewal failed", failure)
+
+    async def _extend(self, leases: list[Lease]) -> list[Extension]:
+        """Make one attempt and return a result for each lease."""
+        response = await self._post("/api/v1/leases/extend", leaseIds=[lease.id for lease in leases])
+        if isinstance(response, RegentError) and response.status in (404, 405):
+            # An older server has only a route for one lease.
+            return await asyncio.gather(*(self._post(f"/api/v1/lease/{lease.id}/extend") for lease in leases))
+        return [response] * len(leases) if isinstance(response, Exception) else list(response["results"])
+
+    async def _post(self, path: str, **members: object) -> Extension:
+        seconds = self._worker.lease_seconds
+        try:
+            body = {"seconds": seconds, **members}
+            return dict((await self._worker.request("POST", path, json=body, timeout=max(seconds / 4, 1))).json())
+        except (RegentError, httpx.TransportError) as error:
+            return error

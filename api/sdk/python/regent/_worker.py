@@ -1,0 +1,185 @@
+"""The consume loop. It runs on asyncio; _threads adapts it to the synchronous client."""
+
+import asyncio
+import contextvars
+import inspect
+import logging
+from collections.abc import Awaitable, Callable, Coroutine
+from typing import Any, TypeVar
+
+import httpx
+
+from ._ack import Acker
+from ._fetch import Fetcher
+from ._http import response_error, retry_delay, transient
+from ._lease import Lease
+from ._options import Options
+from ._renew import Renewer
+from ._run import Runner
+from ._schedule import Scheduler
+from ._types import LeaseLost, Message, RegentError
+from ._waiting import Interrupted, Interrupter
+from .rest.models.popped_message import PoppedMessage
+
+T = TypeVar("T")
+
+_STOP_POLL_INTERVAL = 0.05
+_log = logging.getLogger("regent")
+_current: contextvars.ContextVar["Worker"] = contextvars.ContextVar("regent.worker")
+
+
+def canceled() -> bool:
+    """Report, inside a handler, whether the grace period after a stop is over.
+
+    Python cannot interrupt a plain function. One that runs for long should check this and raise any
+    exception; its message is then released without counting as a failure.
+    """
+    worker = _current.get(None)
+    return worker is not None and worker.canceled.is_set()
+
+
+class Worker:
+    """One consume call.
+
+    A lease passes through its parts in this order: the fetcher pops it, the scheduler gives it a slot, the runner
+    calls its handlers while the renewer extends it, and the acker reports the results. The Go and TypeScript clients
+    have the same parts. Here they are driven by callbacks and have no tasks that live as long as the worker, because
+    asyncio.run cancels every task when it ends, and the leases must still be released then.
+    """
+
+    pop_linger: float = 0.25
+    """How many seconds a pop may continue after a stop.
+
+    If it were interrupted while its response is under way, its leases could not be released.
+    """
+
+    def __init__(self, options: Options, send: Callable[..., Awaitable[httpx.Response]]):
+        self.options = options
+        self.lease_seconds = max(int(options.lease), 1)
+        self.stopping = Interrupter()  # no further handler may start
+        self.canceled = Interrupter()  # the grace period is over
+        self.fetcher = Fetcher(self)
+        self.scheduler = Scheduler(self)
+        self.runner = Runner(self)
+        self.renewer = Renewer(self)
+        self.acker = Acker(self)
+        self._send = send
+        self._failure: BaseException | None = None
+        self._tasks: set[asyncio.Task[Any]] = set()
+        self._context = contextvars.copy_context()
+        self._context.run(_current.set, self)
+
+    async def run(self) -> None:
+        """Return when the worker has stopped and all its leases have ended."""
+        self.renewer.start()
+        self.fetcher.reconsider()
+        try:
+            while not self.stop_requested():  # a threading.Event cannot be awaited
+                await self.stopping.sleep(_STOP_POLL_INTERVAL)
+            await self._close()
+        except asyncio.CancelledError:
+            self.cancel()
+            await self._close()
+            raise
+        finally:
+            self.renewer.close()
+        if self._failure:
+            raise self._failure
+
+    async def _close(self) -> None:
+        grace = asyncio.get_running_loop().call_later(self.options.grace, self.canceled.set)
+        try:
+            await self.fetcher.close()
+            await self.scheduler.close()
+            self.renewer.close()
+            while self._tasks:
+                await asyncio.wait(self._tasks)
+        finally:
+            grace.cancel()
+
+    def stop_requested(self) -> bool:
+        """Report whether no further handler may start."""
+        if self.options.stop is not None and self.options.stop.is_set():
+            self.stopping.set()
+        return self.stopping.is_set()
+
+    def cancel(self) -> None:
+        """Stop without a grace period."""
+        self.stopping.set()
+        self.canceled.set()
+
+    def fail(self, error: BaseException) -> None:
+        """Stop, and make consume raise error."""
+        self._failure = self._failure or error
+        self.stopping.set()
+
+    def spawn(self, work: Coroutine[Any, Any, T], then: Callable[[T | None], None]) -> None:
+        """Run work in a task and pass its result to then. If it raises or is canceled, stop and pass None."""
+
+        def done(task: asyncio.Task[T]) -> None:
+            self._tasks.remove(task)
+            result = None
+            if task.cancelled():
+                self.cancel()
+            elif error := task.exception():
+                self.fail(error)
+            else:
+                result = task.result()
+            then(result)
+
+        task = asyncio.create_task(work, context=self._context.copy())
+        self._tasks.add(task)
+        task.add_done_callback(done)
+
+    async def lose(self, lease: Lease, reason: str) -> None:
+        """Abandon a lease that the server no longer accepts.
+
+        A handler that commits its own ack can end its lease, and this worker can complete the partition's next lease
+        before its ack of the first arrives. Nothing is lost then, so nothing is reported.
+        """
+        silent, lease.abandoned = lease.abandoned or lease.superseded, True
+        if not silent:
+            text = f"lease lost on partition {lease.messages[0]['partition']!r}: {reason}"
+            await self.report("lease lost", LeaseLost(text))
+
+    async def call_handler(self, message: Message) -> object:
+        """Call the handler and return its result, which may be an awaitable."""
+        return self.options.handle(message)
+
+    async def request(self, method: str, path: str, **arguments: Any) -> httpx.Response:
+        """Make one request and raise RegentError for an error response."""
+        response = await self._send(method, path, **arguments)
+        if not response.is_success:
+            raise response_error(response.status_code, response.headers, response.content)
+        return response
+
+    async def retry(self, call: Callable[[], Awaitable[T]], until: Interrupter, linger: float = 0) -> T:
+        """Repeat call until it succeeds or is rejected. Raise Interrupted at most linger seconds after until."""
+        attempt = 1
+        while True:
+            try:
+                result = await until.limit(call(), linger)
+            except (RegentError, httpx.TransportError) as error:
+                server_error = isinstance(error, RegentError) and error.status >= 500
+                if not (transient(error) or server_error) or attempt == self.options.tries:
+                    raise
+                await self.report("request failed, retrying", error)
+                if not await until.sleep(retry_delay(attempt, error)):
+                    raise Interrupted from error
+                attempt += 1
+            else:
+                if attempt > 1:
+                    _log.info("regent: reconnected (queue=%r)", self.options.queue)
+                return result
+
+    async def report(self, what: str, error: BaseException, m: PoppedMessage | None = None) -> None:
+        """Log an error and pass it to on_error."""
+        context = f"queue={self.options.queue!r} group={self.options.group!r}"
+        if m:
+            context += f" partition={m.partition!r} transaction_id={m.transaction_id!r} attempt={m.delivery_attempt}"
+        _log.warning("regent: %s (%s): %r", what, context, error, exc_info=error if m else None)
+        try:
+            if self.options.on_error and inspect.isawaitable(result := self.options.on_error(error, m)):
+                await result
+        except Exception:
+            _log.exception("regent: error hook failed")

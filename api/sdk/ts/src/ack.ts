@@ -1,0 +1,176 @@
+import { check } from './errors.js';
+import { ackBatch } from './gen/sdk.gen.js';
+import type { AckItem, AckResult, PoppedMessage } from './gen/types.gen.js';
+import type { Lease } from './lease.js';
+import { bounded, hasStatus, RESPONSE_TIMEOUT_MS } from './retry.js';
+import { Signal, waitAtMost } from './waiting.js';
+import type { Worker } from './worker.js';
+
+/** How often completed messages are acknowledged while a batch is in progress. */
+const ACK_INTERVAL_MS = 100;
+/** How long a request holds back the next one. A cursor that a transaction has locked can delay the response by seconds. */
+const SLOW_ACK_MS = 50;
+/** How long an ack may take once the grace period is over. */
+const FINAL_ACK_TIMEOUT_MS = 5000;
+/** The error of an ack whose lease has expired or has been taken over. */
+const LEASE_ENDED = 'invalid or expired lease';
+
+/** One lease's part of a request. */
+interface LeaseAcks {
+  lease: Lease;
+  items: AckItem[];
+}
+
+/**
+ * Sends the results of all leases. Results that arrive while a request is in flight share the next one. A lease is in
+ * at most one request at a time, so its acks arrive in order.
+ */
+export class Acker {
+  private readonly wake = new Signal();
+  /** The leases that are due and not being sent. */
+  private next: Lease[] = [];
+  /** For the progress of running leases. */
+  private timer?: NodeJS.Timeout;
+
+  constructor(private readonly worker: Worker) {}
+
+  /** Sends requests until the signal is aborted. */
+  async run(finished: AbortSignal): Promise<void> {
+    finished.addEventListener('abort', () => this.wake.send());
+    for (; !finished.aborted; await this.wake.wait()) {
+      const parts = this.collect();
+      if (parts.length > 0) await waitAtMost(this.send(parts), SLOW_ACK_MS);
+    }
+    clearTimeout(this.timer);
+  }
+
+  /** Has a lease's results sent with the next request. */
+  submit(lease: Lease): void {
+    if (!lease.due && !lease.sending) {
+      this.next.push(lease);
+      this.wake.send();
+    }
+    lease.due = true;
+  }
+
+  /** Records that a message other than the last has been completed. The next one must wait for the result, if any. */
+  progress(lease: Lease): Promise<void> | undefined {
+    lease.completed++;
+    if (!lease.distinct) return undefined;
+    if (lease.redelivered) {
+      // The next message may have crashed the previous consumer.
+      this.submit(lease);
+      return new Promise((resolve) => (lease.answered = resolve));
+    }
+    this.timer ??= setTimeout(() => this.submitRunning(), ACK_INTERVAL_MS);
+    return undefined;
+  }
+
+  private submitRunning(): void {
+    this.timer = undefined;
+    for (const lease of this.worker.scheduler.running.values()) {
+      if (lease.distinct && lease.completed > lease.sent) this.submit(lease);
+    }
+  }
+
+  /** Returns the parts of the next request. */
+  private collect(): LeaseAcks[] {
+    const parts: LeaseAcks[] = [];
+    for (const lease of this.next) {
+      const items = unsentAcks(lease);
+      lease.due = false;
+      lease.sent = lease.completed;
+      lease.sending = items.length > 0;
+      if (lease.sending) parts.push({ lease, items });
+      else this.settle(lease);
+    }
+    this.next = [];
+    this.worker.scheduler.dispatch();
+    return parts;
+  }
+
+  /**
+   * Makes one request. If it has several leases, those whose failure may have been caused by the combination are sent
+   * again separately. The server then responds with an error that can be retried if the failure is temporary.
+   */
+  private async send(parts: LeaseAcks[]): Promise<void> {
+    const { worker } = this;
+    let results: AckResult[];
+    try {
+      results = await this.post(parts.flatMap((part) => part.items));
+    } catch (error) {
+      if (parts.length > 1 && hasStatus(error, 413)) for (const part of parts) void this.send([part]);
+      else this.giveUp(parts, error);
+      return;
+    }
+    let end = 0;
+    for (const part of parts) {
+      const reason = results.slice(end, (end += part.items.length)).find((result) => result.error)?.error;
+      if (parts.length > 1 && reason && reason !== LEASE_ENDED) {
+        void this.send([part]);
+        continue;
+      }
+      if (reason) worker.lose(part.lease, reason);
+      this.finishRequest(part.lease);
+    }
+    worker.scheduler.dispatch();
+  }
+
+  /** Returns a result for each item. It retries until the grace period is over, and always makes one attempt. */
+  private post(acknowledgments: AckItem[]): Promise<AckResult[]> {
+    const { client, options, canceled } = this.worker;
+    const body = { consumerGroup: options.group, acknowledgments };
+    const limits = { timeoutMs: RESPONSE_TIMEOUT_MS, signal: canceled.signal, lingerMs: FINAL_ACK_TIMEOUT_MS };
+    return this.worker.retry(canceled.signal, async () => {
+      const results = check(await bounded(limits, (signal) => ackBatch({ client, body, signal })));
+      if (Array.isArray(results) && results.length === acknowledgments.length) return results;
+      throw new Error(`the response does not have results for ${acknowledgments.length} acks`);
+    });
+  }
+
+  private giveUp(parts: LeaseAcks[], error: unknown): void {
+    const { worker } = this;
+    worker.report('ack failed', error);
+    if (!worker.canceled.signal.aborted) worker.fail(error);
+    for (const { lease } of parts) {
+      lease.abandoned = true;
+      this.finishRequest(lease);
+    }
+    worker.scheduler.dispatch();
+  }
+
+  private finishRequest(lease: Lease): void {
+    const { due } = lease;
+    lease.sending = lease.due = false;
+    if (due) this.submit(lease);
+    else this.settle(lease);
+  }
+
+  /** Called when nothing of a lease is due or in flight. */
+  private settle(lease: Lease): void {
+    lease.answered?.();
+    lease.answered = undefined;
+    if (lease.finished) this.worker.scheduler.end(lease);
+  }
+}
+
+/** Returns the items for a lease's new results. */
+function unsentAcks({ messages, sent, completed, ending, abandoned, separate, distinct }: Lease): AckItem[] {
+  if (abandoned) return [];
+  if (completed > sent && separate && distinct && !ending) {
+    // An older server ignores the offset and finds the same message by its id.
+    const last = messages[completed - 1];
+    return [newAck(last, 'completed', last.offset)];
+  }
+  const items = messages.slice(sent, completed).map((m) => newAck(m, 'completed'));
+  return ending ? [...items, ending] : items;
+}
+
+export function newAck(m: PoppedMessage, status: string, offset?: number): AckItem {
+  return { transactionId: m.transactionId, partitionId: m.partitionId, leaseId: m.leaseId, status, offset };
+}
+
+/** Returns the ack that releases a whole lease without counting a delivery attempt. */
+export function unstartedAck(lease: Lease): AckItem {
+  return { ...newAck(lease.messages[0], 'retry'), unstarted: true };
+}

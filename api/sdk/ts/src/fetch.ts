@@ -1,0 +1,118 @@
+import { check } from './errors.js';
+import { popQueue } from './gen/sdk.gen.js';
+import type { PopResponse } from './gen/types.gen.js';
+import { Lease } from './lease.js';
+import { bounded, RESPONSE_TIMEOUT_MS, sleep } from './retry.js';
+import { Signal } from './waiting.js';
+import type { Worker } from './worker.js';
+
+/** The server's limit. */
+export const MAX_LEASES_PER_POP = 1000;
+/**
+ * The number of finished leases without an answered ack at which fetching pauses. It limits the work that is repeated
+ * if acks stall and the process then dies.
+ */
+const MAX_UNACKNOWLEDGED = 500;
+/**
+ * How long a pop may continue after a stop. If it were interrupted while its response is under way, its leases could
+ * not be released.
+ */
+const POP_LINGER_MS = 250;
+const DEFAULT_WAIT_MS = 20_000;
+
+/** Pops as many leases as the worker can start soon. */
+export class Fetcher {
+  private readonly wake = new Signal();
+  private inFlight = 0;
+  /**
+   * The latest messages came from a server that ignores the parameter leases. Each free slot then needs a pop of its
+   * own, and nothing is leased ahead.
+   */
+  private onePerPop = false;
+
+  constructor(private readonly worker: Worker) {}
+
+  /** Resolves when the worker is stopping and its last pop has ended. */
+  async run(): Promise<void> {
+    const { signal } = this.worker.stopping;
+    signal.addEventListener('abort', () => this.wake.send());
+    const pops = new Set<Promise<unknown>>();
+    for (; !signal.aborted; await this.wake.wait()) {
+      for (let leases = this.plan(); leases > 0; leases = this.plan()) {
+        this.inFlight++;
+        const pop: Promise<unknown> = this.fetch(leases, leases > this.worker.scheduler.free).then(() => pops.delete(pop));
+        pops.add(pop);
+      }
+    }
+    await Promise.all(pops);
+  }
+
+  /** Wakes the loop if it can pop now. */
+  reconsider(): void {
+    if (this.plan() > 0) this.wake.send();
+  }
+
+  /** Returns the number of leases for the next pop, which is 0 if there should be none yet. */
+  private plan(): number {
+    const { free, waiting, unacknowledged, pace } = this.worker.scheduler;
+    if (unacknowledged >= MAX_UNACKNOWLEDGED) return 0;
+    if (this.onePerPop) return this.inFlight < free ? 1 : 0;
+    if (this.inFlight > 0) return 0;
+    // While a slot is free, any waiting lease waits for its partition.
+    if (free > 0) return Math.min(free + pace.ahead, MAX_LEASES_PER_POP);
+    // Refilling any earlier would make many small pops.
+    return waiting.length <= pace.ahead / 2 ? pace.ahead - waiting.length : 0;
+  }
+
+  /** Makes one pop and passes its leases to the scheduler. */
+  private async fetch(count: number, ahead: boolean): Promise<void> {
+    const { options, scheduler, stopping } = this.worker;
+    const started = performance.now();
+    let leases: Lease[] = [];
+    try {
+      leases = this.split(await this.pop(count, ahead), ahead);
+    } catch (error) {
+      if (!stopping.signal.aborted) this.worker.fail(error);
+    }
+    if (leases.length > 0) {
+      this.onePerPop = !leases[0].separate;
+    } else {
+      // A paused server responds immediately.
+      await sleep(started + Math.min(options.waitMs ?? DEFAULT_WAIT_MS, 1000) - performance.now(), stopping.signal);
+      scheduler.pace.reset(); // the measurements are no longer recent
+    }
+    this.inFlight--;
+    scheduler.add(leases);
+  }
+
+  private pop(leases: number, ahead: boolean): Promise<Partial<PopResponse> | void> {
+    const { client, queue, leaseSeconds, options, stopping } = this.worker;
+    const { group, batch = 100, waitMs = DEFAULT_WAIT_MS, from = 'all' } = options;
+    const query = {
+      consumerGroup: group, subscriptionMode: from, batch, partitions: 1, leases, leaseAhead: ahead || undefined,
+      wait: true, timeout: waitMs, leaseSeconds,
+    };
+    const limits = { timeoutMs: waitMs + RESPONSE_TIMEOUT_MS, signal: stopping.signal, lingerMs: POP_LINGER_MS };
+    return this.worker.retry(stopping.signal, async () =>
+      check(await bounded(limits, (signal) => popQueue({ client, path: { queue }, query, signal }))),
+    );
+  }
+
+  /** Divides a response into its leases, and reports the messages that they skip. */
+  private split(popped: Partial<PopResponse> | void, ahead: boolean): Lease[] {
+    const { messages = [], separateLeases = false, skipped: skippedInAll } = popped ?? {};
+    const leases: Lease[] = [];
+    const now = performance.now();
+    for (let start = 0, end = 0; start < messages.length; start = end) {
+      const first = messages[start];
+      while (end < messages.length && messages[end].partitionId === first.partitionId) end++;
+      const skipped = separateLeases ? first.skipped : skippedInAll;
+      if (skipped) {
+        const text = `retention deleted ${skipped} unread messages of partition ${JSON.stringify(first.partition)}`;
+        this.worker.report('messages skipped', new Error(text));
+      }
+      leases.push(new Lease(messages.slice(start, end), separateLeases, separateLeases && ahead, now));
+    }
+    return leases;
+  }
+}

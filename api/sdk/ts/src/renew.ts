@@ -1,0 +1,105 @@
+import { check } from './errors.js';
+import { MAX_LEASES_PER_POP } from './fetch.js';
+import { extendLease, extendLeases } from './gen/sdk.gen.js';
+import type { Lease } from './lease.js';
+import { bounded, hasStatus, sleep } from './retry.js';
+import type { Worker } from './worker.js';
+
+/** The delay before another attempt to confirm a lease whose cursor is locked. */
+const LOCKED_PAUSE_MS = 100;
+
+/** The result of an attempt to extend one lease. If it has an error, the outcome is unknown. */
+interface Extension {
+  success?: boolean;
+  locked?: boolean;
+  error?: unknown;
+}
+
+/**
+ * Extends the running leases together. It never extends one that is waiting, because the server takes an extension to
+ * mean that the lease has started.
+ */
+export class Renewer {
+  constructor(private readonly worker: Worker) {}
+
+  /**
+   * Checks twelve times per lease time for leases that have used a quarter of it, so each is renewed within a third. A
+   * renewal that fails or finds its cursor locked is repeated at the next check.
+   */
+  async run(finished: AbortSignal): Promise<void> {
+    const leaseMs = this.worker.leaseSeconds * 1000;
+    while (await sleep(leaseMs / 12, finished)) {
+      const before = performance.now() - leaseMs / 4;
+      const due = [...this.worker.scheduler.running.values()].filter((l) => !l.abandoned && !l.renewing && l.renewed <= before);
+      while (due.length > 0) void this.renew(due.splice(0, MAX_LEASES_PER_POP), finished);
+    }
+  }
+
+  /**
+   * Extends a lease that was taken ahead, so that it counts toward maxDeliveries if its handler crashes the process.
+   * Reports whether the lease can start.
+   */
+  async confirm(lease: Lease): Promise<boolean> {
+    const { worker } = this;
+    const { signal } = worker.stopping;
+    lease.counts = true;
+    try {
+      do {
+        const { success, locked } = await worker.retry(signal, async () => {
+          const [result] = await this.extend([lease], signal);
+          if ('error' in result) throw result.error;
+          return result;
+        });
+        if (success) return true;
+        if (!locked) worker.lose(lease, 'it could not be renewed');
+      } while (!lease.abandoned && (await sleep(LOCKED_PAUSE_MS, signal)));
+    } catch (error) {
+      if (!signal.aborted) worker.fail(error);
+    }
+    return false;
+  }
+
+  private async renew(leases: Lease[], finished: AbortSignal): Promise<void> {
+    for (const lease of leases) lease.renewing = lease.counts = true;
+    const sent = performance.now();
+    const results = await this.extend(leases, finished);
+    let failed: Extension | undefined;
+    for (const [i, lease] of leases.entries()) {
+      lease.renewing = false;
+      if (lease.finished || results[i].locked) continue;
+      if (results[i].success) lease.renewed = sent;
+      else if ('error' in results[i]) failed = results[i];
+      else this.worker.lose(lease, 'it could not be renewed');
+    }
+    if (failed) this.worker.report('lease renewal failed', failed.error);
+  }
+
+  /** Makes one attempt and returns a result for each lease. */
+  private async extend(leases: Lease[], until: AbortSignal): Promise<Extension[]> {
+    const { client, leaseSeconds: seconds } = this.worker;
+    const body = { leaseIds: leases.map((lease) => lease.id), seconds };
+    try {
+      const results = check(await bounded(this.limits(until), (signal) => extendLeases({ client, body, signal })))?.results;
+      if (results?.length === leases.length) return results;
+      throw new Error(`the response does not have results for ${leases.length} leases`);
+    } catch (error) {
+      if (hasStatus(error, 404, 405)) return Promise.all(leases.map((lease) => this.extendOne(lease, until)));
+      return leases.map(() => ({ error }));
+    }
+  }
+
+  /** Is extend for an older server, which has only a route for one lease. */
+  private async extendOne({ id: leaseId }: Lease, until: AbortSignal): Promise<Extension> {
+    const { client, leaseSeconds: seconds } = this.worker;
+    try {
+      const result = check(await bounded(this.limits(until), (signal) => extendLease({ client, path: { leaseId }, body: { seconds }, signal })));
+      return { success: result?.success };
+    } catch (error) {
+      return { error };
+    }
+  }
+
+  private limits(signal: AbortSignal): { timeoutMs: number; signal: AbortSignal } {
+    return { timeoutMs: Math.max(this.worker.leaseSeconds / 4, 1) * 1000, signal };
+  }
+}

@@ -1,0 +1,78 @@
+import { newAck, unstartedAck } from './ack.js';
+import { DeadLetter, errorText } from './errors.js';
+import type { AckItem, PoppedMessage } from './gen/types.gen.js';
+import type { Message } from './index.js';
+import type { Lease } from './lease.js';
+import { TimeSlice } from './waiting.js';
+import type { Worker } from './worker.js';
+
+/** Limits the delay, which the server takes as a 32-bit integer. */
+const MAX_BACKOFF_MS = 86_400_000;
+
+/** Calls the handlers of the leases that have a slot. */
+export class Runner {
+  private readonly slice = new TimeSlice();
+
+  constructor(private readonly worker: Worker) {}
+
+  async run(lease: Lease): Promise<void> {
+    const { scheduler } = this.worker;
+    const started = performance.now();
+    await Promise.resolve(); // no handler may run inside the scheduler
+    try {
+      lease.ending = await this.handleAll(lease);
+    } catch (error) {
+      this.worker.fail(error);
+      lease.ending = newAck(lease.messages[lease.completed], 'retry');
+    }
+    if (!lease.ending) lease.completed = lease.messages.length;
+    scheduler.pace.observe(performance.now() - started);
+    scheduler.finish(lease);
+  }
+
+  /**
+   * Calls the handler for each message until one fails or the worker stops. Returns the ack for that message, upon which
+   * the server releases the rest, or nothing if all were completed.
+   */
+  private async handleAll(lease: Lease): Promise<AckItem | undefined> {
+    const { acker, renewer, stopping, handle } = this.worker;
+    const { messages } = lease;
+    if (lease.ahead && lease.redelivered && !(await renewer.confirm(lease))) return unstartedAck(lease);
+    for (let i = 0; ; i++) {
+      while (this.slice.over) await this.slice.next();
+      if (stopping.signal.aborted || lease.abandoned) return i === 0 ? unstartedAck(lease) : newAck(messages[i], 'retry');
+      try {
+        await handle(this.toMessage(messages[i]));
+      } catch (error) {
+        // deliveryAttempt counts the attempts at the batch's first message.
+        return this.failureAck(error, messages[i], i === 0 ? messages[0].deliveryAttempt : 1);
+      }
+      if (i === messages.length - 1) return undefined;
+      const answered = acker.progress(lease);
+      if (answered) await answered;
+    }
+  }
+
+  private toMessage({ data, ...fields }: PoppedMessage): Message<unknown> & { signal: AbortSignal } {
+    const message = Object.assign(fields, { value: data });
+    // The signal is not enumerable, which keeps the message serializable.
+    const signal = { value: this.worker.canceled.signal, writable: true, configurable: true };
+    return Object.defineProperty(message, 'signal', signal) as typeof message & { signal: AbortSignal };
+  }
+
+  private failureAck(error: unknown, m: PoppedMessage, attempt: number): AckItem {
+    const { worker } = this;
+    if (worker.canceled.signal.aborted) {
+      worker.report('handler canceled', error, m);
+      return newAck(m, 'retry');
+    }
+    worker.report('handler failed', error, m);
+    if (error instanceof DeadLetter) return { ...newAck(m, 'dlq'), error: errorText(error) };
+    return { ...newAck(m, 'failed'), error: errorText(error), defaultRetryAfterMs: backoffMs(worker.options.backoffMs ?? 1000, attempt) };
+  }
+}
+
+/** Returns 1, 4, 16 or 64 times first, plus up to 25% of jitter. */
+function backoffMs(first: number, attempt: number): number {
+  return Math.floor(Math.min(first * 4 ** Math.min(attempt - 1, 3) * (1 + Math.random() / 4), MAX_BACKOFF_MS));
+}

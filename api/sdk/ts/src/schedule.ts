@@ -1,0 +1,129 @@
+import { unstartedAck } from './ack.js';
+import type { Lease } from './lease.js';
+import { Pace } from './pace.js';
+import type { Worker } from './worker.js';
+
+/**
+ * How long a lease may wait to start before it is released for other workers. It is a quarter of the shortest lease, so
+ * a waiting lease needs no renewal.
+ */
+const MAX_WAIT_MS = 250;
+
+/**
+ * Starts leases in the order of their arrival. There is a slot for each unit of concurrency, and a partition never runs
+ * in two slots.
+ */
+export class Scheduler {
+  readonly pace: Pace;
+  readonly waiting: Lease[] = [];
+  /** The leases that are calling handlers, by partition. */
+  readonly running = new Map<string, Lease>();
+  /** The number of finished leases that have not ended. */
+  unacknowledged = 0;
+  /** Each partition's newest lease that has not ended. */
+  private readonly latest = new Map<string, Lease>();
+  /** The number of leases that have not ended. */
+  private held = 0;
+  private onEmpty?: () => void;
+  /** For the oldest waiting lease. */
+  private timer?: NodeJS.Timeout;
+
+  constructor(
+    private readonly worker: Worker,
+    /** The number of free slots. */
+    public free: number,
+  ) {
+    this.pace = new Pace(free);
+  }
+
+  /** Accepts the leases of one pop. */
+  add(leases: Lease[]): void {
+    this.held += leases.length;
+    for (const lease of leases) {
+      const earlier = this.latest.get(lease.partition);
+      if (earlier && lease.follows(earlier)) earlier.superseded = true;
+      this.latest.set(lease.partition, lease);
+      // An older server ignores leaseAhead. If its lease waited, another message's crash could dead-letter it.
+      if (lease.counts && this.free === 0) this.release(lease);
+      else this.waiting.push(lease);
+    }
+    this.dispatch();
+  }
+
+  /** Releases the leases that may not wait any longer, and starts as many others as it can. */
+  dispatch(): void {
+    const { waiting, worker } = this;
+    while (waiting.length > 0 && (worker.stopping.signal.aborted || this.timeLeftMs() <= 0)) {
+      this.release(this.take(0));
+      this.pace.reset();
+    }
+    for (let i = 0; i < waiting.length && this.free > 0; ) {
+      // A partition is still running if its handler has lost its lease, or has committed its own ack.
+      if (this.running.has(waiting[i].partition)) i++;
+      else this.start(this.take(i));
+    }
+    if (waiting.length > 0) {
+      this.timer ??= setTimeout(() => {
+        this.timer = undefined;
+        this.dispatch();
+      }, this.timeLeftMs());
+    }
+    worker.fetcher.reconsider();
+  }
+
+  /**
+   * Takes back a lease from the runner. A lease that counts keeps its slot until it has ended, because otherwise a
+   * crash in the next handler could dead-letter its finished work.
+   */
+  finish(lease: Lease): void {
+    lease.finished = true;
+    this.unacknowledged++;
+    this.running.delete(lease.partition);
+    if (!lease.counts) this.freeSlot(lease);
+    this.worker.acker.submit(lease);
+    this.dispatch();
+  }
+
+  /** Forgets a finished lease whose last ack has been answered or given up. Call dispatch afterward. */
+  end(lease: Lease): void {
+    this.unacknowledged--;
+    this.freeSlot(lease);
+    if (this.latest.get(lease.partition) === lease) this.latest.delete(lease.partition);
+    if (--this.held === 0) this.onEmpty?.();
+  }
+
+  /** Releases the waiting leases and waits for all leases to end. */
+  async close(): Promise<void> {
+    this.dispatch();
+    clearTimeout(this.timer);
+    if (this.held > 0) await new Promise<void>((resolve) => (this.onEmpty = resolve));
+  }
+
+  private timeLeftMs(): number {
+    return this.waiting[0].received + MAX_WAIT_MS - performance.now();
+  }
+
+  private take(i: number): Lease {
+    return this.waiting.splice(i, 1)[0];
+  }
+
+  private start(lease: Lease): void {
+    this.free--;
+    lease.holdsSlot = true;
+    this.running.set(lease.partition, lease);
+    void this.worker.runner.run(lease);
+  }
+
+  /** Returns a lease that has not started to the server. */
+  private release(lease: Lease): void {
+    lease.ending = unstartedAck(lease);
+    lease.finished = true;
+    this.unacknowledged++;
+    this.worker.acker.submit(lease);
+  }
+
+  private freeSlot(lease: Lease): void {
+    if (lease.holdsSlot) this.free++;
+    lease.holdsSlot = false;
+  }
+}
