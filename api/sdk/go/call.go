@@ -9,6 +9,9 @@ import (
 	"iter"
 	"net/http"
 	"time"
+
+	jsonv2 "github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 )
 
 // maxPreallocation limits the memory that a Content-Length header reserves.
@@ -21,19 +24,29 @@ func call[R any](ctx context.Context, c *Client, retryable func(error) bool, sen
 		body, err = readBody(send())
 		return err
 	})
-	if err != nil {
+	if err != nil || len(body) == 0 {
 		return result, err
 	}
-	return decode[R](body)
+	if err := json.Unmarshal(body, &result); err != nil {
+		return result, fmt.Errorf("decode response: %w", err)
+	}
+	return result, nil
 }
 
-// receive decodes the response to one request.
+// storedJSON accepts what payloads may contain.
+var storedJSON = jsonv2.JoinOptions(jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+
+// receive decodes the response to one request, and returns the zero value for an empty one. It uses
+// a faster decoder than call, with different rules, so R must not contain an application's types.
 func receive[R any](r *http.Response, err error) (result R, _ error) {
 	body, err := readBody(r, err)
-	if err != nil {
+	if err != nil || len(body) == 0 {
 		return result, err
 	}
-	return decode[R](body)
+	if err := jsonv2.Unmarshal(body, &result, storedJSON); err != nil {
+		return result, fmt.Errorf("decode response: %w", err)
+	}
+	return result, nil
 }
 
 // readBody returns the body of a successful response, and an error for any other.
@@ -47,17 +60,6 @@ func readBody(r *http.Response, err error) ([]byte, error) {
 		return nil, err
 	}
 	return body.Bytes(), Check(r, body.Bytes())
-}
-
-// decode returns the zero value for an empty body.
-func decode[R any](body []byte) (result R, err error) {
-	if len(body) == 0 {
-		return result, nil
-	}
-	if err := json.Unmarshal(body, &result); err != nil {
-		return result, fmt.Errorf("decode response: %w", err)
-	}
-	return result, nil
 }
 
 // callOne is call for a batch of one operation.

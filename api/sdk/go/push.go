@@ -65,17 +65,14 @@ func optional(text string) *string {
 
 func (c *Client) push(ctx context.Context, body rest.PushRequest) (results []rest.PushResult, err error) {
 	err = c.retry(ctx, transient, func() error {
-		r, err := c.PushWithResponse(ctx, body)
+		received, err := receive[[]rest.PushResult](c.Push(ctx, body))
 		if err != nil {
 			return err
 		}
-		if err := Check(r.HTTPResponse, r.Body); err != nil {
-			return err
+		if received == nil {
+			return errors.New("the push response is empty")
 		}
-		if r.JSON201 == nil {
-			return errors.New("the push response is not JSON")
-		}
-		results = *r.JSON201
+		results = received
 		for i := range results {
 			if results[i].Status == "failed" {
 				return itemError(&results[i])

@@ -2,6 +2,7 @@ package regent_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -101,6 +102,26 @@ func TestFailuresAreRedeliveredAndDeadLettersAreNot(t *testing.T) {
 	require.Len(t, letters.JSON200.Messages, 2)
 	require.Contains(t, *letters.JSON200.Messages[0].ErrorMessage, "never")
 	require.JSONEq(t, `{"number":3}`, string(letters.JSON200.Messages[0].Data))
+}
+
+func TestPayloadsArriveByteForByte(t *testing.T) {
+	t.Parallel()
+	c := serve(t, nil)
+	want := []string{`null`, `{"a":1,"a":2}`, `1e400`, `"\u00e9"`}
+	for _, payload := range want {
+		_, err := regent.Push(t.Context(), c, "q", regent.Item[json.RawMessage]{Value: json.RawMessage(payload)})
+		require.NoError(t, err)
+	}
+	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	defer stop()
+	var got []string
+	require.NoError(t, regent.Consume(ctx, c, "q", regent.Consumer{}, func(_ context.Context, m regent.Message[json.RawMessage]) error {
+		if got = append(got, string(m.Data)); len(got) == len(want) {
+			stop()
+		}
+		return nil
+	}))
+	require.Equal(t, want, got)
 }
 
 func TestLeaseIsRenewedWhileAHandlerWorks(t *testing.T) {
