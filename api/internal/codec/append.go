@@ -1,6 +1,8 @@
 package codec
 
 import (
+	"strings"
+
 	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/google/uuid"
@@ -50,13 +52,20 @@ var storedJSON = jsonv2.JoinOptions(jsontext.AllowDuplicateNames(true), jsontext
 // IsJSON reports whether a stored payload is intact.
 func IsJSON(payload string) bool { return jsontext.Value(payload).IsValid(storedJSON) }
 
-// AppendData appends a payload unchanged. A corrupted payload that is no longer JSON is appended as
+// AppendData appends a payload unchanged. One that is corrupted or nested too deeply is appended as
 // a string, so that the other messages of the response stay readable.
 func AppendData(out []byte, payload string) []byte {
 	start := len(out)
 	out = append(out, payload...)
-	if jsontext.Value(out[start:]).IsValid(storedJSON) {
+	if jsontext.Value(out[start:]).IsValid(storedJSON) && !tooDeep(payload) {
 		return out
 	}
 	return AppendText(out[:start], payload)
+}
+
+// tooDeep reports whether valid JSON would exceed the 10,000 levels that Go decodes once it is
+// nested in a pop response. Only SQL can push such a payload.
+func tooDeep(payload string) bool {
+	const maxDepth = 10000 - 3
+	return len(payload) > 2*maxDepth && strings.Count(payload, "[")+strings.Count(payload, "{") > maxDepth && !IsJSON("[[["+payload+"]]]")
 }

@@ -124,6 +124,30 @@ func TestPayloadsArriveByteForByte(t *testing.T) {
 	require.Equal(t, want, got)
 }
 
+func TestPayloadAtTheNestingLimitAffectsNoOtherPartition(t *testing.T) {
+	t.Parallel()
+	database := dbtest.New(t)
+	_, err := database.Pool.Exec(t.Context(), `SELECT queen.push_v1('q', (repeat('[', n) || repeat(']', n))::json, n::text)
+		FROM unnest('{1,9997,9998,10000,10001}'::int[]) n`)
+	require.NoError(t, err)
+	c, err := regent.New(startServer(t, database.DSN, nil), regent.WithTries(1))
+	require.NoError(t, err)
+	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	defer stop()
+	var handled, arrays atomic.Int32
+	require.NoError(t, regent.Consume(ctx, c, "q", regent.Consumer{Concurrency: 5}, func(_ context.Context, m regent.Message[any]) error {
+		if _, ok := m.Value.([]any); ok {
+			arrays.Add(1)
+		}
+		if handled.Add(1) == 5 {
+			stop()
+		}
+		return nil
+	}))
+	require.EqualValues(t, 5, handled.Load())
+	require.EqualValues(t, 2, arrays.Load(), "the deeper ones arrive as strings")
+}
+
 func TestLeaseIsRenewedWhileAHandlerWorks(t *testing.T) {
 	t.Parallel()
 	c := serve(t, nil)
