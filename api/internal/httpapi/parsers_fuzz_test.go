@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"errors"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"strings"
 	"testing"
 	"time"
 	"unicode/utf8"
 
+	"github.com/danielgtaylor/huma/v2/humatest"
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/stretchr/testify/require"
 
@@ -138,7 +140,9 @@ func FuzzReadBodies(f *testing.F) {
 				require.Equal(t, "", codec.CheckName(name))
 			}
 		}
-		require.Positive(t, extension(bytes.Clone(body)))
+		extend := extendInput{RawBody: bytes.Clone(body)}
+		extend.Resolve(humatest.NewContext(nil, httptest.NewRequest(http.MethodPost, "/", nil), httptest.NewRecorder()))
+		require.Positive(t, extend.seconds())
 		_, err := readSwitch(bytes.Clone(body))
 		rejected(t, err)
 		if at, invalid := readTime("from", string(body)); invalid != nil {
