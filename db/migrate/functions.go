@@ -14,10 +14,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// pgerrcodeInvalidFunctionDefinition is the error of CREATE OR REPLACE when the result
-// type, or the name of a parameter, would change.
-const pgerrcodeInvalidFunctionDefinition = "42P13"
-
 // file is one function file.
 type file struct {
 	path string
@@ -134,79 +130,6 @@ BEGIN
 END
 $regent$;`
 
-	// Leftovers are routines and views of schema queen that no file wrote in
-	// this transaction: renamed ones, and overloads with an old signature.
-	// Trigger functions belong to the migrations, members of an extension that
-	// somebody put into the schema to it. Leftovers may need each other, so
-	// rounds go on while one of them drops something; what then remains is in
-	// use from outside and stops the migration with PostgreSQL's error.
-	sqlDropLeftovers = `DO $regent$
-DECLARE
-    v_drop text;
-    v_left text[];
-    v_kept text[];
-BEGIN
-    SELECT array_agg(d.stmt ORDER BY d.stmt) INTO v_left
-    FROM (
-        SELECT format('DROP ROUTINE %s', p.oid::regprocedure) AS stmt
-        FROM pg_catalog.pg_proc p
-        WHERE p.pronamespace = 'queen'::regnamespace
-            AND p.xmin <> pg_catalog.pg_current_xact_id()::xid
-            AND p.prorettype NOT IN ('trigger'::regtype, 'event_trigger'::regtype)
-            AND NOT EXISTS (
-                SELECT FROM pg_catalog.pg_depend e
-                WHERE e.classid = 'pg_proc'::regclass AND e.objid = p.oid AND e.deptype = 'e'
-                    AND e.refobjid IS DISTINCT FROM (SELECT x.oid FROM pg_catalog.pg_extension x WHERE x.extname = 'regent'))
-        UNION ALL
-        SELECT format('DROP VIEW %s', c.oid::regclass)
-        FROM pg_catalog.pg_class c
-        JOIN pg_catalog.pg_rewrite w ON w.ev_class = c.oid AND w.rulename = '_RETURN'
-        WHERE c.relnamespace = 'queen'::regnamespace
-            AND c.relkind = 'v'
-            AND w.xmin <> pg_catalog.pg_current_xact_id()::xid
-            AND NOT EXISTS (
-                SELECT FROM pg_catalog.pg_depend e
-                WHERE e.classid = 'pg_class'::regclass AND e.objid = c.oid AND e.deptype = 'e'
-                    AND e.refobjid IS DISTINCT FROM (SELECT x.oid FROM pg_catalog.pg_extension x WHERE x.extname = 'regent'))
-    ) d;
-    WHILE v_left IS NOT NULL LOOP
-        v_kept := NULL;
-        FOREACH v_drop IN ARRAY v_left LOOP
-            BEGIN
-                EXECUTE v_drop;
-            EXCEPTION WHEN dependent_objects_still_exist THEN
-                v_kept := v_kept || v_drop;
-            END;
-        END LOOP;
-        IF v_kept = v_left THEN
-            EXECUTE v_kept[1];
-        END IF;
-        v_left := v_kept;
-    END LOOP;
-END
-$regent$;`
-
-	// Private helpers are granted to nobody and called by name from bodies, so
-	// nothing depends on one; what does all the same stops the migration.
-	sqlDropPrivate = `DO $regent$
-DECLARE
-    v_routine regprocedure;
-BEGIN
-    FOR v_routine IN
-        SELECT p.oid FROM pg_catalog.pg_proc p
-        WHERE p.pronamespace = 'queen'::regnamespace
-            AND p.proname LIKE '\_%'
-            AND p.prorettype NOT IN ('trigger'::regtype, 'event_trigger'::regtype)
-            AND NOT EXISTS (
-                SELECT FROM pg_catalog.pg_depend e
-                WHERE e.classid = 'pg_proc'::regclass AND e.objid = p.oid AND e.deptype = 'e'
-                    AND e.refobjid IS DISTINCT FROM (SELECT x.oid FROM pg_catalog.pg_extension x WHERE x.extname = 'regent'))
-    LOOP
-        EXECUTE format('DROP ROUTINE %s', v_routine);
-    END LOOP;
-END
-$regent$;`
-
 	// catalogueExpr hashes the functions as the database holds them, without
 	// oids, so that a dump and restore does not change it. It finds functions
 	// that were edited by hand.
@@ -227,51 +150,55 @@ ON CONFLICT (release) DO UPDATE
 SET hash = excluded.hash, catalogue = excluded.catalogue, applied_at = now();`, t.release, t.hash, catalogueExpr)
 }
 
-// applyFunctions runs every file and what belongs to it. A private helper may
-// change its result type between releases, which OR REPLACE refuses; the helpers
-// are then dropped first.
+// applyFunctions replaces the functions and views in one transaction, and drops the leftovers in a second one.
 func (s *session) applyFunctions(ctx context.Context, log *slog.Logger, t target) error {
-	err := s.runFiles(ctx, t, "")
-	var pg *pgconn.PgError
-	if errors.As(err, &pg) && pg.Code == pgerrcodeInvalidFunctionDefinition {
-		err = s.runFiles(ctx, t, sqlDropPrivate)
+	leftovers, err := s.runFiles(ctx, t, nil)
+	if isRedefinition(err) {
+		var changed []string
+		if changed, err = s.findChangedHelpers(ctx, t); err == nil {
+			leftovers, err = s.runFiles(ctx, t, changed)
+		}
 	}
 	if err != nil {
 		return err
 	}
 	log.InfoContext(ctx, "functions applied", "files", len(t.files), "release", t.release, "hash", t.hash[:12])
-	return nil
+	return s.dropLeftovers(ctx, t, leftovers)
 }
 
-// runFiles applies the files in one transaction, with a statement before the files. There
-// must be no savepoint around the files: their rows would carry the id of a
-// subtransaction, and the leftover rule would take them for old.
-func (s *session) runFiles(ctx context.Context, t target, first string) error {
-	return pgx.BeginTxFunc(ctx, s.conn, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
+// runFiles drops the named helpers and applies the files, in one transaction. It returns the statements that drop the
+// leftovers. There must be no savepoint around the files: their rows would carry the id of a subtransaction, and would
+// be taken for leftovers.
+func (s *session) runFiles(ctx context.Context, t target, changed []string) (leftovers []string, err error) {
+	err = pgx.BeginTxFunc(ctx, s.conn, pgx.TxOptions{IsoLevel: pgx.ReadCommitted}, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, sqlBeforeFiles); err != nil {
 			return fmt.Errorf("prepare function transaction: %w", err)
 		}
-		if _, err := tx.Exec(ctx, first); err != nil {
-			return fmt.Errorf("drop private functions: %w", err)
+		if err := dropHelpers(ctx, tx, changed); err != nil {
+			return err
 		}
 		for _, f := range t.files {
-			if _, err := tx.Exec(ctx, f.text); err != nil {
-				return fmt.Errorf("apply functions/%s: %w", locate(f, err), err)
+			if err := f.apply(ctx, tx); err != nil {
+				return err
 			}
 		}
-		return finishFunctions(ctx, tx, t)
+		if leftovers, err = checkLeftovers(ctx, tx); err != nil {
+			return fmt.Errorf("drop functions and views that no file defines: %w", err)
+		}
+		if _, err := tx.Exec(ctx, sqlValidate); err != nil {
+			return fmt.Errorf("validate functions: %w", err)
+		}
+		if _, err := tx.Exec(ctx, sqlRecord(t)); err != nil {
+			return fmt.Errorf("record function release: %w", err)
+		}
+		return nil
 	})
+	return leftovers, err
 }
 
-func finishFunctions(ctx context.Context, tx pgx.Tx, t target) error {
-	if _, err := tx.Exec(ctx, sqlValidate); err != nil {
-		return fmt.Errorf("validate functions: %w", err)
-	}
-	if _, err := tx.Exec(ctx, sqlDropLeftovers); err != nil {
-		return fmt.Errorf("drop functions and views that no file defines: %w", err)
-	}
-	if _, err := tx.Exec(ctx, sqlRecord(t)); err != nil {
-		return fmt.Errorf("record function release: %w", err)
+func (f file) apply(ctx context.Context, tx pgx.Tx) error {
+	if _, err := tx.Exec(ctx, f.text); err != nil {
+		return fmt.Errorf("apply functions/%s: %w", locate(f, err), err)
 	}
 	return nil
 }

@@ -128,3 +128,38 @@ func TestHashCoversPathsAndContents(t *testing.T) {
 	}
 	require.Len(t, hashes, 5)
 }
+
+// A call keeps the body that it started with, so it needs the helpers of the old release until it ends.
+func TestCallInProgressSurvivesAnUpgrade(t *testing.T) {
+	t.Parallel()
+	b := setup(t)
+	require.NoError(t, up(t.Context(), b.dsn, nil, with(map[string]string{
+		"010/gone.sql":    "CREATE OR REPLACE FUNCTION queen._gone() RETURNS int LANGUAGE sql AS 'SELECT 1';",
+		"010/changed.sql": "CREATE OR REPLACE FUNCTION queen._changed() RETURNS int LANGUAGE sql AS 'SELECT 1';",
+		"010/f.sql": `CREATE OR REPLACE FUNCTION queen.f() RETURNS int LANGUAGE plpgsql AS
+			'BEGIN PERFORM pg_advisory_xact_lock(1); PERFORM FROM queen.a; RETURN queen._gone(); END';`,
+	})))
+	execSQL(t, b.conn, `SELECT pg_advisory_lock(1)`)
+	caller, called, migrated := openConn(t, b.dsn), make(chan error), make(chan error)
+	var result int
+	go func() { called <- caller.QueryRow(t.Context(), `SELECT queen.f()`).Scan(&result) }()
+	eventually(t, "the call waits", func() bool {
+		return scalar[bool](t, b.conn, `SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'advisory')`)
+	})
+
+	go func() {
+		migrated <- up(t.Context(), b.dsn, nil, with(map[string]string{
+			"010/changed.sql": "CREATE OR REPLACE FUNCTION queen._changed() RETURNS bigint LANGUAGE sql AS 'SELECT 2::bigint';",
+			"010/f.sql":       "CREATE OR REPLACE FUNCTION queen.f() RETURNS int LANGUAGE sql AS 'SELECT queen._changed()::int';",
+		}))
+	}()
+	eventually(t, "the new functions are committed", func() bool {
+		return scalar[bool](t, b.conn, `SELECT prosrc LIKE '%changed%' FROM pg_proc WHERE oid = 'queen.f'::regproc`)
+	})
+	execSQL(t, b.conn, `SELECT pg_advisory_unlock(1)`)
+	require.NoError(t, <-called)
+	require.Equal(t, 1, result)
+	require.NoError(t, <-migrated)
+	require.Equal(t, "queen._changed() queen.f()", routines(t, b))
+	require.Equal(t, 2, scalar[int](t, b.conn, `SELECT queen.f()`))
+}
