@@ -97,12 +97,13 @@ func TestEnvironmentVariablesAreKept(t *testing.T) {
 	})
 }
 
+// The signature tests cover the public names of the hand-written code.
 func TestGeneratedSDKNamesAreKept(t *testing.T) {
 	requireKept(t, func(r *tree) []string {
-		return search(t, r.path("api/sdk/ts/src"), ".ts", `(?m)^export (?:async )?(?:type|const|class|function|interface) (\w+)`)
+		return search(t, r.path("api/sdk/ts/src/gen"), ".ts", `(?m)^export (?:async )?(?:type|const|class|function|interface) (\w+)`)
 	})
 	requireKept(t, func(r *tree) []string {
-		return search(t, r.path("api/sdk/python/regent"), ".py", `(?m)^(?:class|def) ([A-Za-z]\w*)`)
+		return search(t, r.path("api/sdk/python/regent/rest"), ".py", `(?m)^(?:class|def) ([A-Za-z]\w*)`)
 	})
 }
 
