@@ -50,6 +50,18 @@ var scenarios = []scenario{
 		require.Len(f, f.deadLetters(), 1)
 		f.requireDelays(8, 32, 128, 512)
 	}},
+	{name: "each message has its own attempt", run: func(f *fixture) {
+		f.configure(`{"retryLimit":1000}`)
+		f.push("a", "fail", "ok", "fail once", "ok")
+		f.start(workerConfig{BackoffMs: 1})
+		f.await(1, "run 1 3")
+		f.openGate()
+		f.awaitDone(4)
+		f.await(1, "run 4")
+		runs := f.lines("run")
+		require.Equal(f, []string{"1 1", "1 2", "1 3"}, runs[:3])
+		require.Equal(f, []string{"2 1", "3 1", "3 2", "4 1"}, runs[len(runs)-4:])
+	}},
 	{name: "messages that each fail once are not dead-lettered", run: func(f *fixture) {
 		f.configure(`{"retryLimit":1}`)
 		f.push("a", "fail once", "fail once", "fail once")

@@ -84,7 +84,7 @@ func runGoWorker(config string) error {
 }
 
 func (cfg workerConfig) handle(ctx context.Context, c *regent.Client, m regent.Message[job]) error {
-	fmt.Println("run", m.Value.N, m.DeliveryAttempt)
+	fmt.Println("run", m.Value.N, m.Attempt)
 	gate := func() error { _, err := os.Stat(cfg.Gate); return err }
 	switch m.Value.Do {
 	case "fail":

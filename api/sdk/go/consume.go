@@ -14,6 +14,9 @@ import (
 type Message[T any] struct {
 	Value T
 	rest.PoppedMessage
+	// Attempt is 1 when this message is handled for the first time, and rises with each retry.
+	// DeliveryAttempt is that number for the first message of the batch.
+	Attempt int
 }
 
 // Consumer holds the options of Consume. The zero value is valid.

@@ -24,17 +24,17 @@ type PanicError struct {
 // Error returns the panic's value as text.
 func (e *PanicError) Error() string { return fmt.Sprint("panic: ", e.Value) }
 
-type handler func(context.Context, *rest.PoppedMessage) error
+type handler func(ctx context.Context, m *rest.PoppedMessage, attempt int) error
 
 // decoding returns a handler that decodes the payload, calls handle and recovers from panics.
 func decoding[T any](handle func(context.Context, Message[T]) error) handler {
-	return func(ctx context.Context, m *rest.PoppedMessage) (err error) {
+	return func(ctx context.Context, m *rest.PoppedMessage, attempt int) (err error) {
 		defer func() {
 			if value := recover(); value != nil {
 				err = &PanicError{Value: value, Stack: string(debug.Stack())}
 			}
 		}()
-		message := Message[T]{PoppedMessage: *m}
+		message := Message[T]{PoppedMessage: *m, Attempt: attempt}
 		if err := json.Unmarshal(m.Data, &message.Value); err != nil {
 			return fmt.Errorf("%w: the payload cannot be decoded: %w", ErrDead, err)
 		}

@@ -55,31 +55,31 @@ func (w *worker) handleAll(l *lease) *rest.AckItem {
 
 // handleOne returns nil if the handler succeeds, and otherwise the message's ack.
 func (w *worker) handleOne(l *lease, i int) *rest.AckItem {
-	m := &l.messages[i]
-	err := w.handle(w.canceled, m)
+	m, attempt := &l.messages[i], 1
+	if i == 0 { // a failure ends its batch, so only the first message can have failed before
+		attempt = int(m.DeliveryAttempt)
+	}
+	err := w.handle(w.canceled, m, attempt)
 	if err == nil {
 		return nil
 	}
 	if w.canceled.Err() != nil {
-		w.report("handler canceled", err, m)
+		w.report("handler canceled", err, m, "attempt", attempt)
 		return newAck(m, "retry")
 	}
-	w.report("handler failed", err, m)
+	w.report("handler failed", err, m, "attempt", attempt)
 	ack := newAck(m, "failed")
 	ack.Error = new(errorText(err))
-	switch {
-	case errors.Is(err, ErrDead):
+	if errors.Is(err, ErrDead) {
 		ack.Status = new("dlq")
-	case i == 0:
-		ack.DefaultRetryAfterMs = new(backoffMs(w.Backoff, m.DeliveryAttempt))
-	default: // DeliveryAttempt counts the attempts at the batch's first message
-		ack.DefaultRetryAfterMs = new(backoffMs(w.Backoff, 1))
+	} else {
+		ack.DefaultRetryAfterMs = new(backoffMs(w.Backoff, attempt))
 	}
 	return ack
 }
 
 // backoffMs returns 1, 4, 16 or 64 times first, plus up to 25% of jitter.
-func backoffMs(first time.Duration, attempt int64) int32 {
+func backoffMs(first time.Duration, attempt int) int32 {
 	delay := min(first, maxBackoff) << (2 * min(max(attempt-1, 0), 3))
 	return int32(min(delay+rand.N(delay/4+1), maxBackoff).Milliseconds())
 }

@@ -62,7 +62,7 @@ func (s *Stream[T, S]) Next(ctx context.Context) (*Cycle[T, S], error) {
 	}
 	cycle.ack = &rest.StreamAck{LeaseID: popped.Messages[0].LeaseID}
 	for _, m := range popped.Messages {
-		message := Message[T]{PoppedMessage: m}
+		message := Message[T]{PoppedMessage: m, Attempt: int(m.DeliveryAttempt)} // a cycle fails as a whole
 		if err := json.Unmarshal(m.Data, &message.Value); err != nil {
 			return nil, fmt.Errorf("decode message %q: %w", m.TransactionID, err)
 		}

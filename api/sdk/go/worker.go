@@ -97,12 +97,13 @@ func rejected(err error) bool {
 	return ok && !transient(err) && response.Status < http.StatusInternalServerError
 }
 
-// report logs an error and passes it to OnError.
-func (w *worker) report(what string, err error, m *rest.PoppedMessage) {
+// report logs an error, with any further attributes, and passes it to OnError.
+func (w *worker) report(what string, err error, m *rest.PoppedMessage, more ...any) {
 	attrs := []any{"error", err}
 	if m != nil {
-		attrs = append(attrs, "partition", m.Partition, "transactionId", m.TransactionID, "attempt", m.DeliveryAttempt)
+		attrs = append(attrs, "partition", m.Partition, "transactionId", m.TransactionID)
 	}
+	attrs = append(attrs, more...)
 	if p, ok := errors.AsType[*PanicError](err); ok {
 		attrs = append(attrs, "stack", p.Stack)
 	}

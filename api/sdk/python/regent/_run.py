@@ -82,23 +82,23 @@ class Runner:
     async def _handle_one(self, lease: Lease, i: int) -> Ack | None:
         """Return None if the handler succeeds, and otherwise the message's ack."""
         worker, m = self._worker, PoppedMessage.from_dict(lease.messages[i])
+        attempt = 1 if i else m.delivery_attempt  # a failure ends its batch, so only the first can have failed before
         try:
             if isinstance(m.data, Exception):  # see decode_pop
                 raise m.data
-            result = await worker.call_handler(Message(m.data, m))
+            result = await worker.call_handler(Message(m.data, m, attempt))
             if result is not None and inspect.isawaitable(result):
                 await worker.canceled.limit(result)
         except (Exception, asyncio.CancelledError) as error:  # a handler may await a task that was canceled
             if (task := asyncio.current_task()) and task.cancelling() and isinstance(error, asyncio.CancelledError):
                 worker.cancel()  # the event loop is shutting down
             if worker.canceled.is_set():
-                await worker.report("handler canceled", error, m)
+                await worker.report("handler canceled", error, m, attempt)
                 return lease.ack(i, "retry")
-            await worker.report("handler failed", error, m)
+            await worker.report("handler failed", error, m, attempt)
             if isinstance(error, DeadLetter):
                 return lease.ack(i, "dlq", error=_error_text(error))
-            # delivery_attempt counts the attempts at the batch's first message.
-            delay = _backoff_ms(worker.options.backoff, 1 if i else m.delivery_attempt)
+            delay = _backoff_ms(worker.options.backoff, attempt)
             return lease.ack(i, "failed", error=_error_text(error), defaultRetryAfterMs=delay)
         return None
 

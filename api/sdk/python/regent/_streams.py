@@ -60,7 +60,7 @@ def _next(self: _Query, *, batch: int = 100, wait: float = 20, lease: int = 60) 
     if not popped or not popped["messages"]:
         return None
     cycle = yield from _open(self, popped["partitionId"])
-    cycle.messages = [Message(m["data"], PoppedMessage.from_dict(m)) for m in popped["messages"]]
+    cycle.messages = [Message(m["data"], PoppedMessage.from_dict(m), m["deliveryAttempt"]) for m in popped["messages"]]
     cycle._ack = {"leaseId": popped["leaseId"]}
     return cycle
 

@@ -50,10 +50,15 @@ class Item:
 
 @dataclass
 class Message:
-    """A delivered message: its decoded payload and its metadata."""
+    """A delivered message: its decoded payload and its metadata.
+
+    attempt is 1 when this message is handled for the first time, and rises with each retry.
+    info.delivery_attempt is that number for the first message of the batch.
+    """
 
     value: Any
     info: PoppedMessage
+    attempt: int = 1
 
 
 Handler = Callable[[Message], object]

@@ -172,11 +172,11 @@ class Worker:
                     _log.info("regent: reconnected (queue=%r)", self.options.queue)
                 return result
 
-    async def report(self, what: str, error: BaseException, m: PoppedMessage | None = None) -> None:
+    async def report(self, what: str, error: BaseException, m: PoppedMessage | None = None, attempt: int = 1) -> None:
         """Log an error and pass it to on_error."""
         context = f"queue={self.options.queue!r} group={self.options.group!r}"
         if m:
-            context += f" partition={m.partition!r} transaction_id={m.transaction_id!r} attempt={m.delivery_attempt}"
+            context += f" partition={m.partition!r} transaction_id={m.transaction_id!r} attempt={attempt}"
         _log.warning("regent: %s (%s): %r", what, context, error, exc_info=error if m else None)
         try:
             if self.options.on_error and inspect.isawaitable(result := self.options.on_error(error, m)):

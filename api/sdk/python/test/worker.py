@@ -23,7 +23,7 @@ def emit(*words: object) -> None:
 
 
 def begin(m: Message) -> None:
-    emit("run", m.value["n"], m.info.delivery_attempt)
+    emit("run", m.value["n"], m.attempt)
     match m.value["do"]:
         case "fail":
             os.stat(CONFIG["gate"])

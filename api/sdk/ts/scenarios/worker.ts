@@ -12,8 +12,8 @@ function print(...words: (string | number)[]): void {
 }
 
 const handle: Handler<{ n: number; do: string }> = async (message) => {
-  const { value, deliveryAttempt, signal } = message;
-  print('run', value.n, deliveryAttempt);
+  const { value, attempt, signal } = message;
+  print('run', value.n, attempt);
   if (value.do === 'fail') statSync(config.gate);
   if (value.do === 'fail once' && mkdirSync(`${config.gate}${value.n}`, { recursive: true })) throw new Error('first attempt');
   if (value.do === 'bug') throw new TypeError('email');

@@ -41,11 +41,12 @@ export class Runner {
     for (let i = 0; ; i++) {
       while (this.slice.over) await this.slice.next();
       if (stopping.signal.aborted || lease.abandoned) return i === 0 ? unstartedAck(lease) : newAck(messages[i], 'retry');
+      // A failure ends its batch, so only the first message can have failed before.
+      const attempt = i === 0 ? messages[0].deliveryAttempt : 1;
       try {
-        await handle(this.toMessage(messages[i]));
+        await handle(this.toMessage(messages[i], attempt));
       } catch (error) {
-        // deliveryAttempt counts the attempts at the batch's first message.
-        return this.failureAck(error, messages[i], i === 0 ? messages[0].deliveryAttempt : 1);
+        return this.failureAck(error, messages[i], attempt);
       }
       if (i === messages.length - 1) return undefined;
       const answered = acker.progress(lease);
@@ -53,8 +54,8 @@ export class Runner {
     }
   }
 
-  private toMessage({ data, ...fields }: PoppedMessage): Message<unknown> & { signal: AbortSignal } {
-    const message = Object.assign(fields, { value: data });
+  private toMessage({ data, ...fields }: PoppedMessage, attempt: number): Message<unknown> & { attempt: number; signal: AbortSignal } {
+    const message = Object.assign(fields, { value: data, attempt });
     // The signal is not enumerable, which keeps the message serializable.
     const signal = { value: this.worker.canceled.signal, writable: true, configurable: true };
     return Object.defineProperty(message, 'signal', signal) as typeof message & { signal: AbortSignal };
@@ -63,10 +64,10 @@ export class Runner {
   private failureAck(error: unknown, m: PoppedMessage, attempt: number): AckItem {
     const { worker } = this;
     if (worker.canceled.signal.aborted) {
-      worker.report('handler canceled', error, m);
+      worker.report('handler canceled', error, m, attempt);
       return newAck(m, 'retry');
     }
-    worker.report('handler failed', error, m);
+    worker.report('handler failed', error, m, attempt);
     if (error instanceof DeadLetter) return { ...newAck(m, 'dlq'), error: errorText(error) };
     return { ...newAck(m, 'failed'), error: errorText(error), defaultRetryAfterMs: backoffMs(worker.options.backoffMs ?? 1000, attempt) };
   }

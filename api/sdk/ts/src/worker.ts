@@ -98,8 +98,8 @@ export class Worker {
   }
 
   /** Logs an error and passes it to onError. */
-  report(what: string, error: unknown, m?: PoppedMessage): void {
-    this.log(what, { partition: m?.partition, transactionId: m?.transactionId, attempt: m?.deliveryAttempt }, error);
+  report(what: string, error: unknown, m?: PoppedMessage, attempt?: number): void {
+    this.log(what, { partition: m?.partition, transactionId: m?.transactionId, attempt }, error);
     new Promise((resolve) => resolve(this.options.onError?.(error, m))).catch((hookError: unknown) => {
       this.log('error hook failed', {}, hookError);
     });
