@@ -79,6 +79,7 @@ sql:
           queen_timer_result_row: TimerResultRow
           queen_timer_fire_row: TimerFireRow
           queen_timer_backlog_row: TimerBacklogRow
+          queen_stream_partition_row: StreamPartitionRow
           queen_stream_query_row: StreamQueryRow
           queen_stream_registration_row: StreamRegistrationRow
           queen_stream_state_row: StreamStateRow

@@ -6954,9 +6954,16 @@ components:
         queueName:
           description: The source queue.
           type: string
+        state_changed:
+          description: "With error: a condition of state_ops failed. A lease is still held."
+          type: boolean
         state_ops_applied:
           format: int64
           type: integer
+        state_updated_at:
+          description: The updated_at of the keys that the cycle stored.
+          format: date-time
+          type: string
         success:
           type: boolean
       required:
@@ -6967,6 +6974,39 @@ components:
         - state_ops_applied
         - push_results
         - ack_result
+      type: object
+    StreamPartition:
+      properties:
+        partition:
+          type: string
+        partition_id:
+          type: string
+        queue:
+          type: string
+        state_keys:
+          description: Keys that match the filter.
+          format: int64
+          type: integer
+      required:
+        - partition_id
+        - queue
+        - partition
+        - state_keys
+      type: object
+    StreamPartitionPage:
+      properties:
+        nextAfter:
+          description: The value of after for the next page, or null on the last.
+          type:
+            - string
+            - "null"
+        rows:
+          items:
+            $ref: "#/components/schemas/StreamPartition"
+          type: array
+      required:
+        - rows
+        - nextAfter
       type: object
     StreamPushItem:
       properties:
@@ -7144,6 +7184,12 @@ components:
       type: object
     StreamStateOp:
       properties:
+        if_absent:
+          description: The cycle fails if the key exists.
+          type: boolean
+        if_updated_at:
+          description: The cycle fails unless the key still has this updated_at. Pass the text that was read, with all its digits.
+          type: string
         key:
           description: At most 2048 bytes, without NUL.
           type: string
@@ -21057,7 +21103,7 @@ paths:
       x-access-level: read-only
   /streams/v1/cycle:
     post:
-      description: A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+      description: A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
       operationId: commit-stream-cycle
       requestBody:
         content:
@@ -21511,6 +21557,139 @@ paths:
       tags:
         - streams
       x-access-level: admin
+  /streams/v1/queries/{name}/partitions:
+    get:
+      description: Finds the windows of partitions that receive no more messages. An unknown query returns 404.
+      operationId: list-stream-partitions
+      parameters:
+        - description: Percent-encoded.
+          in: path
+          name: name
+          required: true
+          schema:
+            description: Percent-encoded.
+            examples:
+              - revenue
+            type: string
+        - description: Considers only values whose member windowEnd is a number no greater than this.
+          explode: false
+          in: query
+          name: ripe_at_or_before
+          schema:
+            description: Considers only values whose member windowEnd is a number no greater than this.
+            format: int64
+            type: integer
+        - description: The nextAfter of the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The nextAfter of the previous page.
+            type: string
+        - description: Partitions per page.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Partitions per page.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                rows:
+                  - partition_id: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                    queue: orders
+                    partition: shop-1
+                    state_keys: 2
+                nextAfter: null
+              schema:
+                $ref: "#/components/schemas/StreamPartitionPage"
+          description: A page of partitions by id.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List the partitions in which a stream query has state
+      tags:
+        - streams
+      x-access-level: read-only
   /streams/v1/state/get:
     post:
       description: Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.

@@ -626,6 +626,14 @@ type StepRow struct {
 	Done   bool
 }
 
+// A source partition in which a stream query has state. state_keys counts the keys that match the filter.
+type StreamPartitionRow struct {
+	PartitionID uuid.UUID
+	Queue       string
+	Partition   string
+	StateKeys   int64
+}
+
 // A stream query, with the stored size of its keys and values.
 type StreamQueryRow struct {
 	QueryID          uuid.UUID

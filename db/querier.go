@@ -234,6 +234,8 @@ type Querier interface {
 	ListSinks(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
 	// ListStoredQueues returns a page of queues, newest first, with their counts from the last statistics refresh.
 	ListStoredQueues(ctx context.Context, arg ListStoredQueuesParams) ([]byte, error)
+	// ListStreamPartitions returns a page of the partitions in which a query has state, ordered by id.
+	ListStreamPartitions(ctx context.Context, arg ListStreamPartitionsParams) ([]StreamPartitionRow, error)
 	// ListStreamQueries returns a tenant's stream queries with the size of their state.
 	ListStreamQueries(ctx context.Context, tenantID uuid.UUID) ([]StreamQueryRow, error)
 	// ListTasks returns each task label with its queue, partition and message counts.

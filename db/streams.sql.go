@@ -82,6 +82,55 @@ func (q *Queries) GetStreamState(ctx context.Context, arg GetStreamStateParams) 
 	return items, nil
 }
 
+const listStreamPartitions = `-- name: ListStreamPartitions :many
+SELECT partition_id, queue, partition, state_keys FROM queen.list_stream_partitions_v1(
+    p_name => $1::text,
+    p_ripe_at_or_before => $2::bigint,
+    p_after => $3::uuid,
+    p_limit => $4::integer,
+    p_tenant_id => $5::uuid)
+`
+
+type ListStreamPartitionsParams struct {
+	Name           string
+	RipeAtOrBefore *int64
+	After          *uuid.UUID
+	MaxRows        int32
+	TenantID       uuid.UUID
+}
+
+// ListStreamPartitions returns a page of the partitions in which a query has state, ordered by id.
+func (q *Queries) ListStreamPartitions(ctx context.Context, arg ListStreamPartitionsParams) ([]StreamPartitionRow, error) {
+	rows, err := q.db.Query(ctx, listStreamPartitions,
+		arg.Name,
+		arg.RipeAtOrBefore,
+		arg.After,
+		arg.MaxRows,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []StreamPartitionRow
+	for rows.Next() {
+		var i StreamPartitionRow
+		if err := rows.Scan(
+			&i.PartitionID,
+			&i.Queue,
+			&i.Partition,
+			&i.StateKeys,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const listStreamQueries = `-- name: ListStreamQueries :many
 SELECT query_id, name, source_queue, sink_queue, config_hash, state_idle_seconds, state_keys, state_bytes, oldest_state_at FROM queen.list_stream_queries_v1(p_tenant_id => $1::uuid)
 `
@@ -175,7 +224,8 @@ SELECT queen.log_stream_cycle_v1(
     p_ack_count => $17::integer,
     p_ack_transaction_id => $18::text,
     p_lock_timeout_ms => $19::integer,
-    p_tenant_id => $20::uuid)::json AS result
+    p_tenant_id => $20::uuid,
+    p_if_updated_at => ($21::queen.opt_text[])::text[]::timestamptz[])::json AS result
 `
 
 type StreamCycleParams struct {
@@ -199,6 +249,7 @@ type StreamCycleParams struct {
 	AckTransactionID string
 	LockTimeoutMs    int32
 	TenantID         uuid.UUID
+	IfUpdatedAt      []*string
 }
 
 // StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,
@@ -225,6 +276,7 @@ func (q *Queries) StreamCycle(ctx context.Context, arg StreamCycleParams) ([]byt
 		arg.AckTransactionID,
 		arg.LockTimeoutMs,
 		arg.TenantID,
+		arg.IfUpdatedAt,
 	)
 	var result []byte
 	err := row.Scan(&result)

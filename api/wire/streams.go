@@ -47,6 +47,20 @@ type StreamQueryDeletion struct {
 	Deleted bool `json:"deleted" doc:"False if the query did not exist."`
 }
 
+// StreamPartition is a source partition in which a query has state.
+type StreamPartition struct {
+	PartitionID string `json:"partition_id"`
+	Queue       string `json:"queue"`
+	Partition   string `json:"partition"`
+	StateKeys   int64  `json:"state_keys" doc:"Keys that match the filter."`
+}
+
+// StreamPartitionPage lists partitions by id.
+type StreamPartitionPage struct {
+	Rows      []StreamPartition `json:"rows" nullable:"false"`
+	NextAfter *string           `json:"nextAfter" nullable:"true" doc:"The value of after for the next page, or null on the last."`
+}
+
 // StreamStateRequest selects state of one partition. All given filters apply.
 type StreamStateRequest struct {
 	QueryID        string   `json:"query_id" example:"5b0c7a52-9d41-4c1b-9a60-2f1d8f0c5e11"`
@@ -82,9 +96,11 @@ type StreamCycleRequest struct {
 
 // StreamStateOp stores or deletes one key.
 type StreamStateOp struct {
-	Type  string          `json:"type" doc:"upsert or delete."`
-	Key   *string         `json:"key" nullable:"false" doc:"At most 2048 bytes, without NUL."`
-	Value json.RawMessage `json:"value,omitempty" doc:"Any JSON. Default {}."`
+	Type        string          `json:"type" doc:"upsert or delete."`
+	Key         *string         `json:"key" nullable:"false" doc:"At most 2048 bytes, without NUL."`
+	Value       json.RawMessage `json:"value,omitempty" doc:"Any JSON. Default {}."`
+	IfUpdatedAt string          `json:"if_updated_at,omitempty" doc:"The cycle fails unless the key still has this updated_at. Pass the text that was read, with all its digits."`
+	IfAbsent    bool            `json:"if_absent,omitempty" doc:"The cycle fails if the key exists."`
 }
 
 // StreamPushItem is an output message of a cycle.
@@ -114,6 +130,8 @@ type StreamCycleResult struct {
 	QueryID         string             `json:"query_id"`
 	PartitionID     string             `json:"partition_id"`
 	QueueName       string             `json:"queueName" doc:"The source queue."`
+	StateChanged    bool               `json:"state_changed,omitempty" doc:"With error: a condition of state_ops failed. A lease is still held."`
+	StateUpdatedAt  *time.Time         `json:"state_updated_at,omitempty" doc:"The updated_at of the keys that the cycle stored."`
 	StateOpsApplied int                `json:"state_ops_applied"`
 	PushResults     []StreamPushResult `json:"push_results" doc:"One per queue and partition."`
 	AckResult       *StreamAckResult   `json:"ack_result"`

@@ -172,7 +172,8 @@ func (s *session) createSchema(ctx context.Context, have state) error {
 func (s *session) dropInvalidIndexes(ctx context.Context, log *slog.Logger) error {
 	rows, err := s.conn.Query(ctx, `SELECT format('%I.%I', c.relnamespace::regnamespace, c.relname)
 		FROM pg_catalog.pg_index i JOIN pg_catalog.pg_class c ON c.oid = i.indexrelid
-		WHERE c.relnamespace = 'queen'::regnamespace AND NOT i.indisvalid AND c.relname !~ '_cc(new|old)[0-9]*$'`)
+		WHERE c.relnamespace IN (to_regnamespace('queen'), to_regnamespace('queen_streams'))
+			AND NOT i.indisvalid AND c.relname !~ '_cc(new|old)[0-9]*$'`)
 	if err != nil {
 		return fmt.Errorf("look for invalid indexes: %w", err)
 	}

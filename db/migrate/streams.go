@@ -11,9 +11,13 @@ import (
 // ErrStreamsSchema means that schema queen_streams does not exist and the role may not create it.
 var ErrStreamsSchema error = stateError("this role may not create schema queen_streams")
 
+// changesStreams reports whether a migration belongs to schema queen_streams. Such a migration has "_streams" in its
+// name and can be repeated.
+func changesStreams(m migration) bool { return strings.Contains(m.file.path, "_streams") }
+
 // streamsMigration returns the migration that creates schema queen_streams, if t has it.
 func (t target) streamsMigration() (m migration, found bool) {
-	i := slices.IndexFunc(t.migrations, func(m migration) bool { return strings.HasSuffix(m.file.path, "_streams.sql") })
+	i := slices.IndexFunc(t.migrations, changesStreams)
 	if i < 0 {
 		return migration{}, false
 	}
@@ -30,7 +34,7 @@ func (have state) lostStreams(want target) bool {
 // prepareStreams runs before the migrations. It fails if schema queen_streams cannot be created, and creates lost
 // stream tables again.
 func (s *session) prepareStreams(ctx context.Context, log *slog.Logger, have state, want target) error {
-	m, found := want.streamsMigration()
+	_, found := want.streamsMigration()
 	if !found || have.streams {
 		return nil
 	}
@@ -48,7 +52,13 @@ func (s *session) prepareStreams(ctx context.Context, log *slog.Logger, have sta
 		return nil
 	}
 	log.WarnContext(ctx, "the tables of schema queen_streams are missing; creating them without any stream state")
-	if _, err := s.conn.Exec(ctx, m.script()); err != nil {
+	var script strings.Builder // one transaction, so that an interruption cannot leave the tables without an index
+	for _, m := range want.migrations {
+		if changesStreams(m) && m.version <= have.version {
+			script.WriteString(m.script())
+		}
+	}
+	if _, err := s.conn.Exec(ctx, script.String()); err != nil {
 		return fmt.Errorf("create schema queen_streams: %w", err)
 	}
 	return nil

@@ -27,6 +27,15 @@ SELECT * FROM queen.get_stream_state_v1(
     p_ripe_at_or_before => sqlc.narg('ripe_at_or_before')::bigint,
     p_tenant_id => @tenant_id::uuid);
 
+-- name: ListStreamPartitions :many
+-- ListStreamPartitions returns a page of the partitions in which a query has state, ordered by id.
+SELECT * FROM queen.list_stream_partitions_v1(
+    p_name => @name::text,
+    p_ripe_at_or_before => sqlc.narg('ripe_at_or_before')::bigint,
+    p_after => sqlc.narg('after')::uuid,
+    p_limit => @max_rows::integer,
+    p_tenant_id => @tenant_id::uuid);
+
 -- name: StreamCycle :one
 -- StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,
 -- and a nil LeaseID means no ack.
@@ -50,7 +59,8 @@ SELECT queen.log_stream_cycle_v1(
     p_ack_count => @ack_count::integer,
     p_ack_transaction_id => @ack_transaction_id::text,
     p_lock_timeout_ms => @lock_timeout_ms::integer,
-    p_tenant_id => @tenant_id::uuid)::json AS result;
+    p_tenant_id => @tenant_id::uuid,
+    p_if_updated_at => (@if_updated_at::queen.opt_text[])::text[]::timestamptz[])::json AS result;
 
 -- name: ExpireStreamStateStep :one
 -- ExpireStreamStateStep deletes one batch of idle stream state.

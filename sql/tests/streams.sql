@@ -76,4 +76,41 @@ BEGIN
     ASSERT (SELECT state_keys = 20 FROM queen.list_stream_queries_v1() WHERE name = 's');
 END $$;
 
+-- A transaction that is a cycle can require a key to be as it was read.
+DO $$
+DECLARE
+    v_query uuid := pg_temp.query('s');
+    v_partition uuid := pg_temp.partition_id('compacted');
+    v_read timestamptz;
+    v_stale timestamptz;
+BEGIN
+    PERFORM queen.put_stream_state_v1(v_query, v_partition, 'w', '1', '-infinity');
+    v_read := (SELECT updated_at FROM queen.get_stream_state_v1(v_query, v_partition, '{w}'));
+    PERFORM queen.put_stream_state_v1(v_query, v_partition, 'w', '2', v_read);
+    FOREACH v_stale IN ARRAY ARRAY[v_read, '-infinity'] LOOP
+        BEGIN
+            PERFORM queen.put_stream_state_v1(v_query, v_partition, 'w', NULL, v_stale);
+            RAISE 'a stale write was applied';
+        EXCEPTION WHEN SQLSTATE 'QN409' THEN
+            ASSERT (SELECT value::text = '2' FROM queen.get_stream_state_v1(v_query, v_partition, '{w}'));
+        END;
+    END LOOP;
+END $$;
+
+-- A page of partitions reads neither the state of other queries nor that of later pages.
+DO $$
+DECLARE
+    v_before bigint;
+BEGIN
+    PERFORM queen.push_many_v1('wide', array_agg('1'::json), array_agg(n::text)) FROM generate_series(1, 500) n;
+    INSERT INTO queen_streams.state (query_id, partition_id, key, value)
+    SELECT q, p.id, 'k', '1' FROM pg_temp.query('wide') q, queen.log_partitions p;
+    ANALYZE queen_streams.state;
+    v_before := (SELECT idx_tup_fetch + seq_tup_read FROM pg_stat_xact_user_tables WHERE relname = 'state');
+    ASSERT (SELECT count(*) = 5 FROM queen.list_stream_partitions_v1('wide', p_limit => 5));
+    ASSERT (SELECT array_agg(state_keys) = '{21}' FROM queen.list_stream_partitions_v1('s'));
+    ASSERT (SELECT idx_tup_fetch + seq_tup_read - v_before BETWEEN 26 AND 40
+        FROM pg_stat_xact_user_tables WHERE relname = 'state');
+END $$;
+
 ROLLBACK;

@@ -50,6 +50,7 @@ func (h *streamQueryHandler) register(api huma.API) {
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.StreamQueryDeletion](api, "Whether the query existed.",
 			wire.StreamQueryDeletion{Deleted: true})},
 	}), h.deleteQuery)
+	h.registerPartitions(api)
 }
 
 // registrationError is an error response with the members that stream clients read.

@@ -46,7 +46,7 @@ func (h *streamHandler) register(api huma.API) {
 		OperationID: "commit-stream-cycle", Method: http.MethodPost, Path: "/streams/v1/cycle", Tags: []string{"streams"},
 		Summary: "Change state, push and acknowledge, all or nothing",
 		Description: "A lost lease or an unknown query returns 200 with success false, and nothing changes. " +
-			"The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.",
+			"The same happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only deletes keys, and one of them is already gone.",
 		Errors:           []int{http.StatusNotFound},
 		SkipValidateBody: true,
 		RequestBody: jsonBody[wire.StreamCycleRequest](api, "The changes.", wire.StreamCycleRequest{
@@ -138,6 +138,7 @@ func (h *streamHandler) commitCycle(ctx context.Context, in *streamCycleInput) (
 	case e.GetStatus() == http.StatusNotFound, e.GetStatus() == http.StatusConflict:
 		return &streamCycleOutput{wire.StreamCycleResult{
 			Error: e.Text, Code: e.Code, QueryID: r.QueryID, PartitionID: r.PartitionID, PushResults: []wire.StreamPushResult{},
+			StateChanged: dberr.From(err).Field == "p_if_updated_at",
 		}}, nil
 	default:
 		return nil, e

@@ -3,6 +3,7 @@ package produce
 import (
 	"cmp"
 	"fmt"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -48,9 +49,32 @@ func (c *Cycle) addState(ops []wire.StreamStateOp) error {
 		if err := fieldError(codec.CheckStateKey(*op.Key), "state_ops[%d].key", i); err != nil {
 			return err
 		}
+		condition, reason := stateCondition(op)
+		if reason != "" {
+			return fieldError(reason, "state_ops[%d].if_updated_at", i)
+		}
 		c.args.StateKeys, c.args.StateValues = append(c.args.StateKeys, *op.Key), append(c.args.StateValues, value)
+		c.args.IfUpdatedAt = append(c.args.IfUpdatedAt, condition)
 	}
+	c.args.IfUpdatedAt = nilIfAllNil(c.args.IfUpdatedAt)
 	return nil
+}
+
+// stateCondition returns an operation's element of p_if_updated_at, or the reason why it is invalid.
+func stateCondition(op wire.StreamStateOp) (condition *string, reason string) {
+	switch {
+	case op.IfAbsent && op.IfUpdatedAt != "":
+		return nil, "cannot be combined with if_absent"
+	case op.IfAbsent:
+		return new("-infinity"), ""
+	case op.IfUpdatedAt == "":
+		return nil, ""
+	}
+	at, err := time.Parse(time.RFC3339Nano, op.IfUpdatedAt)
+	if err != nil || at.Before(time.Unix(0, 0)) {
+		return nil, "must be the updated_at of a state row"
+	}
+	return new(at.UTC().Format(time.RFC3339Nano)), ""
 }
 
 func (c *Cycle) addPushes(items []wire.StreamPushItem) error {

@@ -143,3 +143,36 @@ func TestStream(t *testing.T) {
 	output := must(regent.NewStream[int, int](ctx, c, "reader", "totals", options))
 	require.Equal(t, 42, must(output.Next(ctx)).Messages[0].Value)
 }
+
+// A worker without a lease emits a window while a leased cycle that has read it is still at work.
+func TestStreamEmitsAWindowOnce(t *testing.T) {
+	t.Parallel()
+	type window struct {
+		End int64 `json:"windowEnd"`
+	}
+	ctx, c := t.Context(), serve(t, nil)
+	must(regent.Push(ctx, c, "clicks", regent.Item[int]{Value: 1}, regent.Item[int]{Value: 2}))
+	stream := must(regent.NewStream[int, window](ctx, c, "counts", "clicks", regent.StreamOptions{Batch: 1, Wait: time.Millisecond}))
+	first := must(stream.Next(ctx))
+	first.Put("w", window{10})
+	require.NoError(t, stream.Commit(ctx, first))
+	leased, flush := must(stream.Next(ctx)), must(stream.Open(ctx, first.PartitionID))
+	for _, cycle := range []*regent.Cycle[int, window]{leased, flush} {
+		cycle.Delete("w")
+		cycle.Push("counted", regent.Item[any]{Value: 1})
+	}
+	require.NoError(t, stream.Commit(ctx, flush))
+	require.ErrorAs(t, stream.Commit(ctx, leased), new(*regent.RollbackError))
+	again := must(stream.Next(ctx))
+	require.NotNil(t, again, "the batch returns without waiting for its lease to expire")
+	require.Equal(t, 2, again.Messages[0].Value)
+
+	for _, end := range []int64{20, 30} { // a cycle's own commit does not make it stale
+		flush.Put("w", window{end})
+		require.NoError(t, stream.Commit(ctx, flush))
+	}
+	require.Equal(t, first.PartitionID, collect(stream.Partitions(ctx))[0].PartitionID)
+	for end, want := range map[int64]int{0: 0, 29: 0, 30: 1} {
+		require.Len(t, collect(stream.RipePartitions(ctx, end)), want)
+	}
+}

@@ -36,6 +36,8 @@ type Client interface {
 	DeleteQueue(ctx context.Context, name string) (json.RawMessage, error)
 	// Sinks returns the progress of each archived queue.
 	Sinks(ctx context.Context) (json.RawMessage, error)
+	// StreamPartitions returns a page of the partitions in which a stream query has state, by id.
+	StreamPartitions(ctx context.Context, r StreamPartitionsRequest) ([]wire.StreamPartition, error)
 	// Groups lists consumer groups, with one entry per queue.
 	Groups(ctx context.Context) (json.RawMessage, error)
 	// Group returns a group's cursors by queue.

@@ -29,3 +29,13 @@ SELECT
     'epoch'::timestamptz AS updated_at
 WHERE false;
 COMMENT ON VIEW queen.stream_state_row IS 'One key of a stream query''s state in a partition.';
+
+CREATE OR REPLACE VIEW queen.stream_partition_row AS
+SELECT
+    '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
+    ''::text AS queue,
+    ''::text AS partition,
+    0::bigint AS state_keys
+WHERE false;
+COMMENT ON VIEW queen.stream_partition_row IS
+'A source partition in which a stream query has state. state_keys counts the keys that match the filter.';

@@ -7,7 +7,7 @@
  * Isolation: READ COMMITTED only.
  * Bounds:    the items of the call and the leased batch.
  * Raises:    QN400 for an invalid argument; QN404 as _lock_stream_state; QN409 as _stream_ack, as
- *            _stream_push_results, or for a key that is already gone.
+ *            _stream_push_results, as _check_stream_state, or for a key that is already gone.
  */
 CREATE OR REPLACE FUNCTION queen.log_stream_cycle_v1(
     p_query_id uuid,
@@ -29,7 +29,8 @@ CREATE OR REPLACE FUNCTION queen.log_stream_cycle_v1(
     p_ack_count integer DEFAULT 0,
     p_ack_transaction_id text DEFAULT NULL,
     p_lock_timeout_ms integer DEFAULT NULL,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_if_updated_at timestamptz[] DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -45,11 +46,14 @@ DECLARE
     v_pushed json := '[]'::json;
     v_acked json;
     v_missing integer;
+    v_written_at timestamptz;
 BEGIN
-    IF NOT (queen._is_list(p_state_keys) AND queen._is_list(p_state_values)) THEN
+    IF NOT (queen._is_list(p_state_keys) AND queen._is_list(p_state_values) AND queen._is_list(p_if_updated_at)) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_state_keys');
     ELSIF coalesce(cardinality(p_state_values), 0) <> v_state_ops THEN
         PERFORM queen._raise('QN400', 'p_state_values must have one element per key', 'p_state_values');
+    ELSIF cardinality(p_if_updated_at) <> v_state_ops THEN
+        PERFORM queen._raise('QN400', 'p_if_updated_at must have one element per key', 'p_if_updated_at');
     ELSIF p_ack_count < 0 THEN
         PERFORM queen._raise('QN400', 'ack.count must not be negative', 'ack.count');
     ELSIF v_pushes THEN
@@ -73,20 +77,26 @@ BEGIN
             p_ack_ok IS NOT FALSE, p_release_lease IS NOT FALSE, p_ack_count, p_ack_transaction_id);
     END IF;
     IF v_state_ops > 0 THEN
-        v_missing := queen._write_stream_state(p_query_id, p_partition_id, p_state_keys, p_state_values);
+        IF p_if_updated_at IS NOT NULL THEN
+            PERFORM queen._check_stream_state(p_query_id, p_partition_id, p_state_keys, p_if_updated_at);
+        END IF;
+        v_written_at := clock_timestamp();
+        v_missing := queen._write_stream_state(p_query_id, p_partition_id, p_state_keys, p_state_values, v_written_at);
         IF v_missing > 0 AND v_pushes AND p_lease_id IS NULL AND num_nonnulls(VARIADIC p_state_values) = 0 THEN
             PERFORM queen._raise('QN409', 'a state key is already deleted; read the state again');
         END IF;
     END IF;
     RETURN json_build_object('success', true, 'query_id', p_query_id, 'partition_id', p_partition_id,
-        'queueName', v_queue, 'state_ops_applied', v_state_ops, 'push_results', v_pushed, 'ack_result', v_acked);
+        'queueName', v_queue, 'state_updated_at', queen._utc(v_written_at), 'state_ops_applied', v_state_ops,
+        'push_results', v_pushed, 'ack_result', v_acked);
 END $$;
 COMMENT ON FUNCTION queen.log_stream_cycle_v1(uuid, uuid, text[], json[], text[], text[], integer[], text[], text[],
-    text[], boolean[], text, text, text, boolean, boolean, integer, text, integer, uuid) IS
+    text[], boolean[], text, text, text, boolean, boolean, integer, text, integer, uuid, timestamptz[]) IS
 'Atomically changes stream state, pushes messages and acknowledges a leased batch. A NULL state value deletes its key. '
-'Messages are grouped as in log_push_v1, and duplicates are skipped.';
+'Messages are grouped as in log_push_v1, and duplicates are skipped. p_if_updated_at has a condition for each key, '
+'as in put_stream_state_v1.';
 REVOKE ALL ON FUNCTION queen.log_stream_cycle_v1(uuid, uuid, text[], json[], text[], text[], integer[], text[], text[],
-    text[], boolean[], text, text, text, boolean, boolean, integer, text, integer, uuid) FROM PUBLIC;
+    text[], boolean[], text, text, text, boolean, boolean, integer, text, integer, uuid, timestamptz[]) FROM PUBLIC;
 
 -- Summarizes the pushes of a cycle, one element per group. Raises QN409 with detail p_sealed[g] if a group's
 -- encryption does not match its queue.

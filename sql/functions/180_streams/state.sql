@@ -55,8 +55,32 @@ END $$;
 REVOKE ALL ON FUNCTION queen._window_end(json) FROM PUBLIC;
 
 /*
- * Stores values, and deletes the keys whose value is NULL. The last entry of a repeated key wins. Returns the number
- * of keys to delete that did not exist.
+ * Checks that each key is as the caller read it: last written at the given time, or absent for -infinity. A NULL time
+ * sets no condition. A lease does not make this unnecessary, because a cycle without an ack needs none.
+ *
+ * Locks:     the caller holds those of _lock_stream_state.
+ * Raises:    QN409 with detail p_if_updated_at if a key has changed.
+ */
+CREATE OR REPLACE FUNCTION queen._check_stream_state(
+    p_query_id uuid,
+    p_partition_id uuid,
+    p_keys text[],
+    p_if_updated_at timestamptz[]
+) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._raise('QN409',
+        format('state key %s has changed since it was read; read the state again', to_json(u.key)), 'p_if_updated_at')
+    FROM unnest(p_keys, p_if_updated_at) u (key, expected)
+    WHERE u.expected IS NOT NULL AND u.expected <> coalesce((
+        SELECT s.updated_at FROM queen_streams.state s
+        WHERE s.partition_id = p_partition_id AND s.query_id = p_query_id AND s.key = u.key COLLATE "C"), '-infinity');
+END $$;
+REVOKE ALL ON FUNCTION queen._check_stream_state(uuid, uuid, text[], timestamptz[]) FROM PUBLIC;
+
+/*
+ * Stores values as written at p_now, and deletes the keys whose value is NULL. The last entry of a repeated key wins.
+ * Returns the number of keys to delete that did not exist.
  *
  * Locks:     the caller holds those of _lock_stream_state.
  * Raises:    QN400 for a key that is NULL or too long.
@@ -65,11 +89,11 @@ CREATE OR REPLACE FUNCTION queen._write_stream_state(
     p_query_id uuid,
     p_partition_id uuid,
     p_keys text[],
-    p_values json[]
+    p_values json[],
+    p_now timestamptz
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_now timestamptz := clock_timestamp();
     v_deletes text[];
     v_key text;
     v_missing integer := 0;
@@ -83,7 +107,7 @@ BEGIN
         ORDER BY 1, u.ord DESC
     ), stored AS (
         INSERT INTO queen_streams.state (partition_id, query_id, key, value, window_end, updated_at, indexed_at)
-        SELECT p_partition_id, p_query_id, l.key, l.value, queen._window_end(l.value), v_now, v_now
+        SELECT p_partition_id, p_query_id, l.key, l.value, queen._window_end(l.value), p_now, p_now
         FROM latest l WHERE l.value IS NOT NULL
         ON CONFLICT (partition_id, query_id, key) DO UPDATE
         SET value = excluded.value, window_end = excluded.window_end, updated_at = excluded.updated_at
@@ -97,4 +121,4 @@ BEGIN
     END LOOP;
     RETURN v_missing;
 END $$;
-REVOKE ALL ON FUNCTION queen._write_stream_state(uuid, uuid, text[], json[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._write_stream_state(uuid, uuid, text[], json[], timestamptz) FROM PUBLIC;

@@ -4793,9 +4793,32 @@ type StreamCycleResult struct {
 	QueryID     string             `json:"query_id"`
 
 	// QueueName The source queue.
-	QueueName       string `json:"queueName"`
-	StateOpsApplied int64  `json:"state_ops_applied"`
-	Success         bool   `json:"success"`
+	QueueName string `json:"queueName"`
+
+	// StateChanged With error: a condition of state_ops failed. A lease is still held.
+	StateChanged    *bool `json:"state_changed,omitempty"`
+	StateOpsApplied int64 `json:"state_ops_applied"`
+
+	// StateUpdatedAt The updated_at of the keys that the cycle stored.
+	StateUpdatedAt *time.Time `json:"state_updated_at,omitempty"`
+	Success        bool       `json:"success"`
+}
+
+// StreamPartition defines model for StreamPartition.
+type StreamPartition struct {
+	Partition   string `json:"partition"`
+	PartitionID string `json:"partition_id"`
+	Queue       string `json:"queue"`
+
+	// StateKeys Keys that match the filter.
+	StateKeys int64 `json:"state_keys"`
+}
+
+// StreamPartitionPage defines model for StreamPartitionPage.
+type StreamPartitionPage struct {
+	// NextAfter The value of after for the next page, or null on the last.
+	NextAfter *string           `json:"nextAfter"`
+	Rows      []StreamPartition `json:"rows"`
 }
 
 // StreamPushItem defines model for StreamPushItem.
@@ -4914,6 +4937,12 @@ type StreamState struct {
 
 // StreamStateOp defines model for StreamStateOp.
 type StreamStateOp struct {
+	// IfAbsent The cycle fails if the key exists.
+	IfAbsent *bool `json:"if_absent,omitempty"`
+
+	// IfUpdatedAt The cycle fails unless the key still has this updated_at. Pass the text that was read, with all its digits.
+	IfUpdatedAt *string `json:"if_updated_at,omitempty"`
+
 	// Key At most 2048 bytes, without NUL.
 	Key string `json:"key"`
 
@@ -6573,6 +6602,18 @@ type ListTraceNamesParams struct {
 	Offset *int32 `form:"offset,omitempty" json:"offset,omitempty"`
 }
 
+// ListStreamPartitionsParams defines parameters for ListStreamPartitions.
+type ListStreamPartitionsParams struct {
+	// RipeAtOrBefore Considers only values whose member windowEnd is a number no greater than this.
+	RipeAtOrBefore *int64 `form:"ripe_at_or_before,omitempty" json:"ripe_at_or_before,omitempty"`
+
+	// After The nextAfter of the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+
+	// Limit Partitions per page.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+}
+
 // AckJSONRequestBody defines body for Ack for application/json ContentType.
 type AckJSONRequestBody = AckRequest
 
@@ -8018,7 +8059,7 @@ type ClientInterface interface {
 
 	// CommitStreamCycleWithBody Change state, push and acknowledge, all or nothing
 	//
-	// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+	// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -8027,7 +8068,7 @@ type ClientInterface interface {
 
 	// CommitStreamCycle Change state, push and acknowledge, all or nothing
 	//
-	// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+	// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -8065,6 +8106,13 @@ type ClientInterface interface {
 	//
 	// Corresponds with DELETE /streams/v1/queries/{name} (the `DeleteStreamQuery` operationId).
 	DeleteStreamQuery(ctx context.Context, name string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListStreamPartitions List the partitions in which a stream query has state
+	//
+	// Finds the windows of partitions that receive no more messages. An unknown query returns 404.
+	//
+	// Corresponds with GET /streams/v1/queries/{name}/partitions (the `ListStreamPartitions` operationId).
+	ListStreamPartitions(ctx context.Context, name string, params *ListStreamPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// GetStreamStateWithBody Read the state of a stream query in one partition
 	//
@@ -10325,7 +10373,7 @@ func (c *Client) GetServerStatus(ctx context.Context, reqEditors ...RequestEdito
 
 // CommitStreamCycleWithBody Change state, push and acknowledge, all or nothing
 //
-// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
 //
 // Takes any type of body and a specified content type.
 //
@@ -10344,7 +10392,7 @@ func (c *Client) CommitStreamCycleWithBody(ctx context.Context, contentType stri
 
 // CommitStreamCycle Change state, push and acknowledge, all or nothing
 //
-// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -10423,6 +10471,23 @@ func (c *Client) RegisterStreamQuery(ctx context.Context, body RegisterStreamQue
 // Corresponds with DELETE /streams/v1/queries/{name} (the `DeleteStreamQuery` operationId).
 func (c *Client) DeleteStreamQuery(ctx context.Context, name string, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewDeleteStreamQueryRequest(c.Server, name)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListStreamPartitions List the partitions in which a stream query has state
+//
+// Finds the windows of partitions that receive no more messages. An unknown query returns 404.
+//
+// Corresponds with GET /streams/v1/queries/{name}/partitions (the `ListStreamPartitions` operationId).
+func (c *Client) ListStreamPartitions(ctx context.Context, name string, params *ListStreamPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListStreamPartitionsRequest(c.Server, name, params)
 	if err != nil {
 		return nil, err
 	}
@@ -16673,6 +16738,91 @@ func NewDeleteStreamQueryRequest(server string, name string) (*http.Request, err
 	return req, nil
 }
 
+// NewListStreamPartitionsRequest constructs an http.Request for the ListStreamPartitions method
+func NewListStreamPartitionsRequest(server string, name string, params *ListStreamPartitionsParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "name", name, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/streams/v1/queries/%s/partitions", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.RipeAtOrBefore != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "ripe_at_or_before", *params.RipeAtOrBefore, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int64"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewGetStreamStateRequest calls the generic GetStreamState builder with application/json body
 func NewGetStreamStateRequest(server string, body GetStreamStateJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -17893,7 +18043,7 @@ type ClientWithResponsesInterface interface {
 
 	// CommitStreamCycleWithBodyWithResponse Change state, push and acknowledge, all or nothing
 	//
-	// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+	// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -17902,7 +18052,7 @@ type ClientWithResponsesInterface interface {
 
 	// CommitStreamCycleWithResponse Change state, push and acknowledge, all or nothing
 	//
-	// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+	// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -17944,6 +18094,15 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with DELETE /streams/v1/queries/{name} (the `DeleteStreamQuery` operationId).
 	DeleteStreamQueryWithResponse(ctx context.Context, name string, reqEditors ...RequestEditorFn) (*DeleteStreamQueryReply, error)
+
+	// ListStreamPartitionsWithResponse List the partitions in which a stream query has state
+	//
+	// Finds the windows of partitions that receive no more messages. An unknown query returns 404.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /streams/v1/queries/{name}/partitions (the `ListStreamPartitions` operationId).
+	ListStreamPartitionsWithResponse(ctx context.Context, name string, params *ListStreamPartitionsParams, reqEditors ...RequestEditorFn) (*ListStreamPartitionsReply, error)
 
 	// GetStreamStateWithBodyWithResponse Read the state of a stream query in one partition
 	//
@@ -28358,6 +28517,110 @@ func (r DeleteStreamQueryReply) ContentType() string {
 	return ""
 }
 
+// ListStreamPartitionsReply429Headers the declared response headers of an HTTP 429 response for ListStreamPartitions
+type ListStreamPartitionsReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListStreamPartitionsReply503Headers the declared response headers of an HTTP 503 response for ListStreamPartitions
+type ListStreamPartitionsReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListStreamPartitionsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *StreamPartitionPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListStreamPartitionsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListStreamPartitionsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListStreamPartitionsReply) GetJSON200() *StreamPartitionPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListStreamPartitionsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListStreamPartitionsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListStreamPartitionsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ListStreamPartitionsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListStreamPartitionsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListStreamPartitionsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListStreamPartitionsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListStreamPartitionsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListStreamPartitionsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListStreamPartitionsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListStreamPartitionsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // GetStreamStateReply429Headers the declared response headers of an HTTP 429 response for GetStreamState
 type GetStreamStateReply429Headers struct {
 	RetryAfter *int
@@ -30368,7 +30631,7 @@ func (c *ClientWithResponses) GetServerStatusWithResponse(ctx context.Context, r
 
 // CommitStreamCycleWithBodyWithResponse Change state, push and acknowledge, all or nothing
 //
-// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -30383,7 +30646,7 @@ func (c *ClientWithResponses) CommitStreamCycleWithBodyWithResponse(ctx context.
 
 // CommitStreamCycleWithResponse Change state, push and acknowledge, all or nothing
 //
-// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+// A lost lease or an unknown query returns 200 with success false, and nothing changes. The same happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -30454,6 +30717,21 @@ func (c *ClientWithResponses) DeleteStreamQueryWithResponse(ctx context.Context,
 		return nil, err
 	}
 	return ParseDeleteStreamQueryReply(rsp)
+}
+
+// ListStreamPartitionsWithResponse List the partitions in which a stream query has state
+//
+// Finds the windows of partitions that receive no more messages. An unknown query returns 404.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /streams/v1/queries/{name}/partitions (the `ListStreamPartitions` operationId).
+func (c *ClientWithResponses) ListStreamPartitionsWithResponse(ctx context.Context, name string, params *ListStreamPartitionsParams, reqEditors ...RequestEditorFn) (*ListStreamPartitionsReply, error) {
+	rsp, err := c.ListStreamPartitions(ctx, name, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListStreamPartitionsReply(rsp)
 }
 
 // GetStreamStateWithBodyWithResponse Read the state of a stream query in one partition
@@ -40165,6 +40443,104 @@ func ParseDeleteStreamQueryReply(rsp *http.Response) (*DeleteStreamQueryReply, e
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers DeleteStreamQueryReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListStreamPartitionsReply parses an HTTP response from a ListStreamPartitionsWithResponse call
+func ParseListStreamPartitionsReply(rsp *http.Response) (*ListStreamPartitionsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListStreamPartitionsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest StreamPartitionPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListStreamPartitionsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListStreamPartitionsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -6,6 +6,7 @@ from . import _http
 from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
 from ._types import Item, Message, RolledBack
 from .rest.models.popped_message import PoppedMessage
+from .rest.models.stream_partition import StreamPartition
 
 
 class Cycle:
@@ -17,6 +18,8 @@ class Cycle:
         self._changes: dict[str, dict[str, Any]] = {}
         self._pushes: list[dict[str, Any]] = []
         self._ack: dict[str, str] | None = None
+        # For each key that this cycle has read or written, the condition that it is still the same.
+        self._unchanged: dict[str, dict[str, Any]] = {}
 
     def put(self, key: str, value: Any) -> None:
         """Store a key of the state."""
@@ -31,6 +34,15 @@ class Cycle:
     def push(self, queue: str, *items: Item) -> None:
         """Add output messages."""
         self._pushes += _http.push_request(queue, items).to_dict()["items"]
+
+    def _state_ops(self) -> list[dict[str, Any]]:
+        return [op | self._unchanged.get(key, {"if_absent": True}) for key, op in self._changes.items()]
+
+    def _committed(self, updated_at: str | None) -> None:
+        """Note the cycle's own writes, so that it can be changed and committed again."""
+        for key, op in self._changes.items():
+            stored = op["type"] == "upsert"
+            self._unchanged[key] = members(if_updated_at=updated_at) if stored else {"if_absent": True}
 
 
 class _Query(Resource):
@@ -69,16 +81,40 @@ def _open(self: _Query, partition_id: str) -> Steps[Cycle]:
     """Read a partition's state into a cycle without messages or a lease."""
     body = {"query_id": (yield from _query_id(self)), "partition_id": partition_id}
     response = yield Request("/streams/v1/state/get", body, repeatable=True)
-    return Cycle(partition_id, {row["key"]: row["value"] for row in response["rows"]})
+    cycle = Cycle(partition_id, {row["key"]: row["value"] for row in response["rows"]})
+    cycle._unchanged = {row["key"]: {"if_updated_at": row["updated_at"]} for row in response["rows"]}
+    return cycle
+
+
+def _partitions(self: _Query, *, ripe_at_or_before: int | None = None) -> Steps[list[StreamPartition]]:
+    """Return the source partitions with state, or only those with a value whose windowEnd is at most the given one."""
+    yield from _query_id(self)
+    path = f"/streams/v1/queries/{segment(self._registration['name'])}/partitions"
+    partitions: list[StreamPartition] = []
+    after = None
+    while True:
+        params = members(ripe_at_or_before=ripe_at_or_before, after=after, limit=1000)
+        page = yield Request(path, params=params, repeatable=True)
+        partitions += map(StreamPartition.from_dict, page["rows"])
+        if (after := page["nextAfter"]) is None:
+            return partitions
 
 
 def _commit(self: _Query, cycle: Cycle) -> Steps[None]:
-    """Commit a cycle's state, its output and the ack of its messages, or raise RolledBack."""
+    """Commit a cycle's state, its output and the ack of its messages, or raise RolledBack.
+
+    It fails if another cycle has changed a key that this one puts or deletes.
+    """
     body = members(query_id=self._id, partition_id=cycle.partition_id, consumer_group=self.group, ack=cycle._ack)
-    body |= members(state_ops=list(cycle._changes.values()), push_items=cycle._pushes)
-    response = yield Request("/streams/v1/cycle", body)
-    if not response["success"]:
-        raise RolledBack(response["error"], response["code"])
+    changes = members(state_ops=cycle._state_ops(), push_items=cycle._pushes)
+    response = yield Request("/streams/v1/cycle", body | changes)
+    if response["success"]:
+        cycle._committed(response.get("state_updated_at"))
+        return
+    if response.get("state_changed") and cycle._ack:
+        # Releasing the batch lets it be processed again at once.
+        yield Request("/streams/v1/cycle", body | {"ack": cycle._ack | {"status": "failed"}})
+    raise RolledBack(response["error"], response["code"])
 
 
 class Stream(_Query):
@@ -86,6 +122,7 @@ class Stream(_Query):
 
     next = blocking(_next)
     open = blocking(_open)
+    partitions = blocking(_partitions)
     commit = blocking(_commit)
 
 
@@ -94,4 +131,5 @@ class AsyncStream(_Query):
 
     next = awaitable(_next)
     open = awaitable(_open)
+    partitions = awaitable(_partitions)
     commit = awaitable(_commit)

@@ -79,6 +79,29 @@ class State(unittest.TestCase):
         assert output
         self.assertEqual([m.value for m in output.messages], [40, 42])
 
+    def test_window_is_emitted_once(self) -> None:
+        regent.push("clicks", Item(1), Item(2))
+        stream = regent.stream("counts", "clicks")
+        first = stream.next(batch=1, wait=0)
+        assert first
+        first.put("w", {"windowEnd": 10})
+        stream.commit(first)
+        leased, flush = stream.next(wait=0), stream.open(first.partition_id)
+        assert leased
+        for cycle in leased, flush:
+            cycle.delete("w")
+            cycle.push("counted", Item(1))
+        stream.commit(flush)
+        self.assertRaises(RolledBack, stream.commit, leased)
+        again = stream.next(wait=0)
+        assert again, "the batch returns without waiting for its lease to expire"
+        self.assertEqual([m.value for m in again.messages], [2])
+        for end in 20, 30:  # a cycle's own commit does not make it stale
+            flush.put("w", {"windowEnd": end})
+            stream.commit(flush)
+        self.assertEqual([p.partition_id for p in stream.partitions()], [first.partition_id])
+        self.assertEqual([len(stream.partitions(ripe_at_or_before=end)) for end in (0, 29, 30)], [0, 0, 1])
+
 
 class AsyncState(unittest.IsolatedAsyncioTestCase):
     async def test_every_resource(self) -> None:

@@ -76,3 +76,33 @@ await test('a stream', async () => {
   await assert.rejects(stream.commit(flush), RolledBack);
   assert.deepEqual((await regent.stream('reader', 'totals').next())?.messages.map((m) => m.value), [42]);
 });
+
+await test('a window is emitted once', async () => {
+  await regent.push('clicks', { value: 1 }, { value: 2 });
+  const stream = regent.stream<number, { windowEnd: number }>('counts', 'clicks');
+  const first = await stream.next({ batch: 1, waitMs: 0 });
+  assert.ok(first);
+  first.put('w', { windowEnd: 10 });
+  await stream.commit(first);
+  const leased = await stream.next({ waitMs: 0 });
+  const flush = await stream.open(first.partitionId);
+  assert.ok(leased);
+  for (const cycle of [leased, flush]) {
+    cycle.delete('w');
+    cycle.push('counted', { value: 1 });
+  }
+  await stream.commit(flush);
+  await assert.rejects(stream.commit(leased), RolledBack);
+  // The batch returns without waiting for its lease to expire.
+  assert.deepEqual((await stream.next({ waitMs: 0 }))?.messages.map((m) => m.value), [2]);
+  // A cycle's own commit does not make it stale.
+  for (const windowEnd of [20, 30]) {
+    flush.put('w', { windowEnd });
+    await stream.commit(flush);
+  }
+  for (const [ripeAtOrBefore, count] of [[undefined, 1], [0, 0], [29, 0], [30, 1]]) {
+    const ids = [];
+    for await (const partition of stream.partitions({ ripeAtOrBefore })) ids.push(partition.partition_id);
+    assert.deepEqual(ids, [first.partitionId].slice(0, count));
+  }
+});

@@ -1,7 +1,7 @@
 import type { Caller } from './caller.js';
 import { RolledBack } from './errors.js';
-import { commitStreamCycle, getStreamState, popQueue, registerStreamQuery } from './gen/sdk.gen.js';
-import type { StreamPushItem, StreamStateOp } from './gen/types.gen.js';
+import { commitStreamCycle, getStreamState, listStreamPartitions, popQueue, registerStreamQuery } from './gen/sdk.gen.js';
+import type { StreamPartition, StreamPushItem, StreamStateOp } from './gen/types.gen.js';
 import type { Item, Message } from './index.js';
 import { pushItems } from './items.js';
 
@@ -24,6 +24,8 @@ export class Cycle<T, S> {
     readonly partitionId: string,
     readonly messages: readonly Message<T>[],
     private readonly values: Map<string, S>,
+    /** The updated_at of the stored keys, as this cycle last saw them. Without it, writes have no conditions. */
+    private readonly updatedAt?: Map<string, string | undefined>,
   ) {}
 
   /** The partition's state, including this cycle's changes. */
@@ -51,7 +53,21 @@ export class Cycle<T, S> {
   /** This cycle's part of the request that Stream.commit sends. */
   get body() {
     const ack = this.messages.length > 0 ? { leaseId: this.messages[0].leaseId } : undefined;
-    return { partition_id: this.partitionId, state_ops: [...this.changes.values()], push_items: this.pushes, ack };
+    const stateOps = [...this.changes.values()].map((op) => this.ifUnchanged(op));
+    return { partition_id: this.partitionId, state_ops: stateOps, push_items: this.pushes, ack };
+  }
+
+  /** Notes the cycle's own writes for Stream.commit, so that it can be changed and committed again. */
+  committed(updatedAt?: string): void {
+    for (const [key, op] of this.changes) {
+      if (op.type === 'upsert') this.updatedAt?.set(key, updatedAt);
+      else this.updatedAt?.delete(key);
+    }
+  }
+
+  private ifUnchanged(op: StreamStateOp): StreamStateOp {
+    if (!this.updatedAt) return op;
+    return this.updatedAt.has(op.key) ? { ...op, if_updated_at: this.updatedAt.get(op.key) } : { ...op, if_absent: true };
   }
 }
 
@@ -80,25 +96,47 @@ export class Stream<T, S> {
     const popped = await this.caller.read((client) => popQueue({ client, path: { queue: this.source }, query }));
     if (!popped || !popped.messages?.length) return undefined;
     const messages = popped.messages.map(({ data, ...message }) => ({ ...message, value: data as T }));
-    return new Cycle(messages[0].partitionId, messages, await this.readState(messages[0].partitionId));
+    return this.readCycle(messages[0].partitionId, messages);
   }
 
   /** Reads a partition's state into a cycle without messages or a lease. */
   async open(partitionId: string): Promise<Cycle<T, S>> {
-    return new Cycle(partitionId, [], await this.readState(partitionId));
+    return this.readCycle(partitionId, []);
   }
 
-  /** Commits a cycle's state, its output and the ack of its messages, or throws RolledBack. */
+  /** Yields the source partitions with state, or only those with a value whose windowEnd is at most ripeAtOrBefore. */
+  async *partitions({ ripeAtOrBefore }: { ripeAtOrBefore?: number } = {}): AsyncGenerator<StreamPartition> {
+    await this.queryId();
+    let after: string | undefined;
+    do {
+      const query = { ripe_at_or_before: ripeAtOrBefore, after };
+      const page = await this.caller.read((client) => listStreamPartitions({ client, path: { name: this.name }, query }));
+      yield* page.rows;
+      after = page.nextAfter ?? undefined;
+    } while (after);
+  }
+
+  /**
+   * Commits a cycle's state, its output and the ack of its messages, or throws RolledBack. It fails if another cycle
+   * has changed a key that this one puts or deletes.
+   */
   async commit(cycle: Cycle<T, S>): Promise<void> {
     const body = { ...cycle.body, query_id: await this.queryId(), consumer_group: this.group };
     const result = await this.caller.write((client) => commitStreamCycle({ client, body }));
-    if (!result.success) throw new RolledBack(result.error, result.code);
+    if (result.success) return cycle.committed(result.state_updated_at);
+    if (result.state_changed && body.ack) {
+      // Releasing the batch lets it be processed again at once. If this fails, its lease expires.
+      const release = { ...body, state_ops: [], push_items: [], ack: { ...body.ack, status: 'failed' } };
+      await this.caller.write((client) => commitStreamCycle({ client, body: release })).catch(() => undefined);
+    }
+    throw new RolledBack(result.error, result.code);
   }
 
-  private async readState(partitionId: string): Promise<Map<string, S>> {
+  private async readCycle(partitionId: string, messages: Message<T>[]): Promise<Cycle<T, S>> {
     const body = { query_id: await this.queryId(), partition_id: partitionId };
     const { rows } = await this.caller.read((client) => getStreamState({ client, body }));
-    return new Map(rows.map((row) => [row.key, row.value as S]));
+    const values = new Map(rows.map((row) => [row.key, row.value as S]));
+    return new Cycle(partitionId, messages, values, new Map(rows.map((row) => [row.key, row.updated_at])));
   }
 
   /** Registers the query on its first use. */

@@ -3704,8 +3704,34 @@ export type StreamCycleResult = {
      * The source queue.
      */
     queueName: string;
+    /**
+     * With error: a condition of state_ops failed. A lease is still held.
+     */
+    state_changed?: boolean;
     state_ops_applied: number;
+    /**
+     * The updated_at of the keys that the cycle stored.
+     */
+    state_updated_at?: string;
     success: boolean;
+};
+
+export type StreamPartition = {
+    partition: string;
+    partition_id: string;
+    queue: string;
+    /**
+     * Keys that match the filter.
+     */
+    state_keys: number;
+};
+
+export type StreamPartitionPage = {
+    /**
+     * The value of after for the next page, or null on the last.
+     */
+    nextAfter: string | null;
+    rows: Array<StreamPartition>;
 };
 
 export type StreamPushItem = {
@@ -3832,6 +3858,14 @@ export type StreamState = {
 };
 
 export type StreamStateOp = {
+    /**
+     * The cycle fails if the key exists.
+     */
+    if_absent?: boolean;
+    /**
+     * The cycle fails unless the key still has this updated_at. Pass the text that was read, with all its digits.
+     */
+    if_updated_at?: string;
     /**
      * At most 2048 bytes, without NUL.
      */
@@ -10740,6 +10774,73 @@ export type DeleteStreamQueryResponses = {
 };
 
 export type DeleteStreamQueryResponse = DeleteStreamQueryResponses[keyof DeleteStreamQueryResponses];
+
+export type ListStreamPartitionsData = {
+    body?: never;
+    path: {
+        /**
+         * Percent-encoded.
+         */
+        name: string;
+    };
+    query?: {
+        /**
+         * Considers only values whose member windowEnd is a number no greater than this.
+         */
+        ripe_at_or_before?: number;
+        /**
+         * The nextAfter of the previous page.
+         */
+        after?: string;
+        /**
+         * Partitions per page.
+         */
+        limit?: number;
+    };
+    url: '/streams/v1/queries/{name}/partitions';
+};
+
+export type ListStreamPartitionsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListStreamPartitionsError = ListStreamPartitionsErrors[keyof ListStreamPartitionsErrors];
+
+export type ListStreamPartitionsResponses = {
+    /**
+     * A page of partitions by id.
+     */
+    200: StreamPartitionPage;
+};
+
+export type ListStreamPartitionsResponse = ListStreamPartitionsResponses[keyof ListStreamPartitionsResponses];
 
 export type GetStreamStateData = {
     /**

@@ -239,6 +239,8 @@ from .stream_ack import StreamAck
 from .stream_ack_result_type_0 import StreamAckResultType0
 from .stream_cycle_request import StreamCycleRequest
 from .stream_cycle_result import StreamCycleResult
+from .stream_partition import StreamPartition
+from .stream_partition_page import StreamPartitionPage
 from .stream_push_item import StreamPushItem
 from .stream_push_result import StreamPushResult
 from .stream_query import StreamQuery
@@ -541,6 +543,8 @@ __all__ = (
     "StreamAckResultType0",
     "StreamCycleRequest",
     "StreamCycleResult",
+    "StreamPartition",
+    "StreamPartitionPage",
     "StreamPushItem",
     "StreamPushResult",
     "StreamQuery",

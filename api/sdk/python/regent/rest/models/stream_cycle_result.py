@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import datetime
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
@@ -29,6 +30,8 @@ class StreamCycleResult:
         success (bool):
         code (str | Unset): With error: QN404 for an unknown query, QN409 for a conflict.
         error (str | Unset):
+        state_changed (bool | Unset): With error: a condition of state_ops failed. A lease is still held.
+        state_updated_at (datetime.datetime | Unset): The updated_at of the keys that the cycle stored.
     """
 
     ack_result: None | StreamAckResultType0
@@ -40,6 +43,8 @@ class StreamCycleResult:
     success: bool
     code: str | Unset = UNSET
     error: str | Unset = UNSET
+    state_changed: bool | Unset = UNSET
+    state_updated_at: datetime.datetime | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -72,6 +77,12 @@ class StreamCycleResult:
 
         error = self.error
 
+        state_changed = self.state_changed
+
+        state_updated_at: str | Unset = UNSET
+        if not isinstance(self.state_updated_at, Unset):
+            state_updated_at = self.state_updated_at.isoformat()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -89,6 +100,10 @@ class StreamCycleResult:
             field_dict["code"] = code
         if error is not UNSET:
             field_dict["error"] = error
+        if state_changed is not UNSET:
+            field_dict["state_changed"] = state_changed
+        if state_updated_at is not UNSET:
+            field_dict["state_updated_at"] = state_updated_at
 
         return field_dict
 
@@ -139,6 +154,15 @@ class StreamCycleResult:
 
         error = d.pop("error", UNSET)
 
+        state_changed = d.pop("state_changed", UNSET)
+
+        _state_updated_at = d.pop("state_updated_at", UNSET)
+        state_updated_at: datetime.datetime | Unset
+        if isinstance(_state_updated_at, Unset):
+            state_updated_at = UNSET
+        else:
+            state_updated_at = datetime.datetime.fromisoformat(_state_updated_at)
+
         stream_cycle_result = cls(
             ack_result=ack_result,
             partition_id=partition_id,
@@ -149,6 +173,8 @@ class StreamCycleResult:
             success=success,
             code=code,
             error=error,
+            state_changed=state_changed,
+            state_updated_at=state_updated_at,
         )
 
         stream_cycle_result.additional_properties = d

@@ -18,11 +18,16 @@ class StreamStateOp:
         key (str): At most 2048 bytes, without NUL.
         type_ (str): upsert or delete.
         value (Any | Unset): Any JSON. Default {}.
+        if_absent (bool | Unset): The cycle fails if the key exists.
+        if_updated_at (str | Unset): The cycle fails unless the key still has this updated_at. Pass the text that was
+            read, with all its digits.
     """
 
     key: str
     type_: str
     value: Any | Unset = UNSET
+    if_absent: bool | Unset = UNSET
+    if_updated_at: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -31,6 +36,10 @@ class StreamStateOp:
         type_ = self.type_
 
         value = self.value
+
+        if_absent = self.if_absent
+
+        if_updated_at = self.if_updated_at
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -42,6 +51,10 @@ class StreamStateOp:
         )
         if value is not UNSET:
             field_dict["value"] = value
+        if if_absent is not UNSET:
+            field_dict["if_absent"] = if_absent
+        if if_updated_at is not UNSET:
+            field_dict["if_updated_at"] = if_updated_at
 
         return field_dict
 
@@ -54,10 +67,16 @@ class StreamStateOp:
 
         value = d.pop("value", UNSET)
 
+        if_absent = d.pop("if_absent", UNSET)
+
+        if_updated_at = d.pop("if_updated_at", UNSET)
+
         stream_state_op = cls(
             key=key,
             type_=type_,
             value=value,
+            if_absent=if_absent,
+            if_updated_at=if_updated_at,
         )
 
         stream_state_op.additional_properties = d

@@ -108,7 +108,8 @@ def sync_detailed(
     """Change state, push and acknowledge, all or nothing
 
      A lost lease or an unknown query returns 200 with success false, and nothing changes. The same
-    happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+    happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only
+    deletes keys, and one of them is already gone.
 
     Args:
         body (StreamCycleRequest):
@@ -140,7 +141,8 @@ def sync(
     """Change state, push and acknowledge, all or nothing
 
      A lost lease or an unknown query returns 200 with success false, and nothing changes. The same
-    happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+    happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only
+    deletes keys, and one of them is already gone.
 
     Args:
         body (StreamCycleRequest):
@@ -167,7 +169,8 @@ async def asyncio_detailed(
     """Change state, push and acknowledge, all or nothing
 
      A lost lease or an unknown query returns 200 with success false, and nothing changes. The same
-    happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+    happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only
+    deletes keys, and one of them is already gone.
 
     Args:
         body (StreamCycleRequest):
@@ -197,7 +200,8 @@ async def asyncio(
     """Change state, push and acknowledge, all or nothing
 
      A lost lease or an unknown query returns 200 with success false, and nothing changes. The same
-    happens if a cycle without an ack pushes and only deletes keys, and one of them is already gone.
+    happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only
+    deletes keys, and one of them is already gone.
 
     Args:
         body (StreamCycleRequest):
