@@ -147,7 +147,7 @@ END $$;
 
 CREATE ROLE regent_test_writer;
 GRANT USAGE ON SCHEMA queen TO regent_test_writer;
-GRANT EXECUTE ON FUNCTION queen.log_push_v1(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid, text[], text[], boolean[]), queen.push_v1(text, json, text, text, text) TO regent_test_writer;
+GRANT EXECUTE ON FUNCTION queen.log_push_v1, queen.push_v1(text, json, text, text, text) TO regent_test_writer;
 SET LOCAL SESSION AUTHORIZATION regent_test_writer;
 DO $$
 BEGIN
