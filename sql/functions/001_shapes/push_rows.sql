@@ -60,3 +60,12 @@ SELECT
     NULL::timestamptz AS last_stamp,
     NULL::bigint AS cum_bytes
 WHERE false;
+
+-- An item of a push whose id has the same hash as the message k offsets into a segment.
+CREATE OR REPLACE VIEW queen._hash_match AS
+SELECT
+    NULL::integer AS item,
+    NULL::uuid AS partition_id,
+    NULL::bigint AS base_offset,
+    NULL::integer AS k
+WHERE false;

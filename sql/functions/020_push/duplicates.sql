@@ -13,12 +13,10 @@ SET enable_sort = off
 SET gin_fuzzy_search_limit = 0
 AS $$
 DECLARE
-    v_stored bigint[];
-    v_item integer;
-    v_offset bigint;
+    v_matches queen._hash_match[];
 BEGIN
-    FOR v_item, v_offset IN
-        SELECT g.item, h.base_offset + array_position(h.hashes, g.hash) - 1
+    v_matches := ARRAY(
+        SELECT ROW(g.item, g.partition_id, h.base_offset, array_position(h.hashes, g.hash) - 1)::queen._hash_match
         FROM (
             SELECT x.*, hashtextextended(x.id, queen._id_seed(x.partition_id)) AS hash
             FROM (
@@ -45,17 +43,39 @@ BEGIN
             OFFSET 0
         ) h
         WHERE CASE WHEN g.hash = ANY (h.hashes) THEN
-            h.partition_id = g.partition_id AND h.base_offset >= g.txns_start AND h.created_at >= g.since
-            AND queen._stored_id_matches(g.partition_id, h.base_offset, array_position(h.hashes, g.hash) - 1, g.id) END
+            h.partition_id = g.partition_id AND h.base_offset >= g.txns_start AND h.created_at >= g.since END);
+    RETURN CASE WHEN v_matches <> '{}' THEN queen._confirm_matches(v_matches, p_ids) END;
+END $$;
+REVOKE ALL ON FUNCTION queen._find_stored(queen._placed_group[], text[]) FROM PUBLIC;
+
+-- Compares ids with the stored ones that have the same hash, and returns the result of _find_stored.
+CREATE OR REPLACE FUNCTION queen._confirm_matches(p_matches queen._hash_match[], p_ids text[]) RETURNS bigint[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r record;
+    v_stored bigint[];
+    v_ids text[];
+    v_offsets bigint[];
+    v_id_base uuid;
+BEGIN
+    -- A loop by segment decompresses the ids of each only once.
+    FOR r IN
+        SELECT m.*, row_number() OVER (PARTITION BY m.partition_id, m.base_offset) = 1 AS first_of_segment
+        FROM unnest(p_matches) m
     LOOP
+        IF r.first_of_segment THEN
+            SELECT s.transaction_ids, s.offsets, s.id_base INTO v_ids, v_offsets, v_id_base FROM queen.log_segments s
+            WHERE s.partition_id = r.partition_id AND s.base_offset = r.base_offset;
+        END IF;
+        CONTINUE WHEN queen._stored_id(v_ids, v_offsets, v_id_base, r.base_offset, r.k) <> p_ids[r.item] COLLATE "C";
         IF v_stored IS NULL THEN
             v_stored := array_fill(NULL::bigint, ARRAY[cardinality(p_ids)]);
         END IF;
-        v_stored[v_item] := least(v_stored[v_item], v_offset);
+        v_stored[r.item] := least(v_stored[r.item], r.base_offset + r.k);
     END LOOP;
     RETURN v_stored;
 END $$;
-REVOKE ALL ON FUNCTION queen._find_stored(queen._placed_group[], text[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._confirm_matches(queen._hash_match[], text[]) FROM PUBLIC;
 
 -- Reports whether an id occurs more than once. NULL elements are ignored.
 CREATE OR REPLACE FUNCTION queen._has_repeats(p_ids text[]) RETURNS boolean
@@ -65,27 +85,21 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._has_repeats(text[]) FROM PUBLIC;
 
--- Confirms a hash match against the id stored in the segment. If retention or compaction has removed the frame, the
--- hash alone decides.
-CREATE OR REPLACE FUNCTION queen._stored_id_matches(
-    p_partition_id uuid,
+-- Returns the transaction id p_k offsets into a segment, or NULL if retention or compaction has removed the frame. The
+-- hash alone then decides.
+CREATE OR REPLACE FUNCTION queen._stored_id(
+    p_ids text[],
+    p_offsets bigint[],
+    p_id_base uuid,
     p_base_offset bigint,
-    p_k bigint,
-    p_id text
-) RETURNS boolean
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN coalesce((
-        SELECT coalesce(s.transaction_ids[q.pos], queen._frame_id(s.id_base, p_k)::text) COLLATE "C" = p_id
-        FROM queen.log_segments s
-        CROSS JOIN LATERAL (
-            SELECT CASE WHEN s.offsets IS NULL THEN p_k + 1
-                ELSE array_position(s.offsets, p_base_offset + p_k) END::integer AS pos
-        ) q
-        WHERE s.partition_id = p_partition_id AND s.base_offset = p_base_offset AND q.pos IS NOT NULL
-    ), true);
-END $$;
-REVOKE ALL ON FUNCTION queen._stored_id_matches(uuid, bigint, bigint, text) FROM PUBLIC;
+    p_k bigint
+) RETURNS text
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN p_offsets IS NULL OR p_base_offset + p_k = ANY (p_offsets) THEN coalesce(
+        p_ids[coalesce(array_position(p_offsets, p_base_offset + p_k), p_k + 1)], queen._frame_id(p_id_base, p_k)::text)
+    END
+$$;
+REVOKE ALL ON FUNCTION queen._stored_id(text[], bigint[], uuid, bigint, bigint) FROM PUBLIC;
 
 -- Returns the id of the message at an offset, or the nil UUID if its segment has been deleted.
 CREATE OR REPLACE FUNCTION queen._message_id_at(

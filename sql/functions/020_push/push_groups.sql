@@ -21,7 +21,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_group queen._push_group;
     v_rows queen.push_row[] := '{}';
-    v_waiting queen._push_group[] := queen._resolve_groups(p_queues, p_partitions, p_tenant_id, p_counts, p_nonces);
+    v_resolved queen._push_group[] := queen._resolve_groups(p_queues, p_partitions, p_tenant_id, p_counts, p_nonces);
     v_groups queen._push_group[];
     v_later queen._push_group[];
     v_tids tid[];
@@ -29,49 +29,44 @@ DECLARE
     v_previous uuid;
     v_i integer;
 BEGIN
-    IF v_waiting[cardinality(v_waiting)].partition_id IS NULL THEN
+    IF v_resolved[cardinality(v_resolved)].partition_id IS NULL THEN
         IF p_skip_locked THEN
             PERFORM queen._provision_unless_busy(p_queues, p_partitions, p_tenant_id);
         ELSE
             PERFORM queen._provision(p_queues, p_partitions, p_tenant_id);
         END IF;
-        v_waiting := queen._resolve_groups(p_queues, p_partitions, p_tenant_id, p_counts, p_nonces);
-        IF v_waiting[cardinality(v_waiting)].partition_id IS NULL AND NOT p_skip_locked THEN
+        v_resolved := queen._resolve_groups(p_queues, p_partitions, p_tenant_id, p_counts, p_nonces);
+        IF v_resolved[cardinality(v_resolved)].partition_id IS NULL AND NOT p_skip_locked THEN
             PERFORM queen._raise('40001', 'a queue was deleted meanwhile; retry the call');
         END IF;
     END IF;
     p_ids := queen._unless_all_null(p_ids);
-    -- Each pass stores the first remaining group of every partition, so one is usually enough.
-    LOOP
-        FOREACH r_group IN ARRAY v_waiting LOOP
-            CONTINUE WHEN r_group.last_item < r_group.first_item;
-            IF (r_group.encrypted OR p_sealed[r_group.grp + 1])
-               AND queen._breaks_encryption(r_group, p_sealed[r_group.grp + 1], p_payloads) THEN
-                v_rows := array_append(v_rows, queen._unstored_row(r_group.grp, 'failed', r_group.encrypted));
-            ELSIF r_group.partition_id = ANY (v_busy) THEN
-                -- Trying the lock again could let this group overtake an earlier one.
-                v_rows := array_append(v_rows, queen._unstored_row(r_group.grp, 'busy'));
-            ELSIF r_group.partition_id = v_previous THEN
-                v_later := array_append(v_later, r_group);
-            ELSE
-                v_groups := array_append(v_groups, r_group);
-                v_previous := r_group.partition_id;
-            END IF;
-        END LOOP;
-        EXIT WHEN v_groups IS NULL;
-        v_tids := queen._lock_partitions(v_groups, p_skip_locked);
-        v_rows := v_rows || queen._append(v_groups, v_tids, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
-            p_message_ids);
-        FOREACH v_i IN ARRAY array_positions(v_tids, NULL) LOOP
-            v_rows := array_append(v_rows, queen._unstored_row(v_groups[v_i].grp, 'busy'));
-            v_busy := array_append(v_busy, v_groups[v_i].partition_id);
-        END LOOP;
-        EXIT WHEN v_later IS NULL;
-        v_waiting := v_later;
-        v_groups := NULL;
-        v_later := NULL;
-        v_previous := NULL;
+    FOREACH r_group IN ARRAY v_resolved LOOP
+        CONTINUE WHEN r_group.last_item < r_group.first_item;
+        IF (r_group.encrypted OR p_sealed[r_group.grp + 1])
+           AND queen._breaks_encryption(r_group, p_sealed[r_group.grp + 1], p_payloads) THEN
+            v_rows := array_append(v_rows, queen._unstored_row(r_group.grp, 'failed', r_group.encrypted));
+        ELSIF r_group.partition_id = v_previous THEN
+            v_later := array_append(v_later, r_group);
+        ELSE
+            v_groups := array_append(v_groups, r_group);
+            v_previous := r_group.partition_id;
+        END IF;
     END LOOP;
+    IF v_groups IS NULL THEN
+        RETURN v_rows;
+    END IF;
+    v_tids := queen._lock_partitions(v_groups, p_skip_locked);
+    v_rows := v_rows || queen._append(v_groups, v_tids, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
+        p_message_ids);
+    FOREACH v_i IN ARRAY array_positions(v_tids, NULL) LOOP
+        v_rows := array_append(v_rows, queen._unstored_row(v_groups[v_i].grp, 'busy'));
+        v_busy := array_append(v_busy, v_groups[v_i].partition_id);
+    END LOOP;
+    IF v_later IS NOT NULL THEN
+        RETURN v_rows || queen._push_later_groups(v_later, v_busy, p_payloads, p_ids, p_keys, p_trace_ids,
+            p_producer_subs, p_message_ids);
+    END IF;
     RETURN v_rows;
 END $$;
 REVOKE ALL ON FUNCTION queen._push_groups(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,

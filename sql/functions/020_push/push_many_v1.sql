@@ -57,7 +57,9 @@ BEGIN
             WINDOW w AS (PARTITION BY u.name)
             ORDER BY u.name, u.ord
         ) s;
-        IF cardinality(v_order) < v_items THEN
+        IF queen._is_bad_name(p_queue) THEN
+            PERFORM queen._check_name(p_queue, 'queue'); -- before it is repeated for every partition
+        ELSIF cardinality(v_order) < v_items THEN
             PERFORM queen._check_name(v_partitions[1], 'partition'); -- a single NULL for all payloads
         END IF;
         v_starts := 0 || queen._running_sums(v_counts);

@@ -30,7 +30,7 @@ BEGIN
                 v_bytes, r_group.cum_bytes + v_bytes, v_first, v_last, v_payloads, v_ids, v_keys, v_hashes, v_lowest,
                 v_highest, r_group.highest_id)::queen._new_segment;
         END IF;
-        v_last := v_first + queen._frames_that_fit(v_payloads, v_ids, v_keys) - 1;
+        v_last := queen._last_that_fits(p_payloads, p_ids, p_keys, v_first, v_last);
     END LOOP;
     -- One frame needs no aggregates.
     v_bytes := octet_length(p_payloads[v_first]) + octet_length(concat(p_ids[v_first], p_keys[v_first]));
@@ -81,18 +81,24 @@ LANGUAGE sql IMMUTABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._summarize(text[], text[], text[], text, bigint) FROM PUBLIC;
 
--- Returns how many of the leading frames fit into 1 MiB, but at least 1.
-CREATE OR REPLACE FUNCTION queen._frames_that_fit(p_payloads text[], p_ids text[], p_keys text[]) RETURNS integer
+-- Returns the last of the items p_first to p_last that fits into 1 MiB with those before it, but at least p_first.
+CREATE OR REPLACE FUNCTION queen._last_that_fits(
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[],
+    p_first integer,
+    p_last integer
+) RETURNS integer
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE AS $$
 DECLARE
     v_bytes bigint := 0;
 BEGIN
-    FOR i IN 1..cardinality(p_payloads) LOOP
+    FOR i IN p_first..p_last LOOP
         v_bytes := v_bytes + octet_length(p_payloads[i]) + octet_length(concat(p_ids[i], p_keys[i]));
         IF v_bytes > 1048576 THEN
-            RETURN greatest(i - 1, 1);
+            RETURN greatest(i - 1, p_first);
         END IF;
     END LOOP;
-    RETURN cardinality(p_payloads);
+    RETURN p_last;
 END $$;
-REVOKE ALL ON FUNCTION queen._frames_that_fit(text[], text[], text[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._last_that_fits(text[], text[], text[], integer, integer) FROM PUBLIC;

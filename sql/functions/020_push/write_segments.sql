@@ -20,6 +20,7 @@ CREATE OR REPLACE FUNCTION queen._write_segments(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_group queen._placed_group;
+    r_rest queen._placed_group;
     r_segment queen._new_segment;
     v_segments queen._new_segment[];
     v_heads queen._new_head[];
@@ -33,7 +34,13 @@ BEGIN
                 r_segment.id_base, r_segment.created_at, r_segment.frames, r_segment.first_item - r_group.first_item,
                 NULL, NULL, NULL, NULL, NULL)::queen.push_row);
             EXIT WHEN r_segment.last_item = r_group.last_item;
-            r_segment := queen._build_segment(queen._rest_of_group(r_group, r_segment), p_payloads, p_ids, p_keys);
+            r_rest := queen._rest_of_group(r_group, r_segment);
+            -- _build_segment tries 1000 frames first, which would copy large ones again for every segment.
+            IF r_segment.frames < 1000 THEN
+                r_rest.last_item := queen._last_that_fits(p_payloads, p_ids, p_keys, r_rest.first_item,
+                    least(r_rest.last_item, r_rest.first_item + 999));
+            END IF;
+            r_segment := queen._build_segment(r_rest, p_payloads, p_ids, p_keys);
         END LOOP;
         CONTINUE WHEN r_segment.created_at <= r_group.lazy_until;
         v_heads := array_append(v_heads, ROW(r_group.partition_tid, r_segment.base_offset + r_segment.frames - 1,

@@ -27,22 +27,7 @@ DECLARE
     v_done integer := 0;
     v_item integer;
 BEGIN
-    FOR r IN
-        WITH marked AS (
-            SELECT g.ordinality AS n, i - 1 AS item, i - g.first_item AS item_in_group, g.next_offset,
-                   p_ids[i] COLLATE "C" AS id, p_stored[i] AS stored,
-                   p_ids[i] IS NULL OR p_stored[i] IS NULL
-                       AND i = min(i) OVER (PARTITION BY g.ordinality, p_ids[i] COLLATE "C") AS keep
-            FROM unnest(p_groups) WITH ORDINALITY g, generate_series(g.first_item, g.last_item) i
-        ), numbered AS (
-            SELECT m.*, m.next_offset - 1 + count(*) FILTER (WHERE m.keep) OVER (PARTITION BY m.n ORDER BY m.item) AS at
-            FROM marked m
-        )
-        SELECT x.n, array_agg(x.item ORDER BY x.item) FILTER (WHERE x.keep) AS kept,
-               array_agg(x.item_in_group ORDER BY x.item) FILTER (WHERE NOT x.keep) AS duplicates,
-               array_agg(x.original ORDER BY x.item) FILTER (WHERE NOT x.keep) AS originals
-        FROM (SELECT y.*, coalesce(y.stored, min(y.at) OVER (PARTITION BY y.n, y.id)) AS original FROM numbered y) x
-        GROUP BY x.n
+    FOR r IN SELECT * FROM queen._split_duplicates(p_groups, p_stored, p_ids)
     LOOP
         r_group := p_groups[r.n];
         IF r.duplicates IS NOT NULL THEN
@@ -77,3 +62,29 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._write_without_duplicates(queen._placed_group[], bigint[], text[], text[], text[], text[],
     text[]) FROM PUBLIC;
+
+-- Returns for the nth group the positions of the items to store, counted from 0 in the call, and those of its
+-- duplicates, counted from 0 in the group, with the offsets of their originals. This query must not be that of a FOR
+-- loop, whose cursor gets flat copies of the arrays, in which each subscript scans from the start.
+CREATE OR REPLACE FUNCTION queen._split_duplicates(p_groups queen._placed_group[], p_stored bigint[], p_ids text[])
+RETURNS TABLE (n bigint, kept integer[], duplicates integer[], originals bigint[])
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    RETURN QUERY
+    WITH marked AS (
+        SELECT g.ordinality AS n, i - 1 AS item, i - g.first_item AS item_in_group, g.next_offset,
+               p_ids[i] COLLATE "C" AS id, p_stored[i] AS stored,
+               p_ids[i] IS NULL OR p_stored[i] IS NULL
+                   AND i = min(i) OVER (PARTITION BY g.ordinality, p_ids[i] COLLATE "C") AS keep
+        FROM unnest(p_groups) WITH ORDINALITY g, generate_series(g.first_item, g.last_item) i
+    ), numbered AS (
+        SELECT m.*, m.next_offset - 1 + count(*) FILTER (WHERE m.keep) OVER (PARTITION BY m.n ORDER BY m.item) AS at
+        FROM marked m
+    )
+    SELECT x.n, array_agg(x.item ORDER BY x.item) FILTER (WHERE x.keep) AS kept,
+           array_agg(x.item_in_group ORDER BY x.item) FILTER (WHERE NOT x.keep) AS duplicates,
+           array_agg(x.original ORDER BY x.item) FILTER (WHERE NOT x.keep) AS originals
+    FROM (SELECT y.*, coalesce(y.stored, min(y.at) OVER (PARTITION BY y.n, y.id)) AS original FROM numbered y) x
+    GROUP BY x.n;
+END $$;
+REVOKE ALL ON FUNCTION queen._split_duplicates(queen._placed_group[], bigint[], text[]) FROM PUBLIC;

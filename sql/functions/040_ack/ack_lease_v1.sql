@@ -25,7 +25,8 @@ BEGIN
         PERFORM queen._require_read_committed();
     END IF;
     FOREACH r_row IN ARRAY queen._complete_leases(v_tenant, v_ids,
-        array_fill(coalesce(p_group, '__QUEUE_MODE__'), v_size), array_fill(p_lease_id, v_size), NULL, false)
+        array_fill(coalesce(left(p_group, 256), '__QUEUE_MODE__'), v_size), -- a longer name matches no group either
+        array_fill(p_lease_id, v_size), NULL, false)
     LOOP
         IF r_row.error IS NOT NULL THEN
             CONTINUE WHEN queen._owns_partition(v_tenant, v_ids[r_row.item + 1]) IS NOT TRUE;

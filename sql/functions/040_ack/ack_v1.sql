@@ -36,8 +36,8 @@ BEGIN
         END LOOP;
     ELSE
         RETURN QUERY SELECT * FROM queen.log_ack_v2(ARRAY[p_partition_id], ARRAY[v_group], ARRAY[p_lease_id],
-            ARRAY[v_count], p_transaction_ids, array_fill(p_status, ARRAY[v_count]),
-            array_fill(p_error, ARRAY[v_count]));
+            ARRAY[v_count], p_transaction_ids, array_fill(left(p_status, 16), ARRAY[v_count]),
+            queen._shared_error(p_error, v_count));
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

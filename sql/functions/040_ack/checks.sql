@@ -74,3 +74,11 @@ BEGIN
     RETURN CASE WHEN NOT FOUND THEN true END;
 END $$;
 REVOKE ALL ON FUNCTION queen._owns_partition(uuid, uuid) FROM PUBLIC;
+
+-- Returns the errors of p_items acks that share one. An item without an error gets the first one of its group, so a
+-- long text need not be repeated.
+CREATE OR REPLACE FUNCTION queen._shared_error(p_error text, p_items integer) RETURNS text[]
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN p_items > 0 THEN p_error || array_fill(NULL::text, ARRAY[p_items - 1]) END
+$$;
+REVOKE ALL ON FUNCTION queen._shared_error(text, integer) FROM PUBLIC;

@@ -74,7 +74,7 @@ BEGIN
         SELECT u.id, u.grp, u.lease, u.upto - u.cnt AS start, u.upto, queen._owns_partition(v_tenant, u.id) AS owned
         FROM unnest(p_partition_ids, p_consumer_groups, p_lease_ids, p_counts, v_ends)
             WITH ORDINALITY u (id, grp, lease, cnt, upto, ord)
-        WHERE u.ord <> ALL (v_done)
+        WHERE u.ord NOT IN (SELECT unnest(v_done))
         ORDER BY u.id, u.grp COLLATE "C", u.ord
     LOOP
         -- Apply all groups of a cursor or none, so that a later one cannot overtake a skipped one.
@@ -89,12 +89,14 @@ BEGIN
             FROM generate_series(r_grp.start, r_grp.upto - 1) g;
             CONTINUE;
         END IF;
-        v_touched_ids := v_touched_ids || r_grp.id;
-        v_touched_groups := v_touched_groups || r_grp.grp;
+        v_touched_ids := array_append(v_touched_ids, r_grp.id);
+        v_touched_groups := array_append(v_touched_groups, r_grp.grp);
         RETURN QUERY
         SELECT a.item + r_grp.start, a.success, a.error, a.lease_released, a.dlq, a.noop, a.conflated
-        FROM queen._ack_group(r_grp.id, r_grp.grp, r_grp.lease, p_transaction_ids[r_grp.start + 1 : r_grp.upto],
-            p_statuses[r_grp.start + 1 : r_grp.upto], p_errors[r_grp.start + 1 : r_grp.upto], p_require_lease,
+        FROM queen._ack_group(r_grp.id, r_grp.grp, r_grp.lease,
+            queen._elements(p_transaction_ids, r_grp.start + 1, r_grp.upto),
+            queen._elements(p_statuses, r_grp.start + 1, r_grp.upto),
+            queen._elements(p_errors, r_grp.start + 1, r_grp.upto), p_require_lease,
             p_skip_locked, p_retry_after_ms[r_grp.start + 1 : r_grp.upto],
             p_default_retry_after_ms[r_grp.start + 1 : r_grp.upto], true) a;
         IF NOT FOUND THEN

@@ -21,8 +21,8 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_retry_after_ms must not be negative', 'p_retry_after_ms');
     END IF;
     RETURN QUERY SELECT * FROM queen.log_ack_v2(ARRAY[p_partition_id], ARRAY[coalesce(p_group, '__QUEUE_MODE__')],
-        ARRAY[p_lease_id], v_counts, p_transaction_ids, array_fill(p_status, v_counts), array_fill(p_error, v_counts),
-        p_retry_after_ms => array_fill(p_retry_after_ms, v_counts));
+        ARRAY[p_lease_id], v_counts, p_transaction_ids, array_fill(p_status, v_counts),
+        queen._shared_error(p_error, v_counts[1]), p_retry_after_ms => array_fill(p_retry_after_ms, v_counts));
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.nack_v1(uuid, text[], text, text, text, text, integer) IS

@@ -31,24 +31,25 @@ BEGIN
         END IF;
     END IF;
 
-    SELECT array_agg(m.at ORDER BY m.ord) INTO v_found
+    -- A full join and IN under IS TRUE are never planned as nested loops. More repetitions than occurrences match the
+    -- last occurrence.
+    SELECT array_agg(m.at ORDER BY m.ord) FILTER (WHERE m.ord IS NOT NULL) INTO v_found
     FROM (
-        SELECT w.ord, o.at
+        SELECT w.ord, coalesce(o.at, max(o.at) OVER (PARTITION BY w.hash)) AS at
         FROM (
             SELECT u.ord, u.hash, row_number() OVER (PARTITION BY u.hash ORDER BY u.ord) AS k
             FROM unnest(v_hashes) WITH ORDINALITY u (hash, ord)
         ) w
-        LEFT JOIN LATERAL (
-            SELECT s.hash, s.at, row_number() OVER (PARTITION BY s.hash ORDER BY s.at) AS k,
-                count(*) OVER (PARTITION BY s.hash) AS n
+        FULL JOIN (
+            SELECT s.hash, s.at, row_number() OVER (PARTITION BY s.hash ORDER BY s.at) AS k
             FROM (
                 -- Prefer occurrences that compaction has kept.
                 SELECT x.hash, x.at, x.gone, bool_and(x.gone) OVER (PARTITION BY x.hash) AS all_gone
                 FROM queen._span_occurrences(p_partition_id, p_committed, p_batch_end) x
-                WHERE x.hash = ANY (v_hashes)
+                WHERE (x.hash IN (SELECT unnest(v_hashes))) IS TRUE
             ) s
             WHERE s.all_gone OR NOT s.gone
-        ) o ON o.hash = w.hash AND o.k = least(w.k, o.n)
+        ) o ON o.hash = w.hash AND o.k = w.k
     ) m;
     IF array_position(v_found, NULL) IS NOT NULL THEN
         SELECT array_agg(DISTINCT b.hash) INTO v_below
@@ -60,11 +61,11 @@ BEGIN
             LIMIT 1000
         ) x
         CROSS JOIN LATERAL unnest(x.hashes) b (hash)
-        WHERE b.hash = ANY (v_hashes);
+        WHERE (b.hash IN (SELECT unnest(v_hashes))) IS TRUE;
     END IF;
     at := v_found;
     below := ARRAY(
-        SELECT u.at IS NULL AND u.hash = ANY (coalesce(v_below, '{}'))
+        SELECT u.at IS NULL AND u.hash IN (SELECT unnest(v_below))
         FROM unnest(v_found, v_hashes) WITH ORDINALITY u (at, hash, ord)
         ORDER BY u.ord);
 END $$;

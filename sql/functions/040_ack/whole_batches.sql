@@ -20,7 +20,7 @@ BEGIN
             SELECT c.worker_id FROM queen.log_consumers c
             WHERE c.partition_id = g.id AND c.consumer_group = g.consumer_group AND c.worker_id = g.lease_id COLLATE "C"
               AND NOT c.lease_conflated AND c.batch_end - c.committed = g.last_item - g.first_item + 1
-              AND (v_all_completed OR 'completed' = ALL (p_statuses[g.first_item : g.last_item]))
+              AND (v_all_completed OR 'completed' = ALL (queen._elements(p_statuses, g.first_item, g.last_item)))
               AND queen._id_hashes(g.id, p_transaction_ids, g.first_item, g.last_item)
                   = ARRAY(SELECT s.hash FROM queen._span_hashes(g.id, c.committed + 1, c.batch_end) s))
         FROM (

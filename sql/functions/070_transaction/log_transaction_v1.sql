@@ -72,7 +72,7 @@ BEGIN
             p_counts);
     END IF;
     -- Check ownership after the pushes, so that another tenant's partition and a missing one fail at the same point.
-    SELECT (SELECT coalesce(sum(c), 0) FROM unnest(p_ack_counts[1 : u.ord - 1]) c), u.owned IS NULL
+    SELECT u.ord, u.owned IS NULL
     INTO v_foreign, v_hidden
     FROM (SELECT w.id, w.ord, queen._owns_partition(v_tenant, w.id) AS owned
         FROM unnest(p_ack_partition_ids) WITH ORDINALITY w (id, ord)) u
@@ -81,7 +81,8 @@ BEGIN
     LIMIT 1;
     IF FOUND THEN
         PERFORM queen._raise('QN409', CASE WHEN v_hidden THEN 'QTXN: consumer not found'
-            ELSE 'QTXN: partition not owned by tenant' END, format('p_ack_transaction_ids[%s]', v_foreign));
+            ELSE 'QTXN: partition not owned by tenant' END,
+            format('p_ack_transaction_ids[%s]', (0 || queen._running_sums(p_ack_counts))[v_foreign]));
     END IF;
     RETURN QUERY SELECT * FROM queen._transaction_acks(p_ack_partition_ids, p_ack_groups, p_ack_lease_ids, p_ack_counts,
         p_ack_transaction_ids, p_ack_statuses, p_ack_errors, p_required_leases, p_require_lease);

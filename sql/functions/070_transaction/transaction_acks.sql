@@ -49,11 +49,12 @@ BEGIN
                     WHERE c.partition_id = r_grp.id AND c.consumer_group = r_grp.grp),
                 CASE WHEN cardinality(v_required) = 1 THEN v_required[1] END);
         END IF;
-        FOR r_ack IN
-            SELECT * FROM queen._ack_group(r_grp.id, r_grp.grp, v_lease, p_ids[r_grp.start + 1 : r_grp.upto],
-                p_statuses[r_grp.start + 1 : r_grp.upto], p_errors[r_grp.start + 1 : r_grp.upto],
-                p_require_lease, false) a
-            ORDER BY a.item
+        FOREACH r_ack IN ARRAY ARRAY(
+            SELECT a FROM queen._ack_group(r_grp.id, r_grp.grp, v_lease,
+                queen._elements(p_ids, r_grp.start + 1, r_grp.upto),
+                queen._elements(p_statuses, r_grp.start + 1, r_grp.upto),
+                queen._elements(p_errors, r_grp.start + 1, r_grp.upto), p_require_lease, false) a
+            ORDER BY a.item)
         LOOP
             r_out.item := r_grp.start + r_ack.item;
             IF NOT r_ack.success AND r_ack.error NOT LIKE 'already committed:%' THEN

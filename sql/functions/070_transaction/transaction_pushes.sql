@@ -13,18 +13,20 @@ CREATE OR REPLACE FUNCTION queen._transaction_pushes(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_bad record;
+    v_starts integer[] := 0 || queen._running_sums(p_counts);
 BEGIN
     SELECT r.grp, r.code, r.error INTO r_bad FROM unnest(p_rows) r WHERE r.status = 'failed' LIMIT 1;
     IF FOUND THEN
         PERFORM queen._raise(r_bad.code, r_bad.error, format('p_sealed[%s]', r_bad.grp));
     END IF;
     -- A duplicate within this call points at an offset that the call stored. A lower offset existed before.
-    SELECT (SELECT coalesce(sum(c), 0) FROM unnest(p_counts[1 : r.grp]) c) + u.item AS item INTO r_bad
-    FROM unnest(p_rows) r
+    SELECT v_starts[r.grp + 1] + u.item AS item INTO r_bad
+    FROM (
+        SELECT x.*, min(x.base_offset) FILTER (WHERE x.status = 'queued') OVER (PARTITION BY x.grp) AS first_stored
+        FROM unnest(p_rows) x
+    ) r
     CROSS JOIN LATERAL unnest(r.items, r.item_offsets) u (item, off)
-    WHERE r.status = 'duplicate'
-      AND (u.off >= (SELECT min(q.base_offset) FROM unnest(p_rows) q
-          WHERE q.grp = r.grp AND q.status = 'queued')) IS NOT TRUE
+    WHERE r.status = 'duplicate' AND (u.off >= r.first_stored) IS NOT TRUE
     ORDER BY 1
     LIMIT 1;
     IF FOUND THEN
@@ -32,13 +34,12 @@ BEGIN
             format('p_transaction_ids[%s]', r_bad.item));
     END IF;
     RETURN QUERY
-    SELECT 'push', (g.start + a.at)::integer, true,
+    SELECT 'push', v_starts[r.grp + 1] + a.at, true,
            CASE WHEN r.status = 'queued' THEN queen._frame_id(r.id_base, a.k) ELSE r.item_ids[a.k + 1] END,
            r.status = 'duplicate', r.partition_id,
            CASE WHEN r.status = 'queued' THEN r.base_offset + a.k ELSE r.item_offsets[a.k + 1] END,
            false, false, false
     FROM unnest(p_rows) r
-    CROSS JOIN LATERAL (SELECT coalesce(sum(c), 0) AS start FROM unnest(p_counts[1 : r.grp]) c) g
     CROSS JOIN LATERAL (
         SELECT k, coalesce(r.items[k + 1], r.first_item + k) AS at
         FROM generate_series(0, coalesce(cardinality(r.items), r.frames) - 1) k

@@ -20,9 +20,8 @@ BEGIN
     JOIN queen.log_segments s ON s.partition_id = p_partition_id AND s.base_offset = h.base_offset
     WHERE h.base_offset >= p_log_start
       AND array_position(h.hashes, v_hash) IS NOT NULL
-      AND queen._frame_position(s, h.base_offset + array_position(h.hashes, v_hash) - 1) IS NOT NULL
-      AND queen._stored_id_matches(p_partition_id, h.base_offset, array_position(h.hashes, v_hash) - 1,
-          p_transaction_id);
+      AND queen._stored_id(s.transaction_ids, s.offsets, s.id_base, s.base_offset, array_position(h.hashes, v_hash) - 1)
+          = p_transaction_id COLLATE "C";
     IF v_at IS NOT NULL THEN
         RETURN v_at;
     END IF;

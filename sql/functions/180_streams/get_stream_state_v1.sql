@@ -1,7 +1,7 @@
 /*
  * Reads the state of a query in one partition. An unknown query has no state.
  *
- * Bounds:    one lookup per key if p_keys is given; otherwise the query's keys in the partition from the prefix on.
+ * Bounds:    one lookup per key if p_keys is given; otherwise the query's keys in the partition that have the prefix.
  * Raises:    QN400 if p_keys is not a list; QN404 unless the partition belongs to the tenant.
  */
 CREATE OR REPLACE FUNCTION queen.get_stream_state_v1(
@@ -31,19 +31,35 @@ BEGIN
         -- key = ANY (...) may be planned as a filter on all keys of the partition.
         SELECT f.* FROM (SELECT DISTINCT unnest(p_keys) COLLATE "C" AS key) k
         CROSS JOIN LATERAL (
-            SELECT s.* FROM queen_streams.state s
+            SELECT s.key, s.value, s.window_end, s.updated_at FROM queen_streams.state s
             WHERE s.partition_id = p_partition_id AND s.query_id = p_query_id AND s.key = k.key
             OFFSET 0
         ) f
         UNION ALL
-        SELECT s.* FROM queen_streams.state s
-        WHERE s.partition_id = p_partition_id AND s.query_id = p_query_id AND s.key >= v_prefix
-          AND coalesce(cardinality(p_keys), 0) = 0
+        SELECT s.key, s.value, s.window_end, s.updated_at FROM queen_streams.state s
+        WHERE s.partition_id = p_partition_id AND s.query_id = p_query_id
+          AND coalesce(cardinality(p_keys), 0) = 0 AND v_prefix = ''
+        UNION ALL
+        SELECT * FROM queen._state_with_prefix(p_query_id, p_partition_id, v_prefix)
+        WHERE coalesce(cardinality(p_keys), 0) = 0 AND v_prefix <> ''
     ) r
     WHERE starts_with(r.key, v_prefix) AND (p_ripe_at_or_before IS NULL OR r.window_end <= p_ripe_at_or_before)
-    ORDER BY r.key;
+    ORDER BY r.key COLLATE "C";
 END $$;
 COMMENT ON FUNCTION queen.get_stream_state_v1(uuid, uuid, text[], text, bigint, uuid) IS
 'Returns the state of a stream query in one partition, in byte order of the keys. All given filters apply. '
 'p_ripe_at_or_before selects values whose member windowEnd is a number no greater than it.';
 REVOKE ALL ON FUNCTION queen.get_stream_state_v1(uuid, uuid, text[], text, bigint, uuid) FROM PUBLIC;
+
+-- Returns the state whose keys have a literal prefix. A custom plan turns the prefix into an index range.
+CREATE OR REPLACE FUNCTION queen._state_with_prefix(p_query_id uuid, p_partition_id uuid, p_prefix text)
+RETURNS TABLE (key text, value json, window_end numeric, updated_at timestamptz)
+LANGUAGE plpgsql STABLE
+SET plan_cache_mode = force_custom_plan
+AS $$
+BEGIN
+    RETURN QUERY
+    SELECT s.key, s.value, s.window_end, s.updated_at FROM queen_streams.state s
+    WHERE s.partition_id = p_partition_id AND s.query_id = p_query_id AND starts_with(s.key, p_prefix);
+END $$;
+REVOKE ALL ON FUNCTION queen._state_with_prefix(uuid, uuid, text) FROM PUBLIC;

@@ -1,0 +1,66 @@
+/*
+ * Stores the groups of a push that follow another group of their partition. Each pass takes the next group of every
+ * partition, so that it is deduplicated against the earlier ones. A pass gets only its own items, because _append does
+ * some work for every element of its arrays. Groups of the partitions in p_busy are busy too: trying the lock again
+ * could let them overtake an earlier group.
+ *
+ * Locks:     the caller holds the other partitions.
+ */
+CREATE OR REPLACE FUNCTION queen._push_later_groups(
+    p_groups queen._push_group[],
+    p_busy uuid[],
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[],
+    p_trace_ids text[],
+    p_producer_subs text[],
+    p_message_ids uuid[]
+) RETURNS queen.push_row[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_pass record;
+    r_group queen._push_group;
+    r_row queen.push_row;
+    v_groups queen._push_group[];
+    v_items integer[]; -- positions in the item arrays, from 0
+    v_rows queen.push_row[] := '{}';
+BEGIN
+    FOR r_pass IN
+        SELECT n.busy, array_agg(n.g ORDER BY (n.g).partition_id) AS groups
+        FROM (
+            SELECT g, (g.partition_id IN (SELECT unnest(p_busy))) IS TRUE AS busy,
+                   row_number() OVER (PARTITION BY g.partition_id ORDER BY g.grp) AS pass
+            FROM unnest(p_groups) g
+        ) n
+        GROUP BY n.pass, n.busy
+        ORDER BY n.pass
+    LOOP
+        v_groups := '{}';
+        v_items := '{}';
+        FOREACH r_group IN ARRAY r_pass.groups LOOP
+            IF r_pass.busy THEN
+                v_rows := array_append(v_rows, queen._unstored_row(r_group.grp, 'busy'));
+                CONTINUE;
+            END IF;
+            FOR v_item IN r_group.first_item - 1 .. r_group.last_item - 1 LOOP
+                v_items := array_append(v_items, v_item);
+            END LOOP;
+            r_group.first_item := cardinality(v_items) - (r_group.last_item - r_group.first_item);
+            r_group.last_item := cardinality(v_items);
+            v_groups := array_append(v_groups, r_group);
+        END LOOP;
+        CONTINUE WHEN r_pass.busy;
+        -- An earlier pass may have updated the partition rows, so their locations are read again.
+        FOREACH r_row IN ARRAY queen._append(v_groups, queen._lock_partitions(v_groups, false),
+            queen._pick(p_payloads, v_items), queen._pick(p_ids, v_items), queen._pick(p_keys, v_items),
+            queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items),
+            CASE WHEN p_message_ids <> '{}' THEN ARRAY(SELECT p_message_ids[i + 1] FROM unnest(v_items) i)
+                ELSE p_message_ids END)
+        LOOP
+            v_rows := array_append(v_rows, r_row);
+        END LOOP;
+    END LOOP;
+    RETURN v_rows;
+END $$;
+REVOKE ALL ON FUNCTION queen._push_later_groups(queen._push_group[], uuid[], text[], text[], text[], text[], text[],
+    uuid[]) FROM PUBLIC;
