@@ -27,10 +27,10 @@ func (q *Queries) ApplyKV(ctx context.Context, operations json.RawMessage, tenan
 }
 
 const applyKVWithLimits = `-- name: ApplyKVWithLimits :one
-SELECT queen.log_kv_apply_v1(
-    p_operations => $1::jsonb,
+SELECT queen.log_kv_apply_v2(
+    p_operations => $1::"json",
     p_limits => $2::jsonb,
-    p_tenant_id => $3::uuid)::jsonb AS results
+    p_tenant_id => $3::uuid)::"json" AS results
 `
 
 type ApplyKVWithLimitsParams struct {

@@ -6,10 +6,10 @@ SELECT queen.kv_apply_v1(
 
 -- name: ApplyKVWithLimits :one
 -- ApplyKVWithLimits is ApplyKV under a server's limits.
-SELECT queen.log_kv_apply_v1(
-    p_operations => @operations::jsonb,
+SELECT queen.log_kv_apply_v2(
+    p_operations => @operations::"json",
     p_limits => @limits::jsonb,
-    p_tenant_id => @tenant_id::uuid)::jsonb AS results;
+    p_tenant_id => @tenant_id::uuid)::"json" AS results;
 
 -- name: GetKVPage :one
 -- GetKVPage returns a page of the keys of a namespace.

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/longpoll"
@@ -89,6 +90,9 @@ func queuesOp(op huma.Operation, errors ...int) huma.Operation {
 }
 
 func (h *queueHandler) configureQueue(ctx context.Context, in *configureInput) (*rawReply, error) {
+	if err := codec.CheckLengths(in.RawBody, h.cfg.MaxItems); err != nil {
+		return nil, err
+	}
 	args, invalid := readConfigure(in.RawBody)
 	if invalid != nil {
 		return nil, invalid

@@ -116,6 +116,9 @@ func (h *streamHandler) getState(ctx context.Context, in *streamStateInput) (*st
 }
 
 func (h *streamHandler) commitCycle(ctx context.Context, in *streamCycleInput) (*streamCycleOutput, error) {
+	if err := codec.CheckLengths(in.RawBody, h.cfg.MaxItems, "value", "payload", "data"); err != nil {
+		return nil, err
+	}
 	r, err := in.read()
 	if err != nil {
 		return nil, err

@@ -68,6 +68,9 @@ func (h *traceHandler) register(api huma.API) {
 }
 
 func (h *traceHandler) recordTrace(ctx context.Context, in *traceInput) (*statusReply, error) {
+	if err := codec.CheckLengths(in.RawBody, h.cfg.MaxItems, "data"); err != nil {
+		return nil, err
+	}
 	args, invalid := readTrace(in.RawBody)
 	if invalid != nil {
 		return nil, invalid

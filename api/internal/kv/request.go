@@ -58,13 +58,13 @@ func (s *Store) Decode(body []byte) (*Batch, error) {
 		return nil, BadBody(err)
 	}
 	b := &Batch{Operations: json.RawMessage(request.Operations), Limits: s.limits}
-	return b, b.read("operations", s.cfg.MaxOps)
+	return b, b.read(s.cfg, "operations", s.cfg.MaxOps)
 }
 
 // DecodeRider reads the kv member of a transaction.
 func (s *Store) DecodeRider(operations []byte) (*Batch, error) {
 	b := &Batch{Operations: operations, Limits: s.transactionLimits, Cost: quota.Call{InTransaction: true}}
-	return b, b.read("kv", min(s.cfg.MaxOps, transactionOps))
+	return b, b.read(s.cfg, "kv", min(s.cfg.MaxOps, transactionOps))
 }
 
 // DecodeOne builds an operation from a path and an optional body that has its other members.
@@ -93,7 +93,7 @@ func (s *Store) DecodeOne(op, namespace, key string, body []byte) (*Batch, error
 }
 
 // read checks the number of operations and their members, and computes their cost. field names the array in errors.
-func (b *Batch) read(field string, maxOps int) (err error) {
+func (b *Batch) read(cfg Config, field string, maxOps int) (err error) {
 	decoder := jsontext.NewDecoder(bytes.NewBuffer(b.Operations))
 	if start, err := decoder.ReadToken(); err != nil || start.Kind() != '[' {
 		return BadRequest("kv_bad_body", field+" must be an array")
@@ -104,11 +104,15 @@ func (b *Batch) read(field string, maxOps int) (err error) {
 		if b.Len() == maxOps {
 			return BadRequest("kv_too_many_ops", fmt.Sprintf("%s may have at most %d elements", field, maxOps))
 		}
+		where := fmt.Sprintf("%s[%d]", field, b.Len())
+		if err := cfg.checkSize(bytes.TrimLeft(b.Operations[decoder.InputOffset():], ", \t\r\n"), where); err != nil {
+			return err
+		}
 		var op operation
 		if err := jsonv2.UnmarshalDecode(decoder, &op); err != nil {
 			return BadBody(err)
 		}
-		renamed, err := b.checkMembers(op, fmt.Sprintf("%s[%d]", field, b.Len()))
+		renamed, err := b.checkMembers(op, where)
 		if err != nil {
 			return err
 		}

@@ -100,6 +100,10 @@ func (p *Producer) ParseTimers(body []byte) (*Timers, error) {
 }
 
 func parseTimers(list string, array jsontext.Value, limits TimerLimits) (*Timers, error) {
+	if codec.CheckLengths(array, 0) != nil {
+		return nil, timerError(http.StatusRequestEntityTooLarge, "payload_too_large", list,
+			fmt.Sprintf("has an object of more than %d members", codec.MaxMembers))
+	}
 	decoder := jsontext.NewDecoder(bytes.NewBuffer(array))
 	if token, _ := decoder.ReadToken(); token.Kind() != '[' || !array.IsValid() {
 		return nil, BadTimer(list, "must be a valid JSON array without repeated member names")

@@ -9,7 +9,7 @@ CREATE OR REPLACE FUNCTION queen._parse_option(
 ) RETURNS jsonb
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
-    v_text text := p_value #>> '{}';
+    v_text text := CASE WHEN jsonb_typeof(p_value) = p_option.json_type THEN p_value #>> '{}' END;
     v_ok boolean := jsonb_typeof(p_value) = p_option.json_type;
 BEGIN
     IF p_value = 'null' THEN

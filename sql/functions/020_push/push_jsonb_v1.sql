@@ -10,7 +10,8 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 BEGIN
-    RETURN QUERY SELECT * FROM queen.push_v1(p_queue, p_payload::json, p_partition, p_transaction_id, p_key);
+    RETURN QUERY SELECT * FROM queen.push_v1(p_queue, (queen._print_payloads(ARRAY[p_payload]))[1], p_partition,
+        p_transaction_id, p_key);
 END $$;
 COMMENT ON FUNCTION queen.push_jsonb_v1(text, jsonb, text, text, text) IS
 'Like push_v1, for a jsonb payload such as to_jsonb(NEW) in a trigger.';

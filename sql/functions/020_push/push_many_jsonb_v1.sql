@@ -10,7 +10,8 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 BEGIN
-    RETURN QUERY SELECT * FROM queen.push_many_v1(p_queue, p_payloads::json[], p_partitions, p_transaction_ids, p_keys);
+    RETURN QUERY SELECT * FROM queen.push_many_v1(p_queue, queen._print_payloads(p_payloads), p_partitions,
+        p_transaction_ids, p_keys);
 END $$;
 COMMENT ON FUNCTION queen.push_many_jsonb_v1(text, jsonb[], text[], text[], text[]) IS
 'Like push_many_v1, for jsonb payloads.';

@@ -8,9 +8,9 @@ $$;
 REVOKE ALL ON FUNCTION queen._kv_limits(jsonb) FROM PUBLIC;
 
 -- Validates all operations and returns their indexes in execution order: single keys by namespace and key, which is
--- the lock order, then getMany and getPrefix.
-CREATE OR REPLACE FUNCTION queen._kv_plan(
-    p_operations jsonb,
+-- the lock order, then getMany and getPrefix. A NULL p_operations stands for a document that is not an array.
+CREATE OR REPLACE FUNCTION queen._kv_execution_order(
+    p_operations jsonb[],
     p_limits jsonb
 ) RETURNS integer[]
 LANGUAGE plpgsql VOLATILE AS $$
@@ -20,30 +20,31 @@ DECLARE
     v_order integer[];
     v_repeated integer;
 BEGIN
-    IF jsonb_typeof(p_operations) IS DISTINCT FROM 'array' THEN
+    IF p_operations IS NULL THEN
         PERFORM queen._kv_reject(v_path, 'must be an array', 'kv_bad_body');
     END IF;
-    FOR v_index IN 0 .. jsonb_array_length(p_operations) - 1
+    FOR v_index IN 0 .. cardinality(p_operations) - 1
     LOOP
         v_keys := v_keys
-            + queen._check_kv_operation(p_operations -> v_index, format('%s[%s]', v_path, v_index), p_limits);
+            + queen._check_kv_operation(p_operations[v_index + 1], format('%s[%s]', v_path, v_index), p_limits);
         IF v_keys > (p_limits -> 'keys')::integer THEN
             PERFORM queen._kv_reject(v_path, format('may touch at most %s keys', p_limits -> 'keys'),
                 'kv_too_many_keys');
         END IF;
     END LOOP;
-    IF jsonb_array_length(p_operations) = 1 THEN
+    IF cardinality(p_operations) = 1 THEN
         RETURN '{0}'::integer[];
     END IF;
     SELECT array_agg(o.index ORDER BY o.name, o.index), min(o.index) FILTER (WHERE o.writes > 1)
     INTO v_order, v_repeated
     FROM (
-        SELECT e.n::integer - 1 AS index, k.name,
-            count(*) FILTER (WHERE e.op ->> 'op' NOT LIKE 'get%') OVER (PARTITION BY k.name ORDER BY e.n) AS writes
-        FROM jsonb_array_elements(p_operations) WITH ORDINALITY e (op, n)
-        CROSS JOIN LATERAL (
-            SELECT CASE WHEN e.op ->> 'op' NOT IN ('getMany', 'getPrefix')
-                THEN ARRAY[coalesce(e.op ->> 'ns', e.op ->> 'namespace'), e.op ->> 'key'] END COLLATE "C" AS name
+        SELECT k.index, k.name, count(*) FILTER (WHERE k.writes) OVER (PARTITION BY k.name ORDER BY k.index) AS writes
+        FROM (
+            SELECT e.n::integer - 1 AS index, e.op ->> 'op' NOT LIKE 'get%' AS writes,
+                CASE WHEN e.op ->> 'op' NOT IN ('getMany', 'getPrefix')
+                    THEN ARRAY[coalesce(e.op ->> 'ns', e.op ->> 'namespace'), e.op ->> 'key'] END COLLATE "C" AS name
+            FROM unnest(p_operations) WITH ORDINALITY e (op, n)
+            OFFSET 0 -- keeps the values out of the sort
         ) k
     ) o;
     IF v_repeated IS NOT NULL THEN
@@ -52,7 +53,7 @@ BEGIN
     END IF;
     RETURN coalesce(v_order, '{}');
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_plan(jsonb, jsonb) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._kv_execution_order(jsonb[], jsonb) FROM PUBLIC;
 
 /*
  * Executes a validated put, putIfAbsent, incr or delete and returns its result.
@@ -78,8 +79,8 @@ BEGIN
     IF v_kind = 'delete' THEN
         r_out := queen._kv_delete(p_tenant, p_namespace, v_key, v_expect, p_now);
     ELSIF v_kind = 'incr' THEN
-        r_out := queen._kv_incr(p_tenant, p_namespace, v_key, (p_op -> 'delta')::numeric, (p_op ->> 'min')::numeric,
-            (p_op ->> 'max')::numeric, v_expires_at, p_now);
+        r_out := queen._kv_incr(p_tenant, p_namespace, v_key, (p_op -> 'delta')::numeric,
+            nullif(p_op -> 'min', 'null')::numeric, nullif(p_op -> 'max', 'null')::numeric, v_expires_at, p_now);
     ELSE
         r_out := queen._kv_put(p_tenant, p_namespace, v_key, p_op -> 'value', v_expires_at, v_expect, p_now);
     END IF;
@@ -101,11 +102,11 @@ REVOKE ALL ON FUNCTION queen._kv_write(uuid, text, jsonb, integer, timestamptz) 
  * Locks:     the written keys, by namespace and key. They come first in the lock order.
  * Raises:    QN400 or QN413 before anything is written; QN409 if a required operation is not applied.
  */
-CREATE OR REPLACE FUNCTION queen._kv_apply(
+CREATE OR REPLACE FUNCTION queen._kv_execute(
     p_tenant uuid,
-    p_operations jsonb,
+    p_operations jsonb[],
     p_limits jsonb
-) RETURNS jsonb
+) RETURNS jsonb[]
 LANGUAGE plpgsql VOLATILE
 SET enable_seqscan = off
 SET plan_cache_mode = force_generic_plan
@@ -122,9 +123,9 @@ DECLARE
     v_results jsonb[] := '{}';
 BEGIN
     -- A loop takes the locks in a fixed order.
-    FOREACH v_index IN ARRAY queen._kv_plan(p_operations, v_limits)
+    FOREACH v_index IN ARRAY queen._kv_execution_order(p_operations, v_limits)
     LOOP
-        v_op := p_operations -> v_index;
+        v_op := p_operations[v_index + 1];
         v_kind := v_op ->> 'op';
         v_namespace := coalesce(v_op ->> 'ns', v_op ->> 'namespace');
         IF v_kind = 'get' THEN
@@ -138,8 +139,8 @@ BEGIN
             v_result := CASE WHEN v_kind = 'getMany'
                 THEN queen._kv_get_many(p_tenant, v_namespace, v_op -> 'keys', v_bytes_left, v_now)
                 ELSE queen._kv_page(p_tenant, v_namespace, v_op ->> 'prefix', v_op ->> 'after',
-                    queen._kv_page_size((v_op ->> 'limit')::numeric, v_limits), v_op @> '{"keysOnly": true}', NULL,
-                    v_bytes_left, v_now) END;
+                    queen._kv_page_size(nullif(v_op -> 'limit', 'null')::numeric, v_limits),
+                    v_op @> '{"keysOnly": true}', NULL, v_bytes_left, v_now) END;
             v_bytes_left := v_bytes_left - (v_result -> 'bytes')::bigint;
             v_result := v_result - 'bytes';
         ELSE
@@ -147,6 +148,6 @@ BEGIN
         END IF;
         v_results[v_index] := v_result || jsonb_build_object('index', v_index, 'op', v_kind);
     END LOOP;
-    RETURN to_jsonb(v_results);
+    RETURN v_results;
 END $$;
-REVOKE ALL ON FUNCTION queen._kv_apply(uuid, jsonb, jsonb) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._kv_execute(uuid, jsonb[], jsonb) FROM PUBLIC;

@@ -40,6 +40,20 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._kv_tenant(uuid, text, text) FROM PUBLIC;
 
+-- Reports whether a value has more than p_max_bytes as text. It prints only a value that cannot be much larger: jsonb
+-- takes at most eight times the space of its text, and 1 KiB of it prints as at most 11 MB. The array undoes any
+-- compression.
+CREATE OR REPLACE FUNCTION queen._kv_is_too_large(p_value jsonb, p_max_bytes integer) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT AS $$
+DECLARE
+    v_size integer := pg_column_size(ARRAY[p_value]);
+BEGIN
+    RETURN CASE WHEN v_size > 1024 AND v_size / 8 - 8 > p_max_bytes THEN true
+        WHEN v_size > 1024 AND queen._printed_digits(p_value) > p_max_bytes THEN true
+        ELSE octet_length(p_value::text) > p_max_bytes END;
+END $$;
+REVOKE ALL ON FUNCTION queen._kv_is_too_large(jsonb, integer) FROM PUBLIC;
+
 /*
  * Validates a value and its time to live, and returns its expiry time, or NULL for never.
  *
@@ -53,7 +67,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     IF p_value IS NULL THEN
         PERFORM queen._raise('QN400', 'value must not be null (the JSON null is a value)', 'value');
-    ELSIF octet_length(p_value::text) > 65536 THEN
+    ELSIF queen._kv_is_too_large(p_value, 65536) THEN
         PERFORM queen._raise('QN413', 'value is larger than 64 KiB', 'value');
     ELSIF p_ttl_seconds < 1 THEN
         PERFORM queen._raise('QN400', 'ttlSeconds must be at least 1', 'ttlSeconds');

@@ -1,4 +1,4 @@
--- Executes the operations of POST /api/v1/kv. See _kv_apply for locks and errors.
+-- Executes the operations of POST /api/v1/kv. See _kv_execute for locks and errors.
 CREATE OR REPLACE FUNCTION queen.kv_apply_v1(
     p_operations jsonb,
     p_tenant_id uuid DEFAULT NULL

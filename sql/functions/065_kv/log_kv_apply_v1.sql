@@ -1,4 +1,4 @@
--- Executes operations under a server's limits. See _kv_apply for locks and errors.
+-- Executes operations under a server's limits. See _kv_execute for locks and errors.
 CREATE OR REPLACE FUNCTION queen.log_kv_apply_v1(
     p_operations jsonb,
     p_limits jsonb,

@@ -31,9 +31,9 @@ CREATE OR REPLACE FUNCTION queen._check_kv_key(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_key text := p_key #>> '{}';
+    v_key text := CASE WHEN jsonb_typeof(p_key) = 'string' THEN p_key #>> '{}' END;
 BEGIN
-    IF jsonb_typeof(p_key) IS DISTINCT FROM 'string' OR v_key = '' THEN
+    IF coalesce(v_key, '') = '' THEN
         PERFORM queen._kv_reject(p_field, 'must be a non-empty string', 'kv_bad_key');
     ELSIF octet_length(v_key) > p_max_bytes THEN
         PERFORM queen._kv_reject(p_field, format('is longer than %s bytes', p_max_bytes), 'kv_key_too_large');
@@ -53,7 +53,6 @@ CREATE OR REPLACE FUNCTION queen._check_kv_write(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_kind text := p_op ->> 'op';
-    v_bytes integer := octet_length((p_op -> 'value')::text);
 BEGIN
     IF p_op ? 'expect' THEN
         IF v_kind = 'incr' THEN
@@ -74,12 +73,12 @@ BEGIN
     ELSIF v_kind = 'incr' THEN
         IF jsonb_typeof(p_op -> 'delta') IS DISTINCT FROM 'number' OR length(p_op ->> 'delta') > 1000 THEN
             PERFORM queen._kv_reject(p_path || '.delta', 'must be a number of at most 1000 digits');
-        ELSIF (p_op ->> 'min')::numeric > (p_op ->> 'max')::numeric THEN
+        ELSIF nullif(p_op -> 'min', 'null')::numeric > nullif(p_op -> 'max', 'null')::numeric THEN
             PERFORM queen._kv_reject(p_path || '.min', 'must not be greater than max');
         END IF;
-    ELSIF v_bytes IS NULL THEN
+    ELSIF NOT p_op ? 'value' THEN
         PERFORM queen._kv_reject(p_path || '.value', 'is required');
-    ELSIF v_bytes > (p_limits -> 'valueBytes')::integer THEN
+    ELSIF queen._kv_is_too_large(p_op -> 'value', (p_limits -> 'valueBytes')::integer) THEN
         PERFORM queen._kv_reject(p_path || '.value', format('is larger than %s bytes', p_limits -> 'valueBytes'),
             'kv_value_too_large');
     ELSIF p_op @? 'strict $.value.**{501}' THEN
@@ -98,7 +97,7 @@ CREATE OR REPLACE FUNCTION queen._check_kv_operation(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_kind text := p_op ->> 'op';
+    v_kind text := CASE WHEN jsonb_typeof(p_op -> 'op') = 'string' THEN p_op ->> 'op' END;
     v_namespace jsonb := coalesce(p_op -> 'ns', p_op -> 'namespace');
     v_name text := CASE WHEN jsonb_typeof(v_namespace) = 'string' THEN v_namespace #>> '{}' END;
     v_member text[];
@@ -135,7 +134,7 @@ BEGIN
         ELSIF coalesce(p_op ->> 'prefix', '') = '' THEN
             PERFORM queen._kv_reject(p_path || '.prefix', 'is required', 'kv_prefix_required');
         END IF;
-        RETURN queen._kv_page_size((p_op ->> 'limit')::numeric, p_limits);
+        RETURN queen._kv_page_size(nullif(p_op -> 'limit', 'null')::numeric, p_limits);
     END IF;
     RETURN queen._check_kv_write(p_op, p_path, p_limits);
 END $$;

@@ -50,7 +50,17 @@ LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
     v_end json := replace(p_value::text, E'\\u0000', E'\\u0001')::json -> 'windowEnd';
 BEGIN
-    RETURN CASE WHEN json_typeof(v_end) = 'number' THEN v_end::text::numeric END;
+    IF json_typeof(v_end) IS DISTINCT FROM 'number' THEN
+        RETURN NULL;
+    ELSIF length(v_end::text) < 1000 AND v_end::text !~ '[eE]' THEN
+        RETURN v_end::text::numeric; -- without the cost of an exception block
+    END IF;
+    BEGIN
+        RETURN v_end::text::numeric;
+    EXCEPTION WHEN numeric_value_out_of_range THEN
+        PERFORM queen._raise('QN400', 'the windowEnd of a value is out of range', 'windowEnd');
+    END;
+    RETURN NULL;
 END $$;
 REVOKE ALL ON FUNCTION queen._window_end(json) FROM PUBLIC;
 
