@@ -54,11 +54,12 @@ BEGIN
     IF v_items > 0 AND (cardinality(p_partition_ids) = 1 OR p_skip_locked) THEN
         v_leases := queen._whole_batches(p_partition_ids, p_consumer_groups, p_lease_ids, v_ends, p_transaction_ids,
             p_statuses);
-        FOR i IN 2..cardinality(p_partition_ids) LOOP
-            IF array_position(p_partition_ids, p_partition_ids[i]) < i THEN
-                v_leases[i] := NULL;
-            END IF;
-        END LOOP;
+        IF cardinality(p_partition_ids) > 1 THEN
+            v_leases := ARRAY(
+                SELECT CASE WHEN row_number() OVER (PARTITION BY u.id ORDER BY u.ord) = 1 THEN u.lease END
+                FROM unnest(p_partition_ids, v_leases) WITH ORDINALITY u (id, lease, ord)
+                ORDER BY u.ord);
+        END IF;
         FOREACH r_done IN ARRAY queen._advance_cursors(v_tenant, p_partition_ids, p_consumer_groups, v_leases, NULL)
         LOOP
             v_done := array_append(v_done, r_done.item + 1);
