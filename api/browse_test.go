@@ -37,7 +37,7 @@ func TestMessagesAreBrowsed(t *testing.T) {
 		require.NotEmpty(t, m[key], key)
 		delete(m, key)
 	}
-	require.Equal(t, map[string]any{"transactionId": "t/1", "queuePath": "ns.tsk/p", "queue": "ns.tsk", "partition": "p", "namespace": "ns", "task": "tsk", "status": "pending", "queueStatus": "pending",
+	require.Equal(t, map[string]any{"transactionId": "t/1", "queuePath": "ns.tsk/p", "queue": "ns.tsk", "partition": "p", "namespace": "ns", "task": "tsk", "status": "pending", "queueStatus": "pending", "state": "pending",
 		"busStatus": map[string]any{"consumedBy": 0.0, "totalGroups": 0.0}, "traceId": nil, "producerSub": nil, "payloadAvailable": true, "segment": map[string]any{"seq": 0.0, "frameIdx": 0.0}, "leaseExpiresAt": nil}, m)
 	require.Equal(t, raw.Messages[0]["id"], raw.Messages[0]["transactionId"], "a minted id")
 

@@ -45,7 +45,9 @@ func TestSeekPastABlockingMessage(t *testing.T) {
 	}
 	ts.pop("q", pop)
 	position := func() wire.PartitionState {
-		return decoded[wire.PartitionPage](t, ts.get("/api/v1/resources/queues/q/partitions?consumerGroup=g")).Partitions[0]
+		state := decoded[wire.PartitionPage](t, ts.get("/api/v1/resources/queues/q/partitions?consumerGroup=g")).Partitions[0]
+		state.LagSeconds = 0 // grows with time
+		return state
 	}
 	blocked := position()
 	require.Equal(t, []any{int64(1), int64(4), int32(3), int32(2)}, []any{blocked.NextOffset, blocked.Lag, blocked.Deliveries, blocked.Failures})

@@ -268,7 +268,13 @@ components:
           type: string
         segment:
           $ref: "#/components/schemas/SegmentPlace"
+        state:
+          description: pending, processing, completed or dead_letter, for the requested group or as the queue's counts define them.
+          examples:
+            - pending
+          type: string
         status:
+          description: dead_letter if any group has a dead letter, otherwise the status for consumers without a group.
           enum:
             - pending
             - processing
@@ -854,6 +860,11 @@ components:
       properties:
         conflation:
           type: boolean
+        groupState:
+          description: stuck, lagging, behind or up_to_date. Later versions may add states.
+          examples:
+            - behind
+          type: string
         maxTimeLag:
           description: Seconds since the oldest of them was stored.
           examples:
@@ -886,7 +897,7 @@ components:
             - orders
           type: string
         state:
-          description: "Lagging: more than 300 seconds behind. Dead: not behind, and it never finished a message."
+          description: "The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has."
           enum:
             - Stable
             - Lagging
@@ -1818,10 +1829,23 @@ components:
           type:
             - string
             - "null"
+        groupState:
+          description: stuck, lagging, behind or up_to_date; null until the group is counted. Later versions may add states.
+          examples:
+            - behind
+          type:
+            - string
+            - "null"
         lag:
-          description: Messages that the group has not consumed.
+          description: The same as pending.
           examples:
             - 310
+          format: int64
+          type: integer
+        lagSeconds:
+          description: Age of the oldest pending message at countedAt; 0 if there is none.
+          examples:
+            - 12
           format: int64
           type: integer
         laggingPartitions:
@@ -1841,7 +1865,7 @@ components:
           format: int64
           type: integer
         oldestPendingAt:
-          description: When the oldest of them was stored.
+          description: When the oldest pending message was stored.
           format: date-time
           type:
             - string
@@ -1850,6 +1874,12 @@ components:
           description: Partitions in which the group has a cursor.
           examples:
             - 8
+          format: int64
+          type: integer
+        pending:
+          description: Messages that the group has not completed.
+          examples:
+            - 310
           format: int64
           type: integer
         queue:
@@ -2739,6 +2769,11 @@ components:
           examples:
             - billing
           type: string
+        state:
+          description: pending, processing, completed or dead_letter.
+          examples:
+            - pending
+          type: string
       required:
         - name
         - group
@@ -2803,7 +2838,13 @@ components:
           description: Failed attempts before it became a dead letter, else 0.
           format: int32
           type: integer
+        state:
+          description: pending, processing, completed or dead_letter, as the queue's counts define them.
+          examples:
+            - pending
+          type: string
         status:
+          description: dead_letter if any group has a dead letter, otherwise the status for consumers without a group.
           enum:
             - pending
             - processing
@@ -3429,7 +3470,7 @@ components:
     PartitionState:
       properties:
         consumerGroup:
-          description: "The group that the remaining fields describe: the requested or the slowest one. Null if no group has read the partition."
+          description: "The group that the remaining fields describe: the requested or the slowest one. Null if no group reads the partition."
           examples:
             - billing
           type:
@@ -3463,9 +3504,15 @@ components:
           format: uuid
           type: string
         lag:
-          description: Messages that the group has not consumed.
+          description: The same as pending.
           examples:
             - 310
+          format: int64
+          type: integer
+        lagSeconds:
+          description: Age of the oldest pending message; 0 if there is none.
+          examples:
+            - 12
           format: int64
           type: integer
         lastPushAt:
@@ -3507,6 +3554,12 @@ components:
           type:
             - string
             - "null"
+        pending:
+          description: Messages that the group has not completed.
+          examples:
+            - 310
+          format: int64
+          type: integer
         retryAt:
           description: End of the current retry back-off.
           format: date-time
@@ -3514,11 +3567,14 @@ components:
             - string
             - "null"
         sizeBytes:
-          description: Uncompressed size of the retained messages.
+          description: "Size of the retained messages as pushed: payloads, transaction ids and keys."
           examples:
             - 194883
           format: int64
           type: integer
+        stuck:
+          description: Whether the next message has been delivered five times or more.
+          type: boolean
       required:
         - id
         - name
@@ -4076,7 +4132,7 @@ components:
           format: int64
           type: integer
         processing:
-          description: Messages under a live lease.
+          description: Messages under an active lease, counted once for each group; at most pending.
           examples:
             - 24
           format: int64
@@ -4143,7 +4199,7 @@ components:
           format: int64
           type: integer
         processing:
-          description: Messages under a live lease.
+          description: Messages under an active lease, counted once for each group; at most pending.
           examples:
             - 24
           format: int64
@@ -4178,11 +4234,28 @@ components:
             - "2026-07-30T09:12:44.011Z"
           format: date-time
           type: string
+        heldBy:
+          description: The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
+          type:
+            - string
+            - "null"
+        heldMessages:
+          description: Messages pending for that group.
+          examples:
+            - 0
+          format: int64
+          type: integer
         id:
           examples:
             - 0198c0de-0000-7000-8000-000000000001
           format: uuid
           type: string
+        lagSeconds:
+          description: Age of the oldest pending message; 0 if there is none.
+          examples:
+            - 12
+          format: int64
+          type: integer
         name:
           examples:
             - orders
@@ -4199,13 +4272,19 @@ components:
             $ref: "#/components/schemas/QueuePartition"
           type: array
         retainedBytes:
-          description: Compressed bytes of the payloads kept.
+          description: "Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment."
           examples:
             - 194883
           format: int64
           type: integer
         segments:
           $ref: "#/components/schemas/QueueSegments"
+        sizeBytes:
+          description: "Size of the retained messages as pushed: payloads, transaction ids and keys."
+          examples:
+            - 410233
+          format: int64
+          type: integer
         task:
           examples:
             - invoice
@@ -4994,6 +5073,23 @@ components:
             - 2
           format: int64
           type: integer
+        heldBy:
+          description: The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
+          type:
+            - string
+            - "null"
+        heldMessages:
+          description: Messages pending for that group.
+          examples:
+            - 0
+          format: int64
+          type: integer
+        lagSeconds:
+          description: Age of the oldest pending message at countedAt; 0 if there is none.
+          examples:
+            - 12
+          format: int64
+          type: integer
         messages:
           description: Retained messages, consumed or not.
           examples:
@@ -5026,7 +5122,7 @@ components:
           format: int64
           type: integer
         processing:
-          description: Messages under an active lease.
+          description: Messages under an active lease, counted once for each group; at most pending.
           examples:
             - 24
           format: int64
@@ -5038,15 +5134,23 @@ components:
           format: double
           type: number
         retainedBytes:
-          description: Compressed size of the payloads; null until it is measured.
+          description: "Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment. Null until it is measured."
           examples:
             - 194883
           format: int64
           type:
             - integer
             - "null"
+        sizeBytes:
+          description: "Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted."
+          examples:
+            - 410233
+          format: int64
+          type:
+            - integer
+            - "null"
         slowestGroup:
-          description: The group with the largest lag; null if none lags.
+          description: Of the groups that count toward pending, the one with the most pending messages; null if there is none.
           examples:
             - billing
           type:
@@ -5218,6 +5322,17 @@ components:
             - "2026-07-30T09:12:44.011Z"
           format: date-time
           type: string
+        heldBy:
+          description: The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
+          type:
+            - string
+            - "null"
+        heldMessages:
+          description: Messages pending for that group.
+          examples:
+            - 0
+          format: int64
+          type: integer
         id:
           examples:
             - 0198c0de-0000-7000-8000-000000000001
@@ -5239,15 +5354,23 @@ components:
           format: int64
           type: integer
         retainedBytes:
-          description: Compressed bytes of the payloads kept, as last measured.
+          description: "Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment. As last measured; 0 before that."
           examples:
             - 194883
           format: int64
           type: integer
         segments:
           $ref: "#/components/schemas/QueueSegments"
+        sizeBytes:
+          description: "Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted."
+          examples:
+            - 410233
+          format: int64
+          type:
+            - integer
+            - "null"
         statsAge:
-          description: Seconds since pending and processing were counted; -1 if they have not been.
+          description: Seconds since pending, processing, sizeBytes and heldMessages were counted; -1 if they have not been.
           examples:
             - 4
           format: int64
@@ -5276,7 +5399,7 @@ components:
           format: int64
           type: integer
         processing:
-          description: Messages under a live lease.
+          description: Messages under an active lease, counted once for each group; at most pending.
           examples:
             - 24
           format: int64
@@ -6030,7 +6153,7 @@ components:
             - orders
           type: string
         sizeBytes:
-          description: Uncompressed size of the retained messages.
+          description: "Size of the retained messages as pushed: payloads, transaction ids and keys."
           examples:
             - 194883
           format: int64
@@ -10828,6 +10951,7 @@ paths:
                   subscriptionTimestamp: "2026-07-30T09:00:00Z"
                   subscriptionCreatedAt: "2026-07-30T09:00:00Z"
                   conflation: false
+                  groupState: ""
               schema:
                 items:
                   $ref: "#/components/schemas/ConsumerGroup"
@@ -13935,12 +14059,12 @@ paths:
           schema:
             description: Only of queues with this label.
             type: string
-        - description: "Only with this status: pending, processing, completed or dead_letter."
+        - description: "Only with this status for consumers without a group: pending, processing, completed or dead_letter."
           explode: false
           in: query
           name: status
           schema:
-            description: "Only with this status: pending, processing, completed or dead_letter."
+            description: "Only with this status for consumers without a group: pending, processing, completed or dead_letter."
             type: string
         - description: Stored at or after this time; an hour ago by default.
           explode: false
@@ -13980,6 +14104,20 @@ paths:
             maximum: 2147483647
             minimum: 0
             type: integer
+        - description: Only of partitions that this group reads; state then refers to it.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Only of partitions that this group reads; state then refers to it.
+            type: string
+        - description: "Only with this state: pending, processing, completed or dead_letter."
+          explode: false
+          in: query
+          name: state
+          schema:
+            description: "Only with this state: pending, processing, completed or dead_letter."
+            type: string
       responses:
         "200":
           content:
@@ -16249,6 +16387,9 @@ paths:
                       pending: 310
                       processing: 24
                     statsAge: 0
+                    sizeBytes: null
+                    heldBy: null
+                    heldMessages: 0
               schema:
                 $ref: "#/components/schemas/QueueList"
           description: All queues.
@@ -16801,7 +16942,7 @@ paths:
       x-access-level: read-only
   /api/v1/resources/queues/{queue}/partitions:
     get:
-      description: The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.
+      description: The counts are current. Any order but name reads all matching partitions and returns only those with pending messages.
       operationId: list-partitions
       parameters:
         - description: Name of the queue, percent-encoded.
@@ -16834,13 +16975,13 @@ paths:
           schema:
             description: Only names that start with this text.
             type: string
-        - description: name, or largest first by lag or age.
+        - description: name, or largest first by pending or age (the lag). lag is the same as pending.
           explode: false
           in: query
           name: sort
           schema:
             default: name
-            description: name, or largest first by lag or age.
+            description: name, or largest first by pending or age (the lag). lag is the same as pending.
             type: string
         - description: Page size.
           explode: false
@@ -17538,13 +17679,13 @@ paths:
           schema:
             description: Only group or queue names that contain this text, in any case.
             type: string
-        - description: name, or largest first by lag or age.
+        - description: name; state (worst first); or largest first by pending or age (the lag). lag is the same as pending.
           explode: false
           in: query
           name: sort
           schema:
             default: name
-            description: name, or largest first by lag or age.
+            description: name; state (worst first); or largest first by pending or age (the lag). lag is the same as pending.
             type: string
         - description: Page size.
           explode: false
@@ -17654,7 +17795,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Search and sort consumer groups by their stored lag
+      summary: Search and sort consumer groups by their stored counts
       tags:
         - numbers
       x-access-level: read-only
@@ -17795,13 +17936,13 @@ paths:
           schema:
             description: Only names that contain this text, in any case.
             type: string
-        - description: name, or largest first by pending, age, deadLetters or bytes.
+        - description: name, or largest first by pending, age (the lag), deadLetters, size or bytes (the stored size).
           explode: false
           in: query
           name: sort
           schema:
             default: name
-            description: name, or largest first by pending, age, deadLetters or bytes.
+            description: name, or largest first by pending, age (the lag), deadLetters, size or bytes (the stored size).
             type: string
         - description: Page size.
           explode: false

@@ -388,7 +388,7 @@ func (r *scenarioRun) matchText(want string, got any, path string) {
 
 // drawn are the keys whose values two runs need not have in common. Bytes as stored
 // are among them: a small array takes 3 more when a push of the same second made it.
-var drawn = []string{"id", "partitionId", "queueId", "lease", "createdAt", "oldestMessage", "newestMessage", "ts", "next", "lastWriteAt", "retainedBytes",
+var drawn = []string{"lagSeconds", "id", "partitionId", "queueId", "lease", "createdAt", "oldestMessage", "newestMessage", "ts", "next", "lastWriteAt", "retainedBytes",
 	"subscriptionTimestamp", "subscriptionCreatedAt", "partition_id", "oldest_unconsumed_at", "workerId", "worker_id", "time_lag_seconds", "timeLagSeconds", "maxTimeLag"}
 
 // settled replaces every value that was drawn, so that returns can be compared.

@@ -138,7 +138,7 @@ func TestPagedRoutesNameInvalidParameters(t *testing.T) {
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"q"}`)
 	for path, queries := range map[string][]string{
-		"stats/queues":                  {"sort=size", "search=%00"},
+		"stats/queues":                  {"sort=x", "search=%00"},
 		"stats/groups":                  {"sort=%00"},
 		"resources/queues/q/partitions": {"sort=x", "prefix=%00"},
 		"resources/queues/q/pins":       nil,

@@ -95,7 +95,7 @@ func (q *Queries) ListMaintenanceStatus(ctx context.Context) ([]MaintenanceStatu
 }
 
 const listQueueStatus = `-- name: ListQueueStatus :many
-SELECT queue, namespace, task, partitions, messages, pending, processing, ready, completed, dead_letters, oldest_pending_at, lag_seconds, newest_message_at, size_bytes, retained_bytes, ingested_per_second, processed_per_second, rates_at, created_at, queue_id FROM queen.list_queue_status_v1()
+SELECT queue, namespace, task, partitions, messages, pending, processing, ready, completed, dead_letters, oldest_pending_at, lag_seconds, newest_message_at, size_bytes, retained_bytes, ingested_per_second, processed_per_second, rates_at, created_at, queue_id, held_by, held_messages FROM queen.list_queue_status_v1()
 `
 
 // ListQueueStatus returns the current counts of each queue, as in queue_status.
@@ -129,6 +129,8 @@ func (q *Queries) ListQueueStatus(ctx context.Context) ([]QueueStatusRow, error)
 			&i.RatesAt,
 			&i.CreatedAt,
 			&i.QueueID,
+			&i.HeldBy,
+			&i.HeldMessages,
 		); err != nil {
 			return nil, err
 		}

@@ -251,7 +251,7 @@ type MessageModeRow struct {
 	BusGroups    int64
 }
 
-// A message and its delivery state. queue_status is completed, processing or pending, according to the cursor of consumers without a group. status is the same, or dead_letter. consumed_by of total_groups named groups have consumed the message. payload is null if it is unreadable. Only get_message_v1 fills in groups and options.
+// A message and its delivery state. state is pending, processing, completed or dead_letter, for the requested group or as the counts of the queue define them. queue_status is completed, processing or pending, according to the cursor of consumers without a group. status is the same, or dead_letter. consumed_by of total_groups named groups have consumed the message. payload is null if it is unreadable. Only get_message_v1 fills in groups and options.
 type MessageRow struct {
 	ID             uuid.UUID
 	TransactionID  string
@@ -277,6 +277,7 @@ type MessageRow struct {
 	HasQueueMode   bool
 	Groups         []byte
 	Options        []byte
+	State          string
 }
 
 // A partition with messages that a group has not completed. ready_in_seconds is the time until its lease, back-off or delay ends. If it is ready now, the value is negative and gives the time of its last delivery or, without one, write.
@@ -366,7 +367,7 @@ type PushedMessage struct {
 	Partition     string
 }
 
-// A queue and its counts. messages and total both count retained messages. pending includes messages being processed. retained_bytes is the compressed size of the payloads.
+// A queue and its counts. messages and total both count retained messages. pending includes messages being processed. retained_bytes is the stored size of the payloads.
 type QueenQueueStatsRow struct {
 	ID            uuid.UUID
 	Name          string
@@ -440,6 +441,8 @@ type QueueStatusRow struct {
 	RatesAt            *time.Time
 	CreatedAt          time.Time
 	QueueID            uuid.UUID
+	HeldBy             *string
+	HeldMessages       int64
 }
 
 // The result of replaying a dead letter: moved (message_id and offset identify the new message); duplicate, failed or busy (the dead letter is kept and error gives the reason); gone; or movable in a dry run. queue and partition name the destination; transaction_id is that of the original message.

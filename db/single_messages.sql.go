@@ -13,7 +13,7 @@ import (
 )
 
 const getMessage = `-- name: GetMessage :many
-SELECT id, transaction_id, txn_hash, partition_id, queue, partition, namespace, task, status, queue_status, consumed_by, total_groups, trace_id, producer_sub, segment_base, "offset", created_at, lease_expires_at, payload, error, retry_count, has_queue_mode, groups, options FROM queen.get_message_v1(
+SELECT id, transaction_id, txn_hash, partition_id, queue, partition, namespace, task, status, queue_status, consumed_by, total_groups, trace_id, producer_sub, segment_base, "offset", created_at, lease_expires_at, payload, error, retry_count, has_queue_mode, groups, options, state FROM queen.get_message_v1(
     p_partition_id => $1::uuid,
     p_transaction_id => $2::text,
     p_tenant_id => $3::uuid)
@@ -61,6 +61,7 @@ func (q *Queries) GetMessage(ctx context.Context, arg GetMessageParams) ([]Messa
 			&i.HasQueueMode,
 			&i.Groups,
 			&i.Options,
+			&i.State,
 		); err != nil {
 			return nil, err
 		}
@@ -73,7 +74,7 @@ func (q *Queries) GetMessage(ctx context.Context, arg GetMessageParams) ([]Messa
 }
 
 const listMessages = `-- name: ListMessages :many
-SELECT id, transaction_id, txn_hash, partition_id, queue, partition, namespace, task, status, queue_status, consumed_by, total_groups, trace_id, producer_sub, segment_base, "offset", created_at, lease_expires_at, payload, error, retry_count, has_queue_mode, groups, options FROM queen.list_messages_v1(
+SELECT id, transaction_id, txn_hash, partition_id, queue, partition, namespace, task, status, queue_status, consumed_by, total_groups, trace_id, producer_sub, segment_base, "offset", created_at, lease_expires_at, payload, error, retry_count, has_queue_mode, groups, options, state FROM queen.list_messages_v1(
     p_queue => $1::text,
     p_partition => $2::text,
     p_namespace => $3::text,
@@ -83,20 +84,24 @@ SELECT id, transaction_id, txn_hash, partition_id, queue, partition, namespace, 
     p_to => $7::timestamptz,
     p_limit => $8::integer,
     p_offset => $9::integer,
-    p_tenant_id => $10::uuid)
+    p_tenant_id => $10::uuid,
+    p_group => $11::text,
+    p_state => $12::text)
 `
 
 type ListMessagesParams struct {
-	Queue     *string
-	Partition *string
-	Namespace *string
-	Task      *string
-	Status    *string
-	Since     *time.Time
-	Until     *time.Time
-	MaxRows   int32
-	Skip      int32
-	TenantID  uuid.UUID
+	Queue         *string
+	Partition     *string
+	Namespace     *string
+	Task          *string
+	Status        *string
+	Since         *time.Time
+	Until         *time.Time
+	MaxRows       int32
+	Skip          int32
+	TenantID      uuid.UUID
+	ConsumerGroup *string
+	State         *string
 }
 
 // ListMessages returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
@@ -112,6 +117,8 @@ func (q *Queries) ListMessages(ctx context.Context, arg ListMessagesParams) ([]M
 		arg.MaxRows,
 		arg.Skip,
 		arg.TenantID,
+		arg.ConsumerGroup,
+		arg.State,
 	)
 	if err != nil {
 		return nil, err
@@ -145,6 +152,7 @@ func (q *Queries) ListMessages(ctx context.Context, arg ListMessagesParams) ([]M
 			&i.HasQueueMode,
 			&i.Groups,
 			&i.Options,
+			&i.State,
 		); err != nil {
 			return nil, err
 		}

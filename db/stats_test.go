@@ -20,8 +20,8 @@ const (
 	storedQ     = `SELECT total_messages FROM queen.stats s JOIN queen.queues q ON q.id = s.queue_id WHERE q.name = 'q'`
 )
 
-// numbersRecount counts every queue frame by frame, from the tables alone, and returns a line for each number that is
-// stored or shown differently.
+// numbersRecount counts every queue frame by frame, from the tables and the positions of the groups, and returns a line
+// for each number that is stored or shown differently.
 const numbersRecount = `
 WITH size AS MATERIALIZED (
     SELECT s.partition_id, s.base_offset, pg_column_size(s.payloads) AS bytes FROM queen.log_segments s OFFSET 0 -- a join may rewrite the array
@@ -31,7 +31,7 @@ WITH size AS MATERIALIZED (
     CROSS JOIN LATERAL unnest(s.payloads) WITH ORDINALITY u (payload, ord)
 ), worst AS (
     SELECT p.id, p.queue_id, p.name, coalesce(
-        (SELECT min(c.committed) FROM queen.log_consumers c WHERE c.partition_id = p.id AND c.consumer_group <> '__QUEUE_MODE__'),
+        (SELECT min(c.committed) FROM queen._group_positions(p.id, p.queue_id) c WHERE c.consumer_group <> '__QUEUE_MODE__'),
         (SELECT c.committed FROM queen.log_consumers c WHERE c.partition_id = p.id AND c.consumer_group = '__QUEUE_MODE__'), -1) AS done
     FROM queen.log_partitions p
 ), part AS (

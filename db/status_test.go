@@ -13,11 +13,11 @@ import (
 )
 
 // recount lists differences between the status views and a message-by-message count. Of the engine it uses only the
-// partition head.
+// partition head and the positions of the groups.
 const recount = `
 WITH part AS (
     SELECT p.queue_id, p.id, p.log_start, h.head_offset,
-           coalesce((SELECT min(c.committed) FROM queen.log_consumers c WHERE c.partition_id = p.id AND c.consumer_group <> '__QUEUE_MODE__'),
+           coalesce((SELECT min(c.committed) FROM queen._group_positions(p.id, p.queue_id) c WHERE c.consumer_group <> '__QUEUE_MODE__'),
                (SELECT min(c.committed) FROM queen.log_consumers c WHERE c.partition_id = p.id), -1) AS worst
     FROM queen.log_partitions p JOIN queen.partition_head h USING (id) JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
 ), frame AS (
@@ -84,11 +84,12 @@ func statsMismatches(ctx context.Context, conn *pgx.Conn) error {
 		return fmt.Errorf("count: %w", err)
 	}
 	rows, err := conn.Query(ctx, `
-		SELECT concat_ws(' ', v.queue, 'shows', v.partitions, v.messages, v.pending, v.processing, v.completed, v.dead_letters, v.oldest_pending_at, 'published',
-			s.child_count, s.total_messages, s.pending_messages, s.processing_messages, s.completed_messages, s.dead_letter_messages, s.oldest_pending_at)
+		SELECT concat_ws(' ', v.queue, 'shows', v.partitions, v.messages, v.pending, v.processing, v.completed, v.dead_letters, v.oldest_pending_at, v.size_bytes, v.held_by, 'published',
+			s.child_count, s.total_messages, s.pending_messages, s.processing_messages, s.completed_messages, s.dead_letter_messages, s.oldest_pending_at, s.size_bytes, h.consumer_group)
 		FROM queen.queue_status v LEFT JOIN queen.stats s ON s.stat_type = 'queue' AND s.stat_key = v.queue_id::text
-		WHERE (v.partitions, v.messages, v.pending, v.processing, v.completed, v.dead_letters, v.oldest_pending_at) IS DISTINCT FROM
-			(s.child_count, s.total_messages, s.pending_messages, s.processing_messages, s.completed_messages, s.dead_letter_messages, s.oldest_pending_at)`)
+		LEFT JOIN queen._held_by(ARRAY(SELECT q FROM queen.queues q), false) h ON h.queue_id = v.queue_id
+		WHERE (v.partitions, v.messages, v.pending, v.processing, v.completed, v.dead_letters, v.oldest_pending_at, v.size_bytes, v.held_by) IS DISTINCT FROM
+			(s.child_count, s.total_messages, s.pending_messages, s.processing_messages, s.completed_messages, s.dead_letter_messages, s.oldest_pending_at, s.size_bytes, h.consumer_group)`)
 	if err != nil {
 		return fmt.Errorf("compare: %w", err)
 	}

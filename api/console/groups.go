@@ -4,27 +4,23 @@ import (
 	"cmp"
 	"maps"
 	"net/http"
+	"strings"
 	"time"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
 )
 
-// laggingAfter is the age of its oldest pending message from which a group is lagging, as in the API.
-const laggingAfter = 5 * time.Minute
-
+// groupState returns the tone and the label of a group's state. SQL defines the states.
 func groupState(g wire.GroupStats) (ui.Tone, string) {
-	switch {
-	case g.CountedAt == nil:
-		return ui.Neutral, "Not counted"
-	case g.OldestPendingAt == nil:
-		return ui.Neutral, "Up to date"
-	case g.StuckPartitions > 0:
-		return ui.Danger, "Stuck"
-	case g.CountedAt.Sub(*g.OldestPendingAt) > laggingAfter:
-		return ui.Warning, "Lagging"
+	state, tone := cmp.Or(orZero(g.GroupState), "not_counted"), ui.Warning
+	switch state {
+	case "not_counted", "up_to_date", "behind":
+		tone = ui.Neutral
+	case "stuck":
+		tone = ui.Danger
 	}
-	return ui.Neutral, "Behind"
+	return tone, strings.ToUpper(state[:1]) + strings.ReplaceAll(state[1:], "_", " ")
 }
 
 func groupsPage(r *request) (ui.Heading, []panel) {
@@ -33,20 +29,20 @@ func groupsPage(r *request) (ui.Heading, []panel) {
 }
 
 func loadGroups(r *request) (ui.Node, error) {
-	sort := r.sorting("lag")
+	sort := r.sorting("pending")
 	query := with(r.listQuery("search"), "sort", sort.key)
 	maps.Copy(query, r.scope("queue"))
 	list, err := get[wire.GroupStatsPage](r, "stats/groups", query)
 	if err != nil || len(list.Groups) == 0 {
 		return r.emptyList(ui.Empty("No consumer groups", "A group is created by its first pop."), "search"), err
 	}
-	table := ui.NewTable("Consumer groups", sort.by("name", ui.Col("Group")), ui.Col("Queue"), ui.Col("State"), sort.by("lag", ui.Num("Lag")),
-		sort.by("age", ui.Num("Oldest")), ui.Num("Partitions behind"), ui.Num("Consumed"), ui.Col("Last active"))
+	table := ui.NewTable("Consumer groups", sort.by("name", ui.Col("Group")), ui.Col("Queue"), sort.by("state", ui.Col("State")),
+		sort.by("pending", ui.Num("Pending")), sort.by("age", ui.Num("Lag")), ui.Num("Partitions behind"), ui.Num("Consumed"), ui.Col("Last active"))
 	var at *time.Time
 	for _, g := range list.Groups {
 		at = earlier(at, g.CountedAt)
 		table.Add(g.Queue+"\x00"+g.ConsumerGroup, groupLink(g.Queue, g.ConsumerGroup), queueLink(g.Queue), ui.Badge(groupState(g)),
-			counted(g.CountedAt, ui.Count(g.Lag)), ageWhenCounted(g.OldestPendingAt, g.CountedAt), counted(g.CountedAt, ui.Count(g.LaggingPartitions)),
+			counted(g.CountedAt, ui.Count(g.Pending)), counted(g.CountedAt, ui.Seconds(g.LagSeconds)), counted(g.CountedAt, ui.Count(g.LaggingPartitions)),
 			counted(g.CountedAt, perSecond(g.ConsumedPerSecond)), ui.Optional(g.LastActiveAt, ui.Time))
 	}
 	return ui.Join(table, r.pager(ui.Plural(list.Total, "group")+". "+countedAt(at), list.Next)), nil
@@ -79,13 +75,14 @@ func groupPage(r *request) (ui.Heading, []panel) {
 func loadGroupCounts(r *request) (ui.Node, error) {
 	g, err := groupStats(r)
 	return ui.Join(ui.Figures(
-		ui.Labeled("Lag", counted(g.CountedAt, ui.Count(g.Lag))),
-		ui.Labeled("Oldest pending", ageWhenCounted(g.OldestPendingAt, g.CountedAt)),
+		ui.Labeled("State", ui.Badge(groupState(g))),
+		ui.Labeled("Pending", counted(g.CountedAt, ui.Count(g.Pending))),
+		ui.Labeled("Lag", counted(g.CountedAt, ui.Seconds(g.LagSeconds))),
 		ui.Labeled("Consumed", counted(g.CountedAt, perSecond(g.ConsumedPerSecond))),
 		ui.Labeled("Partitions behind", counted(g.CountedAt, ui.Count(g.LaggingPartitions))),
 		ui.Labeled("Partitions stuck", counted(g.CountedAt, ui.Count(g.StuckPartitions))),
 		ui.Labeled("Active leases", counted(g.CountedAt, ui.Count(g.Leases))),
-	), ui.Footer(countedAt(g.CountedAt), ui.Badge(groupState(g)))), err
+	), ui.Footer(countedAt(g.CountedAt))), err
 }
 
 func confirmGroup(r *request) string { return groupName(r.group()) }
@@ -99,7 +96,7 @@ func deleteGroupDialog(r *request) (ui.Dialog, error) {
 			ui.Notice(ui.Danger, "The group loses its positions, and retention no longer waits for it. If it pops again, it starts as a new group."),
 			ui.Figures(
 				ui.Labeled("Partitions", counted(g.CountedAt, ui.Count(g.Partitions))),
-				ui.Labeled("Pending messages", counted(g.CountedAt, ui.Count(g.Lag)))),
+				ui.Labeled("Pending messages", counted(g.CountedAt, ui.Count(g.Pending)))),
 			ui.Muted(countedAt(g.CountedAt))),
 	}, err
 }

@@ -40,7 +40,7 @@ func loadHistory(r *request) (ui.Node, error) {
 	}
 	rates := ui.Chart{Title: "Messages per second", From: from, To: now, Series: []string{"Pushed", "Consumed"}}
 	pending := ui.Chart{Title: "Pending messages", From: from, To: now, Series: []string{"Pending"}}
-	lag := ui.Chart{Title: "Age of the oldest pending message", From: from, To: now, Series: []string{"Age"}, Duration: true}
+	lag := ui.Chart{Title: "Lag: age of the oldest pending message", From: from, To: now, Series: []string{"Lag"}, Duration: true}
 	for _, p := range history.Points {
 		rates.Add(p.At, p.PushedPerSecond, p.ConsumedPerSecond)
 		pending.Add(p.At, float64(p.Pending))
@@ -60,7 +60,7 @@ func currentTotals(p wire.StatsPoint) ui.Node {
 		ui.Labeled("Pushed", perSecond(p.PushedPerSecond)),
 		ui.Labeled("Consumed", perSecond(p.ConsumedPerSecond)),
 		ui.Labeled("Pending", ui.Count(p.Pending)),
-		ui.Labeled("Oldest pending", ui.Seconds(p.LagSeconds)),
+		ui.Labeled("Lag", ui.Seconds(p.LagSeconds)),
 		ui.Labeled("Dead letters", ui.Count(p.DeadLetters)))
 }
 

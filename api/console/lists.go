@@ -96,11 +96,6 @@ func earlier(a, b *time.Time) *time.Time {
 	return a
 }
 
-// ageWhenCounted shows the age that the oldest pending message had at a stored count. It may have been consumed since.
-func ageWhenCounted(oldest, counted *time.Time) ui.Node {
-	return ui.Optional(oldest, func(t time.Time) ui.Node { return ui.Seconds(int64(max(orZero(counted).Sub(t), 0).Seconds())) })
-}
-
 // orZero returns the value of a pointer, or the zero value for nil.
 func orZero[T any](pointer *T) (value T) {
 	if pointer != nil {

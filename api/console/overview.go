@@ -16,7 +16,7 @@ func overviewPage(r *request) (ui.Heading, []panel) {
 }
 
 func loadLargestQueues(r *request) (ui.Node, error) {
-	list, err := get[wire.QueueStatsPage](r, "stats/queues", params("sort", "bytes", "limit", "5"))
+	list, err := get[wire.QueueStatsPage](r, "stats/queues", params("sort", "size", "limit", "5"))
 	if err != nil || list.Total == 0 {
 		return ui.Empty("No queues", ""), err
 	}

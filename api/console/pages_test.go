@@ -142,9 +142,9 @@ func TestEmptyStatesAndPaging(t *testing.T) {
 	require.Contains(t, s.text("./"), "regent push orders")
 	s.sql("SELECT queen.push_v1('queue-' || i, '1') FROM generate_series(100, 159) i")
 	first := s.get("queues?sort=name&search=queue")
-	require.Contains(t, first.text(), "queue-149 – – – – – – – – 60 queues. Not counted yet.")
+	require.Contains(t, first.text(), "queue-149 – – – – – – – – – 60 queues. Not counted yet.")
 	second := s.follow(first, "Next page")
-	require.Regexp(t, "Size queue-150 .* queue-159", second.text())
+	require.Regexp(t, "Held by queue-150 .* queue-159", second.text())
 	require.Equal(t, second.text(), s.follow(s.follow(second, "First page"), "Next page").text())
 	require.Contains(t, s.follow(s.get("queues?search=none"), "Clear filter").text(), "60 queues")
 

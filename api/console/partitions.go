@@ -12,7 +12,7 @@ func partitionsPage(r *request) (ui.Heading, []panel) {
 	return queueHeading(r), []panel{{id: "partitions", controls: r.quickFilter("prefix", "Partition prefix"), load: loadPartitions}}
 }
 
-// listPartitions returns a page of partitions and its footer. Sorting by lag or age scans the queue.
+// listPartitions returns a page of partitions and its footer. Any order but by name scans the queue.
 func listPartitions(r *request, sort sorting, query url.Values) (partitions []wire.PartitionState, footer ui.Node, err error) {
 	q, err := queueStats(r, r.queue())
 	if err != nil {
@@ -30,10 +30,10 @@ func listPartitions(r *request, sort sorting, query url.Values) (partitions []wi
 func loadPartitions(r *request) (ui.Node, error) {
 	sort := r.sorting("name")
 	partitions, footer, err := listPartitions(r, sort, r.listQuery("prefix"))
-	table := ui.NewTable("Partitions", sort.by("name", ui.Col("Partition")), sort.by("lag", ui.Num("Pending")), sort.by("age", ui.Num("Oldest")),
-		ui.Col("Slowest group"), ui.Num("Dead letters"), ui.Num("Retained"), ui.Num("Uncompressed"), ui.Col("Last push"))
+	table := ui.NewTable("Partitions", sort.by("name", ui.Col("Partition")), sort.by("pending", ui.Num("Pending")), sort.by("age", ui.Num("Lag")),
+		ui.Col("Slowest group"), ui.Num("Dead letters"), ui.Num("Messages"), ui.Num("Size"), ui.Col("Last push"))
 	for _, p := range partitions {
-		table.Add(p.ID, partitionLink(r.queue(), p.Name), ui.Count(p.Lag), age(p.OldestPendingAt),
+		table.Add(p.ID, partitionLink(r.queue(), p.Name), ui.Count(p.Pending), ui.Seconds(p.LagSeconds),
 			ui.Optional(p.ConsumerGroup, func(group string) ui.Node { return groupLink(r.queue(), group) }),
 			deadLetterCount(p.DeadLetters, params("queue", r.queue(), "partition", p.Name)),
 			ui.Count(p.Messages), ui.Bytes(p.SizeBytes), ui.Optional(p.LastPushAt, ui.Time))
@@ -43,37 +43,34 @@ func loadPartitions(r *request) (ui.Node, error) {
 }
 
 func loadGroupPartitions(r *request) (ui.Node, error) {
-	sort := r.sorting("lag")
+	sort := r.sorting("pending")
 	partitions, footer, err := listPartitions(r, sort, with(r.listQuery("prefix"), "consumerGroup", r.group()))
-	table := ui.NewTable("Partitions", sort.by("name", ui.Col("Partition")), ui.Col("State"), sort.by("lag", ui.Num("Lag")),
-		sort.by("age", ui.Num("Oldest")), ui.Col("Next message"), ui.Num("Deliveries"), ui.Num("Failures"), ui.Actions())
+	table := ui.NewTable("Partitions", sort.by("name", ui.Col("Partition")), ui.Col("State"), sort.by("pending", ui.Num("Pending")),
+		sort.by("age", ui.Num("Lag")), ui.Col("Next message"), ui.Num("Deliveries"), ui.Num("Failures"), ui.Actions())
 	for _, p := range partitions {
 		next := ui.Muted(ui.Unknown)
-		if p.Lag > 0 {
+		if p.Pending > 0 {
 			next = ui.Link(messageURL(p.ID, p.NextOffset), ui.Text(fmt.Sprint("Offset ", p.NextOffset)))
 		}
 		scope := with(r.scope("queue", "group"), "partition", p.Name)
-		table.Add(p.ID, partitionLink(r.queue(), p.Name), partitionState(p), ui.Count(p.Lag), age(p.OldestPendingAt), next,
+		table.Add(p.ID, partitionLink(r.queue(), p.Name), partitionState(p), ui.Count(p.Pending), ui.Seconds(p.LagSeconds), next,
 			ui.Count(p.Deliveries), ui.Count(p.Failures),
-			ui.Inline(ui.If(p.Lag > 0, skipButton(r, scope, p.NextOffset)), r.button(ui.Neutral, "Seek", "seek", scope)))
+			ui.Inline(ui.If(p.Pending > 0, skipButton(r, scope, p.NextOffset)), r.button(ui.Neutral, "Seek", "seek", scope)))
 	}
 	return ui.Join(table.Or(r.emptyList(ui.Empty("The group is up to date", ""), "prefix")), footer), err
 }
 
-// stuckDeliveries is the number of deliveries from which the statistics count a partition as stuck.
-const stuckDeliveries = 5
-
 func partitionState(p wire.PartitionState) ui.Node {
 	tone, state, detail := ui.Neutral, "Waiting", ""
 	switch {
-	case p.Lag == 0:
+	case p.Pending == 0:
 		return ui.Badge(tone, "Up to date")
 	case p.RetryAt != nil:
 		tone, state, detail = ui.Warning, "Retrying", "next attempt "+ui.Relative(*p.RetryAt)
 	case p.LeaseExpiresAt != nil:
 		tone, state, detail = ui.Accent, "Processing", "lease ends "+ui.Relative(*p.LeaseExpiresAt)
 	}
-	if p.Deliveries >= stuckDeliveries {
+	if p.Stuck {
 		tone, state = ui.Danger, "Stuck"
 	}
 	return ui.Inline(ui.Badge(tone, state), ui.Muted(detail))

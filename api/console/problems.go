@@ -50,18 +50,18 @@ func worst(problems []ui.Problem, more, url string) []ui.Problem {
 }
 
 func groupProblems(r *request) (problems []ui.Problem, err error) {
-	list, err := get[wire.GroupStatsPage](r, "stats/groups", params("sort", "age", "limit", pageSize))
+	list, err := get[wire.GroupStatsPage](r, "stats/groups", params("sort", "state", "limit", strconv.Itoa(problemsPerKind+1)))
 	for _, g := range list.Groups {
 		if tone, state := groupState(g); tone != ui.Neutral {
 			problems = append(problems, ui.Problem{
 				Tone: tone, Kind: state, URL: link("group", "queue", g.Queue, "group", g.ConsumerGroup),
 				Title: groupName(g.ConsumerGroup) + " on " + ui.DisplayName(g.Queue),
-				Detail: fmt.Sprintf("%s behind in %s, the oldest from %s", ui.Plural(g.Lag, "message"),
-					ui.Plural(g.LaggingPartitions, "partition"), ui.Relative(*g.OldestPendingAt)),
+				Detail: fmt.Sprintf("%s pending in %s, with a lag of %s", ui.Plural(g.Pending, "message"),
+					ui.Plural(g.LaggingPartitions, "partition"), ui.FormatSeconds(float64(g.LagSeconds))),
 			})
 		}
 	}
-	return worst(problems, "Other lagging groups", link("groups", "sort", "age")), err
+	return worst(problems, "Other groups that need attention", link("groups", "sort", "state")), err
 }
 
 func deadLetterProblems(queues []wire.QueueStats) (problems []ui.Problem) {

@@ -29,30 +29,37 @@ func queuesNote(list wire.QueueStatsPage) string {
 	for _, q := range list.Queues {
 		at = earlier(at, q.CountedAt)
 	}
-	return ui.Plural(list.Total, "queue") + ". " + countedAt(at) + " Sizes are compressed and measured less often."
+	return ui.Plural(list.Total, "queue") + ". " + countedAt(at)
 }
 
 func queueTable(queues []wire.QueueStats, by func(key string, column ui.Column) ui.Column) ui.Node {
-	table := ui.NewTable("Queues", by("name", ui.Col("Queue")), by("pending", ui.Num("Pending")), by("age", ui.Num("Oldest")),
+	table := ui.NewTable("Queues", by("name", ui.Col("Queue")), by("pending", ui.Num("Pending")), by("age", ui.Num("Lag")),
 		ui.Col("Slowest group"), by("deadLetters", ui.Num("Dead letters")), ui.Num("Pushed"), ui.Num("Partitions"),
-		ui.Num("Retained"), by("bytes", ui.Num("Size")))
+		ui.Num("Messages"), by("size", ui.Num("Size")), ui.Col("Held by"))
 	for _, q := range queues {
 		table.Add(q.Name,
 			ui.Inline(queueLink(q.Name), ui.If(strings.Contains(q.CleanupPolicy, "compact"), ui.Badge(ui.Neutral, "Compacted"))),
 			counted(q.CountedAt, ui.Count(q.Pending)),
-			ageWhenCounted(q.OldestPendingAt, q.CountedAt),
+			counted(q.CountedAt, ui.Seconds(q.LagSeconds)),
 			ui.Optional(q.SlowestGroup, func(group string) ui.Node { return groupLink(q.Name, group) }),
 			counted(q.CountedAt, deadLetterCount(q.DeadLetters, params("queue", q.Name))),
 			counted(q.CountedAt, perSecond(q.PushedPerSecond)),
 			counted(q.CountedAt, ui.Count(q.Partitions)),
 			counted(q.CountedAt, ui.Link(link("retention", "queue", q.Name), ui.Count(q.Messages))),
-			queueSize(q))
+			queueSize(q), heldBy(q))
 	}
 	return table
 }
 
 func queueSize(q wire.QueueStats) ui.Node {
-	return ui.Optional(q.RetainedBytes, func(n int64) ui.Node { return ui.Link(link("retention", "queue", q.Name), ui.Bytes(n)) })
+	return ui.Optional(q.SizeBytes, func(n int64) ui.Node { return ui.Link(link("retention", "queue", q.Name), ui.Bytes(n)) })
+}
+
+// heldBy names the group that keeps completed messages from being deleted, and links to the details.
+func heldBy(q wire.QueueStats) ui.Node {
+	return ui.Optional(q.HeldBy, func(group string) ui.Node {
+		return ui.Link(link("retention", "queue", q.Name)+"#pins", ui.Name(groupName(group)))
+	})
 }
 
 func deadLetterCount(n int64, filter url.Values) ui.Node {
@@ -120,10 +127,11 @@ func loadQueueCounts(r *request) (ui.Node, error) {
 	recent, err := get[wire.StatsHistory](r, "stats/history", params("queue", q.Name, "seconds", "60"))
 	return ui.Join(ui.Figures(
 		ui.Labeled("Pending", counted(q.CountedAt, ui.Count(q.Pending))),
-		ui.Labeled("Oldest pending", ageWhenCounted(q.OldestPendingAt, q.CountedAt)),
+		ui.Labeled("Lag", counted(q.CountedAt, ui.Seconds(q.LagSeconds))),
 		ui.Labeled("Time to drain", ui.Text(timeToDrain(recent.Points))),
 		ui.Labeled("Dead letters", counted(q.CountedAt, deadLetterCount(q.DeadLetters, r.scope("queue")))),
-		ui.Labeled("Retained", counted(q.CountedAt, ui.Count(q.Messages))),
+		ui.Labeled("Messages", counted(q.CountedAt, ui.Count(q.Messages))),
 		ui.Labeled("Size", queueSize(q)),
+		ui.Labeled("Held by", heldBy(q)),
 	), ui.Footer(countedAt(q.CountedAt)+" Time to drain follows the trend of the last minute.")), err
 }

@@ -34,14 +34,19 @@ func retentionPage(r *request) (ui.Heading, []panel) {
 }
 
 func loadRetentionStatus(r *request) (ui.Node, error) {
+	q, err := queueStats(r, r.queue())
+	if err != nil {
+		return nil, err
+	}
 	status, err := get[wire.RetentionStatus](r, apiPath("resources/queues/%s/retention", r.queue()), nil)
 	note := ui.Footer("Retention is active.")
 	if !status.Active {
 		note = ui.Notice(ui.Accent, "Retention deletes nothing from this queue: "+orZero(status.InactiveBecause)+".")
 	}
 	return ui.Join(ui.Figures(
-		ui.Labeled("Retained", ui.Count(status.Messages)),
-		ui.Labeled("Uncompressed", ui.Bytes(status.SizeBytes)),
+		ui.Labeled("Messages", ui.Count(status.Messages)),
+		ui.Labeled("Size", ui.Bytes(status.SizeBytes)),
+		ui.Labeled("Stored size", ui.Optional(q.RetainedBytes, ui.Bytes)),
 		ui.Labeled("Oldest message", age(status.OldestMessageAt)),
 		ui.Labeled("Deleted in 24h", ui.Count(status.DeletedLastDay)),
 	), note), err
@@ -52,8 +57,8 @@ func loadPins(r *request) (ui.Node, error) {
 	if err != nil || len(list.Pins) == 0 {
 		return ui.Paragraph("No group is behind."), err
 	}
-	table := ui.NewTable("Groups that are behind", ui.Col("Group"), ui.Col("Effect"), ui.Num("Unconsumed"), ui.Num("Partitions"),
-		ui.Col("Oldest unconsumed"), ui.Col("Last active"))
+	table := ui.NewTable("Groups that are behind", ui.Col("Group"), ui.Col("Effect"), ui.Num("Pending"), ui.Num("Partitions"),
+		ui.Col("Oldest pending"), ui.Col("Last active"))
 	for _, pin := range list.Pins {
 		effect := ui.Muted("None under the current rules")
 		if pin.HoldsBack {
@@ -72,7 +77,7 @@ func loadRetentionPreview(r *request) (ui.Node, error) {
 }
 
 func deletionTable(label string) *ui.Table {
-	return ui.NewTable(label, ui.Col("Rule"), ui.Num("Messages"), ui.Num("Unconsumed"), ui.Num("Size"))
+	return ui.NewTable(label, ui.Col("Rule"), ui.Num("Messages"), ui.Num("Unread"), ui.Num("Size"))
 }
 
 func ruleName(rule string) ui.Node { return ui.Code(cmp.Or(ruleOptions[rule], rule)) }

@@ -51,7 +51,7 @@ func searchNames(r *request) (ui.Node, error) {
 	}
 	for _, g := range groups.Groups {
 		table.Add(g.Queue+"\x00"+g.ConsumerGroup, groupLink(g.Queue, g.ConsumerGroup),
-			ui.Prose("Group on "+ui.DisplayName(g.Queue)), counted(g.CountedAt, ui.Count(g.Lag)))
+			ui.Prose("Group on "+ui.DisplayName(g.Queue)), counted(g.CountedAt, ui.Count(g.Pending)))
 	}
 	return ui.Join(table, ui.Footer(ui.Plural(queues.Total, "queue")+" and "+ui.Plural(groups.Total, "group")+".",
 		ui.If(queues.Next != "", ui.LinkButton(link("queues", "search", r.searchTerm()), "All matching queues")),

@@ -45,10 +45,3 @@ func TestTimeToDrain(t *testing.T) {
 		require.Equal(t, want, timeToDrain([]wire.StatsPoint{{At: time.Unix(0, 0), Pending: 100}, {At: time.Unix(60, 0), Pending: pending}}))
 	}
 }
-
-func TestGroupIsLaggingAfterFiveMinutes(t *testing.T) {
-	for seconds, want := range map[int64]string{300: "Behind", 301: "Lagging"} {
-		_, state := groupState(wire.GroupStats{OldestPendingAt: new(time.Unix(0, 0)), CountedAt: new(time.Unix(seconds, 0))})
-		require.Equal(t, want, state)
-	}
-}

@@ -51,7 +51,7 @@ type BrowsedMessage struct {
 	Partition        string          `json:"partition" example:"customer-17"`
 	Namespace        string          `json:"namespace"`
 	Task             string          `json:"task"`
-	Status           string          `json:"status" enum:"pending,processing,completed,dead_letter"`
+	Status           string          `json:"status" enum:"pending,processing,completed,dead_letter" doc:"dead_letter if any group has a dead letter, otherwise the status for consumers without a group."`
 	QueueStatus      string          `json:"queueStatus" enum:"pending,processing,completed" doc:"Status for consumers without a group."`
 	BusStatus        BusStatus       `json:"busStatus"`
 	TraceID          *string         `json:"traceId" nullable:"true"`
@@ -63,6 +63,7 @@ type BrowsedMessage struct {
 	Data             json.RawMessage `json:"data"`
 	Payload          json.RawMessage `json:"payload" doc:"The same as data."`
 	IsEncrypted      bool            `json:"isEncrypted,omitempty" doc:"Whether it is stored encrypted; absent when not."`
+	State            string          `json:"state" required:"false" doc:"pending, processing, completed or dead_letter, for the requested group or as the queue's counts define them." example:"pending"`
 }
 
 // BusStatus reports how many named groups are past a message.
@@ -93,13 +94,14 @@ type MessageDetail struct {
 	QueuePath      string            `json:"queuePath" example:"orders/customer-17"`
 	Namespace      string            `json:"namespace"`
 	Task           string            `json:"task"`
-	Status         string            `json:"status" enum:"pending,processing,completed,dead_letter"`
+	Status         string            `json:"status" enum:"pending,processing,completed,dead_letter" doc:"dead_letter if any group has a dead letter, otherwise the status for consumers without a group."`
 	ErrorMessage   *string           `json:"errorMessage" nullable:"true" doc:"Why it is a dead letter."`
 	RetryCount     int32             `json:"retryCount" doc:"Failed attempts before it became a dead letter, else 0."`
 	LeaseExpiresAt *time.Time        `json:"leaseExpiresAt" nullable:"true"`
 	ConsumerGroups []MessageConsumer `json:"consumerGroups"`
 	Mode           MessageMode       `json:"mode"`
 	QueueConfig    QueueOptions      `json:"queueConfig"`
+	State          string            `json:"state" required:"false" doc:"pending, processing, completed or dead_letter, as the queue's counts define them." example:"pending"`
 }
 
 // MessageConsumer is the position of one group for a message.
@@ -108,4 +110,5 @@ type MessageConsumer struct {
 	Group          string     `json:"group" doc:"The same as name." example:"billing"`
 	Consumed       bool       `json:"consumed"`
 	LeaseExpiresAt *time.Time `json:"leaseExpiresAt" nullable:"true" doc:"While the group holds it."`
+	State          string     `json:"state" required:"false" doc:"pending, processing, completed or dead_letter." example:"pending"`
 }

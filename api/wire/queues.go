@@ -118,10 +118,13 @@ type QueueSummary struct {
 	Task          string          `json:"task" example:"invoice"`
 	CreatedAt     time.Time       `json:"createdAt" example:"2026-07-30T09:12:44.011Z"`
 	Partitions    int64           `json:"partitions" example:"8"`
-	RetainedBytes int64           `json:"retainedBytes" doc:"Compressed bytes of the payloads kept, as last measured." example:"194883"`
+	RetainedBytes int64           `json:"retainedBytes" doc:"Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment. As last measured; 0 before that." example:"194883"`
 	Segments      QueueSegments   `json:"segments"`
 	Messages      QueueTotalsList `json:"messages"`
-	StatsAge      int64           `json:"statsAge" required:"false" doc:"Seconds since pending and processing were counted; -1 if they have not been." example:"4"`
+	StatsAge      int64           `json:"statsAge" required:"false" doc:"Seconds since pending, processing, sizeBytes and heldMessages were counted; -1 if they have not been." example:"4"`
+	SizeBytes     *int64          `json:"sizeBytes" required:"false" nullable:"true" doc:"Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted." example:"410233"`
+	HeldBy        *string         `json:"heldBy" required:"false" nullable:"true" doc:"The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups."`
+	HeldMessages  int64           `json:"heldMessages" required:"false" doc:"Messages pending for that group." example:"0"`
 }
 
 // QueueSegments counts what is stored.
@@ -134,7 +137,7 @@ type QueueSegments struct {
 type QueueTotalsList struct {
 	Total      int64 `json:"total" doc:"Messages kept, consumed or not." example:"12904"`
 	Pending    int64 `json:"pending" doc:"Messages pending for the slowest group, including those being processed." example:"310"`
-	Processing int64 `json:"processing" doc:"Messages under a live lease." example:"24"`
+	Processing int64 `json:"processing" doc:"Messages under an active lease, counted once for each group; at most pending." example:"24"`
 }
 
 // QueueDetail is one queue with its partitions.
@@ -147,8 +150,12 @@ type QueueDetail struct {
 	Options       QueueOptions     `json:"options"`
 	Partitions    []QueuePartition `json:"partitions" doc:"By name."`
 	Totals        QueueCounts      `json:"totals"`
-	RetainedBytes int64            `json:"retainedBytes" doc:"Compressed bytes of the payloads kept." example:"194883"`
+	RetainedBytes int64            `json:"retainedBytes" doc:"Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment." example:"194883"`
 	Segments      QueueSegments    `json:"segments"`
+	SizeBytes     int64            `json:"sizeBytes" required:"false" doc:"Size of the retained messages as pushed: payloads, transaction ids and keys." example:"410233"`
+	LagSeconds    int64            `json:"lagSeconds" required:"false" doc:"Age of the oldest pending message; 0 if there is none." example:"12"`
+	HeldBy        *string          `json:"heldBy" required:"false" nullable:"true" doc:"The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups."`
+	HeldMessages  int64            `json:"heldMessages" required:"false" doc:"Messages pending for that group." example:"0"`
 }
 
 // QueuePartition is one partition of a queue.
@@ -165,7 +172,7 @@ type QueuePartition struct {
 type QueueCounts struct {
 	Total      int64  `json:"total" doc:"Messages kept, consumed or not." example:"12904"`
 	Pending    int64  `json:"pending" doc:"Messages pending for the slowest group, including those being processed." example:"310"`
-	Processing int64  `json:"processing" doc:"Messages under a live lease." example:"24"`
+	Processing int64  `json:"processing" doc:"Messages under an active lease, counted once for each group; at most pending." example:"24"`
 	Completed  int64  `json:"completed" doc:"Total without pending and dead letters." example:"12594"`
 	Failed     *int64 `json:"failed" nullable:"true" doc:"Always null: there is no such state."`
 	DeadLetter int64  `json:"deadLetter" example:"0"`
@@ -176,7 +183,7 @@ type QueueDepth struct {
 	Queue             string           `json:"queue" example:"orders"`
 	Group             *string          `json:"group" nullable:"true" doc:"The group asked for, null for the slowest one."`
 	Pending           int64            `json:"pending" doc:"Pending messages, including those being processed." example:"310"`
-	Processing        int64            `json:"processing" doc:"Messages under a live lease." example:"24"`
+	Processing        int64            `json:"processing" doc:"Messages under an active lease, counted once for each group; at most pending." example:"24"`
 	Ready             int64            `json:"ready" doc:"pending without processing." example:"286"`
 	PartitionsPending int64            `json:"partitionsPending" doc:"Partitions with something pending." example:"4"`
 	PartitionsReady   int64            `json:"partitionsReady" doc:"Partitions with something ready." example:"3"`

@@ -10,7 +10,9 @@ SELECT * FROM queen.list_messages_v1(
     p_to => sqlc.narg('until')::timestamptz,
     p_limit => @max_rows::integer,
     p_offset => @skip::integer,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_state => sqlc.narg('state')::text);
 
 -- name: MessageMode :one
 -- MessageMode reports whether the matching partitions have consumers without a group, and how many named groups

@@ -52,7 +52,8 @@ BEGIN
     ASSERT v_doc = '{"queue": "empty", "group": "g", "pending": 0, "processing": 0, "ready": 0, "partitionsPending": 0, "partitionsReady": 0,
         "conflation": false, "effectivePending": 0, "effectiveReady": 0, "partitions": []}', 'depth of an empty queue, got ' || v_doc::text;
     ASSERT pg_temp.listed('empty') - 'id' - 'createdAt' - 'statsAge' = '{"name": "empty", "namespace": "", "task": "", "partitions": 0, "retainedBytes": 0,
-        "segments": {"segments": 0, "messages": 0}, "messages": {"total": 0, "pending": 0, "processing": 0}}', 'an empty queue in the list';
+        "segments": {"segments": 0, "messages": 0}, "messages": {"total": 0, "pending": 0, "processing": 0},
+        "sizeBytes": 0, "heldBy": null, "heldMessages": 0}', 'an empty queue in the list';
 END $$;
 
 -- Three partitions, two groups, live and expired leases, a dead letter. One partition starts at 50, one is settled.
@@ -151,7 +152,7 @@ BEGIN
     UPDATE queen.log_consumers SET batch_end = NULL WHERE partition_id = v_id;
     ASSERT pg_temp.depth('stray', 'g') @> '{"conflation": true, "pending": 4, "effectivePending": 1, "effectiveReady": 1}', 'a conflating group';
     ASSERT pg_temp.depth('stray', 'h') @> '{"conflation": false, "pending": 100, "effectivePending": 100}', 'another group does not conflate';
-    ASSERT pg_temp.depth('stray') @> '{"conflation": false, "effectivePending": 4}', 'without a group never';
+    ASSERT pg_temp.depth('stray') @> '{"conflation": false, "effectivePending": 100}', 'without a group, the slowest counts in full';
 END $$;
 
 DO $$

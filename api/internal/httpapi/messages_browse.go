@@ -20,11 +20,13 @@ type listMessagesInput struct {
 	Namespace string `query:"namespace" doc:"Only of queues with this label."`
 	NS        string `query:"ns" doc:"The same as namespace."`
 	Task      string `query:"task" doc:"Only of queues with this label."`
-	Status    string `query:"status" doc:"Only with this status: pending, processing, completed or dead_letter."`
+	Status    string `query:"status" doc:"Only with this status for consumers without a group: pending, processing, completed or dead_letter."`
 	From      string `query:"from" doc:"Stored at or after this time; an hour ago by default." example:"2026-07-30T09:00:00Z"`
 	To        string `query:"to" doc:"Stored before the end of the minute of this time; now by default."`
 	Limit     int32  `query:"limit" default:"200" minimum:"0" maximum:"2147483647" doc:"Page size, at most 1000."`
 	Offset    int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"Number of rows to skip."`
+	Group     string `query:"consumerGroup" doc:"Only of partitions that this group reads; state then refers to it."`
+	State     string `query:"state" doc:"Only with this state: pending, processing, completed or dead_letter."`
 }
 
 // messageOp adds what the browsing operations share.
@@ -68,12 +70,13 @@ func (in *listMessagesInput) args() (args db.ListMessagesParams, invalid *wire.E
 	if in.Namespace == "" {
 		in.Namespace = in.NS
 	}
-	invalid = checkNames(named{"queue", in.Queue}, named{"partition", in.Partition}, named{"namespace", in.Namespace}, named{"task", in.Task}, named{"status", in.Status})
+	invalid = checkNames(named{"queue", in.Queue}, named{"partition", in.Partition}, named{"namespace", in.Namespace}, named{"task", in.Task},
+		named{"status", in.Status}, named{"consumerGroup", in.Group}, named{"state", in.State})
 	if invalid != nil {
 		return args, invalid
 	}
 	args = db.ListMessagesParams{Queue: codec.NilIfEmpty(in.Queue), Partition: codec.NilIfEmpty(in.Partition), Namespace: codec.NilIfEmpty(in.Namespace), Task: codec.NilIfEmpty(in.Task),
-		Status: codec.NilIfEmpty(in.Status), MaxRows: min(in.Limit, maxListed), Skip: in.Offset}
+		Status: codec.NilIfEmpty(in.Status), ConsumerGroup: codec.NilIfEmpty(in.Group), State: codec.NilIfEmpty(in.State), MaxRows: min(in.Limit, maxListed), Skip: in.Offset}
 	if args.Since, invalid = readTime("from", in.From); invalid != nil {
 		return args, invalid
 	}
@@ -136,7 +139,8 @@ func appendBrowsed(out []byte, keys encryption.Cipher, row *db.MessageRow) []byt
 func appendPlace(out []byte, row *db.MessageRow) []byte {
 	out = append(codec.AppendUUID(append(out, `,"partitionId":"`...), row.PartitionID), '"')
 	for _, f := range []named{{"queuePath", row.Queue + "/" + row.Partition}, {"queue", row.Queue}, {"partition", row.Partition},
-		{"namespace", row.Namespace}, {"task", row.Task}, {"status", row.Status}, {"createdAt", row.CreatedAt.UTC().Format(millisLayout)}} {
+		{"namespace", row.Namespace}, {"task", row.Task}, {"status", row.Status}, {"state", row.State},
+		{"createdAt", row.CreatedAt.UTC().Format(millisLayout)}} {
 		out = codec.AppendText(append(out, `,"`+f.field+`":`...), f.value)
 	}
 	out = codec.AppendOptional(append(out, `,"traceId":`...), row.TraceID)

@@ -22,7 +22,7 @@ type partitionsInput struct {
 	Group     string `query:"consumerGroup" doc:"The group to describe. The default is the slowest group of each partition."`
 	Partition string `query:"partition" doc:"Only this partition."`
 	Prefix    string `query:"prefix" doc:"Only names that start with this text."`
-	Sort      string `query:"sort" default:"name" doc:"name, or largest first by lag or age."`
+	Sort      string `query:"sort" default:"name" doc:"name, or largest first by pending or age (the lag). lag is the same as pending."`
 	Paging
 }
 
@@ -31,7 +31,7 @@ func (h *inspectHandler) register(api huma.API) {
 	route(api, auth.ReadOnly, queuesOp(huma.Operation{
 		OperationID: "list-partitions", Method: http.MethodGet, Path: root + "/partitions",
 		Summary:     "List partitions with a group's position",
-		Description: "The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.",
+		Description: "The counts are current. Any order but name reads all matching partitions and returns only those with pending messages.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.PartitionPage](api, "A page of partitions.", nil)},
 	}, http.StatusBadRequest, http.StatusNotFound), h.listPartitions)
 	route(api, auth.ReadOnly, queuesOp(huma.Operation{

@@ -18,7 +18,7 @@ type storedStatsHandler struct{ *base }
 type queueStatsInput struct {
 	Queue  string `query:"queue" doc:"Only this queue."`
 	Search string `query:"search" doc:"Only names that contain this text, in any case."`
-	Sort   string `query:"sort" default:"name" doc:"name, or largest first by pending, age, deadLetters or bytes."`
+	Sort   string `query:"sort" default:"name" doc:"name, or largest first by pending, age (the lag), deadLetters, size or bytes (the stored size)."`
 	Paging
 }
 
@@ -26,7 +26,7 @@ type groupStatsInput struct {
 	Queue  string `query:"queue" doc:"Only this queue."`
 	Group  string `query:"consumerGroup" doc:"Only this group."`
 	Search string `query:"search" doc:"Only group or queue names that contain this text, in any case."`
-	Sort   string `query:"sort" default:"name" doc:"name, or largest first by lag or age."`
+	Sort   string `query:"sort" default:"name" doc:"name; state (worst first); or largest first by pending or age (the lag). lag is the same as pending."`
 	Paging
 }
 
@@ -47,7 +47,7 @@ func (h *storedStatsHandler) register(api huma.API) {
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueStatsPage](api, "A page of queues.", nil)},
 	}, http.StatusBadRequest), h.listQueues)
 	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "list-group-stats", Path: "/api/v1/stats/groups", Summary: "Search and sort consumer groups by their stored lag",
+		OperationID: "list-group-stats", Path: "/api/v1/stats/groups", Summary: "Search and sort consumer groups by their stored counts",
 		Description: "Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.GroupStatsPage](api, "A page of groups.", nil)},
 	}, http.StatusBadRequest), h.listGroups)

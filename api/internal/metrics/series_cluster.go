@@ -22,7 +22,7 @@ func writeCluster(e *exposition, r *db.ClusterMetricsRow) {
 	e.sample("queen_cluster_ack_total", scope+`,result="failed"`, float64(r.AckFailed))
 	e.family(series{"queen_dlq_depth", gauge, "Dead letters, as of the last statistics refresh."})
 	e.sample("queen_dlq_depth", scope, float64(r.DeadLetters))
-	e.family(series{"queen_retained_bytes", gauge, "Bytes of payload that queues keep on disk, compressed, as of the last measurement."})
+	e.family(series{"queen_retained_bytes", gauge, "Stored size of the payloads of all queues, as of the last measurement."})
 	e.sample("queen_retained_bytes", scope, float64(r.RetainedBytes))
 }
 

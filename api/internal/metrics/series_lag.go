@@ -45,7 +45,7 @@ func writeLag(e *exposition, lag lagSnapshot) {
 		func(r *db.LagRow) (string, float64, bool) {
 			return queue(r) + "," + label("group", *r.ConsumerGroup), float64(r.Pending), true
 		})
-	each(e, series{"queen_queue_retained_bytes", gauge, "Bytes of payload that the queue keeps on disk, compressed, as of the last measurement."}, lag.bytes,
+	each(e, series{"queen_queue_retained_bytes", gauge, "Stored size of the queue's payloads, as of the last measurement."}, lag.bytes,
 		func(r *db.RetainedBytesRow) (string, float64, bool) {
 			return label("queue", r.Queue), float64(r.RetainedBytes), true
 		})

@@ -25,7 +25,7 @@ func TestFlagSpellings(t *testing.T) {
 		queue := "spellings-" + name
 		succeed(t, backend, clitest.Numbered(12, 1), "push", queue)
 		popped := succeed(t, backend, "", "pop", queue, "--group", "g", "--from", "earliest", "--batch", "010", "--lease", "5 minutes", "-o", "JSON")
-		require.Regexp(t, queue+` +Idle`, succeed(t, backend, "", "group", "list", "-o", "table").Out)
+		require.Regexp(t, queue+` +Behind`, succeed(t, backend, "", "group", "list", "-o", "table").Out)
 		acked := succeed(t, backend, popped.Out, "ack", "-", "--status", "COMPLETED")
 		require.Equal(t, 10, strings.Count(acked.Out, `"success": true`))
 		for to, want := range map[string]int{"earliest": 12, "2020-12-01": 12, "1 hour ago": 12, "latest": 0} {
@@ -67,8 +67,8 @@ func TestQueueListShowsUnknownAsDash(t *testing.T) {
 	t.Parallel()
 	const common = `{"name":"q","partitions":1,"createdAt":"c","messages":{"total":5,"pending":0,"processing":0},`
 	for rest, want := range map[string]string{
-		`"statsAge":-1}`: "q 1 5 - - - c -",
-		`"statsAge":7,"retainedBytes":9,"segments":{"segments":1}}`: "q 1 5 0 0 9B c 7s ago",
+		`"statsAge":-1}`: "q 1 5 - - - - c -",
+		`"statsAge":7,"sizeBytes":9,"heldBy":"g","heldMessages":2}`: "q 1 5 0 0 9B g (2) c 7s ago",
 	} {
 		require.Equal(t, want, strings.Join(queueTable([]json.RawMessage{[]byte(common + rest)}).Rows[0], " "))
 	}

@@ -32,7 +32,8 @@ type groupInfo struct {
 	PartitionsWithLag int64   `json:"partitionsWithLag"`
 	TotalLag          int64   `json:"totalLag"`
 	MaxTimeLag        int64   `json:"maxTimeLag"`
-	State             string  `json:"state"`
+	State             string  `json:"state"` // as Queen MQ defines it
+	GroupState        string  `json:"groupState"`
 	SubscriptionMode  *string `json:"subscriptionMode"`
 }
 
@@ -41,7 +42,7 @@ func newGroupListCmd() *cobra.Command {
 	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List consumer groups and their lag on each queue",
+		Short: "List consumer groups with their state, pending messages and lag",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -69,16 +70,8 @@ func newGroupListCmd() *cobra.Command {
 	return cmd
 }
 
-// stateLabel returns a group's state for tables. The API calls a group that has consumed nothing "Dead".
-func stateLabel(state string) string {
-	if state == "Dead" {
-		return "Idle"
-	}
-	return state
-}
-
 func groupTable(groups []json.RawMessage) term.Table {
-	t := term.Table{Header: []string{"GROUP", "QUEUE", "STATE", "BEHIND", "SECONDS", "PARTITIONS", "WITH LAG", "BEGAN AT"}}
+	t := term.Table{Header: []string{"GROUP", "QUEUE", "STATE", "PENDING", "LAG", "PARTITIONS", "PARTITIONS BEHIND", "BEGAN AT"}}
 	for _, text := range groups {
 		var g groupInfo
 		if json.Unmarshal(text, &g) != nil {
@@ -88,7 +81,7 @@ func groupTable(groups []json.RawMessage) term.Table {
 		if g.SubscriptionMode != nil {
 			began = *g.SubscriptionMode
 		}
-		t.Rows = append(t.Rows, []string{g.Name, g.QueueName, stateLabel(g.State), humanize.Comma(g.TotalLag), humanize.Comma(g.MaxTimeLag),
+		t.Rows = append(t.Rows, []string{g.Name, g.QueueName, groupStateCell(g.GroupState), humanize.Comma(g.TotalLag), durationCell(&g.MaxTimeLag),
 			humanize.Comma(g.PartitionCursors), humanize.Comma(g.PartitionsWithLag), began})
 	}
 	return t
@@ -155,10 +148,10 @@ func newGroupShowCmd() *cobra.Command {
 	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "show GROUP",
-		Short: "Show a group's lag on each partition",
-		Long: `Show prints a group's lag on each partition where it has a cursor. The table
-also lists partitions that the group has not started; other formats print the
-API response, which omits them.`,
+		Short: "Show a group's pending messages and lag in each partition",
+		Long: `Show prints a group's progress in each partition where it has a cursor. The
+table also lists partitions that the group has not started; other formats print
+the API response, which omits them.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -195,7 +188,7 @@ API response, which omits them.`,
 }
 
 func groupDetailTable(detail groupDetail) term.Table {
-	t := term.Table{Header: []string{"QUEUE", "PARTITION", "BEHIND", "SECONDS", "CONSUMED", "LEASED", "STUCK"}}
+	t := term.Table{Header: []string{"QUEUE", "PARTITION", "PENDING", "LAG", "CONSUMED", "LEASED", "STUCK"}}
 	for _, queue := range slices.Sorted(maps.Keys(detail)) {
 		for _, p := range detail[queue].Partitions {
 			leased, consumed := "no", humanize.Comma(p.TotalConsumed)
@@ -205,7 +198,7 @@ func groupDetailTable(detail groupDetail) term.Table {
 			case p.notStarted:
 				consumed = "not started"
 			}
-			t.Rows = append(t.Rows, []string{queue, p.Partition, humanize.Comma(p.OffsetLag), humanize.Comma(p.TimeLagSeconds), consumed, leased, p.stuck()})
+			t.Rows = append(t.Rows, []string{queue, p.Partition, humanize.Comma(p.OffsetLag), durationCell(&p.TimeLagSeconds), consumed, leased, p.stuck()})
 		}
 	}
 	return t

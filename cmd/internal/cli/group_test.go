@@ -73,8 +73,8 @@ func TestGroupCommands(t *testing.T) {
 			require.NotContains(t, run(0, "group", "show", group, "-o", "table"), "not started")
 			got = clitest.Call(t, "{\"n\":3}\n{\"n\":4}\n", clitest.With(backend, "push", queue, "--partition", "fresh")...)
 			require.Equal(t, 0, got.Code, got.Err)
-			require.Regexp(t, `(?m)^`+group+` +`+queue+` +\w+ +2 +\d+ +1 +1 `, run(0, "group", "list", "-o", "table"), "two behind on one partition, and one cursor")
-			require.Regexp(t, `(?m)^`+queue+` +p +0 +0 +2 +no +no\n`+queue+` +fresh +2 +\d+ +not started +no +no$`, run(0, "group", "show", group, "-o", "table"), "as the list says")
+			require.Regexp(t, `(?m)^`+group+` +`+queue+` +Behind +2 +\w+s +1 +1 `, run(0, "group", "list", "-o", "table"), "two behind on one partition, and one cursor")
+			require.Regexp(t, `(?m)^`+queue+` +p +0 +0s +2 +no +no\n`+queue+` +fresh +2 +\w+s +not started +no +no$`, run(0, "group", "show", group, "-o", "table"), "as the list says")
 		})
 	}
 }

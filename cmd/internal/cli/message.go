@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
@@ -14,77 +16,6 @@ import (
 func newMessageCmd() *cobra.Command {
 	return parentCmd("message", "Inspect individual messages",
 		newMessageListCmd(), newMessageShowCmd(), newMessageRetryCmd(), newMessageDeleteCmd())
-}
-
-func newMessageListCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
-	var r client.BrowseRequest
-	var from, to string
-	cmd := &cobra.Command{
-		Use:   "list [QUEUE]",
-		Short: "List messages with their state, newest first",
-		Long: `List shows the messages of the last hour, or since --from, without consuming
-them. The state refers to consumers without a group; a message that any group
-dead-lettered is dead_letter. Use "regent tail" to see messages in log order.
-
-With --dsn, encrypted payloads are shown as stored, because only a server has
-the key.`,
-		Example: `  regent message list orders --status pending
-  regent message list orders --from '3h ago' --limit 1000 -o ndjson`,
-		Args: cobra.MaximumNArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if r.Limit < 1 || r.Limit > client.MaxPage || r.Offset < 0 {
-				return fmt.Errorf("--limit must be 1 to %d, and --offset must not be negative", client.MaxPage)
-			}
-			r.Queue = firstOf(args)
-			if r.From, err = timeOf("from", from, time.Now()); err != nil {
-				return err
-			}
-			if r.To, err = timeOf("to", to, time.Now()); err != nil {
-				return err
-			}
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			messages, err := c.Messages(cmd.Context(), r)
-			if err == nil && len(messages) == 0 {
-				err = client.MissingQueue(cmd.Context(), c, r.Queue)
-			}
-			if err != nil {
-				return err
-			}
-			return printBrowsed(cmd, format, messages)
-		},
-	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
-	fl := cmd.Flags()
-	fl.StringVar(&r.Partition, "partition", "", "filter by partition")
-	enumFlag(cmd, &r.Status, "status", "", "filter by state", "pending", "processing", "completed", "dead_letter")
-	fl.StringVar(&from, "from", "", `start time, such as 2026-12-01 (UTC), RFC 3339 or "15m ago" (default: an hour ago)`)
-	fl.StringVar(&to, "to", "", "end time, rounded up to the end of its minute (default: now)")
-	fl.IntVar(&r.Limit, "limit", 100, "maximum number of messages")
-	fl.IntVar(&r.Offset, "offset", 0, "number of messages to skip")
-	return cmd
-}
-
-func printBrowsed(cmd *cobra.Command, format term.Format, messages []client.BrowsedMessage) error {
-	items := make([]any, len(messages))
-	for i, m := range messages {
-		items[i] = m
-	}
-	return format.PrintList(cmd, messages, items, func() term.Table { return browsedTable(messages) })
-}
-
-func browsedTable(messages []client.BrowsedMessage) term.Table {
-	t := term.Table{Header: []string{"CREATED", "QUEUE", "PARTITION", "STATE", "TRANSACTION ID", "PARTITION ID", "DATA"}}
-	for _, m := range messages {
-		t.Rows = append(t.Rows, []string{m.CreatedAt, m.Queue, m.Partition, m.Status, term.OneLine(client.Deref(m.TransactionID), 40), m.PartitionID, term.OneLine(string(m.Data), 60)})
-	}
-	return t
 }
 
 const messageAddressText = `PARTITION-ID is the partitionId that pop, list and dlq list print.`
@@ -109,12 +40,25 @@ message is no longer in the log.
 			if err != nil {
 				return err
 			}
-			return format.Print(cmd, m, func() term.Table { return browsedTable([]client.BrowsedMessage{m}) })
+			return format.Print(cmd, m, func() term.Table { return messageDetailTable(m) })
 		},
 	}
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
 	return cmd
+}
+
+func messageDetailTable(m client.BrowsedMessage) term.Table {
+	t := browsedTable([]client.BrowsedMessage{m}, client.BrowseRequest{})
+	var groups []wire.MessageConsumer
+	if json.Unmarshal(m.ConsumerGroups, &groups) != nil || len(groups) == 0 {
+		return t
+	}
+	t.Rows = append(t.Rows, []string{""}, []string{"GROUP", "STATE"})
+	for _, g := range groups {
+		t.Rows = append(t.Rows, []string{g.Group, cmp.Or(g.State, unknown)})
+	}
+	return t
 }
 
 func newMessageRetryCmd() *cobra.Command {

@@ -305,7 +305,7 @@ func TestTop(t *testing.T) {
 				}
 				for _, q := range f.Queues {
 					if q.Queue == queue {
-						return q == topQueue{Queue: queue, Partitions: 1, Messages: 2, Pending: 1, Bytes: q.Bytes}
+						return q == topQueue{Queue: queue, Partitions: 1, Messages: 2, Pending: 1, Bytes: q.Bytes, SizeBytes: q.SizeBytes, Counted: true}
 					}
 				}
 				return false
@@ -315,7 +315,7 @@ func TestTop(t *testing.T) {
 			piped := clitest.Call(t, "", clitest.With(backend, "top", "--once")...).Out
 			require.Equal(t, 1, strings.Count(piped, "\n"), "one document on one line: %s", piped)
 			require.NoError(t, json.Unmarshal([]byte(piped), &f))
-			require.Regexp(t, `(?m)^`+queue+` +1 +2 +1 +0 +- +[0-9]+B$`, clitest.Call(t, "", clitest.With(backend, "top", "--once", "-o", "table")...).Out)
+			require.Regexp(t, `(?m)^`+queue+` +1 +2 +1 +0 +- +[0-9]+B +-$`, clitest.Call(t, "", clitest.With(backend, "top", "--once", "-o", "table")...).Out)
 		})
 	}
 }
@@ -363,6 +363,7 @@ func TestTopFrame(t *testing.T) {
 	require.Nil(t, now.Groups[0].Done, "a new group has no rate")
 	require.Zero(t, *now.Groups[2].Done, "messages that retention took are no progress backwards")
 	require.Zero(t, *now.Queues[2].In, "never negative")
+	require.Equal(t, []string{"c", "0", "0", "-", "-", "-", "-", "-"}, now.table(1, 0).Rows[3], "what has not been counted is not 0")
 	for n := range 50 {
 		now.Queues = append(now.Queues, topQueue{Queue: strings.Repeat("q", n)})
 		now.Groups = append(now.Groups, topGroup{Group: strings.Repeat("g", n)})

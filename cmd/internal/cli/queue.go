@@ -36,33 +36,24 @@ type queueInfo struct {
 	CreatedAt     string                     `json:"createdAt"`
 	Partitions    json.RawMessage            `json:"partitions"` // a number in the list, an array in the detail
 	StatsAge      *int64                     `json:"statsAge"`   // seconds; -1 if never counted
+	LagSeconds    *int64                     `json:"lagSeconds"`
+	SizeBytes     *int64                     `json:"sizeBytes"`
 	RetainedBytes int64                      `json:"retainedBytes"`
 	Segments      struct{ Segments int64 }   `json:"segments"`
 	Messages      queueCounts                `json:"messages"`
 	Totals        queueCounts                `json:"totals"`
 	Options       map[string]json.RawMessage `json:"options"`
+	hold
 }
+
+// uncounted reports whether the stored counts of a listed queue are missing.
+func (q queueInfo) uncounted() bool { return value(q.StatsAge) < 0 }
 
 type partitionInfo struct {
 	ID            string      `json:"id"`
 	Name          string      `json:"name"`
 	Stats         queueCounts `json:"stats"`
 	NewestMessage *string     `json:"newestMessage"`
-}
-
-func number(n *int64) string {
-	if n == nil {
-		return "-"
-	}
-	return humanize.Comma(*n)
-}
-
-// countedOrNot is term.Count for a number that may be unknown.
-func countedOrNot(n *int64, noun string) string {
-	if n == nil {
-		return "- " + noun + "s"
-	}
-	return term.Count(*n, noun)
 }
 
 func newQueueListCmd() *cobra.Command {
@@ -101,23 +92,20 @@ func newQueueListCmd() *cobra.Command {
 }
 
 func queueTable(queues []json.RawMessage) term.Table {
-	t := term.Table{Header: []string{"QUEUE", "PARTITIONS", "MESSAGES", "PENDING", "PROCESSING", "SIZE", "CREATED", "COUNTED"}}
+	t := term.Table{Header: []string{"QUEUE", "PARTITIONS", "MESSAGES", "PENDING", "PROCESSING", "SIZE", "HELD BY", "CREATED", "COUNTED"}}
 	for _, text := range queues {
 		var q queueInfo
 		if json.Unmarshal(text, &q) != nil {
 			continue
 		}
-		size, age := term.FormatSize(q.RetainedBytes), "-"
-		if q.Segments.Segments == 0 && value(q.Messages.Total) > 0 {
-			size = "-" // not measured yet
-		}
-		if value(q.StatsAge) < 0 {
+		age := unknown
+		if q.uncounted() {
 			q.Messages.Pending, q.Messages.Processing = nil, nil
 		} else if q.StatsAge != nil {
-			age = (time.Duration(*q.StatsAge) * time.Second).String() + " ago"
+			age = durationCell(q.StatsAge) + " ago"
 		}
 		t.Rows = append(t.Rows, []string{q.Name, string(q.Partitions), number(q.Messages.Total), number(q.Messages.Pending),
-			number(q.Messages.Processing), size, q.CreatedAt, age})
+			number(q.Messages.Processing), sizeCell(q.SizeBytes), q.heldByCell(), q.CreatedAt, age})
 	}
 	return t
 }
@@ -162,12 +150,13 @@ func readQueue(text json.RawMessage) (q queueInfo, parts []partitionInfo, err er
 }
 
 func detailTable(q queueInfo, parts []partitionInfo) term.Table {
-	t := term.Lines(
-		"queue "+q.Name+"  id "+q.ID+"  created "+q.CreatedAt,
-		fmt.Sprintf("%s, %s (%s pending, %s processing, %s), %s in %s",
-			term.Count(int64(len(parts)), "partition"), countedOrNot(q.Totals.Total, "message"), number(q.Totals.Pending), number(q.Totals.Processing),
-			countedOrNot(q.Totals.DeadLetter, "dead letter"), term.FormatSize(q.RetainedBytes), term.Count(q.Segments.Segments, "segment")),
-		"")
+	t := term.Lines("queue "+q.Name+"  id "+q.ID+"  created "+q.CreatedAt, "")
+	t.Rows = append(t.Rows,
+		[]string{"PARTITIONS", "MESSAGES", "PENDING", "PROCESSING", "DEAD LETTERS", "LAG", "SIZE", "STORED SIZE", "SEGMENTS", "HELD BY"},
+		[]string{humanize.Comma(int64(len(parts))), number(q.Totals.Total), number(q.Totals.Pending), number(q.Totals.Processing),
+			number(q.Totals.DeadLetter), durationCell(q.LagSeconds), sizeCell(q.SizeBytes), term.FormatSize(q.RetainedBytes),
+			humanize.Comma(q.Segments.Segments), q.heldByCell()},
+		[]string{""})
 	for _, name := range slices.Sorted(maps.Keys(q.Options)) {
 		t.Rows = append(t.Rows, []string{"  " + name, string(q.Options[name])})
 	}
@@ -273,7 +262,8 @@ type deletion struct {
 	Partitions  int    `json:"partitions"`
 	Messages    int64  `json:"messages"`
 	DeadLetters int64  `json:"deadLetters"`
-	Bytes       int64  `json:"bytes"`
+	Bytes       int64  `json:"bytes"` // the stored size
+	SizeBytes   *int64 `json:"sizeBytes"`
 }
 
 func (d deletion) String() string {
@@ -282,7 +272,7 @@ func (d deletion) String() string {
 		verb = "would delete"
 	}
 	return fmt.Sprintf("%s queue %s: %s, %s, %s, %s", verb, d.Queue, term.Count(int64(d.Partitions), "partition"),
-		term.Count(d.Messages, "message"), term.Count(d.DeadLetters, "dead letter"), term.FormatSize(d.Bytes))
+		term.Count(d.Messages, "message"), term.Count(d.DeadLetters, "dead letter"), sizeCell(d.SizeBytes))
 }
 
 func newQueueDeleteCmd() *cobra.Command {
@@ -321,7 +311,7 @@ func deleteQueue(cmd *cobra.Command, c client.Client, format term.Format, name s
 		return err
 	}
 	d := deletion{Queue: name, DryRun: dryRun, Partitions: len(parts), Messages: value(q.Totals.Total),
-		DeadLetters: value(q.Totals.DeadLetter), Bytes: q.RetainedBytes}
+		DeadLetters: value(q.Totals.DeadLetter), Bytes: q.RetainedBytes, SizeBytes: q.SizeBytes}
 	if !dryRun && !yes {
 		return fmt.Errorf("%s; use --yes to confirm", d)
 	}

@@ -48,7 +48,7 @@ func TestQueueRetentionPreview(t *testing.T) {
 			require.Contains(t, got.Out, "retentionMessages            1")
 			got = clitest.Call(t, "", clitest.With(backend, "queue", "show", queue, "-o", "json")...)
 			require.NotContains(t, got.Out, "retentionMessages")
-			require.Contains(t, clitest.Call(t, "", clitest.With(backend, "queue", "show", queue, "-o", "table")...).Out, "1 partition, 3 messages (3 pending, 0 processing, 0 dead letters), ")
+			require.Equal(t, "3", cliRows(t, backend, "PARTITIONS", "queue", "show", queue)[0]["messages"])
 			got = clitest.Call(t, "", clitest.With(backend, "queue", "configure", queue, "--retention-enabled", "--set", "retentionMessages=1")...)
 			require.Equal(t, term.ExitUser, got.Code)
 			require.Contains(t, got.Err, "would then delete 2 messages more of queue")

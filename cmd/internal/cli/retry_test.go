@@ -33,7 +33,7 @@ func TestRetryFlagsAndStuckPartitions(t *testing.T) {
 				require.Regexp(t, want, options)
 			}
 			pop(4)
-			require.Regexp(t, queue+` +(?i:idle)`, run(0, "", "group", "list", "-o", "table"))
+			require.Regexp(t, queue+` +Up to date`, run(0, "", "group", "list", "-o", "table"))
 
 			run(0, "1\n", "push", queue)
 			for range 4 {
@@ -42,6 +42,7 @@ func TestRetryFlagsAndStuckPartitions(t *testing.T) {
 			require.NotContains(t, show(), "at offset")
 			fifth := pop(0)
 			require.Contains(t, show(), "at offset 0, 5 deliveries")
+			require.Regexp(t, queue+` +Stuck`, run(0, "", "group", "list", "-o", "table"))
 
 			require.Contains(t, run(1, fifth, "ack", "-", "--retry-after", "1h"), "requires --status")
 			require.Contains(t, run(1, fifth, "ack", "-", "--status", "retry", "--retry-after", "25d"), "--retry-after")

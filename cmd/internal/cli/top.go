@@ -44,6 +44,9 @@ type topQueue struct {
 	Pending    int64  `json:"pending"` // processing included
 	Processing int64  `json:"processing"`
 	Bytes      int64  `json:"retainedBytes"`
+	SizeBytes  *int64 `json:"sizeBytes"`
+	Counted    bool   `json:"counted"` // if not, pending and processing are unknown
+	hold
 	// Message growth since the previous snapshot: never negative, null in the first one.
 	In *float64 `json:"ingestedPerSecond"`
 }
@@ -51,11 +54,12 @@ type topQueue struct {
 type topGroup struct {
 	Group      string `json:"group"`
 	Queue      string `json:"queue"`
-	State      string `json:"state"`
+	State      string `json:"state"` // as Queen MQ defines it
+	GroupState string `json:"groupState"`
 	Behind     int64  `json:"behind"`
 	LagSeconds int64  `json:"lagSeconds"`
 	Partitions int64  `json:"partitionsBehind"`
-	// Queue growth minus lag growth since the previous snapshot: never negative, null in the first
+	// Queue growth minus the growth of Behind since the previous snapshot: never negative, null in the first
 	// one.
 	Done *float64 `json:"processedPerSecond"`
 }
@@ -72,11 +76,11 @@ func newTopCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "top",
 		Short: "Watch queues and consumer groups",
-		Long: `Top shows the queues with the most pending messages and the groups with the most
-lag, and refreshes until interrupted. IN/S is the growth of stored messages and
-DONE/S a group's processing rate. Over HTTP, pending and processing counts come
-from the server's last statistics refresh (STATS_INTERVAL_MS); other values are
-live.
+		Long: `Top shows the queues and groups with the most pending messages, and refreshes
+until interrupted. IN/S is the growth of stored messages and DONE/S a group's
+processing rate. Over HTTP, a queue's pending and processing counts, size and
+holding group come from the server's last statistics refresh
+(STATS_INTERVAL_MS); other values are live.
 
 In a pipe, each refresh is one line of JSON.`,
 		Example: `  regent top --interval 5s
@@ -163,8 +167,8 @@ func takeSnapshot(ctx context.Context, c client.Client, last *snapshot) (*snapsh
 		return nil, err
 	}
 	for _, g := range groups {
-		now.Groups = append(now.Groups, topGroup{Group: g.Name, Queue: g.QueueName, State: g.State, Behind: g.TotalLag,
-			LagSeconds: g.MaxTimeLag, Partitions: g.PartitionsWithLag})
+		now.Groups = append(now.Groups, topGroup{Group: g.Name, Queue: g.QueueName, State: g.State, GroupState: g.GroupState,
+			Behind: g.TotalLag, LagSeconds: g.MaxTimeLag, Partitions: g.PartitionsWithLag})
 	}
 	now.rates(last)
 	now.sort()
@@ -182,7 +186,7 @@ func queueRows(ctx context.Context, c client.Client) ([]topQueue, error) {
 		})
 		for _, q := range queues {
 			rows = append(rows, topQueue{Queue: q.Queue, Partitions: q.Partitions, Messages: q.Messages, Pending: q.Pending,
-				Processing: q.Processing, Bytes: q.RetainedBytes})
+				Processing: q.Processing, Bytes: q.RetainedBytes, SizeBytes: &q.SizeBytes, Counted: true, hold: hold{q.HeldBy, q.HeldMessages}})
 		}
 		return rows, err
 	}
@@ -198,7 +202,7 @@ func queueRows(ctx context.Context, c client.Client) ([]topQueue, error) {
 	}
 	for _, q := range list.Queues {
 		row := topQueue{Queue: q.Name, Messages: value(q.Messages.Total), Pending: value(q.Messages.Pending),
-			Processing: value(q.Messages.Processing), Bytes: q.RetainedBytes}
+			Processing: value(q.Messages.Processing), Bytes: q.RetainedBytes, SizeBytes: q.SizeBytes, Counted: !q.uncounted(), hold: q.hold}
 		_ = json.Unmarshal(q.Partitions, &row.Partitions)
 		rows = append(rows, row)
 	}
@@ -302,23 +306,28 @@ func drawError(out io.Writer, text string) error {
 }
 
 func (f *snapshot) table(queues, groups int) term.Table {
-	var pending, behind int64
+	var pending, lag int64
 	for _, q := range f.Queues {
 		pending += q.Pending
 	}
 	for _, g := range f.Groups {
-		behind = max(behind, g.LagSeconds)
+		lag = max(lag, g.LagSeconds)
 	}
-	t := term.Lines(fmt.Sprintf("%s  %s, %s pending, %s, the slowest %s s behind", f.At.Format("15:04:05Z"),
-		term.Count(int64(len(f.Queues)), "queue"), humanize.Comma(pending), term.Count(int64(len(f.Groups)), "group"), humanize.Comma(behind)), "")
-	t.Rows = append(t.Rows, []string{"QUEUE", "PARTITIONS", "MESSAGES", "PENDING", "PROCESSING", "IN/S", "SIZE"})
+	t := term.Lines(fmt.Sprintf("%s  %s, %s pending, %s, longest lag %s", f.At.Format("15:04:05Z"),
+		term.Count(int64(len(f.Queues)), "queue"), humanize.Comma(pending), term.Count(int64(len(f.Groups)), "group"), durationCell(&lag)), "")
+	t.Rows = append(t.Rows, []string{"QUEUE", "PARTITIONS", "MESSAGES", "PENDING", "PROCESSING", "IN/S", "SIZE", "HELD BY"})
 	for _, q := range f.Queues[:queues] {
-		t.Rows = append(t.Rows, []string{term.OneLine(q.Queue, 40), humanize.Comma(q.Partitions), humanize.Comma(q.Messages), humanize.Comma(q.Pending),
-			humanize.Comma(q.Processing), perSecond(q.In), term.FormatSize(q.Bytes)})
+		pending, processing := unknown, unknown
+		if q.Counted {
+			pending, processing = humanize.Comma(q.Pending), humanize.Comma(q.Processing)
+		}
+		t.Rows = append(t.Rows, []string{term.OneLine(q.Queue, 40), humanize.Comma(q.Partitions), humanize.Comma(q.Messages), pending,
+			processing, perSecond(q.In), sizeCell(q.SizeBytes), q.heldByCell()})
 	}
-	t.Rows = append(t.Rows, []string{""}, []string{"GROUP", "QUEUE", "STATE", "BEHIND", "SECONDS", "PARTITIONS", "DONE/S"})
+	t.Rows = append(t.Rows, []string{""}, []string{"GROUP", "QUEUE", "STATE", "PENDING", "LAG", "PARTITIONS BEHIND", "DONE/S"})
 	for _, g := range f.Groups[:groups] {
-		t.Rows = append(t.Rows, []string{term.OneLine(g.Group, 40), term.OneLine(g.Queue, 40), stateLabel(g.State), humanize.Comma(g.Behind), humanize.Comma(g.LagSeconds), humanize.Comma(g.Partitions), perSecond(g.Done)})
+		t.Rows = append(t.Rows, []string{term.OneLine(g.Group, 40), term.OneLine(g.Queue, 40), groupStateCell(g.GroupState),
+			humanize.Comma(g.Behind), durationCell(&g.LagSeconds), humanize.Comma(g.Partitions), perSecond(g.Done)})
 	}
 	return t
 }

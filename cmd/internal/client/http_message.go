@@ -16,7 +16,7 @@ import (
 func (c *HTTP) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, error) {
 	limit, offset := int32(r.Limit), int32(r.Offset)
 	params := &rest.ListMessagesParams{Queue: Optional(r.Queue), Partition: Optional(r.Partition), Status: Optional(r.Status),
-		From: timeText(r.From), To: timeText(r.To), Limit: &limit, Offset: &offset}
+		ConsumerGroup: Optional(r.Group), State: Optional(r.State), From: timeText(r.From), To: timeText(r.To), Limit: &limit, Offset: &offset}
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListMessages(ctx, params) })
 	if err != nil {
 		return nil, fmt.Errorf("list messages: %w", err)

@@ -18,7 +18,8 @@ type BrowsedMessage struct {
 	PartitionID    string          `json:"partitionId"`
 	ID             *string         `json:"id"` // nil, like TransactionID, if the payload is lost
 	TransactionID  *string         `json:"transactionId"`
-	Status         string          `json:"status"`
+	Status         string          `json:"status"`          // for consumers without a group
+	State          string          `json:"state,omitempty"` // for the queue or the requested group; older servers omit it
 	CreatedAt      string          `json:"createdAt"`
 	LeaseExpiresAt *string         `json:"leaseExpiresAt"`
 	TraceID        *string         `json:"traceId"`
@@ -46,7 +47,9 @@ func (a MessageAddress) errNoMessage() error {
 
 // BrowseRequest selects a page of messages.
 type BrowseRequest struct {
-	Queue, Partition, Status string // empty: any
-	From, To                 *time.Time
-	Limit, Offset            int
+	Queue, Partition string // empty: any
+	Status, State    string // empty: any
+	Group            string // the group that State refers to; empty: the whole queue
+	From, To         *time.Time
+	Limit, Offset    int
 }

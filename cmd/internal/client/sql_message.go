@@ -13,7 +13,7 @@ import (
 // Messages implements Client.
 func (c *SQL) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, error) {
 	arg := db.ListMessagesParams{Queue: Optional(r.Queue), Partition: Optional(r.Partition), Status: Optional(r.Status),
-		Since: r.From, Until: r.To, MaxRows: int32(r.Limit), Skip: int32(r.Offset), TenantID: OwnTenant()}
+		ConsumerGroup: Optional(r.Group), State: Optional(r.State), Since: r.From, Until: r.To, MaxRows: int32(r.Limit), Skip: int32(r.Offset), TenantID: OwnTenant()}
 	var rows []db.MessageRow
 	err := c.Run(ctx, RetryIdempotent, func() (err error) {
 		rows, err = c.Queries.ListMessages(ctx, arg)
@@ -31,7 +31,7 @@ func (c *SQL) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, 
 
 func sqlBrowsed(r *db.MessageRow) BrowsedMessage {
 	m := BrowsedMessage{Queue: r.Queue, Partition: r.Partition, PartitionID: r.PartitionID.String(), Status: r.Status, CreatedAt: r.CreatedAt.UTC().Format(milliLayout),
-		TraceID: r.TraceID, ProducerSub: r.ProducerSub}
+		State: r.State, TraceID: r.TraceID, ProducerSub: r.ProducerSub}
 	if r.LeaseExpiresAt != nil {
 		at := r.LeaseExpiresAt.UTC().Format(milliLayout)
 		m.LeaseExpiresAt = &at

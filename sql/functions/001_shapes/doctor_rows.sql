@@ -20,7 +20,9 @@ SELECT
     0::double precision AS processed_per_second,
     NULL::timestamptz AS rates_at,
     'epoch'::timestamptz AS created_at,
-    '00000000-0000-0000-0000-000000000000'::uuid AS queue_id
+    '00000000-0000-0000-0000-000000000000'::uuid AS queue_id,
+    NULL::text AS held_by,
+    0::bigint AS held_messages
 WHERE false;
 COMMENT ON VIEW queen.queue_status_row IS 'A row of queue_status.';
 
@@ -37,7 +39,9 @@ SELECT
     0::bigint AS consumed,
     NULL::timestamptz AS last_active_at,
     NULL::text AS subscription_mode,
-    '00000000-0000-0000-0000-000000000000'::uuid AS queue_id
+    '00000000-0000-0000-0000-000000000000'::uuid AS queue_id,
+    ''::text AS group_state,
+    0::bigint AS pending
 WHERE false;
 COMMENT ON VIEW queen.group_status_row IS 'A row of group_status.';
 

@@ -24,10 +24,12 @@ SELECT
     0::integer AS retry_count,
     false AS has_queue_mode,
     'null'::json AS groups,
-    'null'::json AS options
+    'null'::json AS options,
+    ''::text AS state
 WHERE false;
 COMMENT ON VIEW queen.message_row IS
-'A message and its delivery state. queue_status is completed, processing or pending, according to the cursor of '
+'A message and its delivery state. state is pending, processing, completed or dead_letter, for the requested group or '
+'as the counts of the queue define them. queue_status is completed, processing or pending, according to the cursor of '
 'consumers without a group. status is the same, or dead_letter. consumed_by of total_groups named groups have '
 'consumed the message. payload is null if it is unreadable. Only get_message_v1 fills in groups and options.';
 

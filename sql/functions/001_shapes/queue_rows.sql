@@ -54,12 +54,13 @@ SELECT
 WHERE false;
 COMMENT ON VIEW queen.queue_stats_row IS
 'A queue and its counts. messages and total both count retained messages. pending includes messages being processed. '
-'retained_bytes is the compressed size of the payloads.';
+'retained_bytes is the stored size of the payloads.';
 
 CREATE OR REPLACE VIEW queen.stored_row AS
 SELECT
     0::bigint AS segments,
-    0::bigint AS bytes
+    0::bigint AS bytes,
+    0::bigint AS size_bytes
 WHERE false;
 COMMENT ON VIEW queen.stored_row IS
-'The number of visible segments in a partition and the stored size of their payloads.';
+'The number of visible segments in a partition, the stored size of their payloads, and their size as pushed.';

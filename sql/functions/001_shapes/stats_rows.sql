@@ -9,9 +9,10 @@ SELECT
     0::bigint AS completed,
     0::bigint AS dead,
     NULL::timestamptz AS oldest_pending_at,
-    0::bigint AS pushed
+    0::bigint AS pushed,
+    0::bigint AS size_bytes
 WHERE false;
 COMMENT ON VIEW queen.queue_count_row IS
 'The counts of a queue, summed over its partitions: retained messages, those pending for the slowest group, those '
-'under an active lease, completed messages, dead letters, the timestamp of the oldest pending message, and the '
-'number of offsets assigned.';
+'under an active lease, completed messages, dead letters, the timestamp of the oldest pending message, the '
+'number of offsets assigned, and the size.';

@@ -1,7 +1,5 @@
 /*
- * Returns the backlog of each partition of a queue for p_group, or for the slowest named group if p_group is
- * NULL. The queue-mode cursor counts only if no named group has a cursor; otherwise a single pop without a group
- * would inflate the backlog forever.
+ * Returns the backlog of each partition of a queue for the group that _slowest_group defines.
  *
  * Isolation: any; one statement.
  * Bounds:    partitions x groups rows, one segment lookup per unsettled partition, and _frames_after for compacted
@@ -12,6 +10,9 @@ CREATE OR REPLACE FUNCTION queen._backlog(
     p_group text
 ) RETURNS SETOF queen.backlog_row
 LANGUAGE sql STABLE AS $$
+    WITH subscribed AS MATERIALIZED (
+        SELECT queen._subscribed_groups(p_queue_id, p_group) AS groups
+    )
     SELECT
         d.id, d.queue_id, d.name, d.created_at, d.log_start, d.head_offset, d.head_stamp,
         greatest(d.head_offset - d.log_start + 1 - d.removed_frames, 0),
@@ -29,6 +30,7 @@ LANGUAGE sql STABLE AS $$
                     min(k.committed) FILTER (WHERE p_group IS NOT NULL OR k.consumer_group <> '__QUEUE_MODE__'),
                     min(k.committed),
                     -1) AS committed,
+                count(*) FILTER (WHERE k.consumer_group = ANY ((SELECT s.groups FROM subscribed s)::text[])) AS started,
                 coalesce(sum(CASE
                     WHEN h.removed_frames = 0 THEN greatest(k.batch_end - greatest(k.committed, h.log_start - 1), 0)
                         ELSE queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames,
@@ -40,7 +42,10 @@ LANGUAGE sql STABLE AS $$
               AND (p_group IS NULL OR k.consumer_group = p_group COLLATE "C")
         ) c
         CROSS JOIN LATERAL (
-            SELECT greatest(c.committed, h.log_start - 1) AS done
+            SELECT greatest(h.log_start - 1, CASE WHEN c.started = (SELECT cardinality(s.groups) FROM subscribed s)
+                THEN c.committed ELSE (SELECT g.committed FROM queen._slowest_group(h.id, h.queue_id, p_group) g) END)
+                AS done
+            OFFSET 0 -- compute it once
         ) w
         WHERE h.queue_id = p_queue_id
         OFFSET 0 -- compute pending once
@@ -139,14 +144,14 @@ LANGUAGE sql IMMUTABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._last_offset(queen.log_segments) FROM PUBLIC;
 
--- Returns the number of visible segments in a partition and the stored size of their payloads.
+-- Returns the number of visible segments in a partition, the stored size of their payloads, and their size as pushed.
 CREATE OR REPLACE FUNCTION queen._stored(
     p_partition_id uuid,
     p_log_start bigint
 ) RETURNS SETOF queen.stored_row
 LANGUAGE sql STABLE AS $$
     -- Aggregate directly over the scan: a sort or hash step would rewrite the arrays and change their size.
-    SELECT count(*), coalesce(sum(pg_column_size(s.payloads)), 0)::bigint
+    SELECT count(*), coalesce(sum(pg_column_size(s.payloads)), 0)::bigint, coalesce(sum(s.bytes), 0)::bigint
     FROM queen.log_segments s
     WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start
 $$;

@@ -25,6 +25,8 @@ BEGIN
                 coalesce(sum(p.dead), 0) AS dead,
                 coalesce(sum(s.segments), 0) AS segments,
                 coalesce(sum(s.bytes), 0) AS bytes,
+                coalesce(sum(s.size_bytes), 0) AS size_bytes,
+                min(p.oldest_message COLLATE "C")::timestamptz AS oldest_pending_at,
                 coalesce(json_agg(json_build_object(
                     'id', p.id,
                     'name', p.name,
@@ -51,8 +53,13 @@ BEGIN
                 'failed', NULL,
                 'deadLetter', w.dead),
             'retainedBytes', w.bytes,
-            'segments', json_build_object('segments', w.segments, 'messages', w.total))
-        FROM whole w);
+            'segments', json_build_object('segments', w.segments, 'messages', w.total),
+            'sizeBytes', w.size_bytes,
+            'lagSeconds', queen._lag_seconds(w.oldest_pending_at, statement_timestamp()),
+            'heldBy', h.consumer_group,
+            'heldMessages', coalesce(h.messages, 0))
+        FROM whole w
+        LEFT JOIN queen._held_by(ARRAY[r_queue], true) h ON true);
 END $$;
 COMMENT ON FUNCTION queen.get_queue_v1(text, uuid) IS
 'Returns a queue''s options, totals and partitions as JSON. Each partition has its counts and the times of its oldest '

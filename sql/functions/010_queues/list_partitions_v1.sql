@@ -23,7 +23,8 @@ SET work_mem = '64MB'
 SET jit = off AS $$
 DECLARE
     v_queue_id uuid := (queen._find_queue(p_queue, queen._tenant(p_tenant_id))).id;
-    r_after record := queen._parse_page(p_sort, '{name,lag,age}', p_limit, p_after);
+    r_after record := queen._parse_page(p_sort, '{name,pending,lag,age}', p_limit, p_after);
+    v_subscribed text[] := queen._subscribed_groups(v_queue_id, p_consumer_group);
 BEGIN
     RETURN (
         WITH matching AS NOT MATERIALIZED (
@@ -31,25 +32,32 @@ BEGIN
             WHERE h.queue_id = v_queue_id AND (p_partition IS NULL OR h.name = p_partition)
               AND (p_prefix IS NULL OR starts_with(h.name, p_prefix))
         ),
+        cursors AS MATERIALIZED (
+            SELECT h.id, h.name, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.head_stamp,
+                count(*) FILTER (WHERE k.consumer_group = ANY (v_subscribed)) AS started,
+                -- As a join condition, the group would be underestimated without statistics.
+                CASE WHEN p_consumer_group IS NULL
+                    THEN coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
+                        min(k.committed))
+                    ELSE min(k.committed) FILTER (WHERE k.consumer_group = p_consumer_group) END AS committed
+            FROM matching h
+            LEFT JOIN queen.log_consumers k ON k.partition_id = h.id
+            GROUP BY h.id, h.name, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.head_stamp
+        ),
         lagging AS (
             SELECT c.*, o.lag
             FROM (
-                SELECT h.id, h.name, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.head_stamp,
-                    -- As a join condition, the group would be underestimated without statistics.
-                    greatest(CASE WHEN p_consumer_group IS NULL
-                        THEN coalesce(min(k.committed) FILTER (WHERE k.consumer_group <> '__QUEUE_MODE__'),
-                            min(k.committed))
-                        ELSE min(k.committed) FILTER (WHERE k.consumer_group = p_consumer_group) END,
-                        h.log_start - 1) AS done
-                FROM matching h
-                LEFT JOIN queen.log_consumers k ON k.partition_id = h.id
-                GROUP BY h.id, h.name, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, h.head_stamp
+                SELECT x.*, greatest(x.log_start - 1, CASE WHEN x.started = cardinality(v_subscribed) THEN x.committed
+                    ELSE (SELECT g.committed FROM queen._slowest_group(x.id, v_queue_id, p_consumer_group) g) END)
+                    AS done
+                FROM cursors x
+                OFFSET 0 -- compute it once
             ) c
             CROSS JOIN LATERAL (SELECT queen._owed(c.id, c.log_start, c.head_offset, c.removed_frames, c.done) AS lag) o
             WHERE o.lag > 0
         ),
         ranked AS (
-            SELECT l.id, l.name, -l.lag AS rank FROM lagging l WHERE p_sort = 'lag'
+            SELECT l.id, l.name, -l.lag AS rank FROM lagging l WHERE p_sort IN ('pending', 'lag')
             UNION ALL
             SELECT l.id, l.name, queen._time_rank(s.at)
             FROM lagging l
@@ -77,12 +85,13 @@ BEGIN
         FROM page p);
 END $$;
 COMMENT ON FUNCTION queen.list_partitions_v1(text, text, text, text, text, integer, text, uuid) IS
-'Returns a page of a queue''s partitions with the position of one group, by default the slowest. p_sort is name, lag '
-'or age; the last two return only lagging partitions. Pass the result''s next as p_after to continue.';
+'Returns a page of a queue''s partitions with the position of one group, by default the slowest. p_sort is name, '
+'pending (or lag, which is the same) or age; all but name return only partitions with pending messages. Pass the '
+'result''s next as p_after to continue.';
 REVOKE ALL ON FUNCTION queen.list_partitions_v1(text, text, text, text, text, integer, text, uuid) FROM PUBLIC;
 
 /*
- * Describes a partition and the position of p_group in it, or of the slowest group as _backlog chooses it.
+ * Describes a partition and the position of p_group in it, or of the slowest group.
  *
  * Bounds:    the partition's cursors and dead letters, and a few segment lookups.
  */
@@ -102,23 +111,30 @@ LANGUAGE sql STABLE AS $$
             SELECT count(*) FROM queen.log_dlq l
             WHERE l.partition_id = h.id AND (p_group IS NULL OR l.consumer_group = p_group)),
         'lastPushAt', queen._utc_ms(h.head_stamp),
-        'consumerGroup', coalesce(p_group, c.consumer_group),
+        'consumerGroup', coalesce(p_group, g.consumer_group),
         'nextOffset', n.at,
-        'lag', queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, n.at - 1),
-        'oldestPendingAt', queen._utc_ms((SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, n.at) o)),
+        'lag', b.pending,
+        'oldestPendingAt', queen._utc_ms(b.since),
         'deliveries', queen._deliveries(c, n.at),
         'failures', coalesce(c.batch_retry_count, 0),
         'leaseExpiresAt', CASE WHEN c.worker_id IS NOT NULL AND c.lease_expires_at > statement_timestamp()
             THEN queen._utc_ms(c.lease_expires_at) END,
-        'retryAt', CASE WHEN c.retry_at > statement_timestamp() THEN queen._utc_ms(c.retry_at) END)
+        'retryAt', CASE WHEN c.retry_at > statement_timestamp() THEN queen._utc_ms(c.retry_at) END,
+        'pending', b.pending,
+        'lagSeconds', queen._lag_seconds(b.since, statement_timestamp()),
+        'stuck', queen._is_stuck(c.attempt_count, c.attempt_offset, greatest(c.committed, h.log_start - 1)) IS TRUE)
     FROM queen.partition_head h
+    LEFT JOIN LATERAL queen._slowest_group(h.id, h.queue_id, p_group) g ON true
     LEFT JOIN LATERAL (
-        SELECT k.* FROM queen.log_consumers k
-        WHERE k.partition_id = h.id AND (p_group IS NULL OR k.consumer_group = p_group)
-        ORDER BY k.consumer_group = '__QUEUE_MODE__', k.committed, k.consumer_group
-        LIMIT 1
+        SELECT k.* FROM queen.log_consumers k WHERE k.partition_id = h.id AND k.consumer_group = g.consumer_group
+        OFFSET 0 -- one key lookup
     ) c ON true
-    CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, c.committed) n (at)
+    CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, g.committed) n (at)
+    CROSS JOIN LATERAL (
+        SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, n.at - 1) AS pending,
+            (SELECT o.at FROM queen._oldest_pending_at(h.id, h.log_start, n.at) o) AS since
+        OFFSET 0 -- compute them once
+    ) b
     WHERE h.id = p_partition_id
 $$;
 REVOKE ALL ON FUNCTION queen._partition_state(uuid, text) FROM PUBLIC;

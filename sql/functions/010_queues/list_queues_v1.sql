@@ -28,12 +28,19 @@ SET jit = off AS $$
                 'total', s.total,
                 'pending', s.pending,
                 'processing', s.processing),
-            'statsAge', queen._stats_age(c.last_computed_at))
+            'statsAge', queen._stats_age(c.last_computed_at),
+            'sizeBytes', c.size_bytes,
+            'heldBy', h.consumer_group,
+            'heldMessages', coalesce(h.messages, 0))
         ORDER BY s.created_at DESC, s.name), '[]'))
     FROM queen.log_queue_stats_all_v1(p_tenant_id, p_cached) s
     LEFT JOIN queen.stats c ON c.stat_type = 'queue' AND c.queue_id = s.id
+    LEFT JOIN queen._held_by(ARRAY(
+        SELECT q FROM queen.queues q WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL),
+        false) h ON h.queue_id = s.id
 $$;
 COMMENT ON FUNCTION queen.list_queues_v1(uuid, boolean) IS
-'Returns all queues with their counts as JSON, newest first. pending includes messages being processed. Both '
-'were counted statsAge seconds ago (-1: not counted yet). With p_cached, the totals are from that time too.';
+'Returns all queues with their counts as JSON, newest first. pending includes messages being processed. These '
+'two, sizeBytes and heldMessages were counted statsAge seconds ago (-1: not counted yet). With p_cached, the totals '
+'are from that time too.';
 REVOKE ALL ON FUNCTION queen.list_queues_v1(uuid, boolean) FROM PUBLIC;

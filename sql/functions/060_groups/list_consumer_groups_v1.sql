@@ -27,7 +27,9 @@ SET jit = off AS $$
         'subscriptionMode', r.subscription_mode,
         'subscriptionTimestamp', queen._utc_ms(r.subscription_timestamp),
         'subscriptionCreatedAt', queen._utc_ms(r.created_at),
-        'conflation', coalesce(r.conflation, false)) ORDER BY g.consumer_group, q.name COLLATE "C"), '[]')
+        'conflation', coalesce(r.conflation, false),
+        'groupState', (SELECT s.state FROM queen._group_state(g, statement_timestamp()) s))
+        ORDER BY g.consumer_group, q.name COLLATE "C"), '[]')
     FROM queen._count_groups(queen._tenant(p_tenant_id), statement_timestamp()) g
     CROSS JOIN LATERAL (SELECT queen._age_seconds(g.oldest_pending_at) AS age) a
     JOIN queen.queues q ON q.id = g.queue_id
@@ -35,6 +37,6 @@ SET jit = off AS $$
         AND r.partition_name = '' AND r.namespace = '' AND r.task = ''
 $$;
 COMMENT ON FUNCTION queen.list_consumer_groups_v1(uuid) IS
-'Returns the consumer groups as JSON, one entry per group and queue. Each entry has the partition count, the lag in '
-'messages and seconds, and the subscription.';
+'Returns the consumer groups as JSON, one entry per group and queue. Each entry has the state (groupState), the '
+'pending messages (totalLag), the lag in seconds (maxTimeLag), the partition count and the subscription.';
 REVOKE ALL ON FUNCTION queen.list_consumer_groups_v1(uuid) FROM PUBLIC;

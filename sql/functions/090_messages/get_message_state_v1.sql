@@ -29,25 +29,16 @@ BEGIN
     RETURN (
         SELECT json_build_object('message', v_message, 'groups', coalesce(json_agg(json_build_object(
             'consumerGroup', g.consumer_group,
-            'status', CASE WHEN l.leased THEN 'processing' WHEN p_offset >= n.at THEN 'pending'
-                WHEN d.id IS NOT NULL THEN 'dead_letter' ELSE 'completed' END,
+            'status', s.state,
             'nextOffset', n.at,
             'deliveries', CASE WHEN p_offset = n.at THEN queen._deliveries(c, n.at) ELSE 0 END,
-            'leaseExpiresAt', CASE WHEN l.leased THEN queen._utc_ms(c.lease_expires_at) END,
+            'leaseExpiresAt', CASE WHEN s.state = 'processing' THEN queen._utc_ms(c.lease_expires_at) END,
             'deadLetterId', d.id,
             'errorMessage', d.error) ORDER BY g.consumer_group), '[]'))
-        FROM (
-            SELECT k.consumer_group FROM queen.log_consumers k WHERE k.partition_id = r_part.id
-            UNION
-            SELECT m.consumer_group FROM queen.consumer_groups_metadata m
-            WHERE m.queue_id = r_part.queue_id AND m.partition_name = ''
-        ) g
+        FROM queen._group_positions(r_part.id, r_part.queue_id) g
         LEFT JOIN queen.log_consumers c ON c.partition_id = r_part.id AND c.consumer_group = g.consumer_group
-        CROSS JOIN LATERAL queen._next_offset(r_part.id, r_part.log_start, r_part.head_offset, c.committed) n
-        CROSS JOIN LATERAL (
-            SELECT p_offset BETWEEN n.at AND c.batch_end AND c.worker_id IS NOT NULL
-                AND c.lease_expires_at > statement_timestamp() AS leased
-        ) l
+        CROSS JOIN LATERAL queen._next_offset(r_part.id, r_part.log_start, r_part.head_offset, g.committed) n
+        CROSS JOIN LATERAL queen._state_at(r_part.id, r_part.queue_id, p_offset, g.consumer_group) s
         LEFT JOIN LATERAL (
             SELECT x.id, x.error FROM queen.log_dlq x
             WHERE x.partition_id = r_part.id AND x."offset" = p_offset AND x.consumer_group = g.consumer_group

@@ -28,11 +28,12 @@ BEGIN
         RETURN;
     END IF;
     v_at := queen._find_message(r_part.id, r_part.log_start, p_transaction_id);
-    SELECT m.* INTO r_out FROM queen._message_at(r_queue, r_part.id, r_part.name, v_at) m;
+    SELECT m.* INTO r_out FROM queen._message_at(r_queue, r_part.id, r_part.name, v_at, NULL) m;
     IF r_out.id IS NULL THEN
         SELECT d.message_id, d.transaction_id, 0, r_part.id, r_queue.name, r_part.name, coalesce(r_queue.namespace, ''),
                coalesce(r_queue.task, ''), 'dead_letter', 'completed', 0, 0, d.trace_id::text, d.producer_sub,
-               d."offset", d."offset", d.failed_at, NULL, d.payload, d.error, d.retry_count, false, 'null', 'null'
+               d."offset", d."offset", d.failed_at, NULL, d.payload, d.error, d.retry_count, false, 'null', 'null',
+               'dead_letter'
         INTO r_out
         FROM queen.log_dlq d
         WHERE d.id = (SELECT u.x FROM queen._dead_letter_ids(p_partition_id, p_transaction_id, v_tenant)
@@ -48,12 +49,12 @@ BEGIN
                'name', c.consumer_group,
                'group', c.consumer_group,
                'consumed', c.committed >= r_out."offset",
-               'leaseExpiresAt', queen._utc_ms(CASE WHEN r_out."offset" > c.committed AND r_out."offset" <= c.batch_end
-                   AND c.lease_expires_at > statement_timestamp() THEN c.lease_expires_at END))
+               'leaseExpiresAt', queen._utc_ms(CASE WHEN s.state = 'processing' THEN c.lease_expires_at END),
+               'state', s.state)
                ORDER BY c.consumer_group), '[]')
     INTO r_out.has_queue_mode, r_out.total_groups, r_out.groups
-    FROM queen.log_consumers c
-    WHERE c.partition_id = p_partition_id;
+    FROM queen._group_positions(r_part.id, r_queue.id) c
+    CROSS JOIN LATERAL queen._state_at(r_part.id, r_queue.id, r_out."offset", c.consumer_group) s;
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.get_message_v1(uuid, text, uuid) IS

@@ -1,10 +1,10 @@
 /*
- * Returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
+ * Returns messages, newest first, filtered by queue, partition, namespace, task, group, state, status and time.
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    p_limit messages (at most 1000) after p_offset, from the 10000 most recently written matching
  *            partitions. Reads up to p_offset + p_limit offsets per partition, and payloads only for the page.
- * Raises:    QN400 for a negative limit or offset, or an unknown status.
+ * Raises:    QN400 for a negative limit or offset, or an unknown state or status.
  */
 CREATE OR REPLACE FUNCTION queen.list_messages_v1(
     p_queue text DEFAULT NULL,
@@ -16,7 +16,9 @@ CREATE OR REPLACE FUNCTION queen.list_messages_v1(
     p_to timestamptz DEFAULT NULL,
     p_limit integer DEFAULT 200,
     p_offset integer DEFAULT 0,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_group text DEFAULT NULL,
+    p_state text DEFAULT NULL
 ) RETURNS SETOF queen.message_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -33,6 +35,8 @@ BEGIN
     PERFORM queen._check_page(p_limit, p_offset);
     IF p_status NOT IN ('pending', 'processing', 'completed', 'dead_letter') THEN
         PERFORM queen._raise('QN400', 'status must be pending, processing, completed or dead_letter', 'status');
+    ELSIF p_state NOT IN ('pending', 'processing', 'completed', 'dead_letter') THEN
+        PERFORM queen._raise('QN400', 'state must be pending, processing, completed or dead_letter', 'state');
     END IF;
     RETURN QUERY
     SELECT m.*
@@ -41,29 +45,31 @@ BEGIN
         FROM (
             -- Count the partitions that certainly contribute a newer message than any in this one.
             SELECT h.queue_id, h.id, h.name,
-                count(*) FILTER (WHERE p_status IS NULL AND h.head_stamp < v_to AND h.head_offset >= h.log_start
-                        AND h.removed_frames = 0)
+                count(*) FILTER (WHERE num_nonnulls(p_status, p_state, p_group) = 0 AND h.head_stamp < v_to
+                        AND h.head_offset >= h.log_start AND h.removed_frames = 0)
                     OVER (ORDER BY h.head_stamp DESC, h.id ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS newer
             FROM queen._matching_partitions(v_tenant, p_queue, p_partition, p_namespace, p_task, v_from) p
             CROSS JOIN LATERAL (SELECT * FROM queen.partition_head y WHERE y.id = p.id OFFSET 0) h
         ) l
-        CROSS JOIN LATERAL queen._matching_offsets(l.id, p_status, v_from, v_to, v_rows::bigint + p_offset) o
+        CROSS JOIN LATERAL queen._matching_offsets(l.id, p_status, p_group, p_state, v_from, v_to,
+            v_rows::bigint + p_offset) o
         WHERE l.newer < v_rows::bigint + p_offset
         ORDER BY o.created_at DESC, l.id, o.at DESC
         LIMIT v_rows
         OFFSET p_offset
     ) x
     CROSS JOIN LATERAL (SELECT y AS queue FROM queen.queues y WHERE y.id = x.queue_id OFFSET 0) q
-    CROSS JOIN LATERAL queen._message_at(q.queue, x.id, x.name, x.at) m
+    CROSS JOIN LATERAL queen._message_at(q.queue, x.id, x.name, x.at, p_group) m
     ORDER BY x.created_at DESC, x.id, x.at DESC;
 END $$;
 COMMENT ON FUNCTION queen.list_messages_v1(text, text, text, text, text, timestamptz, timestamptz, integer, integer,
-    uuid) IS
-'Returns messages, newest first, filtered by queue, partition, namespace, task, status and time. The default range is '
-'the last hour. The status is dead_letter if the message has a dead letter, otherwise its state for consumers without '
-'a group.';
+    uuid, text, text) IS
+'Returns messages, newest first, filtered by queue, partition, namespace, task and time. The default range is the last '
+'hour. The column state, which p_state filters, agrees with the counts of the queue. With p_group, it is the state in '
+'that group, and only partitions that the group reads are listed. The column status, which p_status filters, is '
+'dead_letter if the message has a dead letter, otherwise its state for consumers without a group.';
 REVOKE ALL ON FUNCTION queen.list_messages_v1(text, text, text, text, text, timestamptz, timestamptz, integer, integer,
-    uuid) FROM PUBLIC;
+    uuid, text, text) FROM PUBLIC;
 
 /*
  * Returns the most recently written partitions that match the filters.
@@ -93,74 +99,3 @@ LANGUAGE sql STABLE AS $$
     LIMIT 10000
 $$;
 REVOKE ALL ON FUNCTION queen._matching_partitions(uuid, text, text, text, text, timestamptz) FROM PUBLIC;
-
-/*
- * Returns the newest offsets of a partition that match a time range and status.
- *
- * Bounds:    p_max_rows offsets and their segments; a binary search for each end of the range.
- */
-CREATE OR REPLACE FUNCTION queen._matching_offsets(
-    p_partition_id uuid,
-    p_status text,
-    p_from timestamptz,
-    p_to timestamptz,
-    p_max_rows bigint
-) RETURNS TABLE (at bigint, created_at timestamptz)
-LANGUAGE plpgsql STABLE
--- Called for each partition, so reuse the plans.
-SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off AS $$
-DECLARE
-    r_head queen.partition_head;
-    r_cur queen.log_consumers;
-    v_low bigint;
-    v_high bigint;
-    v_leased bigint;
-BEGIN
-    SELECT * INTO r_head FROM queen.partition_head h WHERE h.id = p_partition_id;
-    SELECT * INTO r_cur FROM queen.log_consumers c
-    WHERE c.partition_id = p_partition_id AND c.consumer_group = '__QUEUE_MODE__';
-    v_leased := CASE WHEN r_cur.lease_expires_at > statement_timestamp() THEN r_cur.batch_end END;
-    v_low := CASE WHEN r_head.oldest_live_at >= p_from THEN r_head.log_start
-                  ELSE queen._first_base_since(p_partition_id, r_head.log_start, r_head.head_offset, p_from) END;
-    v_high := CASE WHEN r_head.head_stamp < p_to THEN r_head.head_offset
-                   ELSE coalesce(queen._first_base_since(p_partition_id, r_head.log_start, r_head.head_offset, p_to)
-                       - 1, r_head.head_offset) END;
-    IF v_low IS NULL THEN
-        RETURN; -- no message is recent enough, and greatest would ignore the NULL
-    END IF;
-    v_low := greatest(v_low, CASE p_status WHEN 'processing' THEN r_cur.committed + 1
-                                           WHEN 'pending' THEN coalesce(v_leased, r_cur.committed) + 1 END);
-    v_high := least(v_high, CASE p_status WHEN 'completed' THEN coalesce(r_cur.committed, -1)
-                                          WHEN 'processing' THEN coalesce(v_leased, -1) END);
-    IF p_status = 'dead_letter' THEN
-        RETURN QUERY
-        SELECT o.at, s.created_at
-        FROM (SELECT DISTINCT d."offset" AS at FROM queen.log_dlq d
-              WHERE d.partition_id = p_partition_id AND d."offset" BETWEEN v_low AND v_high
-              ORDER BY 1 DESC LIMIT p_max_rows) o
-        CROSS JOIN LATERAL (
-            SELECT l.created_at FROM queen.log_segments l
-            WHERE l.partition_id = p_partition_id AND l.base_offset BETWEEN r_head.log_start AND o.at
-            ORDER BY l.base_offset DESC LIMIT 1) s;
-        RETURN;
-    END IF;
-    RETURN QUERY
-    SELECT o.at, s.created_at
-    FROM (
-        SELECT l.base_offset, l.end_offset, l.created_at, l.offsets FROM queen.log_segments l
-        WHERE l.partition_id = p_partition_id
-          AND l.base_offset BETWEEN greatest(r_head.log_start, v_low - 1000) AND v_high
-        ORDER BY l.base_offset DESC
-    ) s
-    CROSS JOIN LATERAL (
-        SELECT g AS at FROM generate_series(least(s.end_offset, v_high), greatest(s.base_offset, v_low), -1) g
-        WHERE s.offsets IS NULL
-        UNION ALL
-        SELECT u FROM unnest(s.offsets) u WHERE u BETWEEN v_low AND v_high
-    ) o
-    WHERE p_status IS NULL
-       OR NOT EXISTS (SELECT FROM queen.log_dlq d WHERE d.partition_id = p_partition_id AND d."offset" = o.at)
-    LIMIT p_max_rows;
-END $$;
-REVOKE ALL ON FUNCTION queen._matching_offsets(uuid, text, timestamptz, timestamptz, bigint) FROM PUBLIC;

@@ -1,5 +1,6 @@
 /*
- * Returns the message at an offset with its delivery state, or no row if it has been deleted.
+ * Returns the message at an offset with its delivery state, or no row if it has been deleted. state refers to p_group,
+ * or to the whole queue if that is NULL.
  *
  * Isolation: any; one statement.
  * Bounds:    one segment lookup, the consumers of the partition, its dead letters at the offset.
@@ -8,7 +9,8 @@ CREATE OR REPLACE FUNCTION queen._message_at(
     r_queue queen.queues,
     p_partition_id uuid,
     p_partition text,
-    p_offset bigint
+    p_offset bigint,
+    p_group text
 ) RETURNS SETOF queen.message_row
 LANGUAGE sql STABLE AS $$
     SELECT
@@ -18,7 +20,8 @@ LANGUAGE sql STABLE AS $$
         CASE WHEN d.id IS NOT NULL THEN 'dead_letter' ELSE c.queue_status END,
         c.queue_status, c.consumed_by, c.total_groups,
         f.trace_id, f.producer_sub, f.base_offset, p_offset, f.created_at, c.lease_expires_at,
-        f.payload, d.error, coalesce(d.retry_count, 0), c.has_queue_mode, 'null'::json, 'null'::json
+        f.payload, d.error, coalesce(d.retry_count, 0), c.has_queue_mode, 'null'::json, 'null'::json,
+        (SELECT s.state FROM queen._state_at(p_partition_id, r_queue.id, p_offset, p_group) s)
     FROM (
         SELECT s.base_offset, s.created_at, queen._message_id(s.id_base, s.message_ids, p_offset - s.base_offset) AS id,
                s.payloads[p.pos] AS payload, s.transaction_ids[p.pos] AS txn, s.trace_ids[p.pos]::text AS trace_id,
@@ -49,10 +52,15 @@ LANGUAGE sql STABLE AS $$
                      max(k.lease_expires_at) FILTER (WHERE k.leased)) AS lease_expires_at
         FROM (
             SELECT l.consumer_group, l.committed, l.lease_expires_at,
-                   coalesce(p_offset > l.committed AND p_offset <= l.batch_end
+                   coalesce(p_offset > l.committed AND p_offset <= u.batch_end
                        AND l.lease_expires_at > statement_timestamp(), false) AS leased
-            FROM queen.log_consumers l
-            WHERE l.partition_id = p_partition_id
+            FROM queen._group_positions(p_partition_id, r_queue.id) l
+            LEFT JOIN LATERAL (
+                SELECT x.batch_end FROM queen.log_consumers x
+                WHERE x.partition_id = p_partition_id AND x.consumer_group = l.consumer_group
+                  AND l.lease_expires_at IS NOT NULL
+                OFFSET 0 -- one key lookup
+            ) u ON true
         ) k
     ) c
     LEFT JOIN LATERAL (
@@ -62,4 +70,4 @@ LANGUAGE sql STABLE AS $$
         LIMIT 1
     ) d ON true
 $$;
-REVOKE ALL ON FUNCTION queen._message_at(queen.queues, uuid, text, bigint) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._message_at(queen.queues, uuid, text, bigint, text) FROM PUBLIC;

@@ -1,7 +1,7 @@
 /*
  * Reports whether the matching partitions have consumers without a group, and how many named groups consume them.
  *
- * Bounds:    the consumers of at most 10000 partitions.
+ * Bounds:    the consumers of at most 10000 partitions, and the subscriptions of the matching queues.
  */
 CREATE OR REPLACE FUNCTION queen.message_mode_v1(
     p_queue text DEFAULT NULL,
@@ -17,9 +17,19 @@ SET enable_nestloop = off
 SET jit = off AS $$
     SELECT coalesce(bool_or(c.consumer_group = '__QUEUE_MODE__'), false),
            count(DISTINCT c.consumer_group) FILTER (WHERE c.consumer_group <> '__QUEUE_MODE__')
-    FROM queen._matching_partitions(queen._tenant(p_tenant_id), p_queue, p_partition, p_namespace,
-        p_task, '-infinity') l
-    CROSS JOIN LATERAL (SELECT k.consumer_group FROM queen.log_consumers k WHERE k.partition_id = l.id OFFSET 0) c
+    FROM (
+        SELECT k.consumer_group
+        FROM queen._matching_partitions(queen._tenant(p_tenant_id), p_queue, p_partition, p_namespace,
+            p_task, '-infinity') l
+        CROSS JOIN LATERAL (SELECT x.consumer_group FROM queen.log_consumers x WHERE x.partition_id = l.id OFFSET 0) k
+        UNION ALL
+        -- A subscribed group reads every partition, including those that it has not started.
+        SELECT m.consumer_group
+        FROM queen._labelled(queen._tenant(p_tenant_id), p_namespace, p_task) q
+        JOIN queen.consumer_groups_metadata m ON m.queue_id = q.id
+        WHERE (p_queue IS NULL OR q.name = p_queue COLLATE "C")
+          AND m.partition_name = '' AND m.namespace = '' AND m.task = ''
+    ) c
 $$;
 COMMENT ON FUNCTION queen.message_mode_v1(text, text, text, text, uuid) IS
 'Reports whether the matching partitions have consumers without a group, and how many named groups consume them.';

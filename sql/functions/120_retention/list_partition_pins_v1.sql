@@ -17,7 +17,7 @@ SET enable_nestloop = off
 SET jit = off AS $$
     WITH queue AS MATERIALIZED (
         SELECT q.id, q.name,
-            q.retention_enabled AND q.completed_retention_seconds > 0 AND q.cleanup_policy LIKE '%delete%' AS completes,
+            queen._deletes_completed(q) AS completes,
             CASE WHEN q.group_idle_seconds > 0
                  THEN queen._idle_groups(q.id, clock_timestamp() - make_interval(secs => q.group_idle_seconds),
                      clock_timestamp())

@@ -25,8 +25,9 @@ REVOKE ALL ON FUNCTION queen._pending_since(uuid, bigint, bigint, bigint, timest
  * custom plan, in which the queue ids are hashed.
  *
  * Isolation: any; one statement.
- * Bounds:    partitions x groups rows and the dead letters; one segment lookup per unsettled partition, two per
- *            partly consumed cursor, and _frames_after for compacted ones. Never scans all segments.
+ * Bounds:    partitions x groups rows and the dead letters; two segment lookups per unsettled partition and per
+ *            partly consumed cursor, one per partition that retention has shortened but not emptied, and _frames_after
+ *            for compacted ones. Never scans all segments.
  */
 CREATE OR REPLACE FUNCTION queen._count_queues(p_queue_ids uuid[], p_scan boolean, p_at timestamptz)
 RETURNS TABLE (queues queen.queue_count_row[], groups queen.group_stats[])
@@ -35,9 +36,11 @@ LANGUAGE sql STABLE AS $$
         SELECT h.*, h.head - h.log_start + 1 - h.removed_frames AS total
         FROM (
             -- The view would start a segment lookup for every row, which costs more than the rest of the scan.
-            SELECT p.id, p.queue_id, p.log_start, p.removed_frames, p.oldest_live_at,
+            SELECT p.id, p.queue_id, p.log_start, p.removed_frames, p.removed_bytes, p.oldest_live_at,
                 CASE WHEN p.settled THEN p.last_offset
-                     ELSE (SELECT v.head_offset FROM queen.partition_head v WHERE v.id = p.id) END AS head
+                     ELSE (SELECT v.head_offset FROM queen.partition_head v WHERE v.id = p.id) END AS head,
+                CASE WHEN p.settled THEN p.last_cum
+                     ELSE (SELECT v.head_cum FROM queen.partition_head v WHERE v.id = p.id) END AS head_cum
             FROM queen.log_partitions p
             WHERE p.queue_id = ANY (p_queue_ids)
             OFFSET 0
@@ -67,7 +70,9 @@ LANGUAGE sql STABLE AS $$
     ),
     sizes AS MATERIALIZED (
         SELECT p.queue_id, count(*) AS partitions, count(*) FILTER (WHERE p.total > 0) AS with_messages,
-            sum(p.total)::bigint AS total, sum(p.head + 1)::bigint AS pushed
+            sum(p.total)::bigint AS total, sum(p.head + 1)::bigint AS pushed,
+            sum((SELECT z.bytes FROM queen._partition_size(p.id, p.log_start, p.head_cum, p.removed_bytes) z))
+                FILTER (WHERE p.total > 0)::bigint AS bytes
         FROM partitions p
         GROUP BY p.queue_id
     ),
@@ -91,30 +96,39 @@ LANGUAGE sql STABLE AS $$
         LEFT JOIN by_group g USING (queue_id, consumer_group)
         WHERE coalesce(g.with_messages, 0) < s.with_messages
     ),
-    unread AS (
-        SELECT p.queue_id, r.consumer_group, count(*) AS lagging, sum(o.lag)::bigint AS lag,
-            min((SELECT s.at FROM queen._pending_since(
-                p.id, p.log_start, p.head, p.removed_frames, p.oldest_live_at, d.done) s)) AS oldest
+    unstarted AS MATERIALIZED (
+        SELECT p.id, p.queue_id, r.consumer_group, o.lag,
+            (SELECT s.at FROM queen._pending_since(
+                p.id, p.log_start, p.head, p.removed_frames, p.oldest_live_at, d.done) s) AS since
         FROM partitions p
         JOIN incomplete r ON r.queue_id = p.queue_id
         CROSS JOIN LATERAL (SELECT greatest(queen._unstarted_position(r.subscription, p.id), p.log_start - 1) AS done) d
         CROSS JOIN LATERAL (SELECT queen._owed(p.id, p.log_start, p.head, p.removed_frames, d.done) AS lag) o
         WHERE EXISTS (SELECT FROM incomplete) AND o.lag > 0
           AND NOT EXISTS (SELECT FROM cursors c WHERE c.id = p.id AND c.consumer_group = r.consumer_group)
-        GROUP BY p.queue_id, r.consumer_group
+    ),
+    unread AS (
+        SELECT u.queue_id, u.consumer_group, count(*) AS lagging, sum(u.lag)::bigint AS lag, min(u.since) AS oldest
+        FROM unstarted u
+        GROUP BY u.queue_id, u.consumer_group
     ),
     -- The partitions that are not fully consumed, or have dead letters.
     backlog AS (
         SELECT b.queue_id, max(b.lag) FILTER (WHERE b.counts) AS pending, min(b.since) FILTER (WHERE b.counts) AS since,
             sum(b.leased) AS leased, max(b.dead) AS dead, max(b.total) AS total
         FROM (
-            -- The queue-mode cursor counts only in partitions in which no named group has a cursor.
+            -- Queue mode, or the lack of any cursor, counts only in partitions that no named group reads.
             SELECT c.id, c.queue_id, c.lag, c.since, c.leased, NULL::bigint AS dead, NULL::bigint AS total,
-                c.consumer_group IS DISTINCT FROM '__QUEUE_MODE__' OR g.groups = 1
-                    OR (SELECT count(*) FROM queen.log_consumers k WHERE k.partition_id = c.id) = 1 AS counts
+                (c.consumer_group <> '__QUEUE_MODE__') IS TRUE
+                OR c.queue_id NOT IN (SELECT r.queue_id FROM registered r WHERE r.consumer_group <> '__QUEUE_MODE__')
+                    AND (c.consumer_group IS NULL OR g.groups = 1
+                        OR (SELECT count(*) FROM queen.log_consumers k WHERE k.partition_id = c.id) = 1) AS counts
             FROM cursors c
             LEFT JOIN (SELECT x.queue_id, count(*) AS groups FROM by_group x GROUP BY x.queue_id) g USING (queue_id)
             WHERE c.lag > 0 OR c.leased > 0
+            UNION ALL
+            SELECT u.id, u.queue_id, u.lag, u.since, NULL, NULL, NULL, true FROM unstarted u
+            WHERE u.consumer_group <> '__QUEUE_MODE__'
             UNION ALL
             SELECT p.id, p.queue_id, NULL, NULL, NULL, d.dead, p.total, false
             FROM partitions p
@@ -131,7 +145,7 @@ LANGUAGE sql STABLE AS $$
         ARRAY(
             SELECT ROW(q.id, coalesce(s.partitions, 0), coalesce(s.total, 0), coalesce(b.pending, 0),
                 coalesce(b.processing, 0), coalesce(s.total, 0) - coalesce(b.pending, 0) - coalesce(b.not_completed, 0),
-                coalesce(b.dead, 0), b.oldest, coalesce(s.pushed, 0))::queen.queue_count_row
+                coalesce(b.dead, 0), b.oldest, coalesce(s.pushed, 0), coalesce(s.bytes, 0))::queen.queue_count_row
             FROM unnest(p_queue_ids) q (id)
             LEFT JOIN sizes s ON s.queue_id = q.id
             LEFT JOIN (

@@ -1,6 +1,5 @@
 /*
- * Builds the response of GET /api/v1/resources/queues/{queue}/pins. As in retention, idle groups delay nothing unless
- * all groups are idle.
+ * Builds the response of GET /api/v1/resources/queues/{queue}/pins.
  *
  * Bounds:    the queue's groups.
  * Raises:    QN400 for an invalid limit or cursor; QN404 for an unknown queue.
@@ -17,41 +16,30 @@ SET jit = off AS $$
 DECLARE
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
     r_after record := queen._parse_page('age', '{age}', p_limit, p_after);
-    v_idle text[] := '{}';
 BEGIN
-    IF r_queue.group_idle_seconds > 0 THEN
-        v_idle := queen._idle_groups(r_queue.id, clock_timestamp() - make_interval(secs => r_queue.group_idle_seconds),
-            clock_timestamp());
-    END IF;
     RETURN (
-        WITH counted AS (
-            SELECT s.*, queen._time_rank(s.oldest_pending_at) AS rank,
-                bool_and(s.consumer_group = ANY (v_idle)) OVER () AS all_idle
-            FROM queen.group_stats s
-            WHERE s.queue_id = r_queue.id
-              AND (NOT s.registered OR s.consumer_group IN (
-                  SELECT m.consumer_group FROM queen.consumer_groups_metadata m WHERE m.queue_id = r_queue.id))
-        )
         SELECT queen._page_document('pins',
             array_agg(json_build_object(
                 'consumerGroup', g.consumer_group,
-                'partitions', g.lagging_partitions,
-                'messages', g.lag,
-                'pinnedSince', queen._utc_ms(g.oldest_pending_at),
+                'partitions', g.partitions,
+                'messages', g.messages,
+                'pinnedSince', queen._utc_ms(g.since),
                 'lastActiveAt', queen._utc_ms((
                     SELECT max(a.last_active_at) FROM queen.group_activity a
-                    WHERE a.queue_id = g.queue_id AND a.consumer_group = g.consumer_group)),
-                'holdsBack', r_queue.retention_enabled AND r_queue.completed_retention_seconds > 0
-                    AND r_queue.cleanup_policy <> 'compact' AND (g.all_idle OR g.consumer_group <> ALL (v_idle)),
+                    WHERE a.queue_id = r_queue.id AND a.consumer_group = g.consumer_group)),
+                'holdsBack', g.holds_back,
                 'countedAt', (
-                    SELECT queen._utc_ms(s.last_computed_at) FROM queen.stats s WHERE s.queue_id = g.queue_id))
+                    SELECT queen._utc_ms(s.last_computed_at) FROM queen.stats s WHERE s.queue_id = r_queue.id))
                 ORDER BY g.rank, g.consumer_group),
             array_agg(queen._page_cursor('age', g.rank, g.consumer_group, '') ORDER BY g.rank, g.consumer_group),
             p_limit)
         FROM (
-            SELECT * FROM counted c
-            WHERE c.lag > 0
-              AND (p_after IS NULL OR (c.rank, c.consumer_group) > (r_after.rank, r_after.name))
+            SELECT * FROM (
+                SELECT h.consumer_group COLLATE "C", h.partitions, h.messages, h.since, h.holds_back,
+                    queen._time_rank(h.since) AS rank
+                FROM queen._group_holds(ARRAY[r_queue], false) h
+            ) c
+            WHERE p_after IS NULL OR (c.rank, c.consumer_group) > (r_after.rank, r_after.name)
             ORDER BY c.rank, c.consumer_group
             LIMIT p_limit + 1
         ) g);

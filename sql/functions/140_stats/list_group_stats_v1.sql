@@ -21,18 +21,24 @@ SET plan_cache_mode = force_custom_plan
 SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    r_after record := queen._parse_page(p_sort, '{name,lag,age}', p_limit, p_after);
+    r_after record := queen._parse_page(p_sort, '{name,state,pending,lag,age}', p_limit, p_after);
 BEGIN
     RETURN (
         WITH matching AS (
-            SELECT g.*, q.name AS queue,
-                coalesce(CASE p_sort WHEN 'lag' THEN -g.lag WHEN 'age' THEN queen._time_rank(g.oldest_pending_at) END,
-                    0) AS rank
-            FROM (queen.group_stats FULL JOIN (
+            SELECT g.*, q.name AS queue, c.last_computed_at AS counted_at, t.state,
+                coalesce(CASE
+                    WHEN p_sort IN ('pending', 'lag') THEN -g.lag
+                    WHEN p_sort = 'age' THEN queen._time_rank(g.oldest_pending_at)
+                    -- Within a state, the longest lag comes first.
+                    WHEN p_sort = 'state' THEN t.rank * 100000000000000000
+                        + least(queen._time_rank(g.oldest_pending_at) / 1000, 10000000000000000) END, 0) AS rank
+            FROM ((SELECT x.*, x AS counts FROM queen.group_stats x) s FULL JOIN (
                 SELECT m.queue_id, m.consumer_group, m.subscription_mode FROM queen.consumer_groups_metadata m
                 WHERE m.partition_name = '' AND m.namespace = '' AND m.task = ''
             ) r USING (queue_id, consumer_group)) g
             JOIN queen.queues q ON q.id = g.queue_id
+            LEFT JOIN queen.stats c ON c.queue_id = g.queue_id
+            CROSS JOIN LATERAL queen._group_state(g.counts, c.last_computed_at) t
             WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue)
               AND (g.subscription_mode IS NOT NULL OR NOT g.registered) -- not deleted since the refresh
               AND (p_consumer_group IS NULL OR g.consumer_group = p_consumer_group)
@@ -43,8 +49,7 @@ BEGIN
             array_agg(json_build_object(
                 'queue', g.queue,
                 'consumerGroup', g.consumer_group,
-                'countedAt', CASE WHEN g.lag IS NOT NULL THEN (
-                    SELECT queen._utc_ms(s.last_computed_at) FROM queen.stats s WHERE s.queue_id = g.queue_id) END,
+                'countedAt', CASE WHEN g.lag IS NOT NULL THEN queen._utc_ms(g.counted_at) END,
                 'lag', coalesce(g.lag, 0),
                 'oldestPendingAt', queen._utc_ms(g.oldest_pending_at),
                 'partitions', coalesce(g.partitions, 0),
@@ -55,7 +60,11 @@ BEGIN
                 'lastActiveAt', queen._utc_ms((
                     SELECT max(a.last_active_at) FROM queen.group_activity a
                     WHERE a.queue_id = g.queue_id AND a.consumer_group = g.consumer_group)),
-                'subscriptionMode', g.subscription_mode) ORDER BY g.rank, g.consumer_group, g.queue),
+                'subscriptionMode', g.subscription_mode,
+                'groupState', CASE WHEN g.lag IS NOT NULL THEN g.state END,
+                'pending', coalesce(g.lag, 0),
+                'lagSeconds', queen._lag_seconds(g.oldest_pending_at, g.counted_at))
+                ORDER BY g.rank, g.consumer_group, g.queue),
             array_agg(queen._page_cursor(p_sort, g.rank, g.consumer_group, g.queue)
                 ORDER BY g.rank, g.consumer_group, g.queue),
             p_limit, (SELECT count(*) FROM matching))
@@ -67,6 +76,7 @@ BEGIN
         ) g);
 END $$;
 COMMENT ON FUNCTION queen.list_group_stats_v1(text, text, text, text, integer, text, uuid) IS
-'Returns a page of consumer groups with their lag from the last statistics refresh. p_search matches part of the '
-'group or queue name in any case. p_sort is name, lag or age. Pass the result''s next as p_after to continue.';
+'Returns a page of consumer groups with their state and counts from the last statistics refresh. p_search matches part '
+'of the group or queue name in any case. p_sort is name, state (worst first), pending (or lag, which is the same) or '
+'age. Pass the result''s next as p_after to continue.';
 REVOKE ALL ON FUNCTION queen.list_group_stats_v1(text, text, text, text, integer, text, uuid) FROM PUBLIC;

@@ -20,20 +20,27 @@ SET plan_cache_mode = force_custom_plan
 SET jit = off AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    r_after record := queen._parse_page(p_sort, '{name,pending,age,deadLetters,bytes}', p_limit, p_after);
+    r_after record := queen._parse_page(p_sort, '{name,pending,age,deadLetters,size,bytes}', p_limit, p_after);
 BEGIN
     RETURN (
         WITH matching AS (
-            SELECT q.id, q.name, q.namespace, q.task, q.cleanup_policy, q.created_at,
+            SELECT q.id, q.name, q.namespace, q.task, q.cleanup_policy, q.created_at, q AS queue,
                 coalesce(CASE p_sort
                     WHEN 'pending' THEN -s.pending_messages
                     WHEN 'age' THEN queen._time_rank(s.oldest_pending_at)
                     WHEN 'deadLetters' THEN -s.dead_letter_messages
+                    WHEN 'size' THEN -s.size_bytes
                     WHEN 'bytes' THEN -s.retained_bytes END, 0) AS rank
             FROM queen.queues q
             LEFT JOIN queen.stats s ON s.queue_id = q.id
             WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue)
               AND (p_search IS NULL OR strpos(lower(q.name COLLATE "default"), lower(p_search)) > 0)
+        ),
+        page AS (
+            SELECT * FROM matching m
+            WHERE p_after IS NULL OR (m.rank, m.name) > (r_after.rank, r_after.name)
+            ORDER BY m.rank, m.name
+            LIMIT p_limit + 1
         )
         SELECT queen._page_document('queues',
             array_agg(json_build_object(
@@ -53,23 +60,25 @@ BEGIN
                 'pushedPerSecond', round(coalesce(s.pushed_per_second, 0)::numeric, 3),
                 'consumedPerSecond', round(coalesce(g.rate, 0)::numeric, 3),
                 'groups', g.groups,
-                'slowestGroup', g.slowest[1]) ORDER BY q.rank, q.name),
+                'slowestGroup', CASE WHEN s.pending_messages > 0 THEN g.slowest[1] END,
+                'sizeBytes', s.size_bytes,
+                'lagSeconds', queen._lag_seconds(s.oldest_pending_at, s.last_computed_at),
+                'heldBy', h.consumer_group,
+                'heldMessages', coalesce(h.messages, 0)) ORDER BY q.rank, q.name),
             array_agg(queen._page_cursor(p_sort, q.rank, q.name, '') ORDER BY q.rank, q.name),
             p_limit, (SELECT count(*) FROM matching))
-        FROM (
-            SELECT * FROM matching m
-            WHERE p_after IS NULL OR (m.rank, m.name) > (r_after.rank, r_after.name)
-            ORDER BY m.rank, m.name
-            LIMIT p_limit + 1
-        ) q
+        FROM page q
         LEFT JOIN LATERAL (SELECT * FROM queen.stats x WHERE x.queue_id = q.id OFFSET 0) s ON true
         CROSS JOIN LATERAL (
             SELECT count(*) AS groups, sum(x.consumed_per_second) AS rate,
-                array_agg(x.consumer_group ORDER BY x.lag DESC, x.consumer_group) FILTER (WHERE x.lag > 0) AS slowest
+                array_agg(x.consumer_group ORDER BY x.consumer_group = '__QUEUE_MODE__', x.lag DESC, x.consumer_group)
+                    FILTER (WHERE x.lag > 0) AS slowest
             FROM queen.group_stats x WHERE x.queue_id = q.id
-        ) g);
+        ) g
+        LEFT JOIN queen._held_by(ARRAY(SELECT p.queue FROM page p), false) h ON h.queue_id = q.id);
 END $$;
 COMMENT ON FUNCTION queen.list_queue_stats_v1(text, text, text, integer, text, uuid) IS
 'Returns a page of queues with their counts from the last statistics refresh. p_search matches part of the name in '
-'any case. p_sort is name, pending, age, deadLetters or bytes. Pass the result''s next as p_after to continue.';
+'any case. p_sort is name, pending, age (the lag), deadLetters, size or bytes (the stored size). Pass the result''s '
+'next as p_after to continue.';
 REVOKE ALL ON FUNCTION queen.list_queue_stats_v1(text, text, text, integer, text, uuid) FROM PUBLIC;

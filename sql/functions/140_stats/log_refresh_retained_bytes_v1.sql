@@ -1,5 +1,5 @@
 /*
- * Measures and stores the compressed payload size and segment count of every queue, or of those that changed.
+ * Measures and records the stored size and segment count of every queue, or of those that changed.
  *
  * Locks:     tries the task's advisory lock; after the scan, stats rows in queue id order. Takes no queue lock.
  * Isolation: READ COMMITTED only: rows must be read after their locks.
@@ -60,12 +60,12 @@ BEGIN
         'busy', nullif(v_busy, false)));
 END $$;
 COMMENT ON FUNCTION queen.log_refresh_retained_bytes_v1(boolean) IS
-'Measures and stores the compressed payload size and segment count of every queue. Also records one sample per hour '
+'Measures and records the stored size and segment count of every queue. Also records one sample per hour '
 'for tracking growth. With p_changed_only, it measures and reports only the queues that changed since the last call.';
 REVOKE ALL ON FUNCTION queen.log_refresh_retained_bytes_v1(boolean) FROM PUBLIC;
 
 /*
- * Returns the compressed payload size and the segment count of the given queues, including empty ones. With p_scan it
+ * Returns the stored size and the segment count of the given queues, including empty ones. With p_scan it
  * reads the segments of all queues in sequence, which is faster if the given queues hold a large share of them.
  *
  * Bounds:    the visible segment rows, without reading payloads.

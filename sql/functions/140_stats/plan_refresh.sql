@@ -49,7 +49,8 @@ BEGIN
         SELECT q.id, s.counted_at,
             -- Storing the counts of a queue costs about as much as reading ten rows.
             (10 + coalesce(s.child_count + s.dead_letter_messages, 0) + coalesce(g.cursors, 0))::float8 AS size,
-            (c.id IS NOT NULL OR s.outdated
+            -- An earlier release did not store the size.
+            (c.id IS NOT NULL OR s.outdated OR s.size_bytes IS NULL
                 OR s.pushed_per_second + s.ingested_per_second + s.processed_per_second > 0) IS TRUE AS changed
         FROM queen.queues q
         LEFT JOIN queen.stats s ON s.queue_id = q.id

@@ -61,6 +61,7 @@ BEGIN
     UPDATE queen.stats s
     SET child_count = c.partitions,
         total_messages = c.total,
+        size_bytes = c.size_bytes,
         pending_messages = c.pending,
         processing_messages = c.processing,
         completed_messages = c.completed,

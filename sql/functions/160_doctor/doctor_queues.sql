@@ -15,7 +15,7 @@ SET enable_mergejoin = off
 SET work_mem = '32MB' AS $$
     SELECT
         'stuck group', 'warning', format('group %s on %s', g.consumer_group, queen._queue_label(g.queue)),
-        format('idle since %s; it keeps %s of %s from being deleted as consumed. Restart or delete the group',
+        format('inactive since %s; it keeps %s of %s from being deleted as consumed. Restart or delete the group',
             queen._utc(g.active_at), queen._pluralize(g.behind, 'message'),
             queen._pluralize(g.partitions, 'partition')),
         format('SELECT queen.delete_consumer_group_v1(%L, %L%s);', g.consumer_group, (g.queue).name,
@@ -23,7 +23,9 @@ SET work_mem = '32MB' AS $$
     FROM (
         SELECT
             q.id, q AS queue, p.consumer_group, q.group_idle_seconds,
-            count(*) AS partitions, sum(h.head_offset - greatest(p.committed, h.log_start - 1)) AS behind,
+            count(*) AS partitions,
+            sum(queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, greatest(p.committed, h.log_start - 1)))
+                AS behind,
             coalesce(min(a.last_active_at), max(greatest(c.created_at, c.lease_acquired_at))) AS active_at,
             greatest(max(c.lease_expires_at), min(a.leased_until)) AS leased_until
         FROM queen.queues q
@@ -37,7 +39,7 @@ SET work_mem = '32MB' AS $$
             GROUP BY x.queue_id, x.consumer_group
         ) a ON a.queue_id = q.id AND a.consumer_group = p.consumer_group
         WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
-          AND q.retention_enabled AND q.completed_retention_seconds > 0 AND q.cleanup_policy <> 'compact'
+          AND queen._deletes_completed(q)
           AND h.oldest_live_at < clock_timestamp() - q.completed_retention_seconds * interval '1 s'
           AND p.committed < h.head_offset
           AND CASE WHEN a.last_active_at >= clock_timestamp() - p_stuck THEN false ELSE

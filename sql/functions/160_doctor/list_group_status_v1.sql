@@ -1,5 +1,5 @@
 /*
- * Returns the current lag of each consumer group, as in group_status, optionally for one queue. Includes every group
+ * Returns the current state of each consumer group, as in group_status, optionally for one queue. Includes every group
  * that has a subscription or a cursor, even one left by a single pop.
  *
  * Isolation: any; one statement.
@@ -19,7 +19,8 @@ SET jit = off AS $$
         q.name, g.consumer_group,
         g.partitions, g.lagging_partitions, g.lag,
         g.oldest_pending_at, queen._age_seconds(g.oldest_pending_at), g.leases, g.consumed,
-        a.last_active_at, m.subscription_mode, q.id
+        a.last_active_at, m.subscription_mode, q.id,
+        (SELECT s.state FROM queen._group_state(g, statement_timestamp()) s), g.lag
     FROM queen.queues q
     JOIN queen._count_groups(queen._tenant(p_tenant_id), statement_timestamp()) g ON g.queue_id = q.id
     LEFT JOIN (
@@ -33,5 +34,5 @@ SET jit = off AS $$
     ORDER BY q.name, g.consumer_group
 $$;
 COMMENT ON FUNCTION queen.list_group_status_v1(text, uuid) IS
-'Returns the current lag of each consumer group, as in group_status, optionally for one queue.';
+'Returns the current state of each consumer group, as in group_status, optionally for one queue.';
 REVOKE ALL ON FUNCTION queen.list_group_status_v1(text, uuid) FROM PUBLIC;

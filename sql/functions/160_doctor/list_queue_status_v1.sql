@@ -2,7 +2,7 @@
  * Returns the current counts of each queue, as in queue_status. Rates and retained bytes come from queen.stats.
  *
  * Isolation: any; one statement.
- * Bounds:    as _partition_counts.
+ * Bounds:    as _partition_counts and _held_by.
  * Raises:    QN403 if the session may not act for the given tenant.
  */
 CREATE OR REPLACE FUNCTION queen.list_queue_status_v1(
@@ -14,14 +14,19 @@ LANGUAGE sql VOLATILE SECURITY DEFINER
 SET enable_nestloop = off
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off AS $$
+    WITH chosen AS NOT MATERIALIZED (
+        SELECT q.*, q AS queue FROM queen.queues q
+        WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL
+          AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
+    )
     SELECT
         q.name, coalesce(q.namespace, ''), coalesce(q.task, ''),
         coalesce(s.partitions, 0), coalesce(s.messages, 0), coalesce(s.pending, 0), coalesce(s.processing, 0),
         coalesce(s.pending - s.processing, 0), coalesce(s.completed, 0), coalesce(s.dead_letters, 0),
         s.oldest_pending_at, queen._age_seconds(s.oldest_pending_at), s.newest_message_at, coalesce(s.size_bytes, 0),
         coalesce(c.retained_bytes, 0), coalesce(c.ingested_per_second, 0), coalesce(c.processed_per_second, 0),
-        c.last_computed_at, q.created_at, q.id
-    FROM queen.queues q
+        c.last_computed_at, q.created_at, q.id, h.consumer_group, coalesce(h.messages, 0)
+    FROM chosen q
     LEFT JOIN (
         SELECT
             p.queue_id, count(*) AS partitions,
@@ -33,8 +38,7 @@ SET jit = off AS $$
         GROUP BY p.queue_id
     ) s ON s.queue_id = q.id
     LEFT JOIN queen.stats c ON c.stat_type = 'queue' AND c.stat_key = q.id::text COLLATE "C"
-    WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL
-      AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")
+    LEFT JOIN queen._held_by(ARRAY(SELECT x.queue FROM chosen x), true) h ON h.queue_id = q.id
     ORDER BY q.name
 $$;
 COMMENT ON FUNCTION queen.list_queue_status_v1(text, uuid) IS

@@ -16,8 +16,9 @@ COMMENT ON COLUMN queen.queue_status.partitions IS 'Number of partitions.';
 COMMENT ON COLUMN queen.queue_status.messages IS 'Number of retained messages.';
 COMMENT ON COLUMN queen.queue_status.pending IS
 'Messages not yet consumed by the slowest named group, including those being processed. Consumers without a group '
-'count only in partitions where no named group has a cursor.';
-COMMENT ON COLUMN queen.queue_status.processing IS 'Pending messages under an active lease.';
+'count only in partitions that no named group reads.';
+COMMENT ON COLUMN queen.queue_status.processing IS
+'Messages under an active lease, counted once for each group; at most pending.';
 COMMENT ON COLUMN queen.queue_status.ready IS 'pending minus processing.';
 COMMENT ON COLUMN queen.queue_status.completed IS
 'messages minus pending and dead_letters, at least 0. This is not a count of acks.';
@@ -28,9 +29,10 @@ COMMENT ON COLUMN queen.queue_status.lag_seconds IS 'Whole seconds since oldest_
 COMMENT ON COLUMN queen.queue_status.newest_message_at IS
 'Time when the newest retained message was stored; null if there is none.';
 COMMENT ON COLUMN queen.queue_status.size_bytes IS
-'Uncompressed size of the retained messages: payloads, transaction ids and keys.';
+'Size of the retained messages as pushed: payloads, transaction ids and keys.';
 COMMENT ON COLUMN queen.queue_status.retained_bytes IS
-'Compressed size of the stored payloads as last measured; 0 before the first measurement.';
+'Stored size: the space that the payloads take, after compression and with a header per segment. As last measured; 0 '
+'before the first measurement.';
 COMMENT ON COLUMN queen.queue_status.ingested_per_second IS
 'Increase in messages per second between the last two statistics refreshes.';
 COMMENT ON COLUMN queen.queue_status.processed_per_second IS
@@ -38,6 +40,10 @@ COMMENT ON COLUMN queen.queue_status.processed_per_second IS
 COMMENT ON COLUMN queen.queue_status.rates_at IS 'Time of the last statistics refresh; null before the first.';
 COMMENT ON COLUMN queen.queue_status.created_at IS 'When the queue was created.';
 COMMENT ON COLUMN queen.queue_status.queue_id IS 'Id of the queue.';
+COMMENT ON COLUMN queen.queue_status.held_by IS
+'The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can '
+'be __QUEUE_MODE__, which pending leaves out beside named groups.';
+COMMENT ON COLUMN queen.queue_status.held_messages IS 'Messages pending for the group in held_by.';
 
 CREATE OR REPLACE VIEW queen.group_status AS
 SELECT s.* FROM queen.list_group_status_v1() s;
@@ -47,8 +53,7 @@ COMMENT ON COLUMN queen.group_status.consumer_group IS
 'Name of the group, or __QUEUE_MODE__ for consumers without a group.';
 COMMENT ON COLUMN queen.group_status.partitions IS 'Partitions in which the group has a cursor.';
 COMMENT ON COLUMN queen.group_status.partitions_behind IS 'Partitions with messages pending for the group.';
-COMMENT ON COLUMN queen.group_status.behind IS
-'Messages pending for the group, including those in partitions that it has not read yet.';
+COMMENT ON COLUMN queen.group_status.behind IS 'The same as pending.';
 COMMENT ON COLUMN queen.group_status.oldest_pending_at IS
 'Time when the oldest pending message was stored; null if there is none.';
 COMMENT ON COLUMN queen.group_status.lag_seconds IS 'Whole seconds since oldest_pending_at; 0 if nothing is pending.';
@@ -59,6 +64,9 @@ COMMENT ON COLUMN queen.group_status.last_active_at IS
 COMMENT ON COLUMN queen.group_status.subscription_mode IS
 'Subscription mode: all, new or timestamp; null if the group is not registered.';
 COMMENT ON COLUMN queen.group_status.queue_id IS 'Id of the queue.';
+COMMENT ON COLUMN queen.group_status.group_state IS 'stuck, lagging, behind or up_to_date.';
+COMMENT ON COLUMN queen.group_status.pending IS
+'Messages that the group has not completed, including those in partitions that it has not read yet.';
 
 CREATE OR REPLACE VIEW queen.partition_status AS
 SELECT s.* FROM queen.list_partition_status_v1() s;
@@ -71,7 +79,8 @@ COMMENT ON COLUMN queen.partition_status.head_offset IS 'Last assigned offset; -
 COMMENT ON COLUMN queen.partition_status.messages IS 'Number of retained messages.';
 COMMENT ON COLUMN queen.partition_status.pending IS
 'Messages not yet consumed by the slowest named group, including those being processed.';
-COMMENT ON COLUMN queen.partition_status.processing IS 'Pending messages under an active lease.';
+COMMENT ON COLUMN queen.partition_status.processing IS
+'Messages under an active lease, counted once for each group; at most pending.';
 COMMENT ON COLUMN queen.partition_status.ready IS 'pending minus processing.';
 COMMENT ON COLUMN queen.partition_status.completed IS
 'messages minus pending and dead_letters, at least 0. This is not a count of acks.';
@@ -83,7 +92,7 @@ COMMENT ON COLUMN queen.partition_status.lag_seconds IS
 COMMENT ON COLUMN queen.partition_status.newest_message_at IS
 'Time when the newest retained message was stored; null if there is none.';
 COMMENT ON COLUMN queen.partition_status.size_bytes IS
-'Uncompressed size of the retained messages: payloads, transaction ids and keys.';
+'Size of the retained messages as pushed: payloads, transaction ids and keys.';
 COMMENT ON COLUMN queen.partition_status.last_write_at IS
 'Time of the last push in whole seconds; can lag by up to one second.';
 COMMENT ON COLUMN queen.partition_status.settled IS
@@ -112,7 +121,7 @@ COMMENT ON COLUMN queen.retention_status.dead_letter_retention_seconds IS
 'Age at which dead letters are deleted; 0 keeps them indefinitely.';
 COMMENT ON COLUMN queen.retention_status.messages IS 'Number of retained messages.';
 COMMENT ON COLUMN queen.retention_status.size_bytes IS
-'Uncompressed size of the retained messages: payloads, transaction ids and keys.';
+'Size of the retained messages as pushed: payloads, transaction ids and keys.';
 COMMENT ON COLUMN queen.retention_status.oldest_message_at IS
 'Time when the oldest retained segment was stored; null if the queue is empty.';
 COMMENT ON COLUMN queen.retention_status.oldest_age_seconds IS

@@ -799,12 +799,19 @@ type BrowsedMessage struct {
 	QueuePath string `json:"queuePath"`
 
 	// QueueStatus Status for consumers without a group.
-	QueueStatus   BrowsedMessageQueueStatus `json:"queueStatus"`
-	Segment       SegmentPlace              `json:"segment"`
-	Status        BrowsedMessageStatus      `json:"status"`
-	Task          string                    `json:"task"`
-	TraceID       *string                   `json:"traceId"`
-	TransactionID *string                   `json:"transactionId"`
+	QueueStatus BrowsedMessageQueueStatus `json:"queueStatus"`
+	Segment     SegmentPlace              `json:"segment"`
+
+	// State pending, processing, completed or dead_letter, for the requested group or as the queue's counts define them.
+	//
+	// Example: pending
+	State *string `json:"state,omitempty"`
+
+	// Status dead_letter if any group has a dead letter, otherwise the status for consumers without a group.
+	Status        BrowsedMessageStatus `json:"status"`
+	Task          string               `json:"task"`
+	TraceID       *string              `json:"traceId"`
+	TransactionID *string              `json:"transactionId"`
 
 	// TxnHash Hash of the transactionId in its partition.
 	//
@@ -815,7 +822,7 @@ type BrowsedMessage struct {
 // BrowsedMessageQueueStatus Status for consumers without a group.
 type BrowsedMessageQueueStatus string
 
-// BrowsedMessageStatus defines model for BrowsedMessage.Status.
+// BrowsedMessageStatus dead_letter if any group has a dead letter, otherwise the status for consumers without a group.
 type BrowsedMessageStatus string
 
 // BufferStats defines model for BufferStats.
@@ -1134,6 +1141,11 @@ type ConsumedQueue struct {
 type ConsumerGroup struct {
 	Conflation bool `json:"conflation"`
 
+	// GroupState stuck, lagging, behind or up_to_date. Later versions may add states.
+	//
+	// Example: behind
+	GroupState *string `json:"groupState,omitempty"`
+
 	// MaxTimeLag Seconds since the oldest of them was stored.
 	//
 	// Example: 12
@@ -1158,7 +1170,7 @@ type ConsumerGroup struct {
 	// QueueName Example: orders
 	QueueName string `json:"queueName"`
 
-	// State Lagging: more than 300 seconds behind. Dead: not behind, and it never finished a message.
+	// State The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
 	State   ConsumerGroupState   `json:"state"`
 	Storage ConsumerGroupStorage `json:"storage"`
 
@@ -1184,7 +1196,7 @@ type ConsumerGroup struct {
 	TotalLag int64 `json:"totalLag"`
 }
 
-// ConsumerGroupState Lagging: more than 300 seconds behind. Dead: not behind, and it never finished a message.
+// ConsumerGroupState The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
 type ConsumerGroupState string
 
 // ConsumerGroupStorage defines model for ConsumerGroup.Storage.
@@ -1728,10 +1740,20 @@ type GroupStats struct {
 	// CountedAt Time of the counts. If null, the group has not been counted yet and they are 0.
 	CountedAt *time.Time `json:"countedAt"`
 
-	// Lag Messages that the group has not consumed.
+	// GroupState stuck, lagging, behind or up_to_date; null until the group is counted. Later versions may add states.
+	//
+	// Example: behind
+	GroupState *string `json:"groupState,omitempty"`
+
+	// Lag The same as pending.
 	//
 	// Example: 310
 	Lag int64 `json:"lag"`
+
+	// LagSeconds Age of the oldest pending message at countedAt; 0 if there is none.
+	//
+	// Example: 12
+	LagSeconds *int64 `json:"lagSeconds,omitempty"`
 
 	// LaggingPartitions Example: 2
 	LaggingPartitions int64      `json:"laggingPartitions"`
@@ -1742,13 +1764,18 @@ type GroupStats struct {
 	// Example: 1
 	Leases int64 `json:"leases"`
 
-	// OldestPendingAt When the oldest of them was stored.
+	// OldestPendingAt When the oldest pending message was stored.
 	OldestPendingAt *time.Time `json:"oldestPendingAt"`
 
 	// Partitions Partitions in which the group has a cursor.
 	//
 	// Example: 8
 	Partitions int64 `json:"partitions"`
+
+	// Pending Messages that the group has not completed.
+	//
+	// Example: 310
+	Pending *int64 `json:"pending,omitempty"`
 
 	// Queue Example: orders
 	Queue string `json:"queue"`
@@ -2296,6 +2323,11 @@ type MessageConsumer struct {
 
 	// Name Example: billing
 	Name string `json:"name"`
+
+	// State pending, processing, completed or dead_letter.
+	//
+	// Example: pending
+	State *string `json:"state,omitempty"`
 }
 
 // MessageDetail defines model for MessageDetail.
@@ -2332,16 +2364,23 @@ type MessageDetail struct {
 	QueuePath string `json:"queuePath"`
 
 	// RetryCount Failed attempts before it became a dead letter, else 0.
-	RetryCount int32               `json:"retryCount"`
-	Status     MessageDetailStatus `json:"status"`
-	Task       string              `json:"task"`
-	TraceID    *string             `json:"traceId"`
+	RetryCount int32 `json:"retryCount"`
+
+	// State pending, processing, completed or dead_letter, as the queue's counts define them.
+	//
+	// Example: pending
+	State *string `json:"state,omitempty"`
+
+	// Status dead_letter if any group has a dead letter, otherwise the status for consumers without a group.
+	Status  MessageDetailStatus `json:"status"`
+	Task    string              `json:"task"`
+	TraceID *string             `json:"traceId"`
 
 	// TransactionID Example: order-4711
 	TransactionID string `json:"transactionId"`
 }
 
-// MessageDetailStatus defines model for MessageDetail.Status.
+// MessageDetailStatus dead_letter if any group has a dead letter, otherwise the status for consumers without a group.
 type MessageDetailStatus string
 
 // MessageList defines model for MessageList.
@@ -2691,7 +2730,7 @@ type PartitionPage struct {
 
 // PartitionState defines model for PartitionState.
 type PartitionState struct {
-	// ConsumerGroup The group that the remaining fields describe: the requested or the slowest one. Null if no group has read the partition.
+	// ConsumerGroup The group that the remaining fields describe: the requested or the slowest one. Null if no group reads the partition.
 	//
 	// Example: billing
 	ConsumerGroup *string `json:"consumerGroup"`
@@ -2717,10 +2756,15 @@ type PartitionState struct {
 	HeadOffset int64              `json:"headOffset"`
 	ID         openapi_types.UUID `json:"id"`
 
-	// Lag Messages that the group has not consumed.
+	// Lag The same as pending.
 	//
 	// Example: 310
-	Lag        int64      `json:"lag"`
+	Lag int64 `json:"lag"`
+
+	// LagSeconds Age of the oldest pending message; 0 if there is none.
+	//
+	// Example: 12
+	LagSeconds *int64     `json:"lagSeconds,omitempty"`
 	LastPushAt *time.Time `json:"lastPushAt"`
 
 	// LeaseExpiresAt Null without an active lease.
@@ -2747,13 +2791,21 @@ type PartitionState struct {
 	// OldestPendingAt When the next message was stored.
 	OldestPendingAt *time.Time `json:"oldestPendingAt"`
 
+	// Pending Messages that the group has not completed.
+	//
+	// Example: 310
+	Pending *int64 `json:"pending,omitempty"`
+
 	// RetryAt End of the current retry back-off.
 	RetryAt *time.Time `json:"retryAt"`
 
-	// SizeBytes Uncompressed size of the retained messages.
+	// SizeBytes Size of the retained messages as pushed: payloads, transaction ids and keys.
 	//
 	// Example: 194883
 	SizeBytes int64 `json:"sizeBytes"`
+
+	// Stuck Whether the next message has been delivered five times or more.
+	Stuck *bool `json:"stuck,omitempty"`
 }
 
 // PartitionStatus defines model for PartitionStatus.
@@ -3053,7 +3105,7 @@ type QueueCounts struct {
 	// Example: 310
 	Pending int64 `json:"pending"`
 
-	// Processing Messages under a live lease.
+	// Processing Messages under an active lease, counted once for each group; at most pending.
 	//
 	// Example: 24
 	Processing int64 `json:"processing"`
@@ -3102,7 +3154,7 @@ type QueueDepth struct {
 	// Example: 310
 	Pending int64 `json:"pending"`
 
-	// Processing Messages under a live lease.
+	// Processing Messages under an active lease, counted once for each group; at most pending.
 	//
 	// Example: 24
 	Processing int64 `json:"processing"`
@@ -3121,8 +3173,21 @@ type QueueDetail struct {
 	// CreatedAt Example: 2026-07-30T09:12:44.011Z
 	CreatedAt time.Time `json:"createdAt"`
 
+	// HeldBy The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
+	HeldBy *string `json:"heldBy,omitempty"`
+
+	// HeldMessages Messages pending for that group.
+	//
+	// Example: 0
+	HeldMessages *int64 `json:"heldMessages,omitempty"`
+
 	// ID Example: 0198c0de-0000-7000-8000-000000000001
 	ID openapi_types.UUID `json:"id"`
+
+	// LagSeconds Age of the oldest pending message; 0 if there is none.
+	//
+	// Example: 12
+	LagSeconds *int64 `json:"lagSeconds,omitempty"`
 
 	// Name Example: orders
 	Name string `json:"name"`
@@ -3134,11 +3199,16 @@ type QueueDetail struct {
 	// Partitions By name.
 	Partitions []QueuePartition `json:"partitions"`
 
-	// RetainedBytes Compressed bytes of the payloads kept.
+	// RetainedBytes Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment.
 	//
 	// Example: 194883
 	RetainedBytes int64         `json:"retainedBytes"`
 	Segments      QueueSegments `json:"segments"`
+
+	// SizeBytes Size of the retained messages as pushed: payloads, transaction ids and keys.
+	//
+	// Example: 410233
+	SizeBytes *int64 `json:"sizeBytes,omitempty"`
 
 	// Task Example: invoice
 	Task   string      `json:"task"`
@@ -3629,6 +3699,19 @@ type QueueStats struct {
 	// Groups Example: 2
 	Groups int64 `json:"groups"`
 
+	// HeldBy The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
+	HeldBy *string `json:"heldBy,omitempty"`
+
+	// HeldMessages Messages pending for that group.
+	//
+	// Example: 0
+	HeldMessages *int64 `json:"heldMessages,omitempty"`
+
+	// LagSeconds Age of the oldest pending message at countedAt; 0 if there is none.
+	//
+	// Example: 12
+	LagSeconds *int64 `json:"lagSeconds,omitempty"`
+
 	// Messages Retained messages, consumed or not.
 	//
 	// Example: 12904
@@ -3651,7 +3734,7 @@ type QueueStats struct {
 	// Example: 310
 	Pending int64 `json:"pending"`
 
-	// Processing Messages under an active lease.
+	// Processing Messages under an active lease, counted once for each group; at most pending.
 	//
 	// Example: 24
 	Processing int64 `json:"processing"`
@@ -3661,12 +3744,17 @@ type QueueStats struct {
 	// Example: 41.5
 	PushedPerSecond float64 `json:"pushedPerSecond"`
 
-	// RetainedBytes Compressed size of the payloads; null until it is measured.
+	// RetainedBytes Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment. Null until it is measured.
 	//
 	// Example: 194883
 	RetainedBytes *int64 `json:"retainedBytes"`
 
-	// SlowestGroup The group with the largest lag; null if none lags.
+	// SizeBytes Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted.
+	//
+	// Example: 410233
+	SizeBytes *int64 `json:"sizeBytes,omitempty"`
+
+	// SlowestGroup Of the groups that count toward pending, the one with the most pending messages; null if there is none.
 	//
 	// Example: billing
 	SlowestGroup *string `json:"slowestGroup"`
@@ -3760,6 +3848,14 @@ type QueueSummary struct {
 	// CreatedAt Example: 2026-07-30T09:12:44.011Z
 	CreatedAt time.Time `json:"createdAt"`
 
+	// HeldBy The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
+	HeldBy *string `json:"heldBy,omitempty"`
+
+	// HeldMessages Messages pending for that group.
+	//
+	// Example: 0
+	HeldMessages *int64 `json:"heldMessages,omitempty"`
+
 	// ID Example: 0198c0de-0000-7000-8000-000000000001
 	ID       openapi_types.UUID `json:"id"`
 	Messages QueueTotalsList    `json:"messages"`
@@ -3773,13 +3869,18 @@ type QueueSummary struct {
 	// Partitions Example: 8
 	Partitions int64 `json:"partitions"`
 
-	// RetainedBytes Compressed bytes of the payloads kept, as last measured.
+	// RetainedBytes Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment. As last measured; 0 before that.
 	//
 	// Example: 194883
 	RetainedBytes int64         `json:"retainedBytes"`
 	Segments      QueueSegments `json:"segments"`
 
-	// StatsAge Seconds since pending and processing were counted; -1 if they have not been.
+	// SizeBytes Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted.
+	//
+	// Example: 410233
+	SizeBytes *int64 `json:"sizeBytes,omitempty"`
+
+	// StatsAge Seconds since pending, processing, sizeBytes and heldMessages were counted; -1 if they have not been.
 	//
 	// Example: 4
 	StatsAge *int64 `json:"statsAge,omitempty"`
@@ -3795,7 +3896,7 @@ type QueueTotalsList struct {
 	// Example: 310
 	Pending int64 `json:"pending"`
 
-	// Processing Messages under a live lease.
+	// Processing Messages under an active lease, counted once for each group; at most pending.
 	//
 	// Example: 24
 	Processing int64 `json:"processing"`
@@ -4260,7 +4361,7 @@ type RetentionStatus struct {
 	// Queue Example: orders
 	Queue string `json:"queue"`
 
-	// SizeBytes Uncompressed size of the retained messages.
+	// SizeBytes Size of the retained messages as pushed: payloads, transaction ids and keys.
 	//
 	// Example: 194883
 	SizeBytes int64 `json:"sizeBytes"`
@@ -6202,7 +6303,7 @@ type ListMessagesParams struct {
 	// Task Only of queues with this label.
 	Task *string `form:"task,omitempty" json:"task,omitempty"`
 
-	// Status Only with this status: pending, processing, completed or dead_letter.
+	// Status Only with this status for consumers without a group: pending, processing, completed or dead_letter.
 	Status *string `form:"status,omitempty" json:"status,omitempty"`
 
 	// From Stored at or after this time; an hour ago by default.
@@ -6216,6 +6317,12 @@ type ListMessagesParams struct {
 
 	// Offset Number of rows to skip.
 	Offset *int32 `form:"offset,omitempty" json:"offset,omitempty"`
+
+	// ConsumerGroup Only of partitions that this group reads; state then refers to it.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+
+	// State Only with this state: pending, processing, completed or dead_letter.
+	State *string `form:"state,omitempty" json:"state,omitempty"`
 }
 
 // GetLatestParams defines parameters for GetLatest.
@@ -6433,7 +6540,7 @@ type ListPartitionsParams struct {
 	// Prefix Only names that start with this text.
 	Prefix *string `form:"prefix,omitempty" json:"prefix,omitempty"`
 
-	// Sort name, or largest first by lag or age.
+	// Sort name, or largest first by pending or age (the lag). lag is the same as pending.
 	Sort *string `form:"sort,omitempty" json:"sort,omitempty"`
 
 	// Limit Page size.
@@ -6463,7 +6570,7 @@ type ListGroupStatsParams struct {
 	// Search Only group or queue names that contain this text, in any case.
 	Search *string `form:"search,omitempty" json:"search,omitempty"`
 
-	// Sort name, or largest first by lag or age.
+	// Sort name; state (worst first); or largest first by pending or age (the lag). lag is the same as pending.
 	Sort *string `form:"sort,omitempty" json:"sort,omitempty"`
 
 	// Limit Page size.
@@ -6490,7 +6597,7 @@ type ListQueueStatsParams struct {
 	// Search Only names that contain this text, in any case.
 	Search *string `form:"search,omitempty" json:"search,omitempty"`
 
-	// Sort name, or largest first by pending, age, deadLetters or bytes.
+	// Sort name, or largest first by pending, age (the lag), deadLetters, size or bytes (the stored size).
 	Sort *string `form:"sort,omitempty" json:"sort,omitempty"`
 
 	// Limit Page size.
@@ -7692,7 +7799,7 @@ type ClientInterface interface {
 
 	// ListPartitions List partitions with a group's position
 	//
-	// The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.
+	// The counts are current. Any order but name reads all matching partitions and returns only those with pending messages.
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue}/partitions (the `ListPartitions` operationId).
 	ListPartitions(ctx context.Context, queue string, params *ListPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -7732,7 +7839,7 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/sinks (the `ListSinks` operationId).
 	ListSinks(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListGroupStats Search and sort consumer groups by their stored lag
+	// ListGroupStats Search and sort consumer groups by their stored counts
 	//
 	// Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
 	//
@@ -9516,7 +9623,7 @@ func (c *Client) ListQueueOptions(ctx context.Context, queue string, reqEditors 
 
 // ListPartitions List partitions with a group's position
 //
-// The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.
+// The counts are current. Any order but name reads all matching partitions and returns only those with pending messages.
 //
 // Corresponds with GET /api/v1/resources/queues/{queue}/partitions (the `ListPartitions` operationId).
 func (c *Client) ListPartitions(ctx context.Context, queue string, params *ListPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -9616,7 +9723,7 @@ func (c *Client) ListSinks(ctx context.Context, reqEditors ...RequestEditorFn) (
 	return c.Client.Do(req)
 }
 
-// ListGroupStats Search and sort consumer groups by their stored lag
+// ListGroupStats Search and sort consumer groups by their stored counts
 //
 // Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
 //
@@ -13047,6 +13154,30 @@ func NewListMessagesRequest(server string, params *ListMessagesParams) (*http.Re
 		if params.Offset != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "offset", *params.Offset, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.State != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "state", *params.State, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -17602,7 +17733,7 @@ type ClientWithResponsesInterface interface {
 
 	// ListPartitionsWithResponse List partitions with a group's position
 	//
-	// The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.
+	// The counts are current. Any order but name reads all matching partitions and returns only those with pending messages.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -17654,7 +17785,7 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/sinks (the `ListSinks` operationId).
 	ListSinksWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListSinksReply, error)
 
-	// ListGroupStatsWithResponse Search and sort consumer groups by their stored lag
+	// ListGroupStatsWithResponse Search and sort consumer groups by their stored counts
 	//
 	// Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
 	//
@@ -29896,7 +30027,7 @@ func (c *ClientWithResponses) ListQueueOptionsWithResponse(ctx context.Context, 
 
 // ListPartitionsWithResponse List partitions with a group's position
 //
-// The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.
+// The counts are current. Any order but name reads all matching partitions and returns only those with pending messages.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -29984,7 +30115,7 @@ func (c *ClientWithResponses) ListSinksWithResponse(ctx context.Context, reqEdit
 	return ParseListSinksReply(rsp)
 }
 
-// ListGroupStatsWithResponse Search and sort consumer groups by their stored lag
+// ListGroupStatsWithResponse Search and sort consumer groups by their stored counts
 //
 // Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
 //

@@ -742,7 +742,7 @@ export const listQueueOptions = <ThrowOnError extends boolean = false>(options: 
 /**
  * List partitions with a group's position
  *
- * The counts are current. Sorting by lag or age reads all matching partitions and returns only those that lag.
+ * The counts are current. Any order but name reads all matching partitions and returns only those with pending messages.
  */
 export const listPartitions = <ThrowOnError extends boolean = false>(options: Options<ListPartitionsData, ThrowOnError>): RequestResult<ListPartitionsResponses, ListPartitionsErrors, ThrowOnError> => (options.client ?? client).get<ListPartitionsResponses, ListPartitionsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -806,7 +806,7 @@ export const listSinks = <ThrowOnError extends boolean = false>(options?: Option
 });
 
 /**
- * Search and sort consumer groups by their stored lag
+ * Search and sort consumer groups by their stored counts
  *
  * Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
  */

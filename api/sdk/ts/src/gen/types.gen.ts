@@ -152,6 +152,13 @@ export type BrowsedMessage = {
      */
     queueStatus: 'pending' | 'processing' | 'completed';
     segment: SegmentPlace;
+    /**
+     * pending, processing, completed or dead_letter, for the requested group or as the queue's counts define them.
+     */
+    state?: string;
+    /**
+     * dead_letter if any group has a dead letter, otherwise the status for consumers without a group.
+     */
     status: 'pending' | 'processing' | 'completed' | 'dead_letter';
     task: string;
     traceId: string | null;
@@ -477,6 +484,10 @@ export type ConsumedQueue = {
 export type ConsumerGroup = {
     conflation: boolean;
     /**
+     * stuck, lagging, behind or up_to_date. Later versions may add states.
+     */
+    groupState?: string;
+    /**
      * Seconds since the oldest of them was stored.
      */
     maxTimeLag: number;
@@ -492,7 +503,7 @@ export type ConsumerGroup = {
     partitionsWithLag: number;
     queueName: string;
     /**
-     * Lagging: more than 300 seconds behind. Dead: not behind, and it never finished a message.
+     * The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
      */
     state: 'Stable' | 'Lagging' | 'Dead';
     storage: 'segments';
@@ -1002,9 +1013,17 @@ export type GroupStats = {
      */
     countedAt: string | null;
     /**
-     * Messages that the group has not consumed.
+     * stuck, lagging, behind or up_to_date; null until the group is counted. Later versions may add states.
+     */
+    groupState?: string | null;
+    /**
+     * The same as pending.
      */
     lag: number;
+    /**
+     * Age of the oldest pending message at countedAt; 0 if there is none.
+     */
+    lagSeconds?: number;
     laggingPartitions: number;
     lastActiveAt: string | null;
     /**
@@ -1012,13 +1031,17 @@ export type GroupStats = {
      */
     leases: number;
     /**
-     * When the oldest of them was stored.
+     * When the oldest pending message was stored.
      */
     oldestPendingAt: string | null;
     /**
      * Partitions in which the group has a cursor.
      */
     partitions: number;
+    /**
+     * Messages that the group has not completed.
+     */
+    pending?: number;
     queue: string;
     /**
      * Partitions whose next message has been delivered five times or more.
@@ -1559,6 +1582,10 @@ export type MessageConsumer = {
      */
     leaseExpiresAt: string | null;
     name: string;
+    /**
+     * pending, processing, completed or dead_letter.
+     */
+    state?: string;
 };
 
 export type MessageDetail = {
@@ -1594,6 +1621,13 @@ export type MessageDetail = {
      * Failed attempts before it became a dead letter, else 0.
      */
     retryCount: number;
+    /**
+     * pending, processing, completed or dead_letter, as the queue's counts define them.
+     */
+    state?: string;
+    /**
+     * dead_letter if any group has a dead letter, otherwise the status for consumers without a group.
+     */
     status: 'pending' | 'processing' | 'completed' | 'dead_letter';
     task: string;
     traceId: string | null;
@@ -1881,7 +1915,7 @@ export type PartitionPage = {
 
 export type PartitionState = {
     /**
-     * The group that the remaining fields describe: the requested or the slowest one. Null if no group has read the partition.
+     * The group that the remaining fields describe: the requested or the slowest one. Null if no group reads the partition.
      */
     consumerGroup: string | null;
     /**
@@ -1902,9 +1936,13 @@ export type PartitionState = {
     headOffset: number;
     id: string;
     /**
-     * Messages that the group has not consumed.
+     * The same as pending.
      */
     lag: number;
+    /**
+     * Age of the oldest pending message; 0 if there is none.
+     */
+    lagSeconds?: number;
     lastPushAt: string | null;
     /**
      * Null without an active lease.
@@ -1928,13 +1966,21 @@ export type PartitionState = {
      */
     oldestPendingAt: string | null;
     /**
+     * Messages that the group has not completed.
+     */
+    pending?: number;
+    /**
      * End of the current retry back-off.
      */
     retryAt: string | null;
     /**
-     * Uncompressed size of the retained messages.
+     * Size of the retained messages as pushed: payloads, transaction ids and keys.
      */
     sizeBytes: number;
+    /**
+     * Whether the next message has been delivered five times or more.
+     */
+    stuck?: boolean;
 };
 
 export type PartitionStatus = {
@@ -2269,7 +2315,7 @@ export type QueueCounts = {
      */
     pending: number;
     /**
-     * Messages under a live lease.
+     * Messages under an active lease, counted once for each group; at most pending.
      */
     processing: number;
     /**
@@ -2312,7 +2358,7 @@ export type QueueDepth = {
      */
     pending: number;
     /**
-     * Messages under a live lease.
+     * Messages under an active lease, counted once for each group; at most pending.
      */
     processing: number;
     queue: string;
@@ -2324,7 +2370,19 @@ export type QueueDepth = {
 
 export type QueueDetail = {
     createdAt: string;
+    /**
+     * The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
+     */
+    heldBy?: string | null;
+    /**
+     * Messages pending for that group.
+     */
+    heldMessages?: number;
     id: string;
+    /**
+     * Age of the oldest pending message; 0 if there is none.
+     */
+    lagSeconds?: number;
     name: string;
     namespace: string;
     options: QueueOptions;
@@ -2333,10 +2391,14 @@ export type QueueDetail = {
      */
     partitions: Array<QueuePartition>;
     /**
-     * Compressed bytes of the payloads kept.
+     * Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment.
      */
     retainedBytes: number;
     segments: QueueSegments;
+    /**
+     * Size of the retained messages as pushed: payloads, transaction ids and keys.
+     */
+    sizeBytes?: number;
     task: string;
     totals: QueueCounts;
 };
@@ -2748,6 +2810,18 @@ export type QueueStats = {
     deadLetters: number;
     groups: number;
     /**
+     * The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
+     */
+    heldBy?: string | null;
+    /**
+     * Messages pending for that group.
+     */
+    heldMessages?: number;
+    /**
+     * Age of the oldest pending message at countedAt; 0 if there is none.
+     */
+    lagSeconds?: number;
+    /**
      * Retained messages, consumed or not.
      */
     messages: number;
@@ -2763,7 +2837,7 @@ export type QueueStats = {
      */
     pending: number;
     /**
-     * Messages under an active lease.
+     * Messages under an active lease, counted once for each group; at most pending.
      */
     processing: number;
     /**
@@ -2771,11 +2845,15 @@ export type QueueStats = {
      */
     pushedPerSecond: number;
     /**
-     * Compressed size of the payloads; null until it is measured.
+     * Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment. Null until it is measured.
      */
     retainedBytes: number | null;
     /**
-     * The group with the largest lag; null if none lags.
+     * Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted.
+     */
+    sizeBytes?: number | null;
+    /**
+     * Of the groups that count toward pending, the one with the most pending messages; null if there is none.
      */
     slowestGroup: string | null;
     task: string;
@@ -2841,18 +2919,30 @@ export type QueueStatusTotalsDoc = {
 
 export type QueueSummary = {
     createdAt: string;
+    /**
+     * The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
+     */
+    heldBy?: string | null;
+    /**
+     * Messages pending for that group.
+     */
+    heldMessages?: number;
     id: string;
     messages: QueueTotalsList;
     name: string;
     namespace: string;
     partitions: number;
     /**
-     * Compressed bytes of the payloads kept, as last measured.
+     * Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment. As last measured; 0 before that.
      */
     retainedBytes: number;
     segments: QueueSegments;
     /**
-     * Seconds since pending and processing were counted; -1 if they have not been.
+     * Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted.
+     */
+    sizeBytes?: number | null;
+    /**
+     * Seconds since pending, processing, sizeBytes and heldMessages were counted; -1 if they have not been.
      */
     statsAge?: number;
     task: string;
@@ -2864,7 +2954,7 @@ export type QueueTotalsList = {
      */
     pending: number;
     /**
-     * Messages under a live lease.
+     * Messages under an active lease, counted once for each group; at most pending.
      */
     processing: number;
     /**
@@ -3246,7 +3336,7 @@ export type RetentionStatus = {
     overdueSeconds: number;
     queue: string;
     /**
-     * Uncompressed size of the retained messages.
+     * Size of the retained messages as pushed: payloads, transaction ids and keys.
      */
     sizeBytes: number;
 };
@@ -7104,7 +7194,7 @@ export type ListMessagesData = {
          */
         task?: string;
         /**
-         * Only with this status: pending, processing, completed or dead_letter.
+         * Only with this status for consumers without a group: pending, processing, completed or dead_letter.
          */
         status?: string;
         /**
@@ -7123,6 +7213,14 @@ export type ListMessagesData = {
          * Number of rows to skip.
          */
         offset?: number;
+        /**
+         * Only of partitions that this group reads; state then refers to it.
+         */
+        consumerGroup?: string;
+        /**
+         * Only with this state: pending, processing, completed or dead_letter.
+         */
+        state?: string;
     };
     url: '/api/v1/messages';
 };
@@ -8481,7 +8579,7 @@ export type ListPartitionsData = {
          */
         prefix?: string;
         /**
-         * name, or largest first by lag or age.
+         * name, or largest first by pending or age (the lag). lag is the same as pending.
          */
         sort?: string;
         /**
@@ -8816,7 +8914,7 @@ export type ListGroupStatsData = {
          */
         search?: string;
         /**
-         * name, or largest first by lag or age.
+         * name; state (worst first); or largest first by pending or age (the lag). lag is the same as pending.
          */
         sort?: string;
         /**
@@ -8940,7 +9038,7 @@ export type ListQueueStatsData = {
          */
         search?: string;
         /**
-         * name, or largest first by pending, age, deadLetters or bytes.
+         * name, or largest first by pending, age (the lag), deadLetters, size or bytes (the stored size).
          */
         sort?: string;
         /**

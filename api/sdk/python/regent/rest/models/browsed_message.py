@@ -39,12 +39,15 @@ class BrowsedMessage:
         queue_path (str):
         queue_status (BrowsedMessageQueueStatus): Status for consumers without a group.
         segment (SegmentPlace):
-        status (BrowsedMessageStatus):
+        status (BrowsedMessageStatus): dead_letter if any group has a dead letter, otherwise the status for consumers
+            without a group.
         task (str):
         trace_id (None | str):
         transaction_id (None | str):
         txn_hash (str): Hash of the transactionId in its partition.
         is_encrypted (bool | Unset): Whether it is stored encrypted; absent when not.
+        state (str | Unset): pending, processing, completed or dead_letter, for the requested group or as the queue's
+            counts define them.
     """
 
     bus_status: BusStatus
@@ -68,6 +71,7 @@ class BrowsedMessage:
     transaction_id: None | str
     txn_hash: str
     is_encrypted: bool | Unset = UNSET
+    state: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -124,6 +128,8 @@ class BrowsedMessage:
 
         is_encrypted = self.is_encrypted
 
+        state = self.state
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -152,6 +158,8 @@ class BrowsedMessage:
         )
         if is_encrypted is not UNSET:
             field_dict["isEncrypted"] = is_encrypted
+        if state is not UNSET:
+            field_dict["state"] = state
 
         return field_dict
 
@@ -244,6 +252,8 @@ class BrowsedMessage:
 
         is_encrypted = d.pop("isEncrypted", UNSET)
 
+        state = d.pop("state", UNSET)
+
         browsed_message = cls(
             bus_status=bus_status,
             created_at=created_at,
@@ -266,6 +276,7 @@ class BrowsedMessage:
             transaction_id=transaction_id,
             txn_hash=txn_hash,
             is_encrypted=is_encrypted,
+            state=state,
         )
 
         browsed_message.additional_properties = d

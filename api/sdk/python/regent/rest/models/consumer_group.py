@@ -9,6 +9,7 @@ from attrs import field as _attrs_field
 
 from ..models.consumer_group_state import ConsumerGroupState
 from ..models.consumer_group_storage import ConsumerGroupStorage
+from ..types import UNSET, Unset
 
 T = TypeVar("T", bound="ConsumerGroup")
 
@@ -24,14 +25,15 @@ class ConsumerGroup:
         partition_cursors (int): Partitions that the group has a cursor on.
         partitions_with_lag (int):
         queue_name (str):
-        state (ConsumerGroupState): Lagging: more than 300 seconds behind. Dead: not behind, and it never finished a
-            message.
+        state (ConsumerGroupState): The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300
+            seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
         storage (ConsumerGroupStorage):
         subscription_created_at (datetime.datetime | None):
         subscription_mode (None | str): all, new or timestamp; null for a group that never popped from the whole queue.
         subscription_timestamp (datetime.datetime | None):
         topics (list[str]): The queue, as a list of one.
         total_lag (int): Messages that the group has not finished.
+        group_state (str | Unset): stuck, lagging, behind or up_to_date. Later versions may add states.
     """
 
     conflation: bool
@@ -48,6 +50,7 @@ class ConsumerGroup:
     subscription_timestamp: datetime.datetime | None
     topics: list[str]
     total_lag: int
+    group_state: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -88,6 +91,8 @@ class ConsumerGroup:
 
         total_lag = self.total_lag
 
+        group_state = self.group_state
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -108,6 +113,8 @@ class ConsumerGroup:
                 "totalLag": total_lag,
             }
         )
+        if group_state is not UNSET:
+            field_dict["groupState"] = group_state
 
         return field_dict
 
@@ -177,6 +184,8 @@ class ConsumerGroup:
 
         total_lag = d.pop("totalLag")
 
+        group_state = d.pop("groupState", UNSET)
+
         consumer_group = cls(
             conflation=conflation,
             max_time_lag=max_time_lag,
@@ -192,6 +201,7 @@ class ConsumerGroup:
             subscription_timestamp=subscription_timestamp,
             topics=topics,
             total_lag=total_lag,
+            group_state=group_state,
         )
 
         consumer_group.additional_properties = d

@@ -7,6 +7,8 @@ from typing import Any, TypeVar, cast
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="GroupStats")
 
 
@@ -18,15 +20,19 @@ class GroupStats:
         consumer_group (str): __QUEUE_MODE__ for consumers without a group.
         counted_at (datetime.datetime | None): Time of the counts. If null, the group has not been counted yet and they
             are 0.
-        lag (int): Messages that the group has not consumed.
+        lag (int): The same as pending.
         lagging_partitions (int):
         last_active_at (datetime.datetime | None):
         leases (int): Partitions under an active lease.
-        oldest_pending_at (datetime.datetime | None): When the oldest of them was stored.
+        oldest_pending_at (datetime.datetime | None): When the oldest pending message was stored.
         partitions (int): Partitions in which the group has a cursor.
         queue (str):
         stuck_partitions (int): Partitions whose next message has been delivered five times or more.
         subscription_mode (None | str): all, new or timestamp; null for a group that never popped from the whole queue.
+        group_state (None | str | Unset): stuck, lagging, behind or up_to_date; null until the group is counted. Later
+            versions may add states.
+        lag_seconds (int | Unset): Age of the oldest pending message at countedAt; 0 if there is none.
+        pending (int | Unset): Messages that the group has not completed.
     """
 
     consumed_per_second: float
@@ -41,6 +47,9 @@ class GroupStats:
     queue: str
     stuck_partitions: int
     subscription_mode: None | str
+    group_state: None | str | Unset = UNSET
+    lag_seconds: int | Unset = UNSET
+    pending: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -81,6 +90,16 @@ class GroupStats:
         subscription_mode: None | str
         subscription_mode = self.subscription_mode
 
+        group_state: None | str | Unset
+        if isinstance(self.group_state, Unset):
+            group_state = UNSET
+        else:
+            group_state = self.group_state
+
+        lag_seconds = self.lag_seconds
+
+        pending = self.pending
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -99,6 +118,12 @@ class GroupStats:
                 "subscriptionMode": subscription_mode,
             }
         )
+        if group_state is not UNSET:
+            field_dict["groupState"] = group_state
+        if lag_seconds is not UNSET:
+            field_dict["lagSeconds"] = lag_seconds
+        if pending is not UNSET:
+            field_dict["pending"] = pending
 
         return field_dict
 
@@ -173,6 +198,19 @@ class GroupStats:
 
         subscription_mode = _parse_subscription_mode(d.pop("subscriptionMode"))
 
+        def _parse_group_state(data: object) -> None | str | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(None | str | Unset, data)
+
+        group_state = _parse_group_state(d.pop("groupState", UNSET))
+
+        lag_seconds = d.pop("lagSeconds", UNSET)
+
+        pending = d.pop("pending", UNSET)
+
         group_stats = cls(
             consumed_per_second=consumed_per_second,
             consumer_group=consumer_group,
@@ -186,6 +224,9 @@ class GroupStats:
             queue=queue,
             stuck_partitions=stuck_partitions,
             subscription_mode=subscription_mode,
+            group_state=group_state,
+            lag_seconds=lag_seconds,
+            pending=pending,
         )
 
         group_stats.additional_properties = d

@@ -7,6 +7,8 @@ from typing import Any, TypeVar, cast
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="MessageConsumer")
 
 
@@ -18,12 +20,14 @@ class MessageConsumer:
         group (str): The same as name.
         lease_expires_at (datetime.datetime | None): While the group holds it.
         name (str):
+        state (str | Unset): pending, processing, completed or dead_letter.
     """
 
     consumed: bool
     group: str
     lease_expires_at: datetime.datetime | None
     name: str
+    state: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -39,6 +43,8 @@ class MessageConsumer:
 
         name = self.name
 
+        state = self.state
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -49,6 +55,8 @@ class MessageConsumer:
                 "name": name,
             }
         )
+        if state is not UNSET:
+            field_dict["state"] = state
 
         return field_dict
 
@@ -76,11 +84,14 @@ class MessageConsumer:
 
         name = d.pop("name")
 
+        state = d.pop("state", UNSET)
+
         message_consumer = cls(
             consumed=consumed,
             group=group,
             lease_expires_at=lease_expires_at,
             name=name,
+            state=state,
         )
 
         message_consumer.additional_properties = d

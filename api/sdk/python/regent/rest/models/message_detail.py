@@ -9,6 +9,7 @@ from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..models.message_detail_status import MessageDetailStatus
+from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
     from ..models.message_consumer import MessageConsumer
@@ -40,10 +41,12 @@ class MessageDetail:
         queue_config (QueueOptions):
         queue_path (str):
         retry_count (int): Failed attempts before it became a dead letter, else 0.
-        status (MessageDetailStatus):
+        status (MessageDetailStatus): dead_letter if any group has a dead letter, otherwise the status for consumers
+            without a group.
         task (str):
         trace_id (None | str):
         transaction_id (str):
+        state (str | Unset): pending, processing, completed or dead_letter, as the queue's counts define them.
     """
 
     consumer_groups: list[MessageConsumer]
@@ -67,6 +70,7 @@ class MessageDetail:
     task: str
     trace_id: None | str
     transaction_id: str
+    state: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -122,6 +126,8 @@ class MessageDetail:
 
         transaction_id = self.transaction_id
 
+        state = self.state
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -149,6 +155,8 @@ class MessageDetail:
                 "transactionId": transaction_id,
             }
         )
+        if state is not UNSET:
+            field_dict["state"] = state
 
         return field_dict
 
@@ -234,6 +242,8 @@ class MessageDetail:
 
         transaction_id = d.pop("transactionId")
 
+        state = d.pop("state", UNSET)
+
         message_detail = cls(
             consumer_groups=consumer_groups,
             created_at=created_at,
@@ -256,6 +266,7 @@ class MessageDetail:
             task=task,
             trace_id=trace_id,
             transaction_id=transaction_id,
+            state=state,
         )
 
         message_detail.additional_properties = d

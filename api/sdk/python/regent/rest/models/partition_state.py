@@ -8,6 +8,8 @@ from uuid import UUID
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="PartitionState")
 
 
@@ -16,13 +18,13 @@ class PartitionState:
     """
     Attributes:
         consumer_group (None | str): The group that the remaining fields describe: the requested or the slowest one.
-            Null if no group has read the partition.
+            Null if no group reads the partition.
         dead_letters (int): Dead letters of the requested group, or of all groups.
         deliveries (int): How often the next message has been delivered.
         failures (int): Failed acks that count toward retryLimit.
         head_offset (int): Last assigned offset; -1 before the first push.
         id (UUID):
-        lag (int): Messages that the group has not consumed.
+        lag (int): The same as pending.
         last_push_at (datetime.datetime | None):
         lease_expires_at (datetime.datetime | None): Null without an active lease.
         log_start (int): First retained offset.
@@ -31,7 +33,10 @@ class PartitionState:
         next_offset (int): Offset of the group's next message; headOffset + 1 if there is none.
         oldest_pending_at (datetime.datetime | None): When the next message was stored.
         retry_at (datetime.datetime | None): End of the current retry back-off.
-        size_bytes (int): Uncompressed size of the retained messages.
+        size_bytes (int): Size of the retained messages as pushed: payloads, transaction ids and keys.
+        lag_seconds (int | Unset): Age of the oldest pending message; 0 if there is none.
+        pending (int | Unset): Messages that the group has not completed.
+        stuck (bool | Unset): Whether the next message has been delivered five times or more.
     """
 
     consumer_group: None | str
@@ -50,6 +55,9 @@ class PartitionState:
     oldest_pending_at: datetime.datetime | None
     retry_at: datetime.datetime | None
     size_bytes: int
+    lag_seconds: int | Unset = UNSET
+    pending: int | Unset = UNSET
+    stuck: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -102,6 +110,12 @@ class PartitionState:
 
         size_bytes = self.size_bytes
 
+        lag_seconds = self.lag_seconds
+
+        pending = self.pending
+
+        stuck = self.stuck
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -124,6 +138,12 @@ class PartitionState:
                 "sizeBytes": size_bytes,
             }
         )
+        if lag_seconds is not UNSET:
+            field_dict["lagSeconds"] = lag_seconds
+        if pending is not UNSET:
+            field_dict["pending"] = pending
+        if stuck is not UNSET:
+            field_dict["stuck"] = stuck
 
         return field_dict
 
@@ -220,6 +240,12 @@ class PartitionState:
 
         size_bytes = d.pop("sizeBytes")
 
+        lag_seconds = d.pop("lagSeconds", UNSET)
+
+        pending = d.pop("pending", UNSET)
+
+        stuck = d.pop("stuck", UNSET)
+
         partition_state = cls(
             consumer_group=consumer_group,
             dead_letters=dead_letters,
@@ -237,6 +263,9 @@ class PartitionState:
             oldest_pending_at=oldest_pending_at,
             retry_at=retry_at,
             size_bytes=size_bytes,
+            lag_seconds=lag_seconds,
+            pending=pending,
+            stuck=stuck,
         )
 
         partition_state.additional_properties = d

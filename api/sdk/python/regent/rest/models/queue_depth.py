@@ -25,7 +25,7 @@ class QueueDepth:
         partitions_pending (int): Partitions with something pending.
         partitions_ready (int): Partitions with something ready.
         pending (int): Pending messages, including those being processed.
-        processing (int): Messages under a live lease.
+        processing (int): Messages under an active lease, counted once for each group; at most pending.
         queue (str):
         ready (int): pending without processing.
     """

@@ -2,11 +2,13 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
+
+from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
     from ..models.queue_counts import QueueCounts
@@ -28,10 +30,16 @@ class QueueDetail:
         namespace (str):
         options (QueueOptions):
         partitions (list[QueuePartition]): By name.
-        retained_bytes (int): Compressed bytes of the payloads kept.
+        retained_bytes (int): Stored size: the space that the payloads take in PostgreSQL, after compression and with a
+            header per segment.
         segments (QueueSegments):
         task (str):
         totals (QueueCounts):
+        held_by (None | str | Unset): The group whose oldest pending message keeps completedRetentionSeconds from
+            deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
+        held_messages (int | Unset): Messages pending for that group.
+        lag_seconds (int | Unset): Age of the oldest pending message; 0 if there is none.
+        size_bytes (int | Unset): Size of the retained messages as pushed: payloads, transaction ids and keys.
     """
 
     created_at: datetime.datetime
@@ -44,6 +52,10 @@ class QueueDetail:
     segments: QueueSegments
     task: str
     totals: QueueCounts
+    held_by: None | str | Unset = UNSET
+    held_messages: int | Unset = UNSET
+    lag_seconds: int | Unset = UNSET
+    size_bytes: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -70,6 +82,18 @@ class QueueDetail:
 
         totals = self.totals.to_dict()
 
+        held_by: None | str | Unset
+        if isinstance(self.held_by, Unset):
+            held_by = UNSET
+        else:
+            held_by = self.held_by
+
+        held_messages = self.held_messages
+
+        lag_seconds = self.lag_seconds
+
+        size_bytes = self.size_bytes
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -86,6 +110,14 @@ class QueueDetail:
                 "totals": totals,
             }
         )
+        if held_by is not UNSET:
+            field_dict["heldBy"] = held_by
+        if held_messages is not UNSET:
+            field_dict["heldMessages"] = held_messages
+        if lag_seconds is not UNSET:
+            field_dict["lagSeconds"] = lag_seconds
+        if size_bytes is not UNSET:
+            field_dict["sizeBytes"] = size_bytes
 
         return field_dict
 
@@ -122,6 +154,21 @@ class QueueDetail:
 
         totals = QueueCounts.from_dict(d.pop("totals"))
 
+        def _parse_held_by(data: object) -> None | str | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(None | str | Unset, data)
+
+        held_by = _parse_held_by(d.pop("heldBy", UNSET))
+
+        held_messages = d.pop("heldMessages", UNSET)
+
+        lag_seconds = d.pop("lagSeconds", UNSET)
+
+        size_bytes = d.pop("sizeBytes", UNSET)
+
         queue_detail = cls(
             created_at=created_at,
             id=id,
@@ -133,6 +180,10 @@ class QueueDetail:
             segments=segments,
             task=task,
             totals=totals,
+            held_by=held_by,
+            held_messages=held_messages,
+            lag_seconds=lag_seconds,
+            size_bytes=size_bytes,
         )
 
         queue_detail.additional_properties = d

@@ -7,6 +7,8 @@ from typing import Any, TypeVar, cast
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="QueueStats")
 
 
@@ -27,11 +29,19 @@ class QueueStats:
         oldest_pending_at (datetime.datetime | None): When the oldest pending message was stored.
         partitions (int):
         pending (int): Messages pending for the slowest group, including those being processed.
-        processing (int): Messages under an active lease.
+        processing (int): Messages under an active lease, counted once for each group; at most pending.
         pushed_per_second (float): Between the last two refreshes, over HTTP and SQL.
-        retained_bytes (int | None): Compressed size of the payloads; null until it is measured.
-        slowest_group (None | str): The group with the largest lag; null if none lags.
+        retained_bytes (int | None): Stored size: the space that the payloads take in PostgreSQL, after compression and
+            with a header per segment. Null until it is measured.
+        slowest_group (None | str): Of the groups that count toward pending, the one with the most pending messages;
+            null if there is none.
         task (str):
+        held_by (None | str | Unset): The group whose oldest pending message keeps completedRetentionSeconds from
+            deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
+        held_messages (int | Unset): Messages pending for that group.
+        lag_seconds (int | Unset): Age of the oldest pending message at countedAt; 0 if there is none.
+        size_bytes (int | None | Unset): Size of the retained messages as pushed: payloads, transaction ids and keys.
+            Null until it is counted.
     """
 
     cleanup_policy: str
@@ -51,6 +61,10 @@ class QueueStats:
     retained_bytes: int | None
     slowest_group: None | str
     task: str
+    held_by: None | str | Unset = UNSET
+    held_messages: int | Unset = UNSET
+    lag_seconds: int | Unset = UNSET
+    size_bytes: int | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -98,6 +112,22 @@ class QueueStats:
 
         task = self.task
 
+        held_by: None | str | Unset
+        if isinstance(self.held_by, Unset):
+            held_by = UNSET
+        else:
+            held_by = self.held_by
+
+        held_messages = self.held_messages
+
+        lag_seconds = self.lag_seconds
+
+        size_bytes: int | None | Unset
+        if isinstance(self.size_bytes, Unset):
+            size_bytes = UNSET
+        else:
+            size_bytes = self.size_bytes
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -121,6 +151,14 @@ class QueueStats:
                 "task": task,
             }
         )
+        if held_by is not UNSET:
+            field_dict["heldBy"] = held_by
+        if held_messages is not UNSET:
+            field_dict["heldMessages"] = held_messages
+        if lag_seconds is not UNSET:
+            field_dict["lagSeconds"] = lag_seconds
+        if size_bytes is not UNSET:
+            field_dict["sizeBytes"] = size_bytes
 
         return field_dict
 
@@ -197,6 +235,28 @@ class QueueStats:
 
         task = d.pop("task")
 
+        def _parse_held_by(data: object) -> None | str | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(None | str | Unset, data)
+
+        held_by = _parse_held_by(d.pop("heldBy", UNSET))
+
+        held_messages = d.pop("heldMessages", UNSET)
+
+        lag_seconds = d.pop("lagSeconds", UNSET)
+
+        def _parse_size_bytes(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        size_bytes = _parse_size_bytes(d.pop("sizeBytes", UNSET))
+
         queue_stats = cls(
             cleanup_policy=cleanup_policy,
             consumed_per_second=consumed_per_second,
@@ -215,6 +275,10 @@ class QueueStats:
             retained_bytes=retained_bytes,
             slowest_group=slowest_group,
             task=task,
+            held_by=held_by,
+            held_messages=held_messages,
+            lag_seconds=lag_seconds,
+            size_bytes=size_bytes,
         )
 
         queue_stats.additional_properties = d

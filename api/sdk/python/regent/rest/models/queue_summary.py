@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
@@ -28,10 +28,17 @@ class QueueSummary:
         name (str):
         namespace (str):
         partitions (int):
-        retained_bytes (int): Compressed bytes of the payloads kept, as last measured.
+        retained_bytes (int): Stored size: the space that the payloads take in PostgreSQL, after compression and with a
+            header per segment. As last measured; 0 before that.
         segments (QueueSegments):
         task (str):
-        stats_age (int | Unset): Seconds since pending and processing were counted; -1 if they have not been.
+        stats_age (int | Unset): Seconds since pending, processing, sizeBytes and heldMessages were counted; -1 if they
+            have not been.
+        held_by (None | str | Unset): The group whose oldest pending message keeps completedRetentionSeconds from
+            deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
+        held_messages (int | Unset): Messages pending for that group.
+        size_bytes (int | None | Unset): Size of the retained messages as pushed: payloads, transaction ids and keys.
+            Null until it is counted.
     """
 
     created_at: datetime.datetime
@@ -44,6 +51,9 @@ class QueueSummary:
     segments: QueueSegments
     task: str
     stats_age: int | Unset = UNSET
+    held_by: None | str | Unset = UNSET
+    held_messages: int | Unset = UNSET
+    size_bytes: int | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -67,6 +77,20 @@ class QueueSummary:
 
         stats_age = self.stats_age
 
+        held_by: None | str | Unset
+        if isinstance(self.held_by, Unset):
+            held_by = UNSET
+        else:
+            held_by = self.held_by
+
+        held_messages = self.held_messages
+
+        size_bytes: int | None | Unset
+        if isinstance(self.size_bytes, Unset):
+            size_bytes = UNSET
+        else:
+            size_bytes = self.size_bytes
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -84,6 +108,12 @@ class QueueSummary:
         )
         if stats_age is not UNSET:
             field_dict["statsAge"] = stats_age
+        if held_by is not UNSET:
+            field_dict["heldBy"] = held_by
+        if held_messages is not UNSET:
+            field_dict["heldMessages"] = held_messages
+        if size_bytes is not UNSET:
+            field_dict["sizeBytes"] = size_bytes
 
         return field_dict
 
@@ -113,6 +143,26 @@ class QueueSummary:
 
         stats_age = d.pop("statsAge", UNSET)
 
+        def _parse_held_by(data: object) -> None | str | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(None | str | Unset, data)
+
+        held_by = _parse_held_by(d.pop("heldBy", UNSET))
+
+        held_messages = d.pop("heldMessages", UNSET)
+
+        def _parse_size_bytes(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        size_bytes = _parse_size_bytes(d.pop("sizeBytes", UNSET))
+
         queue_summary = cls(
             created_at=created_at,
             id=id,
@@ -124,6 +174,9 @@ class QueueSummary:
             segments=segments,
             task=task,
             stats_age=stats_age,
+            held_by=held_by,
+            held_messages=held_messages,
+            size_bytes=size_bytes,
         )
 
         queue_summary.additional_properties = d

@@ -14,7 +14,7 @@ class QueueTotalsList:
     """
     Attributes:
         pending (int): Messages pending for the slowest group, including those being processed.
-        processing (int): Messages under a live lease.
+        processing (int): Messages under an active lease, counted once for each group; at most pending.
         total (int): Messages kept, consumed or not.
     """
 

@@ -22,6 +22,8 @@ def _get_kwargs(
     to: str | Unset = UNSET,
     limit: int | Unset = 200,
     offset: int | Unset = 0,
+    consumer_group: str | Unset = UNSET,
+    state: str | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
@@ -44,6 +46,10 @@ def _get_kwargs(
     params["limit"] = limit
 
     params["offset"] = offset
+
+    params["consumerGroup"] = consumer_group
+
+    params["state"] = state
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -124,6 +130,8 @@ def sync_detailed(
     to: str | Unset = UNSET,
     limit: int | Unset = 200,
     offset: int | Unset = 0,
+    consumer_group: str | Unset = UNSET,
+    state: str | Unset = UNSET,
 ) -> Response[Error | MessageList]:
     """Browse messages, newest first
 
@@ -136,12 +144,15 @@ def sync_detailed(
         namespace (str | Unset): Only of queues with this label.
         ns (str | Unset): The same as namespace.
         task (str | Unset): Only of queues with this label.
-        status (str | Unset): Only with this status: pending, processing, completed or
-            dead_letter.
+        status (str | Unset): Only with this status for consumers without a group: pending,
+            processing, completed or dead_letter.
         from_ (str | Unset): Stored at or after this time; an hour ago by default.
         to (str | Unset): Stored before the end of the minute of this time; now by default.
         limit (int | Unset): Page size, at most 1000. Default: 200.
         offset (int | Unset): Number of rows to skip. Default: 0.
+        consumer_group (str | Unset): Only of partitions that this group reads; state then refers
+            to it.
+        state (str | Unset): Only with this state: pending, processing, completed or dead_letter.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -162,6 +173,8 @@ def sync_detailed(
         to=to,
         limit=limit,
         offset=offset,
+        consumer_group=consumer_group,
+        state=state,
     )
 
     response = client.get_httpx_client().request(
@@ -184,6 +197,8 @@ def sync(
     to: str | Unset = UNSET,
     limit: int | Unset = 200,
     offset: int | Unset = 0,
+    consumer_group: str | Unset = UNSET,
+    state: str | Unset = UNSET,
 ) -> Error | MessageList | None:
     """Browse messages, newest first
 
@@ -196,12 +211,15 @@ def sync(
         namespace (str | Unset): Only of queues with this label.
         ns (str | Unset): The same as namespace.
         task (str | Unset): Only of queues with this label.
-        status (str | Unset): Only with this status: pending, processing, completed or
-            dead_letter.
+        status (str | Unset): Only with this status for consumers without a group: pending,
+            processing, completed or dead_letter.
         from_ (str | Unset): Stored at or after this time; an hour ago by default.
         to (str | Unset): Stored before the end of the minute of this time; now by default.
         limit (int | Unset): Page size, at most 1000. Default: 200.
         offset (int | Unset): Number of rows to skip. Default: 0.
+        consumer_group (str | Unset): Only of partitions that this group reads; state then refers
+            to it.
+        state (str | Unset): Only with this state: pending, processing, completed or dead_letter.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -223,6 +241,8 @@ def sync(
         to=to,
         limit=limit,
         offset=offset,
+        consumer_group=consumer_group,
+        state=state,
     ).parsed
 
 
@@ -239,6 +259,8 @@ async def asyncio_detailed(
     to: str | Unset = UNSET,
     limit: int | Unset = 200,
     offset: int | Unset = 0,
+    consumer_group: str | Unset = UNSET,
+    state: str | Unset = UNSET,
 ) -> Response[Error | MessageList]:
     """Browse messages, newest first
 
@@ -251,12 +273,15 @@ async def asyncio_detailed(
         namespace (str | Unset): Only of queues with this label.
         ns (str | Unset): The same as namespace.
         task (str | Unset): Only of queues with this label.
-        status (str | Unset): Only with this status: pending, processing, completed or
-            dead_letter.
+        status (str | Unset): Only with this status for consumers without a group: pending,
+            processing, completed or dead_letter.
         from_ (str | Unset): Stored at or after this time; an hour ago by default.
         to (str | Unset): Stored before the end of the minute of this time; now by default.
         limit (int | Unset): Page size, at most 1000. Default: 200.
         offset (int | Unset): Number of rows to skip. Default: 0.
+        consumer_group (str | Unset): Only of partitions that this group reads; state then refers
+            to it.
+        state (str | Unset): Only with this state: pending, processing, completed or dead_letter.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -277,6 +302,8 @@ async def asyncio_detailed(
         to=to,
         limit=limit,
         offset=offset,
+        consumer_group=consumer_group,
+        state=state,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -297,6 +324,8 @@ async def asyncio(
     to: str | Unset = UNSET,
     limit: int | Unset = 200,
     offset: int | Unset = 0,
+    consumer_group: str | Unset = UNSET,
+    state: str | Unset = UNSET,
 ) -> Error | MessageList | None:
     """Browse messages, newest first
 
@@ -309,12 +338,15 @@ async def asyncio(
         namespace (str | Unset): Only of queues with this label.
         ns (str | Unset): The same as namespace.
         task (str | Unset): Only of queues with this label.
-        status (str | Unset): Only with this status: pending, processing, completed or
-            dead_letter.
+        status (str | Unset): Only with this status for consumers without a group: pending,
+            processing, completed or dead_letter.
         from_ (str | Unset): Stored at or after this time; an hour ago by default.
         to (str | Unset): Stored before the end of the minute of this time; now by default.
         limit (int | Unset): Page size, at most 1000. Default: 200.
         offset (int | Unset): Number of rows to skip. Default: 0.
+        consumer_group (str | Unset): Only of partitions that this group reads; state then refers
+            to it.
+        state (str | Unset): Only with this state: pending, processing, completed or dead_letter.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -337,5 +369,7 @@ async def asyncio(
             to=to,
             limit=limit,
             offset=offset,
+            consumer_group=consumer_group,
+            state=state,
         )
     ).parsed

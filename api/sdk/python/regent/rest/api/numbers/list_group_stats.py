@@ -109,7 +109,7 @@ def sync_detailed(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Response[Error | GroupStatsPage]:
-    """Search and sort consumer groups by their stored lag
+    """Search and sort consumer groups by their stored counts
 
      Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
 
@@ -117,7 +117,8 @@ def sync_detailed(
         queue (str | Unset): Only this queue.
         consumer_group (str | Unset): Only this group.
         search (str | Unset): Only group or queue names that contain this text, in any case.
-        sort (str | Unset): name, or largest first by lag or age. Default: 'name'.
+        sort (str | Unset): name; state (worst first); or largest first by pending or age (the
+            lag). lag is the same as pending. Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -155,7 +156,7 @@ def sync(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Error | GroupStatsPage | None:
-    """Search and sort consumer groups by their stored lag
+    """Search and sort consumer groups by their stored counts
 
      Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
 
@@ -163,7 +164,8 @@ def sync(
         queue (str | Unset): Only this queue.
         consumer_group (str | Unset): Only this group.
         search (str | Unset): Only group or queue names that contain this text, in any case.
-        sort (str | Unset): name, or largest first by lag or age. Default: 'name'.
+        sort (str | Unset): name; state (worst first); or largest first by pending or age (the
+            lag). lag is the same as pending. Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -196,7 +198,7 @@ async def asyncio_detailed(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Response[Error | GroupStatsPage]:
-    """Search and sort consumer groups by their stored lag
+    """Search and sort consumer groups by their stored counts
 
      Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
 
@@ -204,7 +206,8 @@ async def asyncio_detailed(
         queue (str | Unset): Only this queue.
         consumer_group (str | Unset): Only this group.
         search (str | Unset): Only group or queue names that contain this text, in any case.
-        sort (str | Unset): name, or largest first by lag or age. Default: 'name'.
+        sort (str | Unset): name; state (worst first); or largest first by pending or age (the
+            lag). lag is the same as pending. Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -240,7 +243,7 @@ async def asyncio(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> Error | GroupStatsPage | None:
-    """Search and sort consumer groups by their stored lag
+    """Search and sort consumer groups by their stored counts
 
      Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.
 
@@ -248,7 +251,8 @@ async def asyncio(
         queue (str | Unset): Only this queue.
         consumer_group (str | Unset): Only this group.
         search (str | Unset): Only group or queue names that contain this text, in any case.
-        sort (str | Unset): name, or largest first by lag or age. Default: 'name'.
+        sort (str | Unset): name; state (worst first); or largest first by pending or age (the
+            lag). lag is the same as pending. Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 

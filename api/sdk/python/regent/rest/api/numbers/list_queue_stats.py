@@ -112,8 +112,8 @@ def sync_detailed(
     Args:
         queue (str | Unset): Only this queue.
         search (str | Unset): Only names that contain this text, in any case.
-        sort (str | Unset): name, or largest first by pending, age, deadLetters or bytes. Default:
-            'name'.
+        sort (str | Unset): name, or largest first by pending, age (the lag), deadLetters, size or
+            bytes (the stored size). Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -156,8 +156,8 @@ def sync(
     Args:
         queue (str | Unset): Only this queue.
         search (str | Unset): Only names that contain this text, in any case.
-        sort (str | Unset): name, or largest first by pending, age, deadLetters or bytes. Default:
-            'name'.
+        sort (str | Unset): name, or largest first by pending, age (the lag), deadLetters, size or
+            bytes (the stored size). Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -195,8 +195,8 @@ async def asyncio_detailed(
     Args:
         queue (str | Unset): Only this queue.
         search (str | Unset): Only names that contain this text, in any case.
-        sort (str | Unset): name, or largest first by pending, age, deadLetters or bytes. Default:
-            'name'.
+        sort (str | Unset): name, or largest first by pending, age (the lag), deadLetters, size or
+            bytes (the stored size). Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -237,8 +237,8 @@ async def asyncio(
     Args:
         queue (str | Unset): Only this queue.
         search (str | Unset): Only names that contain this text, in any case.
-        sort (str | Unset): name, or largest first by pending, age, deadLetters or bytes. Default:
-            'name'.
+        sort (str | Unset): name, or largest first by pending, age (the lag), deadLetters, size or
+            bytes (the stored size). Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 

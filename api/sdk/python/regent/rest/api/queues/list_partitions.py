@@ -121,8 +121,8 @@ def sync_detailed(
 ) -> Response[Error | PartitionPage]:
     """List partitions with a group's position
 
-     The counts are current. Sorting by lag or age reads all matching partitions and returns only those
-    that lag.
+     The counts are current. Any order but name reads all matching partitions and returns only those with
+    pending messages.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -130,7 +130,8 @@ def sync_detailed(
             each partition.
         partition (str | Unset): Only this partition.
         prefix (str | Unset): Only names that start with this text.
-        sort (str | Unset): name, or largest first by lag or age. Default: 'name'.
+        sort (str | Unset): name, or largest first by pending or age (the lag). lag is the same as
+            pending. Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -172,8 +173,8 @@ def sync(
 ) -> Error | PartitionPage | None:
     """List partitions with a group's position
 
-     The counts are current. Sorting by lag or age reads all matching partitions and returns only those
-    that lag.
+     The counts are current. Any order but name reads all matching partitions and returns only those with
+    pending messages.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -181,7 +182,8 @@ def sync(
             each partition.
         partition (str | Unset): Only this partition.
         prefix (str | Unset): Only names that start with this text.
-        sort (str | Unset): name, or largest first by lag or age. Default: 'name'.
+        sort (str | Unset): name, or largest first by pending or age (the lag). lag is the same as
+            pending. Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -218,8 +220,8 @@ async def asyncio_detailed(
 ) -> Response[Error | PartitionPage]:
     """List partitions with a group's position
 
-     The counts are current. Sorting by lag or age reads all matching partitions and returns only those
-    that lag.
+     The counts are current. Any order but name reads all matching partitions and returns only those with
+    pending messages.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -227,7 +229,8 @@ async def asyncio_detailed(
             each partition.
         partition (str | Unset): Only this partition.
         prefix (str | Unset): Only names that start with this text.
-        sort (str | Unset): name, or largest first by lag or age. Default: 'name'.
+        sort (str | Unset): name, or largest first by pending or age (the lag). lag is the same as
+            pending. Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -267,8 +270,8 @@ async def asyncio(
 ) -> Error | PartitionPage | None:
     """List partitions with a group's position
 
-     The counts are current. Sorting by lag or age reads all matching partitions and returns only those
-    that lag.
+     The counts are current. Any order but name reads all matching partitions and returns only those with
+    pending messages.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -276,7 +279,8 @@ async def asyncio(
             each partition.
         partition (str | Unset): Only this partition.
         prefix (str | Unset): Only names that start with this text.
-        sort (str | Unset): name, or largest first by lag or age. Default: 'name'.
+        sort (str | Unset): name, or largest first by pending or age (the lag). lag is the same as
+            pending. Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 

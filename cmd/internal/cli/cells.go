@@ -1,0 +1,56 @@
+package cli
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize"
+
+	"regent.local/regent/cmd/internal/term"
+)
+
+// unknown stands in a table for a value that has not been counted, does not apply, or that an older server lacks.
+const unknown = "-"
+
+func number(n *int64) string {
+	if n == nil {
+		return unknown
+	}
+	return humanize.Comma(*n)
+}
+
+func sizeCell(bytes *int64) string {
+	if bytes == nil {
+		return unknown
+	}
+	return term.FormatSize(*bytes)
+}
+
+func durationCell(seconds *int64) string {
+	if seconds == nil {
+		return unknown
+	}
+	return (time.Duration(*seconds) * time.Second).String()
+}
+
+// groupStateCell spells a group's state as the console does. SQL defines the states.
+func groupStateCell(state string) string {
+	if state == "" {
+		return unknown
+	}
+	return strings.ToUpper(state[:1]) + strings.ReplaceAll(state[1:], "_", " ")
+}
+
+// hold names the group that keeps completedRetentionSeconds from deleting a queue's messages.
+type hold struct {
+	HeldBy       *string `json:"heldBy"`
+	HeldMessages int64   `json:"heldMessages"`
+}
+
+func (h hold) heldByCell() string {
+	if h.HeldBy == nil {
+		return unknown
+	}
+	return fmt.Sprintf("%s (%s)", term.OneLine(*h.HeldBy, 40), humanize.Comma(h.HeldMessages))
+}

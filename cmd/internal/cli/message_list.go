@@ -1,0 +1,126 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/cmd/internal/term"
+)
+
+func newMessageListCmd() *cobra.Command {
+	var remote target.Flags
+	var format term.Format
+	var r client.BrowseRequest
+	var from, to string
+	cmd := &cobra.Command{
+		Use:   "list [QUEUE]",
+		Short: "List messages with their state, newest first",
+		Long: `List shows the messages of the last hour, or since --from, without consuming
+them. A message is pending or processing until the slowest group has completed
+it, as in "regent queue show". With --group, the state is that of one group. Use
+"regent tail" to see messages in log order.
+
+With --dsn, encrypted payloads are shown as stored, because only a server has
+the key.`,
+		Example: `  regent message list orders --state pending --from earliest
+  regent message list orders --group billing --from '3h ago' --limit 1000 -o ndjson`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if r.Limit < 1 || r.Limit > client.MaxPage || r.Offset < 0 {
+				return fmt.Errorf("--limit must be 1 to %d, and --offset must not be negative", client.MaxPage)
+			}
+			if r.Status != "" && r.Group+r.State != "" {
+				return errors.New("--status refers to consumers without a group and cannot be combined with --group or --state")
+			}
+			r.Queue = firstOf(args)
+			if r.From, err = timeOf("from", from, time.Now()); err != nil {
+				return err
+			}
+			if r.To, err = timeOf("to", to, time.Now()); err != nil {
+				return err
+			}
+			c, err := client.Open(cmd.Context(), cmd, &remote)
+			if err != nil {
+				return err
+			}
+			defer c.Close()
+			return listMessages(cmd, c, format, r)
+		},
+	}
+	remote.AddFlags(cmd, queryRetryFor)
+	format.AddFlag(cmd)
+	fl := cmd.Flags()
+	states := []string{"pending", "processing", "completed", "dead_letter"}
+	fl.StringVar(&r.Partition, "partition", "", "filter by partition")
+	fl.StringVar(&r.Group, "group", "", "show the state in this group, for the partitions that it reads")
+	enumFlag(cmd, &r.State, "state", "", "filter by state", states...)
+	enumFlag(cmd, &r.Status, "status", "", "filter by the state for consumers without a group", states...)
+	fl.StringVar(&from, "from", "", `start time, such as 2026-12-01 (UTC), RFC 3339 or "15m ago" (default: an hour ago)`)
+	fl.StringVar(&to, "to", "", "end time, rounded up to the end of its minute (default: now)")
+	fl.IntVar(&r.Limit, "limit", 100, "maximum number of messages")
+	fl.IntVar(&r.Offset, "offset", 0, "number of messages to skip")
+	return cmd
+}
+
+func listMessages(cmd *cobra.Command, c client.Client, format term.Format, r client.BrowseRequest) error {
+	messages, err := c.Messages(cmd.Context(), r)
+	switch {
+	case err != nil:
+	case len(messages) == 0:
+		err = missingQueueOrGroup(cmd, c, r)
+	case messages[0].State == "" && r.Group+r.State != "":
+		err = errors.New("the server is too old for --group and --state")
+	}
+	if err != nil {
+		return err
+	}
+	items := make([]any, len(messages))
+	for i, m := range messages {
+		items[i] = m
+	}
+	return format.PrintList(cmd, messages, items, func() term.Table {
+		t := browsedTable(messages, r)
+		if r.From == nil && len(messages) < r.Limit {
+			t.Rows = append(t.Rows, []string{"messages of the last hour; --from earliest lists older ones"})
+		}
+		return t
+	})
+}
+
+// missingQueueOrGroup returns an error if a list is empty because of a misspelled name.
+func missingQueueOrGroup(cmd *cobra.Command, c client.Client, r client.BrowseRequest) error {
+	if err := client.MissingQueue(cmd.Context(), c, r.Queue); err != nil || r.Group == "" {
+		return err
+	}
+	entries, err := entriesOf(cmd, c, r.Group, r.Queue)
+	if err == nil && len(entries) == 0 {
+		return fmt.Errorf("there is no group %q%s", r.Group, onQueue(r.Queue))
+	}
+	return err
+}
+
+// browsedTable names the group if the states are those of one group and not of the whole queue.
+func browsedTable(messages []client.BrowsedMessage, r client.BrowseRequest) term.Table {
+	var heading, group []string
+	// An older server reports only the status.
+	byStatus := r.Status != "" || len(messages) > 0 && messages[0].State == ""
+	if byStatus || r.Group != "" {
+		heading, group = []string{"GROUP"}, []string{cmp.Or(r.Group, "__QUEUE_MODE__")}
+	}
+	t := term.Table{Header: slices.Concat([]string{"CREATED", "QUEUE", "PARTITION"}, heading, []string{"STATE", "TRANSACTION ID", "PARTITION ID", "DATA"})}
+	for _, m := range messages {
+		if byStatus {
+			m.State = m.Status
+		}
+		t.Rows = append(t.Rows, slices.Concat([]string{m.CreatedAt, m.Queue, m.Partition}, group,
+			[]string{m.State, term.OneLine(client.Deref(m.TransactionID), 40), m.PartitionID, term.OneLine(string(m.Data), 60)}))
+	}
+	return t
+}

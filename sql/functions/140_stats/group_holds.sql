@@ -1,0 +1,75 @@
+-- Reports whether completedRetentionSeconds is in effect, so that groups decide what a queue keeps.
+CREATE OR REPLACE FUNCTION queen._deletes_completed(r_queue queen.queues) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT r_queue.retention_enabled AND r_queue.completed_retention_seconds > 0 AND r_queue.cleanup_policy <> 'compact'
+$$;
+REVOKE ALL ON FUNCTION queen._deletes_completed(queen.queues) FROM PUBLIC;
+
+/*
+ * Returns the groups that have pending messages in the given queues, and whether each delays completedRetentionSeconds.
+ * As in retention, idle groups delay nothing unless all groups are idle. The counts are current with p_current, and
+ * otherwise those of the last statistics refresh.
+ *
+ * Bounds:    the groups of the queues; with p_current, their partitions and the groups of those that are not empty.
+ */
+CREATE OR REPLACE FUNCTION queen._group_holds(r_queues queen.queues[], p_current boolean) RETURNS TABLE (
+    queue_id uuid,
+    consumer_group text,
+    partitions bigint,
+    messages bigint,
+    since timestamptz,
+    holds_back boolean
+)
+LANGUAGE sql STABLE
+-- Statistics from a time with one queue would make the planner scan all rows for each queue.
+SET enable_nestloop = on
+SET enable_seqscan = off AS $$
+    SELECT q.id, c.name, c.partitions, c.messages, c.since,
+        queen._deletes_completed(q) AND (c.all_idle OR c.name <> ALL (i.groups))
+    FROM unnest(r_queues) q
+    CROSS JOIN LATERAL (
+        SELECT CASE WHEN q.group_idle_seconds > 0 THEN queen._idle_groups(q.id,
+            statement_timestamp() - make_interval(secs => q.group_idle_seconds), statement_timestamp()) ELSE '{}' END
+        OFFSET 0 -- compute it once
+    ) i (groups)
+    CROSS JOIN LATERAL (
+        SELECT g.*, bool_and(g.name = ANY (i.groups)) OVER () AS all_idle
+        FROM (
+            SELECT s.consumer_group, s.lagging_partitions, s.lag, s.oldest_pending_at
+            FROM queen.group_stats s
+            WHERE NOT p_current AND s.queue_id = q.id
+              AND (NOT s.registered OR s.consumer_group IN ( -- not deleted since the refresh
+                  SELECT m.consumer_group FROM queen.consumer_groups_metadata m WHERE m.queue_id = q.id))
+            UNION ALL
+            SELECT p.consumer_group, count(*) FILTER (WHERE o.pending > 0), sum(o.pending)::bigint,
+                min((SELECT t.at FROM queen._pending_since(
+                    h.id, h.log_start, h.head_offset, h.removed_frames, h.oldest_live_at, d.done) t))
+            FROM queen.partition_head h
+            CROSS JOIN LATERAL queen._group_positions(h.id, h.queue_id) p
+            CROSS JOIN LATERAL (SELECT greatest(p.committed, h.log_start - 1) AS done) d
+            CROSS JOIN LATERAL (
+                SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, d.done) AS pending
+            ) o
+            WHERE p_current AND h.queue_id = q.id AND h.head_offset >= h.log_start
+            GROUP BY p.consumer_group
+        ) g (name, partitions, messages, since)
+    ) c
+    WHERE c.messages > 0
+$$;
+REVOKE ALL ON FUNCTION queen._group_holds(queen.queues[], boolean) FROM PUBLIC;
+
+/*
+ * Defines which group holds a queue's data: of those that delay completedRetentionSeconds, the one with the oldest
+ * pending message. Returns a row for each of the given queues that has such a group.
+ *
+ * Bounds:    as _group_holds, for the queues in which the rule is in effect.
+ */
+CREATE OR REPLACE FUNCTION queen._held_by(r_queues queen.queues[], p_current boolean)
+RETURNS TABLE (queue_id uuid, consumer_group text, messages bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT DISTINCT ON (g.queue_id) g.queue_id, g.consumer_group, g.messages
+    FROM queen._group_holds(ARRAY(SELECT q FROM unnest(r_queues) q WHERE queen._deletes_completed(q)), p_current) g
+    WHERE g.holds_back
+    ORDER BY g.queue_id, g.since, g.messages DESC, g.consumer_group COLLATE "C"
+$$;
+REVOKE ALL ON FUNCTION queen._held_by(queen.queues[], boolean) FROM PUBLIC;
