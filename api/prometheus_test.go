@@ -165,6 +165,22 @@ func TestSeriesByQueue(t *testing.T) {
 	require.Less(t, value(t, families, "queen_queue_metrics_age_seconds", "queue=q1"), 120.0)
 }
 
+// A series that comes from stored counts says so, and another one gives their age.
+func TestSeriesOfStoredCountsHaveAnAge(t *testing.T) {
+	t.Parallel()
+	ts := newTestServer(t).fresh()
+	ts.pushOne("q", "p", `1`)
+	ts.pushOne("q", "p", `2`)
+	ts.ackAll(ts.pop("q", "batch=1"), "dlq")
+	ts.refreshStats()
+	ts.sql(`UPDATE queen.stats SET last_computed_at = last_computed_at - interval '1 hour'`)
+	families := ts.scraped()
+	require.InDelta(t, 3900, value(t, families, "queen_stats_age_seconds", "scope=cluster"), 300)
+	for _, name := range []string{"queen_dlq_depth", "queen_dlq_depth_by_queue", "queen_queue_lag_messages", "queen_queue_lag_seconds", "queen_group_lag_messages"} {
+		require.Contains(t, families[name].GetHelp(), "as of the last statistics refresh", name)
+	}
+}
+
 // Without the database the series of the process remain. Scrapers that come together ask the database once.
 func TestScrapeWithoutTheDatabaseAndInCrowds(t *testing.T) {
 	t.Parallel()

@@ -14,7 +14,7 @@ import (
 )
 
 const clusterMetrics = `-- name: ClusterMetrics :one
-SELECT push_requests, pop_requests, ack_requests, push_messages, pop_messages, ack_messages, ack_success, ack_failed, transactions, db_errors, dlq, dead_letters, updated_at, retained_bytes FROM queen.get_cluster_metrics_v1()
+SELECT push_requests, pop_requests, ack_requests, push_messages, pop_messages, ack_messages, ack_success, ack_failed, transactions, db_errors, dlq, dead_letters, updated_at, retained_bytes, stats_age FROM queen.get_cluster_metrics_v1()
 `
 
 // ClusterMetrics returns the lifetime push, pop and ack totals of all servers, with the dead letter count and
@@ -37,6 +37,7 @@ func (q *Queries) ClusterMetrics(ctx context.Context) (ClusterMetricsRow, error)
 		&i.DeadLetters,
 		&i.UpdatedAt,
 		&i.RetainedBytes,
+		&i.StatsAge,
 	)
 	return i, err
 }

@@ -58,7 +58,7 @@ type ChangesRow struct {
 	ChangedQueues    []string
 }
 
-// Lifetime totals of all servers, with the dead letter count and retained bytes as last refreshed. updated_at is the time of the latest metrics flush, or null before the first.
+// Lifetime totals of all servers, with the dead letter count and retained bytes as last refreshed. updated_at is the time of the latest metrics flush, or null before the first. stats_age is the age of the oldest stored counts in seconds, or -1 before the first statistics refresh.
 type ClusterMetricsRow struct {
 	PushRequests  int64
 	PopRequests   int64
@@ -74,6 +74,7 @@ type ClusterMetricsRow struct {
 	DeadLetters   int64
 	UpdatedAt     *time.Time
 	RetainedBytes int64
+	StatsAge      int64
 }
 
 // The result of a compaction step. worked counts the segments indexed or examined, and done is true if no work remains. frames_read and frames_kept count the messages of the examined segments, which never include the newest segment.

@@ -24,6 +24,8 @@ func writeCluster(e *exposition, r *db.ClusterMetricsRow) {
 	e.sample("queen_dlq_depth", scope, float64(r.DeadLetters))
 	e.family(series{"queen_retained_bytes", gauge, "Stored size of the payloads of all queues, as of the last measurement."})
 	e.sample("queen_retained_bytes", scope, float64(r.RetainedBytes))
+	e.family(series{"queen_stats_age_seconds", gauge, "Age of the stored counts of the queue that was counted longest ago; -1 before the first statistics refresh."})
+	e.sample("queen_stats_age_seconds", scope, float64(r.StatsAge))
 }
 
 // writeTasks writes the state of the maintenance tasks.

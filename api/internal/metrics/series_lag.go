@@ -41,7 +41,7 @@ func writeLag(e *exposition, lag lagSnapshot) {
 		func(r *db.LagRow) (string, float64, bool) { return queue(r), float64(r.Pending), true })
 	each(e, series{"queen_queue_lag_seconds", gauge, "Age of the oldest pending message, as of the last statistics refresh."}, queues,
 		func(r *db.LagRow) (string, float64, bool) { return queue(r), float64(r.LagSeconds), true })
-	each(e, series{"queen_group_lag_messages", gauge, "Messages that the group has not completed on the queue."}, groups,
+	each(e, series{"queen_group_lag_messages", gauge, "Messages that the group has not completed on the queue, as of the last statistics refresh."}, groups,
 		func(r *db.LagRow) (string, float64, bool) {
 			return queue(r) + "," + label("group", *r.ConsumerGroup), float64(r.Pending), true
 		})

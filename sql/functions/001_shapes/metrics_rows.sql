@@ -14,11 +14,13 @@ SELECT
     0::bigint AS dlq,
     0::bigint AS dead_letters,
     NULL::timestamptz AS updated_at,
-    0::bigint AS retained_bytes
+    0::bigint AS retained_bytes,
+    0::bigint AS stats_age
 WHERE false;
 COMMENT ON VIEW queen.cluster_metrics_row IS
 'Lifetime totals of all servers, with the dead letter count and retained bytes as last refreshed. updated_at is the '
-'time of the latest metrics flush, or null before the first.';
+'time of the latest metrics flush, or null before the first. stats_age is the age of the oldest stored counts in '
+'seconds, or -1 before the first statistics refresh.';
 
 CREATE OR REPLACE VIEW queen.queue_metrics_row AS
 SELECT

@@ -9,7 +9,9 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
     SELECT w.total_push_requests, w.total_pop_requests, w.total_ack_requests, w.total_push_messages,
         w.total_pop_messages, w.total_ack_messages, w.total_ack_success, w.total_ack_failed, w.total_transactions,
-        w.total_db_errors, w.total_dlq, k.dead_letters, w.updated_at, k.retained_bytes
+        w.total_db_errors, w.total_dlq, k.dead_letters, w.updated_at, k.retained_bytes,
+        queen._stats_age((
+            SELECT s.last_computed_at FROM queen.stats s WHERE s.stat_type = 'system' AND s.stat_key = 'global'))
     FROM queen._totals() w
     CROSS JOIN (
         SELECT coalesce(sum(s.dead_letter_messages), 0)::bigint AS dead_letters,
