@@ -197,6 +197,9 @@ func TestOppositeOrdersNeverDeadlock(t *testing.T) {
 	ts.configure(`{"queue":"q","options":{"retentionEnabled":true,"retentionMessages":20}}`)
 	ts.push(items(item("q", "A", "0"), item("q", "B", "0")))
 	end := time.Now().Add(inLongForm(2*time.Second, 10*time.Second))
+	var swept atomic.Bool
+	// On a busy machine, the load continues until retention has run beside it.
+	running := func() bool { return time.Now().Before(end) || !swept.Load() && time.Since(end) < time.Minute }
 	var odd atomic.Int64
 	var calls sync.WaitGroup
 	for worker := range 6 {
@@ -205,7 +208,7 @@ func TestOppositeOrdersNeverDeadlock(t *testing.T) {
 			if worker%2 == 1 {
 				slices.Reverse(order)
 			}
-			for time.Now().Before(end) {
+			for running() {
 				count(&odd, ts, "POST", "/api/v1/push", items(item("q", order[0], "1"), item("q", order[1], "1")), 201)
 				group := fmt.Sprintf("g%d", worker/2)
 				got := ts.pop("q", "consumerGroup="+group+"&partitions=2&batch=20&subscriptionMode=all")
@@ -228,13 +231,14 @@ func TestOppositeOrdersNeverDeadlock(t *testing.T) {
 		})
 	}
 	calls.Go(func() {
-		for time.Now().Before(end) {
+		for running() {
 			ts.sql(`CALL queen.run_maintenance_v1()`)
+			swept.Store(ts.count(`SELECT coalesce(sum(log_start), 0) FROM queen.log_partitions`) > 0)
 		}
 	})
 	calls.Wait()
 	require.Zero(t, odd.Load())
-	require.Positive(t, ts.count(`SELECT coalesce(sum(log_start), 0) FROM queen.log_partitions`), "it was swept meanwhile")
+	require.True(t, swept.Load(), "retention ran during the load")
 	require.Zero(t, ts.count(`SELECT deadlocks FROM pg_stat_database WHERE datname = current_database()`))
 }
 

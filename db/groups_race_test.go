@@ -218,6 +218,18 @@ func TestDeleteGroupAgainstPop(t *testing.T) {
 		r.wants(r.a, popWide, int64(0))
 		r.check()
 	})
+	t.Run("a change of the subscription waits its turn", func(t *testing.T) {
+		r := newRace(t, pushNext)
+		r.exec("SELECT queen.pop_discovery_v1('q', '', 1, 'g')")
+		r.a.Exec(t, begin)
+		r.a.Exec(t, "SELECT FROM queen.label_subscriptions FOR UPDATE") // the first lock of a deletion
+		r.blocked(r.b, "SELECT (queen.update_subscription_v1('g', '2020-01-01')->>'rowsUpdated')::bigint")
+		r.wants(r.a, deleteGroup, int64(1))
+		r.a.Exec(t, commit)
+		r.done(r.b)
+		r.got(r.b, int64(0))
+		r.check()
+	})
 	t.Run("a registration that is open", func(t *testing.T) {
 		r := newRace(t, pushNext)
 		r.exec("SELECT queen.pop_v1('q', 1, 'g', 'p')") // a cursor to delete

@@ -54,3 +54,15 @@ BEGIN
     END LOOP;
 END $$;
 REVOKE ALL ON FUNCTION queen._register_label_groups(queen.queues, boolean) FROM PUBLIC;
+
+-- Locks a group's subscriptions to labels in id order, and returns their ids. Call it before taking the group's
+-- advisory locks or locking its registrations, which is the order of _register_label_groups.
+CREATE OR REPLACE FUNCTION queen._lock_label_subscriptions(p_tenant_id uuid, p_group text) RETURNS uuid[]
+LANGUAGE sql VOLATILE AS $$
+    SELECT ARRAY(
+        SELECT l.id FROM queen.label_subscriptions l
+        WHERE l.tenant_id = p_tenant_id AND l.consumer_group = p_group
+        ORDER BY l.id
+        FOR NO KEY UPDATE)
+$$;
+REVOKE ALL ON FUNCTION queen._lock_label_subscriptions(uuid, text) FROM PUBLIC;

@@ -103,14 +103,15 @@ REVOKE ALL ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid)
  */
 CREATE OR REPLACE FUNCTION queen._forget_later_queues(p_tenant_id uuid, p_group text, p_queue text) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_label_ids uuid[] := queen._lock_label_subscriptions(p_tenant_id, p_group);
 BEGIN
     DELETE FROM queen.former_subscriptions f
     WHERE f.tenant_id = p_tenant_id AND f.consumer_group = p_group AND (p_queue IS NULL OR f.queue = p_queue);
     IF p_queue IS NULL THEN
-        DELETE FROM queen.label_subscriptions l WHERE l.tenant_id = p_tenant_id AND l.consumer_group = p_group;
+        DELETE FROM queen.label_subscriptions l WHERE l.id = ANY (v_label_ids);
     ELSE
-        UPDATE queen.label_subscriptions l SET subscribed_at = clock_timestamp()
-        WHERE l.tenant_id = p_tenant_id AND l.consumer_group = p_group;
+        UPDATE queen.label_subscriptions l SET subscribed_at = clock_timestamp() WHERE l.id = ANY (v_label_ids);
     END IF;
 END $$;
 REVOKE ALL ON FUNCTION queen._forget_later_queues(uuid, text, text) FROM PUBLIC;

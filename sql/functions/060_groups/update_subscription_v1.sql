@@ -2,7 +2,7 @@
  * Sets a group's subscription time on all its queues, and the mode to timestamp so that the time is used. Cursors and
  * scan watermarks are unchanged: a partition without a cursor counts as pending and is still scanned.
  *
- * Locks:     the registration rows of the group, by id.
+ * Locks:     as _lock_label_subscriptions; then the registration rows of the group, by id.
  * Isolation: READ COMMITTED only.
  * Bounds:    one row per queue.
  * Raises:    QN400 for an invalid name or a missing or invalid timestamp; 55P03 if a row stays locked for 5 s.
@@ -20,10 +20,14 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_since timestamptz;
     v_rows bigint;
+    v_label_ids uuid[];
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_group, 'consumerGroup');
     v_since := queen._parse_time(p_timestamp, 'subscriptionTimestamp');
+    v_label_ids := queen._lock_label_subscriptions(v_tenant, p_group);
+    UPDATE queen.label_subscriptions l SET subscription_mode = 'timestamp', subscription_timestamp = v_since
+    WHERE l.id = ANY (v_label_ids);
     PERFORM FROM queen.consumer_groups_metadata m
     WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
     ORDER BY m.id
@@ -33,8 +37,6 @@ BEGIN
     WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
       AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = m.queue_id AND q.deleted_at IS NOT NULL);
     GET DIAGNOSTICS v_rows = ROW_COUNT;
-    UPDATE queen.label_subscriptions l SET subscription_mode = 'timestamp', subscription_timestamp = v_since
-    WHERE l.tenant_id = v_tenant AND l.consumer_group = p_group;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object(
         'success', true,
