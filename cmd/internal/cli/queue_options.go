@@ -51,7 +51,7 @@ func optionFlags() []optionFlag {
 		{"retention-enabled", "retentionEnabled", "delete old messages", optBool, "false"},
 		{"retention", "retentionSeconds", "delete messages at this age; 0s: never", optSeconds, "0s"},
 		{"completed-retention", "completedRetentionSeconds", "delete messages that every group has consumed at this age; 0s: never", optSeconds, "0s"},
-		{"max-wait-time", "maxWaitTimeSeconds", "delete unconsumed messages at this age; 0s: never", optSeconds, "0s"},
+		{"max-wait-time", "maxWaitTimeSeconds", "delete messages at this age, consumed or not; 0s: never", optSeconds, "0s"},
 		{"dead-letter-retention", "deadLetterRetentionSeconds", "delete dead letters at this age; 0s: never", optSeconds, "0s"},
 		{"retention-bytes", "retentionBytes", "maximum uncompressed bytes per partition; 0B: unlimited", optSize, "0B"},
 		{"retention-messages", "retentionMessages", "maximum messages per partition; 0: unlimited", optInt, "0"},
