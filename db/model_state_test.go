@@ -387,7 +387,13 @@ func (p *modelPart) reclaim(n int) (dropped int) {
 func (p *modelPart) depth(group string) (pending, processing int64) {
 	committed, floor := int64(-1), p.logStart-1
 	var named, all []int64
-	for g, c := range p.cursors {
+	positions := maps.Clone(p.cursors)
+	for g := range p.queue.subs { // a subscribed group counts even before its first pop from this partition
+		if positions[g] == nil {
+			positions[g] = &modelCursor{committed: p.unstarted(g)}
+		}
+	}
+	for g, c := range positions {
 		if group != "" && g != group {
 			continue
 		}
