@@ -1,7 +1,7 @@
 // The TypeScript worker of ../../scenarios_test.go. workerConfig in ../../worker_test.go describes it.
 import { existsSync, mkdirSync, statSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DeadLetter, pushInTransaction, Regent, Transaction, type ConsumeOptions, type Handler, type Item } from '../src/index.js';
+import { DeadLetter, pushInTransaction, Regent, Transaction, type ConsumeHandler, type ConsumeOptions, type Item } from '../src/index.js';
 
 type Config = ConsumeOptions & { url: string; gate: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
 const config = JSON.parse(process.env.REGENT_TEST_WORKER ?? '') as Config;
@@ -11,7 +11,7 @@ function print(...words: (string | number)[]): void {
   writeSync(1, `${words.join(' ')}\n`);
 }
 
-const handle: Handler<{ n: number; do: string }> = async (message) => {
+const handle: ConsumeHandler<{ n: number; do: string }> = async (message) => {
   const { value, attempt, signal } = message;
   print('run', value.n, attempt);
   if (value.do === 'fail') statSync(config.gate);

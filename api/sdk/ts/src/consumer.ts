@@ -1,11 +1,14 @@
 import type { PoppedMessage } from './gen/types.gen.js';
 import type { Message } from './index.js';
 
+/** Processes one message. Its signal is aborted when the grace period after a stop is over. */
+export type Handler<T> = (message: Message<T> & { readonly signal: AbortSignal }) => Promise<void> | void;
+
 /**
- * Processes one message. Its attempt is 1 the first time and rises with each retry; deliveryAttempt is that number for
- * the first message of the batch. Its signal is aborted when the grace period after a stop is over.
+ * A handler that can also read the message's attempt, which is 1 the first time and rises with each retry.
+ * deliveryAttempt is that number for the first message of the batch.
  */
-export type Handler<T> = (message: Message<T> & { readonly attempt: number; readonly signal: AbortSignal }) => Promise<void> | void;
+export type ConsumeHandler<T> = (message: Message<T> & { readonly attempt: number; readonly signal: AbortSignal }) => Promise<void> | void;
 
 /** The options of Regent.consume. */
 export interface ConsumeOptions {

@@ -7,7 +7,7 @@
 import { createClient, createConfig, type Client } from './gen/client/index.js';
 import { push, transaction } from './gen/sdk.gen.js';
 import type { PoppedMessage, PushResult, TransactionResult } from './gen/types.gen.js';
-import type { ConsumeOptions, Handler } from './consumer.js';
+import type { ConsumeHandler, ConsumeOptions } from './consumer.js';
 import { check, RegentError, RolledBack } from './errors.js';
 import { Caller } from './caller.js';
 import { pushItems } from './items.js';
@@ -20,7 +20,7 @@ import { Worker } from './worker.js';
 export * as api from './gen/sdk.gen.js';
 export type * from './gen/types.gen.js';
 export { Batcher } from './batcher.js';
-export type { ConsumeOptions, Handler } from './consumer.js';
+export type { ConsumeHandler, ConsumeOptions, Handler } from './consumer.js';
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './errors.js';
 export { pushInTransaction, type Pushed, type Queryable } from './outbox.js';
 export type { DeleteOptions, Entry, IncrementOptions, KV, PutOptions, WriteResult } from './kv.js';
@@ -91,8 +91,8 @@ export class Regent {
    * aborted. Returning acknowledges the message. An error is a failed attempt: the message is
    * redelivered after a back-off, until the queue's retryLimit is reached. Delivery is at least once.
    */
-  async consume<T>(queue: string, options: ConsumeOptions, handle: Handler<T>): Promise<void> {
-    await new Worker(this.client, this.tries ?? Infinity, queue, { ...options }, handle as Handler<unknown>).run();
+  async consume<T>(queue: string, options: ConsumeOptions, handle: ConsumeHandler<T>): Promise<void> {
+    await new Worker(this.client, this.tries ?? Infinity, queue, { ...options }, handle as ConsumeHandler<unknown>).run();
   }
 
   /** Returns one namespace of the key-value store, with values of type T. */

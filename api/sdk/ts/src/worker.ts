@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { isGeneratorFunction } from 'node:util/types';
 import { Acker } from './ack.js';
-import type { ConsumeOptions, Handler } from './consumer.js';
+import type { ConsumeHandler, ConsumeOptions } from './consumer.js';
 import { LeaseLost, RegentError } from './errors.js';
 import { Fetcher } from './fetch.js';
 import type { Client } from './gen/client/index.js';
@@ -35,7 +35,7 @@ export class Worker {
     private readonly tries: number,
     readonly queue: string,
     readonly options: ConsumeOptions,
-    readonly handle: Handler<unknown>,
+    readonly handle: ConsumeHandler<unknown>,
   ) {
     if (typeof handle !== 'function' || isGeneratorFunction(handle)) throw new TypeError('handle must be a plain or async function');
     for (const [name, least] of [['concurrency', 1], ['backoffMs', 0], ['graceMs', 0]] as const) {
