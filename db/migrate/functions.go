@@ -113,6 +113,7 @@ BEGIN
         WHERE p.pronamespace = 'queen'::regnamespace
             AND l.lanname IN ('plpgsql', 'sql')
             AND p.xmin = pg_catalog.pg_current_xact_id()::xid
+            AND NOT ` + sqlIsRetired + `
         ORDER BY p.proname
     LOOP
         BEGIN
@@ -166,7 +167,7 @@ func (s *session) applyFunctions(ctx context.Context, log *slog.Logger, t target
 	return s.dropLeftovers(ctx, t, leftovers)
 }
 
-// runFiles drops the named helpers and applies the files, in one transaction. It returns the statements that drop the
+// runFiles retires the named helpers and applies the files, in one transaction. It returns the statements that drop the
 // leftovers. There must be no savepoint around the files: their rows would carry the id of a subtransaction, and would
 // be taken for leftovers.
 func (s *session) runFiles(ctx context.Context, t target, changed []string) (leftovers []string, err error) {
@@ -174,7 +175,7 @@ func (s *session) runFiles(ctx context.Context, t target, changed []string) (lef
 		if _, err := tx.Exec(ctx, sqlBeforeFiles); err != nil {
 			return fmt.Errorf("prepare function transaction: %w", err)
 		}
-		if err := dropHelpers(ctx, tx, changed); err != nil {
+		if err := retireHelpers(ctx, tx, changed); err != nil {
 			return err
 		}
 		for _, f := range t.files {

@@ -163,3 +163,34 @@ func TestCallInProgressSurvivesAnUpgrade(t *testing.T) {
 	require.Equal(t, "queen._changed() queen.f()", routines(t, b))
 	require.Equal(t, 2, scalar[int](t, b.conn, `SELECT queen.f()`))
 }
+
+// A statement that has resolved a function and then waits for a lock still needs that function's oid.
+func TestStatementInProgressSurvivesANewParameter(t *testing.T) {
+	t.Parallel()
+	b := setup(t)
+	require.NoError(t, up(t.Context(), b.dsn, nil, with(map[string]string{
+		"010/f.sql": "CREATE OR REPLACE FUNCTION queen.f(a int) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN 1; END';",
+	})))
+	execSQL(t, b.conn, `SELECT pg_advisory_lock(1)`)
+	caller, called, migrated := openConn(t, b.dsn), make(chan error), make(chan error)
+	go func() {
+		_, err := caller.Exec(t.Context(), `SELECT pg_advisory_xact_lock(1), query_to_xml('TABLE queen.a', true, true, ''), queen.f(1)`)
+		called <- err
+	}()
+	eventually(t, "the call waits", func() bool {
+		return scalar[bool](t, b.conn, `SELECT EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'advisory')`)
+	})
+
+	go func() {
+		migrated <- up(t.Context(), b.dsn, nil, with(map[string]string{
+			"010/f.sql": "CREATE OR REPLACE FUNCTION queen.f(a int, b int DEFAULT 2) RETURNS int LANGUAGE sql AS 'SELECT b';",
+		}))
+	}()
+	eventually(t, "the new function is committed", func() bool {
+		return scalar[bool](t, b.conn, `SELECT EXISTS (SELECT FROM pg_proc WHERE proname = 'f' AND pronargs = 2)`)
+	})
+	execSQL(t, b.conn, `SELECT pg_advisory_unlock(1)`)
+	require.NoError(t, <-called)
+	require.NoError(t, <-migrated)
+	require.Equal(t, "queen.f(integer,integer)", routines(t, b))
+}

@@ -20,7 +20,7 @@ const callGrace = 10 * time.Second
 const (
 	// sqlOwnRoutines selects the routines that function files manage. Trigger functions belong to the migrations, and
 	// members of another extension to that extension.
-	sqlOwnRoutines = `SELECT format('DROP ROUTINE %s', p.oid::regprocedure)
+	sqlOwnRoutines = `
         FROM pg_catalog.pg_proc p
         WHERE p.pronamespace = 'queen'::regnamespace
             AND p.prorettype NOT IN ('trigger'::regtype, 'event_trigger'::regtype)
@@ -29,12 +29,19 @@ const (
                 WHERE e.classid = 'pg_proc'::regclass AND e.objid = p.oid AND e.deptype = 'e'
                     AND e.refobjid IS DISTINCT FROM (SELECT x.oid FROM pg_catalog.pg_extension x WHERE x.extname = 'regent'))`
 
+	sqlSelectDrop = `SELECT format('DROP ROUTINE %s', p.oid::regprocedure)`
+
+	// A routine that is in the way of a new one is renamed instead of dropped, because a running statement may
+	// already have resolved its oid.
+	sqlSelectRetire = `SELECT format('ALTER ROUTINE %s RENAME TO %I', p.oid::regprocedure, '_retired_' || p.oid)`
+	sqlIsRetired    = `p.proname ~ '^_retired_[0-9]+$'`
+
 	sqlLeftoverRoutines = sqlOwnRoutines + `
-            AND p.xmin <> pg_catalog.pg_current_xact_id()::xid`
+            AND (p.xmin <> pg_catalog.pg_current_xact_id()::xid OR ` + sqlIsRetired + `)`
 
 	// Leftovers are routines and views that no file wrote in this transaction: renamed ones, and overloads with an
 	// old signature.
-	sqlLeftovers = sqlLeftoverRoutines + `
+	sqlLeftovers = sqlSelectDrop + sqlLeftoverRoutines + `
         UNION ALL
         SELECT format('DROP VIEW %s', c.oid::regclass)
         FROM pg_catalog.pg_class c
@@ -49,7 +56,8 @@ const (
 
 	// A leftover cannot stay beside a new routine of the same name that accepts as many arguments, because calls
 	// would be ambiguous.
-	sqlAmbiguousLeftovers = sqlLeftoverRoutines + `
+	sqlAmbiguousLeftovers = sqlSelectRetire + sqlLeftoverRoutines + `
+            AND NOT ` + sqlIsRetired + `
             AND EXISTS (
                 SELECT FROM pg_catalog.pg_proc n
                 WHERE n.pronamespace = p.pronamespace AND n.proname = p.proname
@@ -66,10 +74,10 @@ const (
 // The extension's update script is one transaction, so it drops everything at once.
 var (
 	sqlDropLeftovers = sqlDrop(sqlLeftovers)
-	sqlDropPrivate   = sqlDrop(sqlOwnRoutines + ` AND p.proname LIKE '\_%'`)
+	sqlDropPrivate   = sqlDrop(sqlSelectDrop + sqlOwnRoutines + ` AND p.proname LIKE '\_%'`)
 )
 
-// sqlDrop returns a block that runs the DROP statements selected by a query. The objects may depend on each other, so
+// sqlDrop returns a block that runs the DROP or RENAME statements selected by a query. The objects may depend on each other, so
 // it makes rounds while one of them drops something. What then remains is in use from outside, and raises
 // PostgreSQL's error.
 func sqlDrop(query string) string {
@@ -112,7 +120,7 @@ func dropWith(ctx context.Context, tx pgx.Tx, query string, list []string) error
 
 const sqlList = `pg_catalog.current_setting('regent.list')::text[]`
 
-// checkLeftovers drops the ambiguous leftovers, and returns the statements that drop the others. It tries those too,
+// checkLeftovers renames the ambiguous leftovers, and returns the statements that drop all leftovers. It tries those,
 // so that a leftover which is in use stops the migration before anything is committed.
 func checkLeftovers(ctx context.Context, tx pgx.Tx) ([]string, error) {
 	if _, err := tx.Exec(ctx, sqlDrop(sqlAmbiguousLeftovers)); err != nil {
@@ -163,7 +171,7 @@ func (s *session) awaitOpenTransactions(ctx context.Context) error {
 }
 
 // isRedefinition reports the error of CREATE OR REPLACE when the result type or the name of a parameter would change.
-// A private helper may change in this way, but must be dropped first.
+// A private helper may change in this way, but the old one must make way first.
 func isRedefinition(err error) bool {
 	var pg *pgconn.PgError
 	return errors.As(err, &pg) && pg.Code == "42P13"
@@ -195,7 +203,7 @@ func (s *session) findChangedHelpers(ctx context.Context, t target) (changed []s
 		if isRedefinition(err) {
 			helpers := f.helpers()
 			changed = append(changed, helpers...)
-			if err = dropHelpers(ctx, tx, helpers); err == nil {
+			if err = retireHelpers(ctx, tx, helpers); err == nil {
 				err = f.apply(ctx, tx)
 			}
 		}
@@ -206,12 +214,12 @@ func (s *session) findChangedHelpers(ctx context.Context, t target) (changed []s
 	return changed, nil
 }
 
-func dropHelpers(ctx context.Context, tx pgx.Tx, names []string) error {
+func retireHelpers(ctx context.Context, tx pgx.Tx, names []string) error {
 	if len(names) == 0 {
 		return nil
 	}
-	if err := dropWith(ctx, tx, sqlOwnRoutines+` AND p.proname = ANY (`+sqlList+`)`, names); err != nil {
-		return fmt.Errorf("drop private functions: %w", err)
+	if err := dropWith(ctx, tx, sqlSelectRetire+sqlOwnRoutines+` AND p.proname = ANY (`+sqlList+`)`, names); err != nil {
+		return fmt.Errorf("rename private functions: %w", err)
 	}
 	return nil
 }
