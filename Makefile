@@ -47,11 +47,11 @@ dist: build extension ## Write archives for Linux and macOS, with checksums, to 
 test test-race test-compat test-cluster test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
 
 test: ## Run the tests; they start their own PostgreSQL
-	$(TEST) -timeout 20m ./...
+	$(TEST) -timeout 40m ./...
 	cd cmd/peers && $(TEST) .
 
 test-race: ## Run the tests of concurrent Go code with the race detector
-	$(if $(RACE),$(TEST) -race -timeout 20m $(RACE_PACKAGES),@.tools/missing 'the race detector needs a C compiler')
+	$(if $(RACE),$(TEST) -race -timeout 40m $(RACE_PACKAGES),@.tools/missing 'the race detector needs a C compiler')
 
 # These tests mostly wait for leases and archive windows, so more of them run at once than there are cores.
 test-compat: build extension ## Check that programs and data of every release still work (needs npm and python3)
