@@ -152,7 +152,7 @@ func TestStreamEmitsAWindowOnce(t *testing.T) {
 	}
 	ctx, c := t.Context(), serve(t, nil)
 	must(regent.Push(ctx, c, "clicks", regent.Item[int]{Value: 1}, regent.Item[int]{Value: 2}))
-	stream := must(regent.NewStream[int, window](ctx, c, "counts", "clicks", regent.StreamOptions{Batch: 1, Wait: time.Millisecond}))
+	stream := must(regent.NewStream[int, window](ctx, c, "counts", "clicks", regent.StreamOptions{Batch: 1}))
 	first := must(stream.Next(ctx))
 	first.Put("w", window{10})
 	require.NoError(t, stream.Commit(ctx, first))
