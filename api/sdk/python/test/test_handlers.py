@@ -14,7 +14,9 @@ regent = Regent(URL)
 
 
 def available(queue: str) -> list[object]:
-    return [m.data for m in check(pop_queue.sync_detailed(queue, client=regent.rest)).messages]
+    # A pop that the worker interrupted can hold the messages until the server notices the disconnection.
+    response = pop_queue.sync_detailed(queue, client=regent.rest, wait=True, timeout=20_000)
+    return [m.data for m in check(response).messages]
 
 
 class Handlers(unittest.TestCase):
