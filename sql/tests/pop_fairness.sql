@@ -26,7 +26,7 @@ BEGIN
         v_longest := greatest(v_longest, i - (SELECT min(s) FROM unnest(v_served) s));
         v_served[r.partition::integer] := i;
         -- A push to a settled partition moves it to the end of the scan order.
-        PERFORM queen._settle_head(id) FROM queen.log_partitions WHERE queue_id = v_queue_id AND name = (i % 3 + 1)::text;
+        PERFORM queen._settle_heads(ARRAY[id]) FROM queen.log_partitions WHERE queue_id = v_queue_id AND name = (i % 3 + 1)::text;
         PERFORM queen.push_v1(v_queue, '1', (i % 3 + 1)::text);
     END LOOP;
     RETURN v_longest;
@@ -65,7 +65,7 @@ BEGIN
     PERFORM queen.push_v1('waking', '1', i::text) FROM generate_series(1, 12) i;
     PERFORM queen.pop_v1('waking', 100, p_auto_ack => true, p_max_partitions => 0);
     PERFORM queen.push_many_v1('waking', '{1,2,3}', '{old}');
-    PERFORM queen._settle_head(id) FROM queen.log_partitions;
+    PERFORM queen._settle_heads(ARRAY[id]) FROM queen.log_partitions;
     FOR i IN 1..12 LOOP
         PERFORM queen.push_v1('waking', '1', i::text);
         v_served := v_served + count(*) FROM queen.pop_v1('waking', p_auto_ack => true) m WHERE m.partition = 'old';

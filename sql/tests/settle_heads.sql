@@ -43,7 +43,7 @@ BEGIN
     SELECT p.ctid::text INTO v_row FROM queen.log_partitions p WHERE p.id = v_id;
     ASSERT pg_temp.settle() = 0, 'a settled row is skipped';
     ASSERT (SELECT p.ctid::text FROM queen.log_partitions p WHERE p.id = v_id) = v_row, 'settling again writes nothing';
-    PERFORM queen._settle_head(v_id);
+    PERFORM queen._settle_heads(ARRAY[v_id]);
     SELECT * INTO v_again FROM queen.partition_head h WHERE h.id = v_id;
     ASSERT (v_again.head_offset, v_again.head_stamp, v_again.head_cum, v_again.settled) = (v_head.head_offset, v_head.head_stamp, v_head.head_cum, true), 'idempotent';
 

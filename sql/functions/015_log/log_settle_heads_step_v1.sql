@@ -19,10 +19,9 @@ AS $$
 DECLARE
     r_out queen.step_row;
     v_ids uuid[];
-    v_id uuid;
 BEGIN
     PERFORM queen._require_read_committed();
-    SELECT array_agg(l.id ORDER BY l.id) INTO v_ids
+    SELECT array_agg(l.id) INTO v_ids
     FROM (
         SELECT p.id FROM queen.log_partitions p
         WHERE NOT p.settled
@@ -33,10 +32,7 @@ BEGIN
     ) l;
     r_out.worked := coalesce(cardinality(v_ids), 0);
     r_out.done := r_out.worked < least(greatest(p_max_rows, 1), 500);
-    FOREACH v_id IN ARRAY coalesce(v_ids, '{}')
-    LOOP
-        PERFORM queen._settle_head(v_id);
-    END LOOP;
+    PERFORM queen._settle_heads(v_ids);
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_settle_heads_step_v1(integer, integer, timestamptz) IS
@@ -45,26 +41,27 @@ COMMENT ON FUNCTION queen.log_settle_heads_step_v1(integer, integer, timestamptz
 REVOKE ALL ON FUNCTION queen.log_settle_heads_step_v1(integer, integer, timestamptz) FROM PUBLIC;
 
 /*
- * Copies a partition's head from its last segment to the partition row.
+ * Copies the head of each partition from its last segment to the partition row.
  *
- * Locks:     the caller must have locked the partition row in an earlier statement.
+ * Locks:     the caller must have locked the partition rows in an earlier statement.
  * Isolation: READ COMMITTED.
- * Bounds:    one index lookup and one update.
+ * Bounds:    two index lookups and one updated row per partition.
  */
-CREATE OR REPLACE FUNCTION queen._settle_head(p_partition_id uuid) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
+CREATE OR REPLACE FUNCTION queen._settle_heads(p_partition_ids uuid[]) RETURNS void
+LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
     UPDATE queen.log_partitions p
     SET last_offset = greatest(p.last_offset, t.end_offset),
         last_stamp = greatest(p.last_stamp, t.created_at),
         last_cum = coalesce(t.cum_bytes, p.last_cum),
         settled = true
-    FROM queen.log_partitions o
+    FROM (SELECT unnest(p_partition_ids) AS id) u
+    CROSS JOIN LATERAL (SELECT x.ctid, x.id, x.log_start FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) o
     LEFT JOIN LATERAL (
         SELECT s.end_offset, s.created_at, s.cum_bytes FROM queen.log_segments s
         WHERE s.partition_id = o.id AND s.base_offset >= o.log_start
         ORDER BY s.base_offset DESC LIMIT 1
     ) t ON true
-    WHERE p.id = p_partition_id AND o.id = p.id;
+    WHERE p.ctid = o.ctid;
 END $$;
-REVOKE ALL ON FUNCTION queen._settle_head(uuid) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._settle_heads(uuid[]) FROM PUBLIC;

@@ -27,7 +27,7 @@ BEGIN
     ORDER BY s.base_offset
     LIMIT 1;
     IF r_first.partition_id IS NULL THEN
-        PERFORM queen._settle_head(p_partition_id);
+        PERFORM queen._settle_heads(ARRAY[p_partition_id]);
         v_frames := r_head.removed_frames;
         v_bytes := r_head.removed_bytes;
     ELSIF r_head.removed_frames > 0 THEN

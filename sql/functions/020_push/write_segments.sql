@@ -3,7 +3,8 @@
  * inserts them, and another updates the partition rows that need it.
  *
  * The row of a busy partition is updated once a second, so that an old snapshot elsewhere does not slow pushes down.
- * If pushes are further apart, each updates it anyway and leaves it settled, which saves readers a lookup. The
+ * A partition becomes busy with two pushes within 0.2 s, and stays so while its row is updated every 2 s. Otherwise each
+ * push updates the row and leaves it settled, which saves readers a lookup and maintenance another update. The
  * timestamp of an unsettled row can be a second behind.
  *
  * Locks:     the caller holds the partition rows.
@@ -67,7 +68,7 @@ BEGIN
         UPDATE queen.log_partitions p
         SET last_write_at = greatest(p.last_write_at, date_trunc('second', h.last_stamp)),
             last_offset = h.last_offset, last_stamp = h.last_stamp, last_cum = h.cum_bytes,
-            settled = (p.last_stamp < h.last_stamp - CASE WHEN p.settled THEN interval '1 s' ELSE '2 s' END) IS TRUE,
+            settled = (p.last_stamp < h.last_stamp - CASE WHEN p.settled THEN interval '0.2 s' ELSE '2 s' END) IS TRUE,
             oldest_live_at = coalesce(p.oldest_live_at, h.first_stamp),
             oldest_txn_at = coalesce(p.oldest_txn_at, h.first_stamp)
         FROM unnest(v_heads) h
