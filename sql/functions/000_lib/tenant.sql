@@ -31,18 +31,15 @@ REVOKE ALL ON FUNCTION queen._current_tenant() FROM PUBLIC;
  */
 CREATE OR REPLACE FUNCTION queen._tenant(p_tenant_id uuid) RETURNS uuid
 LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    v_own uuid := queen._current_tenant();
 BEGIN
-    IF p_tenant_id IS NULL OR p_tenant_id = v_own THEN
-        RETURN v_own;
+    IF p_tenant_id IS NULL THEN
+        RETURN queen._current_tenant();
+    ELSIF pg_catalog.pg_has_role(session_user, pg_catalog.to_regrole('queen_server'), 'MEMBER') THEN
+        RETURN p_tenant_id; -- without a query, because a server names the tenant in every call
     END IF;
-    IF NOT EXISTS (
-        SELECT FROM pg_catalog.pg_roles r
-        WHERE (r.rolname = 'queen_server'
-            OR r.oid = (SELECT n.nspowner FROM pg_catalog.pg_namespace n WHERE n.nspname = 'queen'))
-          AND pg_catalog.pg_has_role(session_user, r.oid, 'MEMBER')
-    ) THEN
+    PERFORM FROM pg_catalog.pg_namespace n
+    WHERE n.nspname = 'queen' AND pg_catalog.pg_has_role(session_user, n.nspowner, 'MEMBER');
+    IF NOT FOUND AND p_tenant_id <> queen._current_tenant() THEN
         PERFORM queen._raise('QN403', 'this role may not name a tenant', 'p_tenant_id');
     END IF;
     RETURN p_tenant_id;
