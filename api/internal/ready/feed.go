@@ -115,4 +115,9 @@ func (t *Tracker) applyWrites(changes *db.ChangesRow, watched map[uuid.UUID][]*G
 	for g, n := range wake {
 		t.Waiters.Wake(g.queue, g.name, n)
 	}
+	for _, groups := range watched {
+		for _, g := range groups {
+			g.update((*list).feedRead)
+		}
+	}
 }

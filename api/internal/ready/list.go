@@ -55,6 +55,9 @@ type list struct {
 	// unfinished has the leased partitions with further messages, oldest lease first. The ack may go
 	// to another server, so each is tried once when its turn would have come.
 	unfinished []leasePeriod
+	// drained has the last delivered offset of the partitions that were removed since the last read of the
+	// feed, and since the one before. A server's own push is often consumed before the feed reports it.
+	drained [2]map[uuid.UUID]int64
 }
 
 // leasePeriod identifies the time that an entry spends in the state leased.
@@ -88,7 +91,7 @@ func (l *list) move(e *entry, to state, at time.Time) {
 }
 
 func (l *list) add(id uuid.UUID, to state, at time.Time) *entry {
-	e := &entry{id: id, state: taken, head: -1}
+	e := &entry{id: id, state: taken, head: -1, delivered: -1}
 	l.entries[id] = e
 	l.move(e, to, at)
 	return e
@@ -97,11 +100,31 @@ func (l *list) add(id uuid.UUID, to state, at time.Time) *entry {
 func (l *list) remove(e *entry) {
 	l.move(e, taken, e.at)
 	delete(l.entries, e.id)
+	if l.drained[0] == nil {
+		l.drained[0] = map[uuid.UUID]int64{}
+	}
+	l.drained[0][e.id] = e.delivered
+}
+
+// feedRead forgets the drained partitions whose writes the feed has reported by now.
+func (l *list) feedRead() { l.drained = [2]map[uuid.UUID]int64{nil, l.drained[0]} }
+
+// isDrained reports whether the group is known to have consumed a partition up to an offset.
+func (l *list) isDrained(id uuid.UUID, offset int64) bool {
+	for _, offsets := range l.drained {
+		if last, ok := offsets[id]; ok && offset <= last {
+			return true
+		}
+	}
+	return false
 }
 
 // written records a segment that ends at the given offset, and reports whether the partition is new.
 func (l *list) written(id uuid.UUID, end int64, now time.Time) (added bool) {
 	e := l.entries[id]
+	if e == nil && l.isDrained(id, end) {
+		return false
+	}
 	if added = e == nil; added {
 		e = l.add(id, queued, now)
 	}

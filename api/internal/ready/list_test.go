@@ -120,6 +120,8 @@ func TestListNeverLosesAPendingPartition(t *testing.T) {
 				for _, c := range s.list.blocked(9, true, s.now) {
 					s.check(c, false)
 				}
+			case 9:
+				s.list.feedRead()
 			default:
 				s.runOne(&s.late)
 			}
@@ -151,4 +153,16 @@ func TestListServesInOrderOfReadiness(t *testing.T) {
 		order = append(order, c.id[0])
 	}
 	require.Equal(t, []byte{4, 3, 1, 2, 5}, order)
+}
+
+func TestListIgnoresALateReportOfConsumedMessages(t *testing.T) {
+	t.Parallel()
+	l, now, id := newList(), time.Unix(1e9, 0), uuid.UUID{1}
+	l.written(id, 7, now)
+	l.delivered(l.take(1, now)[0], &db.SliceRow{HeadOffset: 7, LastOffset: 7, LeaseID: "lease"}, now)
+	l.released(id, "lease", true, now)
+	l.feedRead() // this read began before the commit
+	require.False(t, l.written(id, 7, now))
+	require.Zero(t, l.ready(now, 9))
+	require.True(t, l.written(id, 8, now))
 }
