@@ -121,12 +121,12 @@ func (q queueContents) fill(ctx context.Context, conn *pgx.Conn, o benchkit.Opti
 	return insertTimers(ctx, conn, o, "1 day", []string{"{}"})
 }
 
-// push stores n messages with random ids, and moves to the next partition after every stride messages.
+// push stores n messages with ids like those of the clients, and moves to the next partition after every stride messages.
 func (q queueContents) push(ctx context.Context, conn *pgx.Conn, n, stride int, batch []string) error {
 	for first := 0; first < n; first += len(batch) {
 		var partitions, ids []string
 		for i := first; i < min(first+len(batch), n); i++ {
-			partitions, ids = append(partitions, strconv.Itoa(i/stride%q.partitions)), append(ids, uuid.NewString())
+			partitions, ids = append(partitions, strconv.Itoa(i/stride%q.partitions)), append(ids, uuid.Must(uuid.NewV7()).String())
 		}
 		if _, err := conn.Exec(ctx, `SELECT FROM queen.push_many_v1($1, $2, $3, $4)`, queue, batch[:len(ids)], partitions, ids); err != nil {
 			return err
