@@ -38,6 +38,14 @@ type entry struct {
 	delivered int64  // the last offset of that lease
 }
 
+// raiseHead records that an offset exists.
+func (e *entry) raiseHead(offset int64) {
+	if offset > e.head {
+		e.head = offset
+		e.version++
+	}
+}
+
 // candidate is an entry as it was when a database call about it began.
 type candidate struct {
 	*entry
@@ -128,14 +136,10 @@ func (l *list) written(id uuid.UUID, end int64, now time.Time) (added bool) {
 	if added = e == nil; added {
 		e = l.add(id, queued, now)
 	}
-	if end <= e.head {
-		return added
-	}
-	if e.state == leased && e.head <= e.delivered {
+	if end > e.head && e.state == leased && e.head <= e.delivered {
 		l.unfinished = append(l.unfinished, leasePeriod{e, e.at})
 	}
-	e.head = end
-	e.version++
+	e.raiseHead(end)
 	return added
 }
 
@@ -229,14 +233,14 @@ func (l *list) observed(c candidate, row *db.PendingPartitionRow, now time.Time,
 	case row == nil:
 		l.remove(e)
 	case row.Leased:
-		if e.head = max(e.head, row.HeadOffset); e.state != leased {
+		if e.raiseHead(row.HeadOffset); e.state != leased {
 			l.move(e, leased, now)
 		}
 	case wasTaken && !readyAt(row, now).After(c.since):
 		l.move(e, queued, now.Add(min(firstRetry<<e.misses, recheckInterval)))
 		e.misses = min(e.misses+1, 8)
 	default:
-		e.head = max(e.head, row.HeadOffset)
+		e.raiseHead(row.HeadOffset)
 		l.move(e, queued, readyAt(row, now))
 	}
 }
@@ -254,7 +258,7 @@ func (l *list) merge(rows []db.PendingPartitionRow, now time.Time) {
 		case e.state == queued && !row.Leased && readyAt(row, now).Before(e.at):
 			l.move(e, queued, readyAt(row, now))
 		}
-		e.head = max(e.head, row.HeadOffset)
+		e.raiseHead(row.HeadOffset)
 	}
 }
 

@@ -166,3 +166,14 @@ func TestListIgnoresALateReportOfConsumedMessages(t *testing.T) {
 	require.Zero(t, l.ready(now, 9))
 	require.True(t, l.written(id, 8, now))
 }
+
+func TestListDiscardsAnAnswerThatALaterOneOvertook(t *testing.T) {
+	t.Parallel()
+	l, now, id := newList(), time.Unix(1e9, 0), uuid.UUID{1}
+	l.merge([]db.PendingPartitionRow{{PartitionID: id, HeadOffset: 3, Leased: true}}, now)
+	earlier, later := l.blocked(1, false, now)[0], l.blocked(1, false, now)[0]
+	l.observed(later, &db.PendingPartitionRow{PartitionID: id, HeadOffset: 4, Leased: true}, now, false)
+	l.written(id, 4, now)
+	l.observed(earlier, nil, now, false) // drained, before offset 4 was pushed
+	require.Contains(t, l.entries, id)
+}
