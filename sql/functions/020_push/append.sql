@@ -4,7 +4,8 @@
  * partition may occur twice. For p_message_ids, see _push_groups.
  *
  * A timestamp is never below the transaction's start, the previous segment, the newest clock mark or _clock_floor, so
- * a clock that steps back cannot undercut a safe time or a scan watermark.
+ * a clock that steps back cannot undercut a safe time or a scan watermark. The groups are a microsecond apart, because
+ * a search can resume only between partitions with different timestamps.
  *
  * Locks:     the caller must have locked the partition rows in an earlier statement.
  * Bounds:    one or two index lookups per group, and as _find_stored and _write_segments.
@@ -32,7 +33,8 @@ BEGIN
             CASE WHEN NOT p.settled AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL
                 THEN p.last_write_at + interval '1 second' END,
             p.txns_start, greatest(p.last_offset, s.end_offset) + 1,
-            greatest(v_now, greatest(p.last_stamp, s.created_at) + interval '1 microsecond',
+            greatest(v_now + (u.g).grp * interval '1 microsecond',
+                greatest(p.last_stamp, s.created_at) + interval '1 microsecond',
                 (SELECT m.marked_at FROM queen.clock_marks m WHERE m.marked_at > now() ORDER BY 1 DESC LIMIT 1)),
             coalesce(s.cum_bytes, p.last_cum),
             coalesce((
