@@ -5,9 +5,10 @@ CREATE OR REPLACE FUNCTION queen._printed_digits(p_value jsonb) RETURNS bigint
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 DECLARE
     -- jsonb_path_query would take quadratic time to return the numbers as rows.
-    v_numbers jsonb := jsonb_path_query_array(p_value,
-        'strict $.** ? (@.type() == "number" && (@ > 1e20 || @ < 1e-20 && (@ > -1e-20 || @ < -1e20)))');
+    v_numbers jsonb := jsonb_path_query_array(p_value, 'strict $.** ? (@.abs() > 1e20)');
 BEGIN
+    -- Each comparison allocates memory until its statement ends, so there are two statements with one each.
+    v_numbers := v_numbers || jsonb_path_query_array(p_value, 'strict $.** ? (@.abs() < 1e-20)');
     IF jsonb_array_length(v_numbers) <= 32 THEN
         RETURN 0;
     END IF;
