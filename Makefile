@@ -11,6 +11,8 @@ LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(shell git rev-parse --sho
 RACE    := $(if $(filter 1,$(shell $(GO) env CGO_ENABLED)),-race)
 # The tests of ./db and ./db/migrate exercise SQL, where the race detector sees nothing.
 RACE_PACKAGES := ./api/... ./cmd/... ./workers/... ./db/embedded ./db/session
+# Nor does it see into the clients in other languages. The scenarios exercise the same server code with the Go client.
+RACE_SKIP := TestScenarios//(TypeScript|Python|asyncio)|TestTypeScript|TestPython|TestQueenMQClient
 PREFIX  ?= $(HOME)/.local
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 # Modules beside the root one.
@@ -51,7 +53,7 @@ test: ## Run the tests; they start their own PostgreSQL
 	cd cmd/peers && $(TEST) .
 
 test-race: ## Run the tests of concurrent Go code with the race detector
-	$(if $(RACE),$(TEST) -race -timeout 40m $(RACE_PACKAGES),@.tools/missing 'the race detector needs a C compiler')
+	$(if $(RACE),$(TEST) -race -timeout 40m -skip '$(RACE_SKIP)' $(RACE_PACKAGES),@.tools/missing 'the race detector needs a C compiler')
 
 # These tests mostly wait for leases and archive windows, so more of them run at once than there are cores.
 test-compat: build extension ## Check that programs and data of every release still work (needs npm and python3)
