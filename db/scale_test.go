@@ -48,3 +48,17 @@ func TestStatePrefixReadsOnlyItsKeys(t *testing.T) {
 	require.NoError(t, err)
 	require.Less(t, rowsRead(t, conn, `SELECT queen.get_stream_state_v1(query_id, partition_id, NULL, '001') FROM source`), 50)
 }
+
+// A search continues where the previous one stopped, also among the partitions that one call wrote.
+func TestSearchResumesWithinAPush(t *testing.T) {
+	t.Parallel()
+	conn := dbtest.New(t).Conn(t)
+	const pop = `SELECT count(*) FROM queen.pop_v1('q', 20, 'g', p_auto_ack => true, p_max_partitions => 20)`
+	_, err := conn.Exec(t.Context(), `SELECT queen.push_many_v1('q', array_agg('1'::json), array_agg(i::text)) FROM generate_series(1, 1000) i`)
+	require.NoError(t, err)
+	for range 40 {
+		_, err = conn.Exec(t.Context(), pop)
+		require.NoError(t, err)
+	}
+	require.Less(t, rowsRead(t, conn, pop), 400)
+}

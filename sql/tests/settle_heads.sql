@@ -12,6 +12,20 @@ CREATE FUNCTION pg_temp.settle() RETURNS integer LANGUAGE sql AS $$
     SELECT s.worked FROM queen.log_settle_heads_step_v1(500, 3, clock_timestamp() + interval '1 minute') s
 $$;
 
+-- An occasional second push leaves nothing to settle, and one call settles many partitions.
+SAVEPOINT many;
+DO $$
+BEGIN
+    PERFORM pg_temp.push('many', n, n::text) FROM generate_series(1, 3) n;
+    PERFORM pg_temp.push('many', n, n::text) FROM generate_series(1, 3) n;
+    PERFORM pg_temp.settle();
+    ASSERT (SELECT array_agg(p.last_offset ORDER BY p.name) FROM queen.log_partitions p WHERE p.settled) = '{1,3,5}';
+    UPDATE queen.log_partitions SET last_stamp = clock_timestamp() - interval '0.3 s';
+    PERFORM pg_temp.push('many', 1, '1');
+    ASSERT pg_temp.settle() = 0, 'pushes 0.3 s apart keep the row current';
+END $$;
+ROLLBACK TO many;
+
 DO $$
 DECLARE
     v_id uuid;

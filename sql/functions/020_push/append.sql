@@ -33,7 +33,7 @@ BEGIN
             CASE WHEN NOT p.settled AND p.oldest_live_at IS NOT NULL AND p.oldest_txn_at IS NOT NULL
                 THEN p.last_write_at + interval '1 second' END,
             p.txns_start, greatest(p.last_offset, s.end_offset) + 1,
-            greatest(v_now + (u.g).grp * interval '1 microsecond',
+            greatest(v_now + (u.ord - 1) * interval '1 microsecond',
                 greatest(p.last_stamp, s.created_at) + interval '1 microsecond',
                 (SELECT m.marked_at FROM queen.clock_marks m WHERE m.marked_at > now() ORDER BY 1 DESC LIMIT 1)),
             coalesce(s.cum_bytes, p.last_cum),
@@ -42,7 +42,10 @@ BEGIN
                 WHERE x.partition_id = p.id AND x.base_offset >= greatest(p.txns_start, s.base_offset)
                 ORDER BY x.base_offset DESC LIMIT 1), '')
         )::queen._placed_group
-        FROM (SELECT unnest(p_groups) AS g, unnest(p_partition_tids) AS tid) u
+        FROM (
+            SELECT unnest(p_groups) AS g, unnest(p_partition_tids) AS tid,
+                   generate_series(1, cardinality(p_groups)) AS ord
+        ) u
         JOIN queen.log_partitions p ON p.ctid = u.tid
         LEFT JOIN LATERAL (
             SELECT l.base_offset, l.end_offset, l.created_at, l.cum_bytes FROM queen.log_segments l
