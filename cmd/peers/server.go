@@ -69,6 +69,8 @@ type queueContents struct {
 	partitions int
 	backlog    int // messages that the group has not consumed, spread evenly
 	timers     int // due tomorrow
+	// randomIDs gives the messages ids like those of the SQL workloads, not the time-ordered ones of the clients.
+	randomIDs bool
 }
 
 func (q queueContents) fixture(o benchkit.Options) *benchkit.Fixture {
@@ -121,12 +123,16 @@ func (q queueContents) fill(ctx context.Context, conn *pgx.Conn, o benchkit.Opti
 	return insertTimers(ctx, conn, o, "1 day", []string{"{}"})
 }
 
-// push stores n messages with ids like those of the clients, and moves to the next partition after every stride messages.
+// push stores n messages, and moves to the next partition after every stride messages.
 func (q queueContents) push(ctx context.Context, conn *pgx.Conn, n, stride int, batch []string) error {
+	newID := uuid.NewV7
+	if q.randomIDs {
+		newID = uuid.NewRandom
+	}
 	for first := 0; first < n; first += len(batch) {
 		var partitions, ids []string
 		for i := first; i < min(first+len(batch), n); i++ {
-			partitions, ids = append(partitions, strconv.Itoa(i/stride%q.partitions)), append(ids, uuid.Must(uuid.NewV7()).String())
+			partitions, ids = append(partitions, strconv.Itoa(i/stride%q.partitions)), append(ids, uuid.Must(newID()).String())
 		}
 		if _, err := conn.Exec(ctx, `SELECT FROM queen.push_many_v1($1, $2, $3, $4)`, queue, batch[:len(ids)], partitions, ids); err != nil {
 			return err

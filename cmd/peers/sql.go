@@ -43,7 +43,7 @@ func newSQLCmd() *cobra.Command {
 		if (o.Op == "take") != (o.Preload > 0) {
 			return errors.New("--op take and --preload need each other")
 		}
-		o.Fixture = queueContents{tree: t.tree, partitions: t.partitions, backlog: o.Preload}.fixture(*o)
+		o.Fixture = queueContents{tree: t.tree, partitions: t.partitions, backlog: o.Preload, randomIDs: true}.fixture(*o)
 		return nil
 	}
 	return m.Command
