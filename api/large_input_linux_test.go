@@ -45,6 +45,9 @@ func TestOversizedInputIsRefusedInLittleMemory(t *testing.T) {
 		{"POST", "/api/v1/traces", `{"traceNames":` + zeros + `}`, 413, "traceNames"},
 		{"POST", "/streams/v1/cycle", `{"push_items":` + jsonArray("{}", 20_001) + `}`, 413, "push_items"},
 		{"POST", "/streams/v1/cycle", `{` + members + `}`, 413, "body"},
+		{"POST", "/streams/v1/state/get", `{"other":` + zeros + `}`, 413, "body"},
+		{"POST", "/streams/v1/queries", `{"other":` + jsonArray(strings.Repeat("[", 1000)+strings.Repeat("]", 1000), 600) + `}`, 413, "body"},
+		{"POST", "/api/v1/dlq/redrive", `{"other":` + zeros + `}`, 413, "body"},
 	} {
 		var e struct{ Invalid string }
 		r := s.send(c.method, c.path, c.body)

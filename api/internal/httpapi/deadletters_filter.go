@@ -76,6 +76,9 @@ func (l *letterQuery) cursorAfter(failedAt time.Time, id uuid.UUID) string {
 // readLetterBatch parses the body of a redrive or purge. An unknown or empty filter is an error, because ignoring it
 // would affect more dead letters than intended.
 func readLetterBatch(ctx context.Context, body []byte) (letterQuery, *wire.Error) {
+	if hasTooManyTokens(body) {
+		return letterQuery{}, errTooManyTokens
+	}
 	var request wire.DeadLetterBatchRequest
 	var members map[string]any
 	if err := cmp.Or(readJSON(body, &request), readJSON(body, &members)); err != nil {

@@ -52,7 +52,10 @@ func inRouteFormat(op *huma.Operation, e *wire.Error) huma.StatusError {
 // fromHuma converts Huma's own errors. It reports 422 as 400 and omits the request values that Huma
 // attaches.
 func fromHuma(status int, text string, causes []error) *wire.Error {
+	var detail *huma.ErrorDetail
 	switch {
+	case errors.As(errors.Join(causes...), &detail) && detail.Message == errTooManyTokens.Error(): // Huma keeps only the text
+		return errTooManyTokens
 	case status == http.StatusUnprocessableEntity, status == http.StatusUnsupportedMediaType:
 		status = http.StatusBadRequest
 	case errors.Is(errors.Join(causes...), admission.ErrOverBudget):

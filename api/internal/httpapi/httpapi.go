@@ -153,7 +153,7 @@ func newAPI(cfg Config, mux *http.ServeMux) huma.API {
 	config.CreateHooks, config.Transformers = nil, nil
 	config.OpenAPIPath, config.DocsPath, config.SchemasPath = "", "", ""
 	config.AllowAdditionalPropertiesByDefault = true
-	config.Formats = map[string]huma.Format{"application/json": {Marshal: writeJSON, Unmarshal: readJSON}}
+	config.Formats = map[string]huma.Format{"application/json": {Marshal: writeJSON, Unmarshal: readTypedBody}}
 	config.DefaultFormat = "application/json"
 	api := humago.New(mux, config)
 	api.UseMiddleware(rejectKeyQuery, requireValidQuery, discardGetBody)
