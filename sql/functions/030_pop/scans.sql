@@ -3,7 +3,7 @@
 -- much as its caller fetches, with two to four index lookups for each partition that it visits.
 
 -- Scans the given partitions in order. If p_listed_at is given, a partition is left out if it has been served since
--- its element of that array.
+-- its element of that array. One without a cursor is included even if it is empty, so that the group starts there now.
 CREATE OR REPLACE FUNCTION queen._scan_list(
     r_pop queen._pop_request,
     p_ids uuid[],
@@ -27,7 +27,7 @@ BEGIN
                    generate_series(1, cardinality(p_ids)) AS visited
         ) u
         CROSS JOIN LATERAL (SELECT * FROM queen._group_partitions(r_pop.consumer_group) x WHERE x.id = u.id OFFSET 0) o
-        WHERE o.queue_id = r_pop.queue_id AND o.head_offset > coalesce(o.committed, -1)
+        WHERE o.queue_id = r_pop.queue_id AND (o.head_offset <= o.committed) IS NOT TRUE
           AND (o.blocked_until > v_now OR o.claimed_at BETWEEN u.listed_at AND v_now) IS NOT TRUE
           AND queen._is_due(r_pop.window_seconds, r_pop.delay_seconds, o.id, o.log_start, o.committed)
         OFFSET 0
