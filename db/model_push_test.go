@@ -346,8 +346,8 @@ func (r *modelRun) pushMany(conn *pgx.Conn) {
 func (r *modelRun) storePlanned(conn *pgx.Conn, g modelGroup, got []PushedMessage, where [][2]int, group int) []modelPushResult {
 	p := r.m.ensure(g.queue).ensure(g.part)
 	if p.id == uuid.Nil {
-		err := conn.QueryRow(r.ctx, `SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
-			WHERE q.deleted_at IS NULL AND q.name = $1 AND p.name = $2`, g.queue, g.part).Scan(&p.id)
+		err := conn.QueryRow(r.ctx, `SELECT p.id, p.created_at FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
+			WHERE q.deleted_at IS NULL AND q.name = $1 AND p.name = $2`, g.queue, g.part).Scan(&p.id, &p.createdAt)
 		require.NoError(r.t, err)
 	}
 	plan := p.planPush(g.ids)

@@ -42,12 +42,12 @@ func (r *modelRun) sweep() {
 	got, err := r.q.RetentionStep(r.ctx, arg)
 	require.NoError(r.t, err)
 	reclaimed, from := p.reclaim(rules.maxRows), p.logStart
-	live := len(p.live())
+	live, slowest := len(p.live()), p.slowest()
 	p.moveStart(p.boundary(rules))
 	taken := live - len(p.live())
 	require.LessOrEqual(r.t, taken, rules.maxRows)
 	require.Equal(r.t, RetentionStepRow{
-		Segments: int32(taken), Frames: p.logStart - from, Bytes: got.Bytes, Unread: p.logStart - min(max(from, p.slowest()+1), p.logStart),
+		Segments: int32(taken), Frames: p.logStart - from, Bytes: got.Bytes, Unread: p.logStart - min(max(from, slowest+1), p.logStart),
 		Reclaimed: int32(reclaimed), LogStart: &p.logStart, Done: taken == 0 && reclaimed < rules.maxRows,
 	}, got)
 }
