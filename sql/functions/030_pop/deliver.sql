@@ -101,7 +101,8 @@ BEGIN
                     WHEN u.attempt_offset = CASE WHEN r_pop.conflates THEN u.committed + 1 ELSE u.first_offset END
                         THEN u.attempt_count + 1
                     -- The message was delivered before, behind others.
-                    WHEN u.isolated OR u.first_offset BETWEEN u.attempt_offset AND u.attempt_end THEN 2
+                    WHEN u.isolated OR CASE WHEN r_pop.conflates THEN u.committed + 1 ELSE u.first_offset END
+                        BETWEEN u.attempt_offset AND u.attempt_end THEN 2
                     ELSE 1 END AS attempt
         FROM unnest(p_batches) u
     ) b
