@@ -43,8 +43,25 @@ sql:
           - {column: queen.fetch_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.fetch_row.keys, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.found_push_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.slice_row.headers, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.pop_row_v2.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.pop_row_v2.keys, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.pop_row_v2.trace_ids, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.pop_row_v2.producer_subs, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.pop_row_v2.headers, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.sink_segment_row_v2.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.sink_segment_row_v2.keys, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.sink_segment_row_v2.trace_ids, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.sink_segment_row_v2.producer_subs, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.sink_segment_row_v2.headers, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.fetch_row_v2.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.fetch_row_v2.keys, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.fetch_row_v2.headers, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.found_push_row_v2.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
+          - {column: queen.found_push_row_v2.keys, go_type: {type: string, pointer: true, slice: true}}
         rename:
           queen_found_push_row: FoundPushRow
+          queen_found_push_row_v2: FoundPushRowV2
           queen_maintenance_row: MaintenanceRow
           queen_encrypted_queue_row: EncryptedQueueRow
           queen_spool_step_row: SpoolStepRow
@@ -64,6 +81,7 @@ sql:
           queen_verify_range_row: VerifyRangeRow
           queen_push_row: PushRow
           queen_pop_row: PopRow
+          queen_pop_row_v2: PopRowV2
           queen_slice_row: SliceRow
           queen_subscription_row: SubscriptionRow
           queen_pending_partition_row: PendingPartitionRow
@@ -91,6 +109,7 @@ sql:
           queen_retention_step_row: RetentionStepRow
           queen_sink_window_row: SinkWindowRow
           queen_sink_segment_row: SinkSegmentRow
+          queen_sink_segment_row_v2: SinkSegmentRowV2
           queen_sink_loss_row: SinkLossRow
           queen_sink_status_row: SinkStatusRow
           queen_walk_row: WalkRow
@@ -102,6 +121,8 @@ sql:
           queen_replay_row: ReplayRow
           queen_pushed_message: PushedMessage
           queen_popped_message: PoppedMessage
+          queen_popped_message_v2: PoppedMessageV2
           queen_fetch_row: FetchRow
+          queen_fetch_row_v2: FetchRowV2
           queen_changed_row: ChangedRow
           queen_api_key_row: APIKeyRow

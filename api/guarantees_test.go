@@ -494,7 +494,7 @@ func TestAbsentArgumentsMeanTheDefaults(t *testing.T) {
 	ts := newTestServer(t)
 	ts.configure(`{"queue":"q","options":{"leaseTime":7700}}`)
 	ts.pushOne("q", "p", "1")
-	rows, err := db.New(ts.db.Pool).Pop(t.Context(), db.PopParams{Queue: "q", Batch: 1, MaxPartitions: 1, TenantID: ident.DefaultTenant})
+	rows, err := db.New(ts.db.Pool).PopV2(t.Context(), db.PopV2Params{Queue: "q", Batch: 1, MaxPartitions: 1, TenantID: ident.DefaultTenant})
 	require.NoError(t, err)
 	require.Len(t, rows, 1)
 	require.InDelta(t, 7700, time.Until(*rows[0].LeaseExpiresAt).Seconds(), 600, "not zero: the queue's own")

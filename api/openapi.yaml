@@ -220,6 +220,11 @@ components:
           format: date-time
           type: string
         data: {}
+        headers:
+          additionalProperties:
+            type: string
+          description: Absent if the message has none. Names that start with regent- are added by Regent.
+          type: object
         id:
           format: uuid
           type:
@@ -678,6 +683,14 @@ components:
           type:
             - integer
             - "null"
+        spreadPartitions:
+          description: Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0, off.
+          format: int32
+          maximum: 1024
+          minimum: 0
+          type:
+            - integer
+            - "null"
         task:
           description: Second label to find queues by.
           examples:
@@ -860,8 +873,11 @@ components:
       properties:
         conflation:
           type: boolean
+        controls:
+          $ref: "#/components/schemas/GroupControls"
+          description: Null unless the group is paused or has a limit.
         groupState:
-          description: stuck, lagging, behind or up_to_date. Later versions may add states.
+          description: paused, limited, stuck, lagging, behind or up_to_date. Later versions may add states.
           examples:
             - behind
           type: string
@@ -897,11 +913,13 @@ components:
             - orders
           type: string
         state:
-          description: "The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has."
+          description: "The state as Queen MQ defines it; prefer groupState. Paused and Limited are as there. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has."
           enum:
             - Stable
             - Lagging
             - Dead
+            - Paused
+            - Limited
           type: string
         storage:
           enum:
@@ -965,6 +983,9 @@ components:
           type:
             - string
             - "null"
+        lastError:
+          $ref: "#/components/schemas/DeliveryError"
+          description: Null unless a pending message has failed.
         leaseActive:
           type: boolean
         offsetLag:
@@ -1017,6 +1038,9 @@ components:
       properties:
         conflation:
           type: boolean
+        controls:
+          $ref: "#/components/schemas/GroupControls"
+          description: Null unless the group is paused or has a limit.
         partitions:
           description: Those that the group has a cursor on, by name.
           items:
@@ -1065,6 +1089,11 @@ components:
             - "2026-07-30T09:12:44.011Z"
           format: date-time
           type: string
+        headers:
+          additionalProperties:
+            type: string
+          description: Absent if the message has none. Names that start with regent- are added by Regent.
+          type: object
         id:
           description: Id of the dead letter, not of the message.
           examples:
@@ -1149,6 +1178,9 @@ components:
           maximum: 1000
           minimum: 1
           type: integer
+        onlyGroup:
+          description: "Redrive only: deliver each message only to the group that failed. By default every group receives it."
+          type: boolean
         partition:
           description: Only this partition.
           type: string
@@ -1215,6 +1247,49 @@ components:
         - messages
         - pagination
         - total
+      type: object
+    DeadLetterMessageRequest:
+      properties:
+        offset:
+          description: Offset of the group's next message in the partition.
+          examples:
+            - 1090
+          format: int64
+          minimum: 0
+          type: integer
+        reason:
+          description: Stored as the dead letter's error, followed by the last error of the message.
+          examples:
+            - the customer was deleted
+          maxLength: 1000
+          type: string
+      required:
+        - offset
+      type: object
+    DeadLetterMessageResponse:
+      properties:
+        consumerGroup:
+          examples:
+            - billing
+          type: string
+        offset:
+          examples:
+            - 1090
+          format: int64
+          type: integer
+        partition:
+          examples:
+            - customer-17
+          type: string
+        queue:
+          examples:
+            - orders
+          type: string
+      required:
+        - queue
+        - consumerGroup
+        - partition
+        - offset
       type: object
     DeadLetterPage:
       properties:
@@ -1428,6 +1503,29 @@ components:
         - avgLagMs
         - maxLagMs
       type: object
+    DeliveryError:
+      properties:
+        error:
+          description: The first 1000 characters of the consumer's error, or a note that the lease expired.
+          examples:
+            - card declined
+          type: string
+        failedAt:
+          format: date-time
+          type: string
+        offset:
+          description: Offset of the message, or of the first one of an expired lease.
+          examples:
+            - 1090
+          format: int64
+          type: integer
+      required:
+        - error
+        - offset
+        - failedAt
+      type:
+        - object
+        - "null"
     DoctorFinding:
       properties:
         check:
@@ -1727,6 +1825,11 @@ components:
       type: object
     FetchedRecord:
       properties:
+        headers:
+          additionalProperties:
+            type: string
+          description: Absent if the message has none. Names that start with regent- are added by Regent.
+          type: object
         key:
           description: The key that it was pushed with; absent without one.
           type: string
@@ -1747,6 +1850,75 @@ components:
         - transactionId
         - payload
         - ts
+      type: object
+    GroupControls:
+      properties:
+        consumerGroup:
+          examples:
+            - billing
+          type: string
+        maxConcurrency:
+          description: Partitions that may be leased at once; null for no limit.
+          examples:
+            - 4
+          format: int32
+          type:
+            - integer
+            - "null"
+        paused:
+          description: Whether the group itself is paused.
+          type: boolean
+        pausedAt:
+          description: When the earlier of the two pauses began.
+          format: date-time
+          type:
+            - string
+            - "null"
+        queue:
+          examples:
+            - orders
+          type: string
+        queuePaused:
+          description: Whether the whole queue is paused.
+          type: boolean
+        rateLimit:
+          $ref: "#/components/schemas/RateLimit"
+          description: Null for no limit.
+        subscribed:
+          description: Whether the group has popped from the queue. Controls can be set before that.
+          type: boolean
+      required:
+        - queue
+        - consumerGroup
+        - subscribed
+        - paused
+        - queuePaused
+        - pausedAt
+        - maxConcurrency
+        - rateLimit
+      type:
+        - object
+        - "null"
+    GroupControlsRequest:
+      properties:
+        maxConcurrency:
+          description: Partitions that may be leased at once.
+          examples:
+            - 4
+          format: int32
+          maximum: 1000000
+          minimum: 1
+          type:
+            - integer
+            - "null"
+        paused:
+          description: Pops find nothing while the group is paused. Pushes and acks continue.
+          type:
+            - boolean
+            - "null"
+        rateLimit:
+          $ref: "#/components/schemas/RateLimit"
+          description: Limits deliveries, including repeated ones.
       type: object
     GroupCount:
       properties:
@@ -1823,6 +1995,9 @@ components:
           examples:
             - billing
           type: string
+        controls:
+          $ref: "#/components/schemas/GroupControls"
+          description: Null unless the group is paused or has a limit.
         countedAt:
           description: Time of the counts. If null, the group has not been counted yet and they are 0.
           format: date-time
@@ -1830,7 +2005,7 @@ components:
             - string
             - "null"
         groupState:
-          description: stuck, lagging, behind or up_to_date; null until the group is counted. Later versions may add states.
+          description: paused, limited, stuck, lagging, behind or up_to_date; null until the group is counted. Later versions may add states.
           examples:
             - behind
           type:
@@ -2458,6 +2633,11 @@ components:
           type: string
         data:
           description: The payload, byte for byte as pushed.
+        headers:
+          additionalProperties:
+            type: string
+          description: Absent if the message has none. Names that start with regent- are added by Regent.
+          type: object
         id:
           format: uuid
           type: string
@@ -2796,6 +2976,11 @@ components:
           type:
             - string
             - "null"
+        headers:
+          additionalProperties:
+            type: string
+          description: Absent if the message has none. Names that start with regent- are added by Regent.
+          type: object
         id:
           format: uuid
           type: string
@@ -3515,6 +3700,9 @@ components:
             - 12
           format: int64
           type: integer
+        lastError:
+          $ref: "#/components/schemas/DeliveryError"
+          description: Null unless a pending message has failed.
         lastPushAt:
           format: date-time
           type:
@@ -3567,7 +3755,7 @@ components:
             - string
             - "null"
         sizeBytes:
-          description: "Size of the retained messages as pushed: payloads, transaction ids and keys."
+          description: "Size of the retained messages as pushed: payloads, headers, transaction ids and keys."
           examples:
             - 194883
           format: int64
@@ -3816,6 +4004,11 @@ components:
           format: int64
           minimum: 1
           type: integer
+        headers:
+          additionalProperties:
+            type: string
+          description: Absent if the message has none. Names that start with regent- are added by Regent.
+          type: object
         id:
           description: Ids rise with the order inside a partition.
           format: uuid
@@ -4012,6 +4205,12 @@ components:
       type: object
     PushItem:
       properties:
+        headers:
+          additionalProperties:
+            type: string
+          description: Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+          maxProperties: 128
+          type: object
         key:
           description: Message key. Compacted queues keep the latest message of each key.
           maxLength: 1024
@@ -4271,6 +4470,12 @@ components:
           items:
             $ref: "#/components/schemas/QueuePartition"
           type: array
+        pausedAt:
+          description: When the queue was paused for all groups; null if it is not paused.
+          format: date-time
+          type:
+            - string
+            - "null"
         retainedBytes:
           description: "Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment."
           examples:
@@ -4280,7 +4485,7 @@ components:
         segments:
           $ref: "#/components/schemas/QueueSegments"
         sizeBytes:
-          description: "Size of the retained messages as pushed: payloads, transaction ids and keys."
+          description: "Size of the retained messages as pushed: payloads, headers, transaction ids and keys."
           examples:
             - 410233
           format: int64
@@ -4756,6 +4961,10 @@ components:
             - 3
           format: int32
           type: integer
+        spreadPartitions:
+          description: "Number of partitions over which messages for the default partition are spread. Absent: 0, off."
+          format: int32
+          type: integer
         task:
           description: Second label to find queues by.
           examples:
@@ -4837,6 +5046,30 @@ components:
         - stats
         - oldestMessage
         - newestMessage
+      type: object
+    QueuePause:
+      properties:
+        paused:
+          type: boolean
+        pausedAt:
+          format: date-time
+          type:
+            - string
+            - "null"
+        pausedGroups:
+          description: Groups that are paused separately, and stay so when the queue is resumed.
+          items:
+            type: string
+          type: array
+        queue:
+          examples:
+            - orders
+          type: string
+      required:
+        - queue
+        - paused
+        - pausedAt
+        - pausedGroups
       type: object
     QueueSegments:
       properties:
@@ -5009,6 +5242,10 @@ components:
             - 3
           format: int32
           type: integer
+        spreadPartitions:
+          description: "Number of partitions over which messages for the default partition are spread. Absent: 0, off."
+          format: int32
+          type: integer
         ttl:
           description: Seconds. Stored but not enforced.
           examples:
@@ -5115,6 +5352,12 @@ components:
             - 8
           format: int64
           type: integer
+        pausedAt:
+          description: When the queue was paused for all groups; null if it is not paused.
+          format: date-time
+          type:
+            - string
+            - "null"
         pending:
           description: Messages pending for the slowest group, including those being processed.
           examples:
@@ -5142,7 +5385,7 @@ components:
             - integer
             - "null"
         sizeBytes:
-          description: "Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted."
+          description: "Size of the retained messages as pushed: payloads, headers, transaction ids and keys. Null until it is counted."
           examples:
             - 410233
           format: int64
@@ -5362,7 +5605,7 @@ components:
         segments:
           $ref: "#/components/schemas/QueueSegments"
         sizeBytes:
-          description: "Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted."
+          description: "Size of the retained messages as pushed: payloads, headers, transaction ids and keys. Null until it is counted."
           examples:
             - 410233
           format: int64
@@ -5415,6 +5658,30 @@ components:
         - pending
         - processing
       type: object
+    RateLimit:
+      properties:
+        messages:
+          description: Messages that may be delivered at once, and in each period.
+          examples:
+            - 10
+          format: int32
+          maximum: 1000000000
+          minimum: 1
+          type: integer
+        perSeconds:
+          description: Length of the period.
+          examples:
+            - 1
+          format: int32
+          maximum: 31536000
+          minimum: 1
+          type: integer
+      required:
+        - messages
+        - perSeconds
+      type:
+        - object
+        - "null"
     RedriveResponse:
       properties:
         busy:
@@ -5510,6 +5777,9 @@ components:
       type: object
     ReplayRequest:
       properties:
+        onlyGroup:
+          description: Deliver the message only to the group that failed. By default every group receives it.
+          type: boolean
         partition:
           description: Another partition, created when it is missing. Trimmed; blank is rejected.
           type:
@@ -6153,7 +6423,7 @@ components:
             - orders
           type: string
         sizeBytes:
-          description: "Size of the retained messages as pushed: payloads, transaction ids and keys."
+          description: "Size of the retained messages as pushed: payloads, headers, transaction ids and keys."
           examples:
             - 194883
           format: int64
@@ -6937,6 +7207,11 @@ components:
           type: string
         data:
           description: The payload as pushed.
+        headers:
+          additionalProperties:
+            type: string
+          description: Absent if the message has none. Names that start with regent- are added by Regent.
+          type: object
         id:
           format: uuid
           type: string
@@ -7135,6 +7410,12 @@ components:
       properties:
         data:
           description: Used if payload is absent.
+        headers:
+          additionalProperties:
+            type: string
+          description: Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+          maxProperties: 128
+          type: object
         key:
           description: Compaction key.
           type: string
@@ -7837,6 +8118,11 @@ components:
         found:
           description: If false, no other member is present.
           type: boolean
+        headers:
+          additionalProperties:
+            type: string
+          description: Absent if the message has none. Names that start with regent- are added by Regent.
+          type: object
         lastError:
           type:
             - string
@@ -7883,6 +8169,12 @@ components:
         encrypted:
           description: Records that the caller encrypted the payload. Not allowed for an encrypted queue.
           type: boolean
+        headers:
+          additionalProperties:
+            type: string
+          description: Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+          maxProperties: 128
+          type: object
         op:
           description: schedule and reschedule both create the timer or replace it.
           enum:
@@ -8157,6 +8449,12 @@ components:
       properties:
         data:
           description: Alternative name for payload.
+        headers:
+          additionalProperties:
+            type: string
+          description: Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+          maxProperties: 128
+          type: object
         key:
           description: Message key. Compacted queues keep the latest message of each key.
           maxLength: 1024
@@ -8207,6 +8505,12 @@ components:
           type:
             - string
             - "null"
+        headers:
+          additionalProperties:
+            type: string
+          description: Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+          maxProperties: 128
+          type: object
         items:
           description: "push: the messages. If omitted, the operation itself is the message."
           items:
@@ -10952,6 +11256,7 @@ paths:
                   subscriptionCreatedAt: "2026-07-30T09:00:00Z"
                   conflation: false
                   groupState: ""
+                  controls: null
               schema:
                 items:
                   $ref: "#/components/schemas/ConsumerGroup"
@@ -11441,6 +11746,434 @@ paths:
       security:
         - token: []
       summary: Delete a consumer group from one queue
+      tags:
+        - groups
+      x-access-level: admin
+  /api/v1/consumer-groups/{group}/queues/{queue}/controls:
+    get:
+      description: The queue must exist, but the group need not.
+      operationId: get-group-controls
+      parameters:
+        - description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+          in: path
+          name: group
+          required: true
+          schema:
+            description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+            examples:
+              - billing
+            type: string
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queue: orders
+                consumerGroup: billing
+                subscribed: true
+                paused: false
+                queuePaused: false
+                pausedAt: null
+                maxConcurrency: 4
+                rateLimit:
+                  messages: 10
+                  perSeconds: 1
+              schema:
+                $ref: "#/components/schemas/GroupControls"
+          description: The controls.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get the pause and limits of a group
+      tags:
+        - groups
+      x-access-level: read-only
+    put:
+      description: The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+      operationId: set-group-controls
+      parameters:
+        - description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+          in: path
+          name: group
+          required: true
+          schema:
+            description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+            examples:
+              - billing
+            type: string
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              rateLimit:
+                messages: 10
+                perSeconds: 1
+            schema:
+              $ref: "#/components/schemas/GroupControlsRequest"
+        description: The controls to change.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queue: orders
+                consumerGroup: billing
+                subscribed: true
+                paused: false
+                queuePaused: false
+                pausedAt: null
+                maxConcurrency: 4
+                rateLimit:
+                  messages: 10
+                  perSeconds: 1
+              schema:
+                $ref: "#/components/schemas/GroupControls"
+          description: The controls after the change.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Pause, resume or limit a group
+      tags:
+        - groups
+      x-access-level: admin
+  /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter:
+    post:
+      description: Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+      operationId: dead-letter-message
+      parameters:
+        - description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+          in: path
+          name: group
+          required: true
+          schema:
+            description: Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+            examples:
+              - billing
+            type: string
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+        - description: Name of the partition, percent-encoded.
+          in: path
+          name: partition
+          required: true
+          schema:
+            description: Name of the partition, percent-encoded.
+            examples:
+              - customer-17
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              offset: 1090
+              reason: the customer was deleted
+            schema:
+              $ref: "#/components/schemas/DeadLetterMessageRequest"
+        description: The message.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queue: orders
+                consumerGroup: billing
+                partition: customer-17
+                offset: 1090
+              schema:
+                $ref: "#/components/schemas/DeadLetterMessageResponse"
+          description: It is a dead letter now.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Make the message that blocks a partition a dead letter
       tags:
         - groups
       x-access-level: admin
@@ -12229,7 +12962,7 @@ paths:
       x-access-level: admin
   /api/v1/dlq/redrive:
     post:
-      description: Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+      description: Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
       operationId: redrive-dead-letters
       requestBody:
         content:
@@ -12891,7 +13624,7 @@ paths:
       x-access-level: read-only
   /api/v1/dlq/{id}/replay:
     post:
-      description: In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+      description: In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
       operationId: replay-dead-letter
       parameters:
         - description: Id of the dead letter.
@@ -17107,6 +17840,129 @@ paths:
       tags:
         - queues
       x-access-level: read-only
+  /api/v1/resources/queues/{queue}/pause:
+    post:
+      description: Pops find nothing, and waiting pops keep waiting. Pushes and acks continue.
+      operationId: pause-queue
+      parameters:
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queue: orders
+                paused: true
+                pausedAt: "2026-07-30T09:00:00Z"
+                pausedGroups: []
+              schema:
+                $ref: "#/components/schemas/QueuePause"
+          description: The queue is paused.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Pause all groups of a queue
+      tags:
+        - queues
+      x-access-level: admin
   /api/v1/resources/queues/{queue}/pins:
     get:
       description: completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed every STATS_INTERVAL_MS.
@@ -17236,6 +18092,129 @@ paths:
       tags:
         - queues
       x-access-level: read-only
+  /api/v1/resources/queues/{queue}/resume:
+    post:
+      description: Groups that were paused separately stay paused.
+      operationId: resume-queue
+      parameters:
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queue: orders
+                paused: false
+                pausedAt: null
+                pausedGroups: []
+              schema:
+                $ref: "#/components/schemas/QueuePause"
+          description: The queue is not paused.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Resume a paused queue
+      tags:
+        - queues
+      x-access-level: admin
   /api/v1/resources/queues/{queue}/retention:
     get:
       description: The counts are current, and read all partitions of the queue.

@@ -7,10 +7,69 @@ package db
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/google/uuid"
 )
+
+const deadLetterHeaders = `-- name: DeadLetterHeaders :many
+SELECT queen.get_dead_letter_headers_v1(p_id => u.id, p_tenant_id => $1::uuid)::jsonb AS headers
+FROM unnest($2::uuid[]) AS u (id)
+`
+
+// DeadLetterHeaders returns the headers of each dead letter as JSON, or nil for one that has none.
+func (q *Queries) DeadLetterHeaders(ctx context.Context, tenantID uuid.UUID, ids []uuid.UUID) ([]json.RawMessage, error) {
+	rows, err := q.db.Query(ctx, deadLetterHeaders, tenantID, ids)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []json.RawMessage
+	for rows.Next() {
+		var headers json.RawMessage
+		if err := rows.Scan(&headers); err != nil {
+			return nil, err
+		}
+		items = append(items, headers)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const deadLetterMessage = `-- name: DeadLetterMessage :exec
+SELECT queen.dead_letter_message_v1(
+    p_queue => $1::text,
+    p_group => $2::text,
+    p_partition => $3::text,
+    p_offset => $4::bigint,
+    p_reason => $5::text,
+    p_tenant_id => $6::uuid)
+`
+
+type DeadLetterMessageParams struct {
+	Queue         string
+	ConsumerGroup string
+	Partition     string
+	AtOffset      int64
+	Reason        string
+	TenantID      *uuid.UUID
+}
+
+// DeadLetterMessage makes a group's next message in a partition a dead letter.
+func (q *Queries) DeadLetterMessage(ctx context.Context, arg DeadLetterMessageParams) error {
+	_, err := q.db.Exec(ctx, deadLetterMessage,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.Partition,
+		arg.AtOffset,
+		arg.Reason,
+		arg.TenantID,
+	)
+	return err
+}
 
 const deleteDeadLetter = `-- name: DeleteDeadLetter :one
 SELECT queen.delete_dead_letter_v1(
@@ -234,7 +293,8 @@ SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_
     p_after_failed_at => $8::timestamptz,
     p_after_id => $9::uuid,
     p_dry_run => $10::boolean,
-    p_tenant_id => $11::uuid)
+    p_tenant_id => $11::uuid,
+    p_only_group => $12::boolean)
 `
 
 type RedriveDeadLettersStepParams struct {
@@ -249,6 +309,7 @@ type RedriveDeadLettersStepParams struct {
 	AfterID       *uuid.UUID
 	DryRun        bool
 	TenantID      uuid.UUID
+	OnlyGroup     bool
 }
 
 // RedriveDeadLettersStep moves a batch of matching dead letters back to their partitions, oldest first, and
@@ -266,6 +327,7 @@ func (q *Queries) RedriveDeadLettersStep(ctx context.Context, arg RedriveDeadLet
 		arg.AfterID,
 		arg.DryRun,
 		arg.TenantID,
+		arg.OnlyGroup,
 	)
 	if err != nil {
 		return nil, err
@@ -311,7 +373,8 @@ SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_
     p_after_failed_at => $10::timestamptz,
     p_after_id => $11::uuid,
     p_dry_run => $12::boolean,
-    p_tenant_id => $13::uuid)
+    p_tenant_id => $13::uuid,
+    p_only_group => $14::boolean)
 `
 
 type RedriveMatchingStepParams struct {
@@ -328,6 +391,7 @@ type RedriveMatchingStepParams struct {
 	AfterID       *uuid.UUID
 	DryRun        bool
 	TenantID      uuid.UUID
+	OnlyGroup     bool
 }
 
 // RedriveMatchingStep is RedriveDeadLettersStep with the filters of SearchDeadLetters.
@@ -346,6 +410,7 @@ func (q *Queries) RedriveMatchingStep(ctx context.Context, arg RedriveMatchingSt
 		arg.AfterID,
 		arg.DryRun,
 		arg.TenantID,
+		arg.OnlyGroup,
 	)
 	if err != nil {
 		return nil, err
@@ -383,7 +448,8 @@ SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_
     p_queue => $2::text,
     p_partition => $3::text,
     p_tenant_id => $4::uuid,
-    p_sealed_payload => $5::text)
+    p_sealed_payload => $5::text,
+    p_only_group => $6::boolean)
 `
 
 type ReplayDeadLetterParams struct {
@@ -392,6 +458,7 @@ type ReplayDeadLetterParams struct {
 	Partition     *string
 	TenantID      uuid.UUID
 	SealedPayload *string
+	OnlyGroup     bool
 }
 
 // ReplayDeadLetter atomically moves a dead letter to the end of its partition, or to another queue or
@@ -403,6 +470,7 @@ func (q *Queries) ReplayDeadLetter(ctx context.Context, arg ReplayDeadLetterPara
 		arg.Partition,
 		arg.TenantID,
 		arg.SealedPayload,
+		arg.OnlyGroup,
 	)
 	var i ReplayRow
 	err := row.Scan(
@@ -425,19 +493,26 @@ const retryMessage = `-- name: RetryMessage :many
 SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_at, message_id, "offset", code, error FROM queen.retry_message_v1(
     p_partition_id => $1::uuid,
     p_transaction_id => $2::text,
-    p_tenant_id => $3::uuid)
+    p_tenant_id => $3::uuid,
+    p_only_group => $4::boolean)
 `
 
 type RetryMessageParams struct {
 	PartitionID   uuid.UUID
 	TransactionID string
 	TenantID      uuid.UUID
+	OnlyGroup     bool
 }
 
 // RetryMessage moves a message's newest dead letter back to the end of its partition, or returns no row if it
 // has none.
 func (q *Queries) RetryMessage(ctx context.Context, arg RetryMessageParams) ([]ReplayRow, error) {
-	rows, err := q.db.Query(ctx, retryMessage, arg.PartitionID, arg.TransactionID, arg.TenantID)
+	rows, err := q.db.Query(ctx, retryMessage,
+		arg.PartitionID,
+		arg.TransactionID,
+		arg.TenantID,
+		arg.OnlyGroup,
+	)
 	if err != nil {
 		return nil, err
 	}

@@ -209,6 +209,92 @@ func (q *Queries) PopDiscovery(ctx context.Context, arg PopDiscoveryParams) ([]P
 	return items, nil
 }
 
+const popDiscoveryV2 = `-- name: PopDiscoveryV2 :many
+SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict, skipped, headers FROM queen.log_pop_discovery_v2(
+    p_namespace => $1::text,
+    p_task => $2::text,
+    p_consumer_group => $3::text,
+    p_batch => $4::integer,
+    p_max_partitions => nullif($5::integer, -1),
+    p_lease_seconds => $6::integer,
+    p_auto_ack => $7::boolean,
+    p_subscription_mode => $8::text,
+    p_subscription_from => $9::text,
+    p_tenant_id => $10::uuid,
+    p_conflation => $11::boolean,
+    p_waited_ms => $12::integer)
+`
+
+type PopDiscoveryV2Params struct {
+	Namespace        string
+	Task             string
+	ConsumerGroup    *string
+	Batch            int32
+	MaxPartitions    int32
+	LeaseSeconds     *int32
+	AutoAck          bool
+	SubscriptionMode *string
+	SubscriptionFrom *string
+	TenantID         uuid.UUID
+	Conflation       bool
+	WaitedMs         *int32
+}
+
+// PopDiscoveryV2 is PopDiscovery with the headers of each message.
+func (q *Queries) PopDiscoveryV2(ctx context.Context, arg PopDiscoveryV2Params) ([]PopRowV2, error) {
+	rows, err := q.db.Query(ctx, popDiscoveryV2,
+		arg.Namespace,
+		arg.Task,
+		arg.ConsumerGroup,
+		arg.Batch,
+		arg.MaxPartitions,
+		arg.LeaseSeconds,
+		arg.AutoAck,
+		arg.SubscriptionMode,
+		arg.SubscriptionFrom,
+		arg.TenantID,
+		arg.Conflation,
+		arg.WaitedMs,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []PopRowV2
+	for rows.Next() {
+		var i PopRowV2
+		if err := rows.Scan(
+			&i.PartitionID,
+			&i.Partition,
+			&i.LeaseID,
+			&i.LeaseExpiresAt,
+			&i.DeliveryAttempt,
+			&i.CreatedAt,
+			&i.IDBase,
+			&i.SegmentBase,
+			&i.FirstOffset,
+			&i.LastOffset,
+			&i.Payloads,
+			&i.TransactionIds,
+			&i.Keys,
+			&i.TraceIds,
+			&i.ProducerSubs,
+			&i.Offsets,
+			&i.Conflation,
+			&i.ConflationConflict,
+			&i.Skipped,
+			&i.Headers,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const seekConsumerGroup = `-- name: SeekConsumerGroup :one
 SELECT queen.seek_consumer_group_v1(
     p_queue => $1::text,

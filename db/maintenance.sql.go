@@ -114,7 +114,8 @@ SELECT replayed, position, groups, frames FROM queen.log_replay_spool_v1(
     p_keys => ($10::queen.opt_text[])::text[],
     p_tenant_id => $11::uuid,
     p_sealed => $12::boolean[],
-    p_producer_subs => ($13::queen.opt_text[])::text[])
+    p_producer_subs => ($13::queen.opt_text[])::text[],
+    p_headers => ($14::queen.opt_text[])::text[])
 `
 
 type ReplaySpoolParams struct {
@@ -131,6 +132,7 @@ type ReplaySpoolParams struct {
 	TenantID       uuid.UUID
 	Sealed         []bool
 	ProducerSubs   []*string
+	Headers        []*string
 }
 
 // ReplaySpool stores part of a server's spool file exactly once, by recording the file position in the same
@@ -150,6 +152,7 @@ func (q *Queries) ReplaySpool(ctx context.Context, arg ReplaySpoolParams) (Spool
 		arg.TenantID,
 		arg.Sealed,
 		arg.ProducerSubs,
+		arg.Headers,
 	)
 	var i SpoolStepRow
 	err := row.Scan(

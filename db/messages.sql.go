@@ -149,7 +149,7 @@ func (q *Queries) AckUpto(ctx context.Context, arg AckUptoParams) ([]AckRow, err
 }
 
 const claim = `-- name: Claim :many
-SELECT partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets FROM queen.log_claim_v1(
+SELECT partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers FROM queen.log_claim_v1(
     p_queue => $1::text,
     p_consumer_group => $2::text,
     p_partition_ids => $3::uuid[],
@@ -217,6 +217,7 @@ func (q *Queries) Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error
 			&i.TraceIds,
 			&i.ProducerSubs,
 			&i.Offsets,
+			&i.Headers,
 		); err != nil {
 			return nil, err
 		}
@@ -399,6 +400,64 @@ func (q *Queries) Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error
 	return items, nil
 }
 
+const fetchV2 = `-- name: FetchV2 :many
+SELECT entry, high_watermark, log_start, error, created_at, id_base, segment_base, first_offset, payloads, transaction_ids, offsets, keys, headers FROM queen.log_fetch_v2(
+    p_queues => $1::text[],
+    p_partitions => $2::text[],
+    p_offsets => $3::bigint[],
+    p_max_bytes => $4::integer[],
+    p_tenant_id => $5::uuid)
+`
+
+type FetchV2Params struct {
+	Queues     []string
+	Partitions []string
+	Offsets    []int64
+	MaxBytes   []int32
+	TenantID   uuid.UUID
+}
+
+// FetchV2 is Fetch with the headers of each message.
+func (q *Queries) FetchV2(ctx context.Context, arg FetchV2Params) ([]FetchRowV2, error) {
+	rows, err := q.db.Query(ctx, fetchV2,
+		arg.Queues,
+		arg.Partitions,
+		arg.Offsets,
+		arg.MaxBytes,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []FetchRowV2
+	for rows.Next() {
+		var i FetchRowV2
+		if err := rows.Scan(
+			&i.Entry,
+			&i.HighWatermark,
+			&i.LogStart,
+			&i.Error,
+			&i.CreatedAt,
+			&i.IDBase,
+			&i.SegmentBase,
+			&i.FirstOffset,
+			&i.Payloads,
+			&i.TransactionIds,
+			&i.Offsets,
+			&i.Keys,
+			&i.Headers,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const findPush = `-- name: FindPush :many
 SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, first_item, items, item_ids, item_offsets, code, error FROM queen.log_find_push_v1(
     p_partition_id => $1::uuid,
@@ -486,6 +545,57 @@ func (q *Queries) FindPushes(ctx context.Context, arg FindPushesParams) ([]Found
 			&i.IDBase,
 			&i.Frames,
 			&i.TransactionIds,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const findPushesV2 = `-- name: FindPushesV2 :many
+SELECT grp, id_base, frames, transaction_ids, keys, spread FROM queen.log_find_pushes_v2(
+    p_queues => $1::text[],
+    p_partitions => $2::text[],
+    p_nonces => $3::bigint[],
+    p_within_seconds => $4::integer,
+    p_tenant_id => $5::uuid)
+`
+
+type FindPushesV2Params struct {
+	Queues        []string
+	Partitions    []string
+	Nonces        []int64
+	WithinSeconds int32
+	TenantID      uuid.UUID
+}
+
+// FindPushesV2 is FindPushes with what identifies the messages of a spread push.
+func (q *Queries) FindPushesV2(ctx context.Context, arg FindPushesV2Params) ([]FoundPushRowV2, error) {
+	rows, err := q.db.Query(ctx, findPushesV2,
+		arg.Queues,
+		arg.Partitions,
+		arg.Nonces,
+		arg.WithinSeconds,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []FoundPushRowV2
+	for rows.Next() {
+		var i FoundPushRowV2
+		if err := rows.Scan(
+			&i.Grp,
+			&i.IDBase,
+			&i.Frames,
+			&i.TransactionIds,
+			&i.Keys,
+			&i.Spread,
 		); err != nil {
 			return nil, err
 		}
@@ -807,6 +917,92 @@ func (q *Queries) PopLanes(ctx context.Context, arg PopLanesParams) ([]PopRow, e
 	return items, nil
 }
 
+const popV2 = `-- name: PopV2 :many
+SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict, skipped, headers FROM queen.log_pop_v2(
+    p_queue => $1::text,
+    p_partition => $2::text,
+    p_consumer_group => $3::text,
+    p_batch => $4::integer,
+    p_max_partitions => nullif($5::integer, -1),
+    p_lease_seconds => $6::integer,
+    p_auto_ack => $7::boolean,
+    p_subscription_mode => $8::text,
+    p_subscription_from => $9::text,
+    p_tenant_id => $10::uuid,
+    p_conflation => $11::boolean,
+    p_waited_ms => $12::integer)
+`
+
+type PopV2Params struct {
+	Queue            string
+	Partition        *string
+	ConsumerGroup    *string
+	Batch            int32
+	MaxPartitions    int32
+	LeaseSeconds     *int32
+	AutoAck          bool
+	SubscriptionMode *string
+	SubscriptionFrom *string
+	TenantID         uuid.UUID
+	Conflation       bool
+	WaitedMs         *int32
+}
+
+// PopV2 is Pop with the headers of each message.
+func (q *Queries) PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error) {
+	rows, err := q.db.Query(ctx, popV2,
+		arg.Queue,
+		arg.Partition,
+		arg.ConsumerGroup,
+		arg.Batch,
+		arg.MaxPartitions,
+		arg.LeaseSeconds,
+		arg.AutoAck,
+		arg.SubscriptionMode,
+		arg.SubscriptionFrom,
+		arg.TenantID,
+		arg.Conflation,
+		arg.WaitedMs,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []PopRowV2
+	for rows.Next() {
+		var i PopRowV2
+		if err := rows.Scan(
+			&i.PartitionID,
+			&i.Partition,
+			&i.LeaseID,
+			&i.LeaseExpiresAt,
+			&i.DeliveryAttempt,
+			&i.CreatedAt,
+			&i.IDBase,
+			&i.SegmentBase,
+			&i.FirstOffset,
+			&i.LastOffset,
+			&i.Payloads,
+			&i.TransactionIds,
+			&i.Keys,
+			&i.TraceIds,
+			&i.ProducerSubs,
+			&i.Offsets,
+			&i.Conflation,
+			&i.ConflationConflict,
+			&i.Skipped,
+			&i.Headers,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const push = `-- name: Push :many
 SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, first_item, items, item_ids, item_offsets, code, error FROM queen.log_push_v1(
     p_queues => $1::text[],
@@ -821,7 +1017,8 @@ SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, firs
     p_trace_ids => ($10::queen.opt_text[])::text[],
     p_producer_subs => ($11::queen.opt_text[])::text[],
     p_sealed => $12::boolean[],
-    p_call_id => $13::bigint)
+    p_call_id => $13::bigint,
+    p_headers => ($14::queen.opt_text[])::text[])
 `
 
 type PushParams struct {
@@ -838,6 +1035,7 @@ type PushParams struct {
 	ProducerSubs   []*string
 	Sealed         []bool
 	CallID         *int64
+	Headers        []*string
 }
 
 // Push stores groups of messages. Group g is Counts[g] consecutive items for (Queues[g], Partitions[g]).
@@ -856,6 +1054,7 @@ func (q *Queries) Push(ctx context.Context, arg PushParams) ([]PushRow, error) {
 		arg.ProducerSubs,
 		arg.Sealed,
 		arg.CallID,
+		arg.Headers,
 	)
 	if err != nil {
 		return nil, err
@@ -942,7 +1141,7 @@ func (q *Queries) SearchMessages(ctx context.Context, arg SearchMessagesParams) 
 }
 
 const subscribe = `-- name: Subscribe :many
-SELECT queue_id, conflation, min_pop_wait_time FROM queen.log_subscribe_v1(
+SELECT queue_id, conflation, min_pop_wait_time, has_controls FROM queen.log_subscribe_v1(
     p_queue => $1::text,
     p_consumer_group => $2::text,
     p_subscription_mode => $3::text,
@@ -980,7 +1179,12 @@ func (q *Queries) Subscribe(ctx context.Context, arg SubscribeParams) ([]Subscri
 	var items []SubscriptionRow
 	for rows.Next() {
 		var i SubscriptionRow
-		if err := rows.Scan(&i.QueueID, &i.Conflation, &i.MinPopWaitTime); err != nil {
+		if err := rows.Scan(
+			&i.QueueID,
+			&i.Conflation,
+			&i.MinPopWaitTime,
+			&i.HasControls,
+		); err != nil {
 			return nil, err
 		}
 		items = append(items, i)

@@ -150,12 +150,39 @@ type FetchRow struct {
 	Keys           []*string
 }
 
+// A fetch_row with the headers of each message as JSON text.
+type FetchRowV2 struct {
+	Entry          int32
+	HighWatermark  int64
+	LogStart       int64
+	Error          *string
+	CreatedAt      time.Time
+	IDBase         uuid.UUID
+	SegmentBase    int64
+	FirstOffset    int64
+	Payloads       []string
+	TransactionIds []*string
+	Offsets        []int64
+	Keys           []*string
+	Headers        []*string
+}
+
 // A segment stored by a push whose commit outcome was unknown. Message k has id id_base + k and transaction id transaction_ids[k + 1], or its message id if that is null.
 type FoundPushRow struct {
 	Grp            int32
 	IDBase         uuid.UUID
 	Frames         int32
 	TransactionIds []*string
+}
+
+// A found_push_row with the keys of its messages, unless it has been compacted. If spread is true, the rows of the group are in the order of their partitions rather than that of the items.
+type FoundPushRowV2 struct {
+	Grp            int32
+	IDBase         uuid.UUID
+	Frames         int32
+	TransactionIds []*string
+	Keys           []*string
+	Spread         bool
 }
 
 // The expired keys that have not been deleted yet, and the time since the oldest expired.
@@ -317,6 +344,30 @@ type PopRow struct {
 	Conflation         *bool
 	ConflationConflict *bool
 	Skipped            *int64
+}
+
+// A pop_row with the headers of each message as JSON text.
+type PopRowV2 struct {
+	PartitionID        uuid.UUID
+	Partition          string
+	LeaseID            string
+	LeaseExpiresAt     *time.Time
+	DeliveryAttempt    int32
+	CreatedAt          time.Time
+	IDBase             uuid.UUID
+	SegmentBase        int64
+	FirstOffset        int64
+	LastOffset         int64
+	Payloads           []string
+	TransactionIds     []*string
+	Keys               []*string
+	TraceIds           []*string
+	ProducerSubs       []*string
+	Offsets            []int64
+	Conflation         *bool
+	ConflationConflict *bool
+	Skipped            *int64
+	Headers            []*string
 }
 
 // One delivered message, for psql and applications.
@@ -558,6 +609,22 @@ type SinkSegmentRow struct {
 	MessageIds     []uuid.UUID
 }
 
+// A sink_segment_row with the headers of each message as JSON text.
+type SinkSegmentRowV2 struct {
+	Partition      string
+	BaseOffset     int64
+	CreatedAt      time.Time
+	IDBase         uuid.UUID
+	Payloads       []string
+	TransactionIds []*string
+	Keys           []*string
+	TraceIds       []*string
+	ProducerSubs   []*string
+	Offsets        []int64
+	MessageIds     []uuid.UUID
+	Headers        []*string
+}
+
 // A row of queen.sink_status.
 type SinkStatusRow struct {
 	Sink           string
@@ -614,6 +681,7 @@ type SliceRow struct {
 	TraceIds        []*string
 	ProducerSubs    []*string
 	Offsets         []int64
+	Headers         []*string
 }
 
 // The result of replaying part of a spool file. replayed is false if the file was at a different position and nothing was stored. position is the current position. groups lists the zero-based push groups that stored messages, and frames the number stored by each.
@@ -670,6 +738,7 @@ type SubscriptionRow struct {
 	QueueID        uuid.UUID
 	Conflation     bool
 	MinPopWaitTime int32
+	HasControls    bool
 }
 
 // A successful task claim: the fencing token needed to renew and release it, and the lease duration in milliseconds.

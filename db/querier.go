@@ -32,6 +32,9 @@ type Querier interface {
 	ApplyTimers(ctx context.Context, arg ApplyTimersParams) ([]TimerResultRow, error)
 	// CancelTimer deletes a timer of the session's tenant.
 	CancelTimer(ctx context.Context, queue string, timerKey string) (TimerResultRow, error)
+	// CheckControls returns the seconds until the controls of a group allow a delivery: 0 if they do now, infinity while it
+	// is paused, and -1 if it must wait for other consumers.
+	CheckControls(ctx context.Context, arg CheckControlsParams) (float64, error)
 	// CheckPartitions returns the (partition, group) pairs that have pending messages, and when each will be ready.
 	CheckPartitions(ctx context.Context, partitionIds []uuid.UUID, consumerGroups []string) ([]PendingPartitionRow, error)
 	// Claim leases messages for a registered group from the given partitions, or from any if there are none.
@@ -60,6 +63,10 @@ type Querier interface {
 	CreateAPIKey(ctx context.Context, arg CreateAPIKeyParams) (APIKeyRow, error)
 	// DatabaseClock returns the current time on the database server.
 	DatabaseClock(ctx context.Context) (time.Time, error)
+	// DeadLetterHeaders returns the headers of each dead letter as JSON, or nil for one that has none.
+	DeadLetterHeaders(ctx context.Context, tenantID uuid.UUID, ids []uuid.UUID) ([]json.RawMessage, error)
+	// DeadLetterMessage makes a group's next message in a partition a dead letter.
+	DeadLetterMessage(ctx context.Context, arg DeadLetterMessageParams) error
 	// DeleteConsumerGroup deletes a consumer group from one queue or from all queues.
 	DeleteConsumerGroup(ctx context.Context, arg DeleteConsumerGroupParams) ([]byte, error)
 	// DeleteDeadLetter deletes one dead letter and reports whether it existed.
@@ -90,11 +97,15 @@ type Querier interface {
 	ExtendLeases(ctx context.Context, arg ExtendLeasesParams) ([]ExtensionRow, error)
 	// Fetch reads messages by offset. The first row of each entry has the bounds of its log.
 	Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error)
+	// FetchV2 is Fetch with the headers of each message.
+	FetchV2(ctx context.Context, arg FetchV2Params) ([]FetchRowV2, error)
 	// FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
 	FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, error)
 	// FindPushes returns the segments stored by a push with an unknown commit outcome. A group without a row did
 	// not commit.
 	FindPushes(ctx context.Context, arg FindPushesParams) ([]FoundPushRow, error)
+	// FindPushesV2 is FindPushes with what identifies the messages of a spread push.
+	FindPushesV2(ctx context.Context, arg FindPushesV2Params) ([]FoundPushRowV2, error)
 	// FireTimersStep fires due timers and returns one row per partition.
 	FireTimersStep(ctx context.Context, arg FireTimersStepParams) ([]TimerFireRow, error)
 	// FlushMetrics stores the metrics that a server has collected since its last flush, once per flush id.
@@ -114,6 +125,8 @@ type Querier interface {
 	// GetDeadLetterSignatures summarizes a queue's dead letters by error pattern, day, consumer group and retry
 	// count.
 	GetDeadLetterSignatures(ctx context.Context, arg GetDeadLetterSignaturesParams) ([]byte, error)
+	// GetGroupControls returns the pause and the limits of a group on a queue.
+	GetGroupControls(ctx context.Context, arg GetGroupControlsParams) ([]byte, error)
 	// GetKVBacklog counts the expired keys that have not been deleted yet.
 	GetKVBacklog(ctx context.Context) (KVBacklogRow, error)
 	// GetKVPage returns a page of the keys of a namespace.
@@ -256,6 +269,8 @@ type Querier interface {
 	MarkClock(ctx context.Context) (StepRow, error)
 	// MeasureKVUsage measures a tenant's keys and timers now.
 	MeasureKVUsage(ctx context.Context, tenantID uuid.UUID) (KVQuotaRow, error)
+	// MessageHeaders returns the headers of each message as JSON, or nil for one that has none.
+	MessageHeaders(ctx context.Context, arg MessageHeadersParams) ([]json.RawMessage, error)
 	// MessageMode reports whether the matching partitions have consumers without a group, and how many named groups
 	// consume them.
 	MessageMode(ctx context.Context, arg MessageModeParams) (MessageModeRow, error)
@@ -269,6 +284,8 @@ type Querier interface {
 	// PartitionsChanged returns all partitions, or those written since a given time. The first row has the safe
 	// time.
 	PartitionsChanged(ctx context.Context, arg PartitionsChangedParams) ([]ChangedRow, error)
+	// PauseQueue stops deliveries from a queue to all groups.
+	PauseQueue(ctx context.Context, queue string, tenantID *uuid.UUID) ([]byte, error)
 	// Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.
 	Pending(ctx context.Context, arg PendingParams) ([]int32, error)
 	// PendingDiscovery returns the positions of the (namespace, task, group) entries that may have messages to
@@ -279,12 +296,16 @@ type Querier interface {
 	// PopDiscovery leases the next messages of all queues with the given labels. MaxPartitions -1 selects the
 	// default.
 	PopDiscovery(ctx context.Context, arg PopDiscoveryParams) ([]PopRow, error)
+	// PopDiscoveryV2 is PopDiscovery with the headers of each message.
+	PopDiscoveryV2(ctx context.Context, arg PopDiscoveryV2Params) ([]PopRowV2, error)
 	// PopFill returns the number of messages available to a pop and the queue's minPopWaitTime.
 	PopFill(ctx context.Context, arg PopFillParams) (PopFillRow, error)
 	// PopLanes leases the next messages of the given partitions, with a separate lease for each partition.
 	PopLanes(ctx context.Context, arg PopLanesParams) ([]PopRow, error)
 	// PopMessages pops messages and returns one row for each.
 	PopMessages(ctx context.Context, arg PopMessagesParams) ([]PoppedMessage, error)
+	// PopV2 is Pop with the headers of each message.
+	PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error)
 	// PurgeDeadLettersStep deletes dead letters older than their queue's deadLetterRetentionSeconds.
 	PurgeDeadLettersStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// PurgeHashesStep removes a batch of old transaction ids from a partition's deduplication index.
@@ -347,6 +368,8 @@ type Querier interface {
 	Restore(ctx context.Context, arg RestoreParams) (int64, error)
 	// RestorePositions returns how many rows of each source a restore has processed.
 	RestorePositions(ctx context.Context, arg RestorePositionsParams) ([]int64, error)
+	// ResumeQueue undoes PauseQueue.
+	ResumeQueue(ctx context.Context, queue string, tenantID *uuid.UUID) ([]byte, error)
 	// RetentionCutoffs returns the current retention cutoffs, size limits and idle groups of each queue.
 	RetentionCutoffs(ctx context.Context) ([]QueenRetentionCutoffRow, error)
 	// RetentionDue returns the partitions that are due for retention, oldest first, with the rules of their queues.
@@ -371,6 +394,8 @@ type Querier interface {
 	SeekConsumerGroup(ctx context.Context, arg SeekConsumerGroupParams) ([]byte, error)
 	// SeekGroup is SeekConsumerGroup with a target offset, an expected offset and a dry run.
 	SeekGroup(ctx context.Context, arg SeekGroupParams) ([]byte, error)
+	// SetGroupControls merges Controls, a JSON object, into those of a group, and returns the result.
+	SetGroupControls(ctx context.Context, arg SetGroupControlsParams) ([]byte, error)
 	// SetKVSwitches changes the switches for all servers; a null argument leaves its switch unchanged.
 	SetKVSwitches(ctx context.Context, arg SetKVSwitchesParams) (KVSwitchesRow, error)
 	// SetMaintenance pauses or resumes pushes and pops on all servers; a null argument leaves its flag unchanged.
@@ -395,6 +420,8 @@ type Querier interface {
 	SinkPlanTimeouts(ctx context.Context) error
 	// SinkRead returns a page of the segments in a window.
 	SinkRead(ctx context.Context, arg SinkReadParams) ([]SinkSegmentRow, error)
+	// SinkReadV2 is SinkRead with the headers of each message.
+	SinkReadV2(ctx context.Context, arg SinkReadV2Params) ([]SinkSegmentRowV2, error)
 	// SinkRelease releases a sink's task and records the outcome.
 	SinkRelease(ctx context.Context, arg SinkReleaseParams) error
 	// StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,
@@ -406,6 +433,8 @@ type Querier interface {
 	SummarizeDeadLetters(ctx context.Context, arg SummarizeDeadLettersParams) ([]byte, error)
 	// TimerBacklog measures the due timers of all tenants.
 	TimerBacklog(ctx context.Context) (TimerBacklogRow, error)
+	// TimerHeaders returns the headers of a pending timer as JSON, or nil if it has none.
+	TimerHeaders(ctx context.Context, arg TimerHeadersParams) (json.RawMessage, error)
 	// TouchGroups marks consumer groups as active on queues, selected by name, or by namespace and task if the name
 	// is null.
 	TouchGroups(ctx context.Context, arg TouchGroupsParams) error

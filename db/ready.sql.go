@@ -11,6 +11,35 @@ import (
 	"github.com/google/uuid"
 )
 
+const checkControls = `-- name: CheckControls :one
+SELECT queen.log_check_controls_v1(
+    p_queue => $1::text,
+    p_consumer_group => $2::text,
+    p_leases => $3::boolean,
+    p_tenant_id => $4::uuid)::double precision AS seconds
+`
+
+type CheckControlsParams struct {
+	Queue         string
+	ConsumerGroup string
+	Leases        bool
+	TenantID      uuid.UUID
+}
+
+// CheckControls returns the seconds until the controls of a group allow a delivery: 0 if they do now, infinity while it
+// is paused, and -1 if it must wait for other consumers.
+func (q *Queries) CheckControls(ctx context.Context, arg CheckControlsParams) (float64, error) {
+	row := q.db.QueryRow(ctx, checkControls,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.Leases,
+		arg.TenantID,
+	)
+	var seconds float64
+	err := row.Scan(&seconds)
+	return seconds, err
+}
+
 const checkPartitions = `-- name: CheckPartitions :many
 SELECT item, partition_id, head_offset, leased, ready_in_seconds FROM queen.log_check_partitions_v1(
     p_partition_ids => $1::uuid[],

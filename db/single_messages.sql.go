@@ -7,6 +7,7 @@ package db
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/google/uuid"
@@ -232,6 +233,51 @@ func (q *Queries) ListTracesByName(ctx context.Context, arg ListTracesByNamePara
 	var result []byte
 	err := row.Scan(&result)
 	return result, err
+}
+
+const messageHeaders = `-- name: MessageHeaders :many
+SELECT queen.get_message_headers_v1(
+    p_partition_id => u.partition_id,
+    p_offset => u.at_offset,
+    p_message_id => u.message_id,
+    p_tenant_id => $1::uuid)::jsonb AS headers
+FROM (
+    SELECT unnest($2::uuid[]) AS partition_id, unnest($3::bigint[]) AS at_offset,
+           unnest($4::uuid[]) AS message_id
+) u
+`
+
+type MessageHeadersParams struct {
+	TenantID     uuid.UUID
+	PartitionIds []uuid.UUID
+	Offsets      []int64
+	MessageIds   []uuid.UUID
+}
+
+// MessageHeaders returns the headers of each message as JSON, or nil for one that has none.
+func (q *Queries) MessageHeaders(ctx context.Context, arg MessageHeadersParams) ([]json.RawMessage, error) {
+	rows, err := q.db.Query(ctx, messageHeaders,
+		arg.TenantID,
+		arg.PartitionIds,
+		arg.Offsets,
+		arg.MessageIds,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []json.RawMessage
+	for rows.Next() {
+		var headers json.RawMessage
+		if err := rows.Scan(&headers); err != nil {
+			return nil, err
+		}
+		items = append(items, headers)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
 }
 
 const messageMode = `-- name: MessageMode :one

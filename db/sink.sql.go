@@ -78,7 +78,8 @@ SELECT queen.log_restore_v1(
     p_transaction_ids => $8::text[],
     p_keys => ($9::queen.opt_text[])::text[],
     p_trace_ids => ($10::queen.opt_text[])::text[],
-    p_producer_subs => ($11::queen.opt_text[])::text[])
+    p_producer_subs => ($11::queen.opt_text[])::text[],
+    p_headers => ($12::queen.opt_text[])::text[])
 `
 
 type RestoreParams struct {
@@ -93,6 +94,7 @@ type RestoreParams struct {
 	Keys           []*string
 	TraceIds       []*string
 	ProducerSubs   []*string
+	Headers        []*string
 }
 
 // Restore stores a batch of archived messages exactly once and returns the position in their source.
@@ -109,6 +111,7 @@ func (q *Queries) Restore(ctx context.Context, arg RestoreParams) (int64, error)
 		arg.Keys,
 		arg.TraceIds,
 		arg.ProducerSubs,
+		arg.Headers,
 	)
 	var log_restore_v1 int64
 	err := row.Scan(&log_restore_v1)
@@ -427,6 +430,63 @@ func (q *Queries) SinkRead(ctx context.Context, arg SinkReadParams) ([]SinkSegme
 			&i.ProducerSubs,
 			&i.Offsets,
 			&i.MessageIds,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const sinkReadV2 = `-- name: SinkReadV2 :many
+SELECT partition, base_offset, created_at, id_base, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, message_ids, headers FROM queen.log_sink_read_v2(
+    p_queue => $1::text,
+    p_start => $2::timestamptz,
+    p_end => $3::timestamptz,
+    p_partition => $4::text,
+    p_offset => $5::bigint)
+`
+
+type SinkReadV2Params struct {
+	Queue      string
+	Since      time.Time
+	Until      time.Time
+	Partition  string
+	FromOffset int64
+}
+
+// SinkReadV2 is SinkRead with the headers of each message.
+func (q *Queries) SinkReadV2(ctx context.Context, arg SinkReadV2Params) ([]SinkSegmentRowV2, error) {
+	rows, err := q.db.Query(ctx, sinkReadV2,
+		arg.Queue,
+		arg.Since,
+		arg.Until,
+		arg.Partition,
+		arg.FromOffset,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []SinkSegmentRowV2
+	for rows.Next() {
+		var i SinkSegmentRowV2
+		if err := rows.Scan(
+			&i.Partition,
+			&i.BaseOffset,
+			&i.CreatedAt,
+			&i.IDBase,
+			&i.Payloads,
+			&i.TransactionIds,
+			&i.Keys,
+			&i.TraceIds,
+			&i.ProducerSubs,
+			&i.Offsets,
+			&i.MessageIds,
+			&i.Headers,
 		); err != nil {
 			return nil, err
 		}

@@ -225,7 +225,8 @@ SELECT queen.log_stream_cycle_v1(
     p_ack_transaction_id => $18::text,
     p_lock_timeout_ms => $19::integer,
     p_tenant_id => $20::uuid,
-    p_if_updated_at => ($21::queen.opt_text[])::text[]::timestamptz[])::json AS result
+    p_if_updated_at => ($21::queen.opt_text[])::text[]::timestamptz[],
+    p_headers => ($22::queen.opt_text[])::text[])::json AS result
 `
 
 type StreamCycleParams struct {
@@ -250,6 +251,7 @@ type StreamCycleParams struct {
 	LockTimeoutMs    int32
 	TenantID         uuid.UUID
 	IfUpdatedAt      []*string
+	Headers          []*string
 }
 
 // StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,
@@ -277,6 +279,7 @@ func (q *Queries) StreamCycle(ctx context.Context, arg StreamCycleParams) ([]byt
 		arg.LockTimeoutMs,
 		arg.TenantID,
 		arg.IfUpdatedAt,
+		arg.Headers,
 	)
 	var result []byte
 	err := row.Scan(&result)

@@ -7,6 +7,7 @@ package db
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/google/uuid"
@@ -312,4 +313,25 @@ func (q *Queries) TimerBacklog(ctx context.Context) (TimerBacklogRow, error) {
 	var i TimerBacklogRow
 	err := row.Scan(&i.Due, &i.Capped, &i.LateSeconds)
 	return i, err
+}
+
+const timerHeaders = `-- name: TimerHeaders :one
+SELECT queen.get_timer_headers_v1(
+    p_queue => $1::text,
+    p_timer_key => $2::text,
+    p_tenant_id => $3::uuid)::jsonb AS headers
+`
+
+type TimerHeadersParams struct {
+	Queue    string
+	TimerKey string
+	TenantID *uuid.UUID
+}
+
+// TimerHeaders returns the headers of a pending timer as JSON, or nil if it has none.
+func (q *Queries) TimerHeaders(ctx context.Context, arg TimerHeadersParams) (json.RawMessage, error) {
+	row := q.db.QueryRow(ctx, timerHeaders, arg.Queue, arg.TimerKey, arg.TenantID)
+	var headers json.RawMessage
+	err := row.Scan(&headers)
+	return headers, err
 }

@@ -37,7 +37,8 @@ SELECT kind, item, success, message_id, duplicate, partition_id, "offset", lease
     p_producer_sub => $21::text,
     p_kv => $22::jsonb,
     p_kv_limits => $23::jsonb,
-    p_timers => $24::json)
+    p_timers => $24::json,
+    p_headers => ($25::queen.opt_text[])::text[])
 `
 
 type TransactionV2Params struct {
@@ -65,6 +66,7 @@ type TransactionV2Params struct {
 	Kv                json.RawMessage
 	KvLimits          json.RawMessage
 	Timers            []byte
+	Headers           []*string
 }
 
 // TransactionV2 is Transaction with the operations of ApplyKVWithLimits and ApplyTimers, which may be nil.
@@ -94,6 +96,7 @@ func (q *Queries) TransactionV2(ctx context.Context, arg TransactionV2Params) ([
 		arg.Kv,
 		arg.KvLimits,
 		arg.Timers,
+		arg.Headers,
 	)
 	if err != nil {
 		return nil, err

@@ -34,6 +34,7 @@ type DeadLetter struct {
 	FailedAt      time.Time       `json:"failedAt" example:"2026-07-30T09:12:44.011Z"`
 	IsEncrypted   bool            `json:"isEncrypted,omitempty" doc:"Whether it is stored encrypted; absent when not."`
 	Offset        *int64          `json:"offset,omitempty" doc:"Offset of the original message. Absent from GET /api/v1/dlq." example:"1090"`
+	Headers       Headers         `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
 }
 
 // DeleteDeadLettersResponse reports how many dead letters were deleted.
@@ -48,6 +49,7 @@ type DeleteDeadLettersResponse struct {
 type ReplayRequest struct {
 	Queue     *string `json:"queue,omitempty" nullable:"true" doc:"Another queue, created when it is missing. Trimmed; blank is rejected." example:"orders-repair"`
 	Partition *string `json:"partition,omitempty" nullable:"true" doc:"Another partition, created when it is missing. Trimmed; blank is rejected."`
+	OnlyGroup bool    `json:"onlyGroup,omitempty" doc:"Deliver the message only to the group that failed. By default every group receives it."`
 }
 
 // ReplayResponse is the result of a replay.

@@ -40,4 +40,5 @@ type FetchedRecord struct {
 	Key           string    `json:"key,omitempty" doc:"The key that it was pushed with; absent without one."`
 	Payload       any       `json:"payload" doc:"Byte for byte as pushed."`
 	TS            time.Time `json:"ts" doc:"When it was stored; microseconds, UTC."`
+	Headers       *Headers  `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
 }

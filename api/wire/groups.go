@@ -4,21 +4,22 @@ import "time"
 
 // ConsumerGroup is a group on one queue.
 type ConsumerGroup struct {
-	Name                  string     `json:"name" example:"billing"`
-	Topics                []string   `json:"topics" doc:"The queue, as a list of one." example:"[\"orders\"]"`
-	QueueName             string     `json:"queueName" example:"orders"`
-	Members               int64      `json:"members" doc:"The same as partitionCursors." example:"8"`
-	PartitionCursors      int64      `json:"partitionCursors" doc:"Partitions that the group has a cursor on." example:"8"`
-	PartitionsWithLag     int64      `json:"partitionsWithLag" example:"2"`
-	TotalLag              int64      `json:"totalLag" doc:"Messages that the group has not finished." example:"310"`
-	MaxTimeLag            int64      `json:"maxTimeLag" doc:"Seconds since the oldest of them was stored." example:"12"`
-	State                 string     `json:"state" enum:"Stable,Lagging,Dead" doc:"The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has."`
-	Storage               string     `json:"storage" enum:"segments"`
-	SubscriptionMode      *string    `json:"subscriptionMode" nullable:"true" doc:"all, new or timestamp; null for a group that never popped from the whole queue." example:"new"`
-	SubscriptionTimestamp *time.Time `json:"subscriptionTimestamp" nullable:"true" example:"2026-07-30T09:12:44.011Z"`
-	SubscriptionCreatedAt *time.Time `json:"subscriptionCreatedAt" nullable:"true" example:"2026-07-30T09:12:44.011Z"`
-	Conflation            bool       `json:"conflation"`
-	GroupState            string     `json:"groupState" required:"false" doc:"stuck, lagging, behind or up_to_date. Later versions may add states." example:"behind"`
+	Name                  string         `json:"name" example:"billing"`
+	Topics                []string       `json:"topics" doc:"The queue, as a list of one." example:"[\"orders\"]"`
+	QueueName             string         `json:"queueName" example:"orders"`
+	Members               int64          `json:"members" doc:"The same as partitionCursors." example:"8"`
+	PartitionCursors      int64          `json:"partitionCursors" doc:"Partitions that the group has a cursor on." example:"8"`
+	PartitionsWithLag     int64          `json:"partitionsWithLag" example:"2"`
+	TotalLag              int64          `json:"totalLag" doc:"Messages that the group has not finished." example:"310"`
+	MaxTimeLag            int64          `json:"maxTimeLag" doc:"Seconds since the oldest of them was stored." example:"12"`
+	State                 string         `json:"state" enum:"Stable,Lagging,Dead,Paused,Limited" doc:"The state as Queen MQ defines it; prefer groupState. Paused and Limited are as there. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has."`
+	Storage               string         `json:"storage" enum:"segments"`
+	SubscriptionMode      *string        `json:"subscriptionMode" nullable:"true" doc:"all, new or timestamp; null for a group that never popped from the whole queue." example:"new"`
+	SubscriptionTimestamp *time.Time     `json:"subscriptionTimestamp" nullable:"true" example:"2026-07-30T09:12:44.011Z"`
+	SubscriptionCreatedAt *time.Time     `json:"subscriptionCreatedAt" nullable:"true" example:"2026-07-30T09:12:44.011Z"`
+	Conflation            bool           `json:"conflation"`
+	GroupState            string         `json:"groupState" required:"false" doc:"paused, limited, stuck, lagging, behind or up_to_date. Later versions may add states." example:"behind"`
+	Controls              *GroupControls `json:"controls" required:"false" doc:"Null unless the group is paused or has a limit."`
 }
 
 // LaggingPartition is a partition on which a group is behind.
@@ -42,19 +43,21 @@ type ConsumerGroupDetail map[string]ConsumerGroupQueue
 type ConsumerGroupQueue struct {
 	Conflation bool                     `json:"conflation"`
 	Partitions []ConsumerGroupPartition `json:"partitions" doc:"Those that the group has a cursor on, by name."`
+	Controls   *GroupControls           `json:"controls" required:"false" doc:"Null unless the group is paused or has a limit."`
 }
 
 // ConsumerGroupPartition is the position of a group for a partition.
 type ConsumerGroupPartition struct {
-	Partition       string     `json:"partition" example:"customer-17"`
-	WorkerID        *string    `json:"workerId" nullable:"true" doc:"The lease on it, live or not."`
-	LastConsumedAt  *time.Time `json:"lastConsumedAt" nullable:"true" doc:"Always null: it is not kept."`
-	TotalConsumed   int64      `json:"totalConsumed" example:"12904"`
-	OffsetLag       int64      `json:"offsetLag" doc:"Messages not finished." example:"310"`
-	TimeLagSeconds  int64      `json:"timeLagSeconds" example:"12"`
-	LeaseActive     bool       `json:"leaseActive"`
-	StuckOffset     *int64     `json:"stuckOffset" required:"false" nullable:"true" doc:"Offset of the next message if it has been delivered five times or more, otherwise null."`
-	StuckDeliveries *int32     `json:"stuckDeliveries" required:"false" nullable:"true" doc:"Number of deliveries of the message at stuckOffset."`
+	Partition       string         `json:"partition" example:"customer-17"`
+	WorkerID        *string        `json:"workerId" nullable:"true" doc:"The lease on it, live or not."`
+	LastConsumedAt  *time.Time     `json:"lastConsumedAt" nullable:"true" doc:"Always null: it is not kept."`
+	TotalConsumed   int64          `json:"totalConsumed" example:"12904"`
+	OffsetLag       int64          `json:"offsetLag" doc:"Messages not finished." example:"310"`
+	TimeLagSeconds  int64          `json:"timeLagSeconds" example:"12"`
+	LeaseActive     bool           `json:"leaseActive"`
+	StuckOffset     *int64         `json:"stuckOffset" required:"false" nullable:"true" doc:"Offset of the next message if it has been delivered five times or more, otherwise null."`
+	StuckDeliveries *int32         `json:"stuckDeliveries" required:"false" nullable:"true" doc:"Number of deliveries of the message at stuckOffset."`
+	LastError       *DeliveryError `json:"lastError" required:"false" doc:"Null unless a pending message has failed."`
 }
 
 // SubscriptionRequest moves a subscription.

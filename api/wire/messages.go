@@ -24,6 +24,7 @@ type LatestMessage struct {
 	TransactionID string          `json:"transactionId"`
 	Data          json.RawMessage `json:"data" doc:"The payload, byte for byte as pushed."`
 	CreatedAt     time.Time       `json:"createdAt" doc:"Microseconds, UTC."`
+	Headers       Headers         `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
 }
 
 // MessageList is a page of messages, newest first.
@@ -64,6 +65,7 @@ type BrowsedMessage struct {
 	Payload          json.RawMessage `json:"payload" doc:"The same as data."`
 	IsEncrypted      bool            `json:"isEncrypted,omitempty" doc:"Whether it is stored encrypted; absent when not."`
 	State            string          `json:"state" required:"false" doc:"pending, processing, completed or dead_letter, for the requested group or as the queue's counts define them." example:"pending"`
+	Headers          Headers         `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
 }
 
 // BusStatus reports how many named groups are past a message.
@@ -102,6 +104,7 @@ type MessageDetail struct {
 	Mode           MessageMode       `json:"mode"`
 	QueueConfig    QueueOptions      `json:"queueConfig"`
 	State          string            `json:"state" required:"false" doc:"pending, processing, completed or dead_letter, as the queue's counts define them." example:"pending"`
+	Headers        Headers           `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
 }
 
 // MessageConsumer is the position of one group for a message.

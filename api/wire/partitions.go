@@ -10,23 +10,24 @@ type PartitionPage struct {
 
 // PartitionState is the current state of a partition and of one group in it.
 type PartitionState struct {
-	ID              string     `json:"id" format:"uuid"`
-	Name            string     `json:"name" example:"customer-17"`
-	LogStart        int64      `json:"logStart" doc:"First retained offset." example:"0"`
-	HeadOffset      int64      `json:"headOffset" doc:"Last assigned offset; -1 before the first push." example:"1399"`
-	Messages        int64      `json:"messages" doc:"Retained messages, consumed or not." example:"1400"`
-	SizeBytes       int64      `json:"sizeBytes" doc:"Size of the retained messages as pushed: payloads, transaction ids and keys." example:"194883"`
-	DeadLetters     int64      `json:"deadLetters" doc:"Dead letters of the requested group, or of all groups." example:"0"`
-	LastPushAt      *time.Time `json:"lastPushAt" nullable:"true"`
-	ConsumerGroup   *string    `json:"consumerGroup" nullable:"true" doc:"The group that the remaining fields describe: the requested or the slowest one. Null if no group reads the partition." example:"billing"`
-	NextOffset      int64      `json:"nextOffset" doc:"Offset of the group's next message; headOffset + 1 if there is none." example:"1090"`
-	Lag             int64      `json:"lag" doc:"The same as pending." example:"310"`
-	OldestPendingAt *time.Time `json:"oldestPendingAt" nullable:"true" doc:"When the next message was stored."`
-	Deliveries      int32      `json:"deliveries" doc:"How often the next message has been delivered." example:"1"`
-	Failures        int32      `json:"failures" doc:"Failed acks that count toward retryLimit." example:"0"`
-	LeaseExpiresAt  *time.Time `json:"leaseExpiresAt" nullable:"true" doc:"Null without an active lease."`
-	RetryAt         *time.Time `json:"retryAt" nullable:"true" doc:"End of the current retry back-off."`
-	Pending         int64      `json:"pending" required:"false" doc:"Messages that the group has not completed." example:"310"`
-	LagSeconds      int64      `json:"lagSeconds" required:"false" doc:"Age of the oldest pending message; 0 if there is none." example:"12"`
-	Stuck           bool       `json:"stuck" required:"false" doc:"Whether the next message has been delivered five times or more."`
+	ID              string         `json:"id" format:"uuid"`
+	Name            string         `json:"name" example:"customer-17"`
+	LogStart        int64          `json:"logStart" doc:"First retained offset." example:"0"`
+	HeadOffset      int64          `json:"headOffset" doc:"Last assigned offset; -1 before the first push." example:"1399"`
+	Messages        int64          `json:"messages" doc:"Retained messages, consumed or not." example:"1400"`
+	SizeBytes       int64          `json:"sizeBytes" doc:"Size of the retained messages as pushed: payloads, headers, transaction ids and keys." example:"194883"`
+	DeadLetters     int64          `json:"deadLetters" doc:"Dead letters of the requested group, or of all groups." example:"0"`
+	LastPushAt      *time.Time     `json:"lastPushAt" nullable:"true"`
+	ConsumerGroup   *string        `json:"consumerGroup" nullable:"true" doc:"The group that the remaining fields describe: the requested or the slowest one. Null if no group reads the partition." example:"billing"`
+	NextOffset      int64          `json:"nextOffset" doc:"Offset of the group's next message; headOffset + 1 if there is none." example:"1090"`
+	Lag             int64          `json:"lag" doc:"The same as pending." example:"310"`
+	OldestPendingAt *time.Time     `json:"oldestPendingAt" nullable:"true" doc:"When the next message was stored."`
+	Deliveries      int32          `json:"deliveries" doc:"How often the next message has been delivered." example:"1"`
+	Failures        int32          `json:"failures" doc:"Failed acks that count toward retryLimit." example:"0"`
+	LeaseExpiresAt  *time.Time     `json:"leaseExpiresAt" nullable:"true" doc:"Null without an active lease."`
+	RetryAt         *time.Time     `json:"retryAt" nullable:"true" doc:"End of the current retry back-off."`
+	Pending         int64          `json:"pending" required:"false" doc:"Messages that the group has not completed." example:"310"`
+	LagSeconds      int64          `json:"lagSeconds" required:"false" doc:"Age of the oldest pending message; 0 if there is none." example:"12"`
+	Stuck           bool           `json:"stuck" required:"false" doc:"Whether the next message has been delivered five times or more."`
+	LastError       *DeliveryError `json:"lastError" required:"false" doc:"Null unless a pending message has failed."`
 }

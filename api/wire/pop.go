@@ -42,4 +42,5 @@ type PoppedMessage struct {
 	DeliveryAttempt int       `json:"deliveryAttempt" minimum:"1" doc:"Number of deliveries of the first message of this partition's batch."`
 	Offset          int64     `json:"offset" required:"false" doc:"Position in the partition, from 0."`
 	Skipped         int64     `json:"skipped,omitempty" doc:"On the first message of a partition: that partition's part of the response's skipped."`
+	Headers         *Headers  `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
 }

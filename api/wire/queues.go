@@ -34,6 +34,7 @@ type QueueSettings struct {
 	RetryBackoffMs              int32  `json:"retryBackoffMs,omitempty" doc:"Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off."`
 	RetryBackoffMaxMs           *int32 `json:"retryBackoffMaxMs,omitempty" doc:"Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000."`
 	MaxDeliveries               int32  `json:"maxDeliveries,omitempty" doc:"Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit."`
+	SpreadPartitions            int32  `json:"spreadPartitions,omitempty" doc:"Number of partitions over which messages for the default partition are spread. Absent: 0, off."`
 }
 
 // QueueOptions are all options of a queue, in the words that configure takes.
@@ -77,6 +78,7 @@ type ConfigureOptions struct {
 	RetryBackoffMs              *int32  `json:"retryBackoffMs,omitempty" nullable:"true" minimum:"0" doc:"Milliseconds that a partition waits after a failed ack; doubles with each failure. Default 0, no back-off."`
 	RetryBackoffMaxMs           *int32  `json:"retryBackoffMaxMs,omitempty" nullable:"true" minimum:"0" doc:"Upper limit of the back-off in milliseconds; 0 means no limit. Default 60000."`
 	MaxDeliveries               *int32  `json:"maxDeliveries,omitempty" nullable:"true" minimum:"0" doc:"Deliveries ending in an expired lease after which a message is dead-lettered. Default 0, no limit."`
+	SpreadPartitions            *int32  `json:"spreadPartitions,omitempty" nullable:"true" minimum:"0" maximum:"1024" doc:"Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0, off."`
 }
 
 // ConfigureRequest is the body of configure.
@@ -122,7 +124,7 @@ type QueueSummary struct {
 	Segments      QueueSegments   `json:"segments"`
 	Messages      QueueTotalsList `json:"messages"`
 	StatsAge      int64           `json:"statsAge" required:"false" doc:"Seconds since pending, processing, sizeBytes and heldMessages were counted; -1 if they have not been." example:"4"`
-	SizeBytes     *int64          `json:"sizeBytes" required:"false" nullable:"true" doc:"Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted." example:"410233"`
+	SizeBytes     *int64          `json:"sizeBytes" required:"false" nullable:"true" doc:"Size of the retained messages as pushed: payloads, headers, transaction ids and keys. Null until it is counted." example:"410233"`
 	HeldBy        *string         `json:"heldBy" required:"false" nullable:"true" doc:"The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups."`
 	HeldMessages  int64           `json:"heldMessages" required:"false" doc:"Messages pending for that group." example:"0"`
 }
@@ -152,10 +154,11 @@ type QueueDetail struct {
 	Totals        QueueCounts      `json:"totals"`
 	RetainedBytes int64            `json:"retainedBytes" doc:"Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment." example:"194883"`
 	Segments      QueueSegments    `json:"segments"`
-	SizeBytes     int64            `json:"sizeBytes" required:"false" doc:"Size of the retained messages as pushed: payloads, transaction ids and keys." example:"410233"`
+	SizeBytes     int64            `json:"sizeBytes" required:"false" doc:"Size of the retained messages as pushed: payloads, headers, transaction ids and keys." example:"410233"`
 	LagSeconds    int64            `json:"lagSeconds" required:"false" doc:"Age of the oldest pending message; 0 if there is none." example:"12"`
 	HeldBy        *string          `json:"heldBy" required:"false" nullable:"true" doc:"The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups."`
 	HeldMessages  int64            `json:"heldMessages" required:"false" doc:"Messages pending for that group." example:"0"`
+	PausedAt      *time.Time       `json:"pausedAt" required:"false" nullable:"true" doc:"When the queue was paused for all groups; null if it is not paused."`
 }
 
 // QueuePartition is one partition of a queue.

@@ -8,7 +8,7 @@ type RetentionStatus struct {
 	Active              bool       `json:"active" doc:"Whether any rule deletes messages."`
 	InactiveBecause     *string    `json:"inactiveBecause" nullable:"true" doc:"Why no rule is active."`
 	Messages            int64      `json:"messages" example:"12904"`
-	SizeBytes           int64      `json:"sizeBytes" doc:"Size of the retained messages as pushed: payloads, transaction ids and keys." example:"194883"`
+	SizeBytes           int64      `json:"sizeBytes" doc:"Size of the retained messages as pushed: payloads, headers, transaction ids and keys." example:"194883"`
 	OldestMessageAt     *time.Time `json:"oldestMessageAt" nullable:"true"`
 	OverdueSeconds      int64      `json:"overdueSeconds" doc:"By how much the oldest message exceeds retentionSeconds." example:"0"`
 	DeletedLastDay      int64      `json:"deletedLastDay" doc:"Messages deleted in the last 24 hours." example:"86000"`

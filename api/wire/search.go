@@ -26,6 +26,7 @@ type StoredMessage struct {
 	CreatedAt     time.Time       `json:"createdAt"`
 	IsEncrypted   bool            `json:"isEncrypted" doc:"Whether it is stored encrypted."`
 	Data          json.RawMessage `json:"data" doc:"The payload as pushed."`
+	Headers       Headers         `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
 }
 
 // MessageState is a message with its delivery state in every consumer group.

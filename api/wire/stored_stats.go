@@ -28,10 +28,11 @@ type QueueStats struct {
 	ConsumedPerSecond float64    `json:"consumedPerSecond" doc:"Summed over all groups." example:"40"`
 	Groups            int64      `json:"groups" example:"2"`
 	SlowestGroup      *string    `json:"slowestGroup" nullable:"true" doc:"Of the groups that count toward pending, the one with the most pending messages; null if there is none." example:"billing"`
-	SizeBytes         *int64     `json:"sizeBytes" required:"false" nullable:"true" doc:"Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted." example:"410233"`
+	SizeBytes         *int64     `json:"sizeBytes" required:"false" nullable:"true" doc:"Size of the retained messages as pushed: payloads, headers, transaction ids and keys. Null until it is counted." example:"410233"`
 	LagSeconds        int64      `json:"lagSeconds" required:"false" doc:"Age of the oldest pending message at countedAt; 0 if there is none." example:"12"`
 	HeldBy            *string    `json:"heldBy" required:"false" nullable:"true" doc:"The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups."`
 	HeldMessages      int64      `json:"heldMessages" required:"false" doc:"Messages pending for that group." example:"0"`
+	PausedAt          *time.Time `json:"pausedAt" required:"false" nullable:"true" doc:"When the queue was paused for all groups; null if it is not paused."`
 }
 
 // GroupStatsPage is a page of consumer groups with their stored counts.
@@ -43,21 +44,22 @@ type GroupStatsPage struct {
 
 // GroupStats is a consumer group on one queue with the counts of the last statistics refresh.
 type GroupStats struct {
-	Queue             string     `json:"queue" example:"orders"`
-	ConsumerGroup     string     `json:"consumerGroup" doc:"__QUEUE_MODE__ for consumers without a group." example:"billing"`
-	CountedAt         *time.Time `json:"countedAt" nullable:"true" doc:"Time of the counts. If null, the group has not been counted yet and they are 0."`
-	Lag               int64      `json:"lag" doc:"The same as pending." example:"310"`
-	OldestPendingAt   *time.Time `json:"oldestPendingAt" nullable:"true" doc:"When the oldest pending message was stored."`
-	Partitions        int64      `json:"partitions" doc:"Partitions in which the group has a cursor." example:"8"`
-	LaggingPartitions int64      `json:"laggingPartitions" example:"2"`
-	StuckPartitions   int64      `json:"stuckPartitions" doc:"Partitions whose next message has been delivered five times or more." example:"0"`
-	Leases            int64      `json:"leases" doc:"Partitions under an active lease." example:"1"`
-	ConsumedPerSecond float64    `json:"consumedPerSecond" doc:"Between the last two refreshes, over HTTP and SQL." example:"40"`
-	LastActiveAt      *time.Time `json:"lastActiveAt" nullable:"true"`
-	SubscriptionMode  *string    `json:"subscriptionMode" nullable:"true" doc:"all, new or timestamp; null for a group that never popped from the whole queue." example:"all"`
-	GroupState        *string    `json:"groupState" required:"false" nullable:"true" doc:"stuck, lagging, behind or up_to_date; null until the group is counted. Later versions may add states." example:"behind"`
-	Pending           int64      `json:"pending" required:"false" doc:"Messages that the group has not completed." example:"310"`
-	LagSeconds        int64      `json:"lagSeconds" required:"false" doc:"Age of the oldest pending message at countedAt; 0 if there is none." example:"12"`
+	Queue             string         `json:"queue" example:"orders"`
+	ConsumerGroup     string         `json:"consumerGroup" doc:"__QUEUE_MODE__ for consumers without a group." example:"billing"`
+	CountedAt         *time.Time     `json:"countedAt" nullable:"true" doc:"Time of the counts. If null, the group has not been counted yet and they are 0."`
+	Lag               int64          `json:"lag" doc:"The same as pending." example:"310"`
+	OldestPendingAt   *time.Time     `json:"oldestPendingAt" nullable:"true" doc:"When the oldest pending message was stored."`
+	Partitions        int64          `json:"partitions" doc:"Partitions in which the group has a cursor." example:"8"`
+	LaggingPartitions int64          `json:"laggingPartitions" example:"2"`
+	StuckPartitions   int64          `json:"stuckPartitions" doc:"Partitions whose next message has been delivered five times or more." example:"0"`
+	Leases            int64          `json:"leases" doc:"Partitions under an active lease." example:"1"`
+	ConsumedPerSecond float64        `json:"consumedPerSecond" doc:"Between the last two refreshes, over HTTP and SQL." example:"40"`
+	LastActiveAt      *time.Time     `json:"lastActiveAt" nullable:"true"`
+	SubscriptionMode  *string        `json:"subscriptionMode" nullable:"true" doc:"all, new or timestamp; null for a group that never popped from the whole queue." example:"all"`
+	GroupState        *string        `json:"groupState" required:"false" nullable:"true" doc:"paused, limited, stuck, lagging, behind or up_to_date; null until the group is counted. Later versions may add states." example:"behind"`
+	Pending           int64          `json:"pending" required:"false" doc:"Messages that the group has not completed." example:"310"`
+	LagSeconds        int64          `json:"lagSeconds" required:"false" doc:"Age of the oldest pending message at countedAt; 0 if there is none." example:"12"`
+	Controls          *GroupControls `json:"controls" required:"false" doc:"Null unless the group is paused or has a limit."`
 }
 
 // StatsHistory is the recent traffic and backlog of a queue or tenant.

@@ -112,6 +112,7 @@ type StreamPushItem struct {
 	TransactionID string          `json:"transactionId,omitempty" doc:"A duplicate is skipped; the cycle still commits."`
 	MessageID     string          `json:"messageId,omitempty" doc:"Used as transactionId if that is absent. The server assigns message ids."`
 	Key           *string         `json:"key,omitempty" doc:"Compaction key."`
+	Headers       Headers         `json:"headers,omitempty" maxProperties:"128" doc:"Text that travels with the message and is never encrypted. At most 16384 bytes of names and values."`
 }
 
 // StreamAck acknowledges the leased batch of a cycle's partition.

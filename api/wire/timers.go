@@ -16,6 +16,7 @@ type TimerOperation struct {
 	Txn         *string  `json:"txn,omitempty" nullable:"true" minLength:"1" maxLength:"65535" doc:"The transactionId of the message; defaults to its id. A cancel does not compare it."`
 	PayloadZstd bool     `json:"payloadZstd,omitempty" doc:"The JSON text was compressed with Zstandard before base64."`
 	Encrypted   bool     `json:"encrypted,omitempty" doc:"Records that the caller encrypted the payload. Not allowed for an encrypted queue."`
+	Headers     *Headers `json:"headers,omitempty" maxProperties:"128" doc:"Text that travels with the message and is never encrypted. At most 16384 bytes of names and values."`
 }
 
 // TimersResponse has one result per operation, in request order.
@@ -56,7 +57,8 @@ type Timer struct {
 type TimerLookup struct {
 	Found bool `json:"found" doc:"If false, no other member is present."`
 	*Timer
-	Payload string `json:"payload,omitempty" doc:"The stored JSON text in base64. It is not decrypted."`
+	Payload string   `json:"payload,omitempty" doc:"The stored JSON text in base64. It is not decrypted."`
+	Headers *Headers `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
 }
 
 // TimerList is either a page of timers or their number.

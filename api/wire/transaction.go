@@ -24,13 +24,14 @@ type TransactionOperation struct {
 
 // TransactionItem is one message to store.
 type TransactionItem struct {
-	Queue         string  `json:"queue,omitempty" maxLength:"255" doc:"Created with defaults on first use." example:"orders"`
-	Partition     *string `json:"partition,omitempty" nullable:"true" maxLength:"255" doc:"Defaults to Default." example:"customer-17"`
-	Payload       any     `json:"payload,omitempty" doc:"Any JSON value, including null. Defaults to data, then to an empty object."`
-	Data          any     `json:"data,omitempty" doc:"Alternative name for payload."`
-	TransactionID *string `json:"transactionId,omitempty" nullable:"true" maxLength:"65535" doc:"push: the deduplication key; the message id if omitted or empty. ack: as delivered." example:"order-4711"`
-	TraceID       any     `json:"traceId,omitempty" doc:"A UUID that is delivered with the message; anything else is dropped."`
-	Key           *string `json:"key,omitempty" nullable:"true" maxLength:"1024" doc:"Message key. Compacted queues keep the latest message of each key."`
+	Queue         string   `json:"queue,omitempty" maxLength:"255" doc:"Created with defaults on first use." example:"orders"`
+	Partition     *string  `json:"partition,omitempty" nullable:"true" maxLength:"255" doc:"Defaults to Default." example:"customer-17"`
+	Payload       any      `json:"payload,omitempty" doc:"Any JSON value, including null. Defaults to data, then to an empty object."`
+	Data          any      `json:"data,omitempty" doc:"Alternative name for payload."`
+	TransactionID *string  `json:"transactionId,omitempty" nullable:"true" maxLength:"65535" doc:"push: the deduplication key; the message id if omitted or empty. ack: as delivered." example:"order-4711"`
+	TraceID       any      `json:"traceId,omitempty" doc:"A UUID that is delivered with the message; anything else is dropped."`
+	Key           *string  `json:"key,omitempty" nullable:"true" maxLength:"1024" doc:"Message key. Compacted queues keep the latest message of each key."`
+	Headers       *Headers `json:"headers,omitempty" maxProperties:"128" doc:"Text that travels with the message and is never encrypted. At most 16384 bytes of names and values."`
 }
 
 // TransactionResponse reports whether a transaction committed.

@@ -27,7 +27,8 @@ SELECT * FROM queen.replay_dead_letter_v1(
     p_queue => sqlc.narg('queue')::text,
     p_partition => sqlc.narg('partition')::text,
     p_tenant_id => @tenant_id::uuid,
-    p_sealed_payload => sqlc.narg('sealed_payload')::text);
+    p_sealed_payload => sqlc.narg('sealed_payload')::text,
+    p_only_group => @only_group::boolean);
 
 -- name: RedriveDeadLettersStep :many
 -- RedriveDeadLettersStep moves a batch of matching dead letters back to their partitions, oldest first, and
@@ -43,7 +44,8 @@ SELECT * FROM queen.redrive_dead_letters_step_v1(
     p_after_failed_at => sqlc.narg('after_failed_at')::timestamptz,
     p_after_id => sqlc.narg('after_id')::uuid,
     p_dry_run => @dry_run::boolean,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_only_group => @only_group::boolean);
 
 -- name: DeleteMessage :one
 -- DeleteMessage deletes a message's dead letters for all groups and returns the count.
@@ -58,7 +60,8 @@ SELECT queen.delete_message_v1(
 SELECT * FROM queen.retry_message_v1(
     p_partition_id => @partition_id::uuid,
     p_transaction_id => @transaction_id::text,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_only_group => @only_group::boolean);
 
 -- name: SearchDeadLetters :many
 -- SearchDeadLetters returns matching dead letters, newest first.
@@ -104,7 +107,8 @@ SELECT * FROM queen.redrive_dead_letters_step_v1(
     p_after_failed_at => sqlc.narg('after_failed_at')::timestamptz,
     p_after_id => sqlc.narg('after_id')::uuid,
     p_dry_run => @dry_run::boolean,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_only_group => @only_group::boolean);
 
 -- name: DeleteDeadLettersStep :one
 -- DeleteDeadLettersStep deletes a batch of matching dead letters, oldest first.
@@ -127,3 +131,18 @@ SELECT * FROM queen.delete_dead_letters_step_v1(
 SELECT queen.delete_dead_letter_v1(
     p_id => @id::uuid,
     p_tenant_id => @tenant_id::uuid)::boolean AS result;
+
+-- name: DeadLetterHeaders :many
+-- DeadLetterHeaders returns the headers of each dead letter as JSON, or nil for one that has none.
+SELECT queen.get_dead_letter_headers_v1(p_id => u.id, p_tenant_id => @tenant_id::uuid)::jsonb AS headers
+FROM unnest(@ids::uuid[]) AS u (id);
+
+-- name: DeadLetterMessage :exec
+-- DeadLetterMessage makes a group's next message in a partition a dead letter.
+SELECT queen.dead_letter_message_v1(
+    p_queue => @queue::text,
+    p_group => @consumer_group::text,
+    p_partition => @partition::text,
+    p_offset => @at_offset::bigint,
+    p_reason => @reason::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid);

@@ -15,6 +15,22 @@ SELECT * FROM queen.log_pop_discovery_v1(
     p_conflation => @conflation::boolean,
     p_waited_ms => sqlc.narg('waited_ms')::integer);
 
+-- name: PopDiscoveryV2 :many
+-- PopDiscoveryV2 is PopDiscovery with the headers of each message.
+SELECT * FROM queen.log_pop_discovery_v2(
+    p_namespace => @namespace::text,
+    p_task => @task::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_batch => @batch::integer,
+    p_max_partitions => nullif(@max_partitions::integer, -1),
+    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
+    p_auto_ack => @auto_ack::boolean,
+    p_subscription_mode => sqlc.narg('subscription_mode')::text,
+    p_subscription_from => sqlc.narg('subscription_from')::text,
+    p_tenant_id => @tenant_id::uuid,
+    p_conflation => @conflation::boolean,
+    p_waited_ms => sqlc.narg('waited_ms')::integer);
+
 -- name: PendingDiscovery :many
 -- PendingDiscovery returns the positions of the (namespace, task, group) entries that may have messages to
 -- deliver.

@@ -40,7 +40,8 @@ SELECT * FROM queen.log_replay_spool_v1(
     p_keys => (@keys::queen.opt_text[])::text[],
     p_tenant_id => @tenant_id::uuid,
     p_sealed => @sealed::boolean[],
-    p_producer_subs => (@producer_subs::queen.opt_text[])::text[]);
+    p_producer_subs => (@producer_subs::queen.opt_text[])::text[],
+    p_headers => (@headers::queen.opt_text[])::text[]);
 
 -- name: ForgetSpool :one
 -- ForgetSpool deletes the replay positions of a spool's files, except the listed ones.

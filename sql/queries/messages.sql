@@ -13,7 +13,8 @@ SELECT * FROM queen.log_push_v1(
     p_trace_ids => (@trace_ids::queen.opt_text[])::text[],
     p_producer_subs => (@producer_subs::queen.opt_text[])::text[],
     p_sealed => @sealed::boolean[],
-    p_call_id => sqlc.narg(call_id)::bigint);
+    p_call_id => sqlc.narg(call_id)::bigint,
+    p_headers => (@headers::queen.opt_text[])::text[]);
 
 -- name: AbandonPush :exec
 -- AbandonPush prevents the push with this CallID from committing, unless it already has.
@@ -30,6 +31,15 @@ SELECT * FROM queen.log_find_push_v1(
 -- FindPushes returns the segments stored by a push with an unknown commit outcome. A group without a row did
 -- not commit.
 SELECT * FROM queen.log_find_pushes_v1(
+    p_queues => @queues::text[],
+    p_partitions => @partitions::text[],
+    p_nonces => @nonces::bigint[],
+    p_within_seconds => @within_seconds::integer,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: FindPushesV2 :many
+-- FindPushesV2 is FindPushes with what identifies the messages of a spread push.
+SELECT * FROM queen.log_find_pushes_v2(
     p_queues => @queues::text[],
     p_partitions => @partitions::text[],
     p_nonces => @nonces::bigint[],
@@ -53,6 +63,22 @@ SELECT * FROM queen.log_pop_v1(
     p_waited_ms => sqlc.narg('waited_ms')::integer,
     p_hold => @hold::boolean,
     p_apart => @apart::boolean);
+
+-- name: PopV2 :many
+-- PopV2 is Pop with the headers of each message.
+SELECT * FROM queen.log_pop_v2(
+    p_queue => @queue::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_batch => @batch::integer,
+    p_max_partitions => nullif(@max_partitions::integer, -1),
+    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
+    p_auto_ack => @auto_ack::boolean,
+    p_subscription_mode => sqlc.narg('subscription_mode')::text,
+    p_subscription_from => sqlc.narg('subscription_from')::text,
+    p_tenant_id => @tenant_id::uuid,
+    p_conflation => @conflation::boolean,
+    p_waited_ms => sqlc.narg('waited_ms')::integer);
 
 -- name: Subscribe :many
 -- Subscribe registers a group on a queue. It returns one row, or none if that is not possible now.
@@ -187,6 +213,15 @@ SELECT * FROM queen.log_extend_lease_v1(
 -- name: Fetch :many
 -- Fetch reads messages by offset. The first row of each entry has the bounds of its log.
 SELECT * FROM queen.log_fetch_v1(
+    p_queues => @queues::text[],
+    p_partitions => @partitions::text[],
+    p_offsets => @offsets::bigint[],
+    p_max_bytes => @max_bytes::integer[],
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: FetchV2 :many
+-- FetchV2 is Fetch with the headers of each message.
+SELECT * FROM queen.log_fetch_v2(
     p_queues => @queues::text[],
     p_partitions => @partitions::text[],
     p_offsets => @offsets::bigint[],

@@ -18,3 +18,12 @@ SELECT * FROM queen.log_list_pending_v1(
 SELECT * FROM queen.log_check_partitions_v1(
     p_partition_ids => @partition_ids::uuid[],
     p_consumer_groups => @consumer_groups::text[]);
+
+-- name: CheckControls :one
+-- CheckControls returns the seconds until the controls of a group allow a delivery: 0 if they do now, infinity while it
+-- is paused, and -1 if it must wait for other consumers.
+SELECT queen.log_check_controls_v1(
+    p_queue => @queue::text,
+    p_consumer_group => @consumer_group::text,
+    p_leases => @leases::boolean,
+    p_tenant_id => @tenant_id::uuid)::double precision AS seconds;

@@ -64,3 +64,15 @@ SELECT queen.list_trace_names_v1(
     p_limit => @max_rows::integer,
     p_offset => @skip::integer,
     p_tenant_id => @tenant_id::uuid)::json AS result;
+
+-- name: MessageHeaders :many
+-- MessageHeaders returns the headers of each message as JSON, or nil for one that has none.
+SELECT queen.get_message_headers_v1(
+    p_partition_id => u.partition_id,
+    p_offset => u.at_offset,
+    p_message_id => u.message_id,
+    p_tenant_id => @tenant_id::uuid)::jsonb AS headers
+FROM (
+    SELECT unnest(@partition_ids::uuid[]) AS partition_id, unnest(@offsets::bigint[]) AS at_offset,
+           unnest(@message_ids::uuid[]) AS message_id
+) u;

@@ -55,6 +55,15 @@ SELECT * FROM queen.log_sink_read_v1(
     p_partition => @partition::text,
     p_offset => @from_offset::bigint);
 
+-- name: SinkReadV2 :many
+-- SinkReadV2 is SinkRead with the headers of each message.
+SELECT * FROM queen.log_sink_read_v2(
+    p_queue => @queue::text,
+    p_start => @since::timestamptz,
+    p_end => @until::timestamptz,
+    p_partition => @partition::text,
+    p_offset => @from_offset::bigint);
+
 -- name: SinkLosses :many
 -- SinkLosses returns the losses for the manifest of the open window.
 SELECT * FROM queen.log_sink_losses_v1(
@@ -98,7 +107,8 @@ SELECT queen.log_restore_v1(
     p_transaction_ids => @transaction_ids::text[],
     p_keys => (@keys::queen.opt_text[])::text[],
     p_trace_ids => (@trace_ids::queen.opt_text[])::text[],
-    p_producer_subs => (@producer_subs::queen.opt_text[])::text[]);
+    p_producer_subs => (@producer_subs::queen.opt_text[])::text[],
+    p_headers => (@headers::queen.opt_text[])::text[]);
 
 -- name: ListSinks :one
 -- ListSinks returns ListSinkStatus as the document of the API.

@@ -60,7 +60,8 @@ SELECT queen.log_stream_cycle_v1(
     p_ack_transaction_id => @ack_transaction_id::text,
     p_lock_timeout_ms => @lock_timeout_ms::integer,
     p_tenant_id => @tenant_id::uuid,
-    p_if_updated_at => (@if_updated_at::queen.opt_text[])::text[]::timestamptz[])::json AS result;
+    p_if_updated_at => (@if_updated_at::queen.opt_text[])::text[]::timestamptz[],
+    p_headers => (@headers::queen.opt_text[])::text[])::json AS result;
 
 -- name: ExpireStreamStateStep :one
 -- ExpireStreamStateStep deletes one batch of idle stream state.

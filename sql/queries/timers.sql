@@ -29,6 +29,13 @@ SELECT * FROM queen.get_timer_v1(
     p_timer_key => @timer_key::text,
     p_tenant_id => sqlc.narg('tenant_id')::uuid);
 
+-- name: TimerHeaders :one
+-- TimerHeaders returns the headers of a pending timer as JSON, or nil if it has none.
+SELECT queen.get_timer_headers_v1(
+    p_queue => @queue::text,
+    p_timer_key => @timer_key::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::jsonb AS headers;
+
 -- name: ListTimers :many
 -- ListTimers returns a page of a queue's timers in key order, without payloads.
 SELECT * FROM queen.list_timers_v1(

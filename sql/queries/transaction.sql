@@ -24,4 +24,5 @@ SELECT * FROM queen.log_transaction_v2(
     p_producer_sub => sqlc.narg('producer_sub')::text,
     p_kv => @kv::jsonb,
     p_kv_limits => @kv_limits::jsonb,
-    p_timers => @timers::json);
+    p_timers => @timers::json,
+    p_headers => (@headers::queen.opt_text[])::text[]);

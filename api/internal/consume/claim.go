@@ -35,6 +35,9 @@ func (c *Consumer) claim(r *PopRequest) (result PopResult, full bool, err error)
 		if result.hold = settings.MinPopWaitTime > 0 && r.mayHold(); result.hold {
 			return result, false, nil
 		}
+		if r.repeated && !r.immediate() && !r.AutoAck && group.IsHeld() {
+			return result, false, nil // the pop is woken when the hold ends
+		}
 		args, wanted := c.claimArguments(r, group)
 		if r.Autopilot && !settings.Conflation {
 			result.partitions = args.MaxPartitions

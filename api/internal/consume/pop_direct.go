@@ -12,18 +12,18 @@ import (
 
 // popDirectly makes the database call of a pop of one partition or by labels.
 func (c *Consumer) popDirectly(ctx context.Context, r *PopRequest) (result PopResult, err error) {
-	var rows []db.PopRow
+	var rows []db.PopRowV2
 	began, from := time.Now(), codec.NilIfEmpty(r.SubscriptionFrom)
 	err = c.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		if r.byLabels() {
-			rows, err = q.PopDiscovery(ctx, db.PopDiscoveryParams{
+			rows, err = q.PopDiscoveryV2(ctx, db.PopDiscoveryV2Params{
 				Namespace: r.Labels.Namespace, Task: r.Labels.Task, ConsumerGroup: &r.Group, Batch: r.Batch,
 				MaxPartitions: r.Partitions, LeaseSeconds: r.leaseSeconds(), AutoAck: r.AutoAck, Conflation: r.Conflation,
 				SubscriptionMode: &r.SubscriptionMode, SubscriptionFrom: from, WaitedMs: r.waitedMs(), TenantID: r.Queue.Tenant,
 			})
 			return err
 		}
-		rows, err = q.Pop(ctx, db.PopParams{
+		rows, err = q.PopV2(ctx, db.PopV2Params{
 			Queue: r.Queue.Queue, Partition: r.Partition, ConsumerGroup: &r.Group, Batch: r.Batch,
 			MaxPartitions: 1, LeaseSeconds: r.leaseSeconds(), AutoAck: r.AutoAck, Conflation: r.Conflation,
 			SubscriptionMode: &r.SubscriptionMode, SubscriptionFrom: from, WaitedMs: r.waitedMs(), TenantID: r.Queue.Tenant,
@@ -44,12 +44,12 @@ func (c *Consumer) popDirectly(ctx context.Context, r *PopRequest) (result PopRe
 	return result, nil
 }
 
-// SliceOf converts a row of log_pop_v1 that has messages.
-func SliceOf(row *db.PopRow) db.SliceRow {
+// SliceOf converts a row of log_pop_v2 that has messages.
+func SliceOf(row *db.PopRowV2) db.SliceRow {
 	return db.SliceRow{
 		PartitionID: row.PartitionID, Partition: row.Partition, Skipped: row.Skipped, LeaseID: row.LeaseID,
 		DeliveryAttempt: row.DeliveryAttempt, CreatedAt: row.CreatedAt, IDBase: row.IDBase, SegmentBase: row.SegmentBase,
 		FirstOffset: row.FirstOffset, LastOffset: row.LastOffset, Payloads: row.Payloads, TransactionIds: row.TransactionIds,
-		Keys: row.Keys, TraceIds: row.TraceIds, ProducerSubs: row.ProducerSubs, Offsets: row.Offsets,
+		Keys: row.Keys, TraceIds: row.TraceIds, ProducerSubs: row.ProducerSubs, Offsets: row.Offsets, Headers: row.Headers,
 	}
 }

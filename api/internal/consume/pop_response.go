@@ -24,8 +24,8 @@ func renderPop(r *PopRequest, result *PopResult) []byte {
 	size := 512
 	for i := range rows {
 		size += 64 * len(rows[i].Payloads)
-		for _, payload := range rows[i].Payloads {
-			size += len(payload) + 340 + len(group)
+		for k, payload := range rows[i].Payloads {
+			size += len(payload) + len(codec.Deref(codec.At(rows[i].Headers, k))) + 340 + len(group)
 		}
 	}
 	first := &db.SliceRow{}
@@ -115,6 +115,7 @@ func appendSlice(out []byte, row *db.SliceRow, group []byte, comma bool) []byte 
 		out = codec.AppendData(append(out, `,"data":`...), payload)
 		out = codec.AppendOptional(append(out, `,"producerSub":`...), codec.At(row.ProducerSubs, i))
 		out = codec.AppendKey(out, codec.At(row.Keys, i))
+		out = codec.AppendHeaders(out, codec.Deref(codec.At(row.Headers, i)))
 		if i == 0 && row.Skipped != nil {
 			out = strconv.AppendInt(append(out, `,"skipped":`...), *row.Skipped, 10)
 		}

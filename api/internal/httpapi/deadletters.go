@@ -56,7 +56,8 @@ func (h *deadLetterHandler) register(api huma.API) {
 		OperationID: "replay-dead-letter", Method: http.MethodPost, Path: "/api/v1/dlq/{id}/replay",
 		Summary: "Move a dead letter back to its queue",
 		Description: "In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead " +
-			"letter. Every group receives the new message. If the partition already has that transactionId, the dead letter " +
+			"letter. Every group receives the new message, or with onlyGroup the one that failed. Its header " +
+			"regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter " +
 			"is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.",
 		RequestBody: body, SkipValidateBody: true,
 		Responses: replayResponses[wire.MissingDeadLetter](api),
@@ -79,13 +80,11 @@ func (h *deadLetterHandler) listDeadLetters(ctx context.Context, in *deadLetters
 	}
 	args := db.ListDeadLettersParams{Queue: codec.NilIfEmpty(in.Queue), ConsumerGroup: codec.NilIfEmpty(in.Group),
 		MaxRows: min(in.Limit, maxListed), Skip: in.Offset, TenantID: auth.Tenant(ctx)}
-	var rows []db.DeadLetterRow
-	err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.ListDeadLetters(ctx, args)
-		return err
-	})
+	rows, err := readValue(ctx, h.base, "list dead letters", withLetterHeaders(func(ctx context.Context, q db.Querier) ([]db.DeadLetterRow, error) {
+		return q.ListDeadLetters(ctx, args)
+	}))
 	if err != nil {
-		return nil, h.fail(ctx, "list dead letters", err)
+		return nil, err
 	}
 	return &rawReply{ContentType: "application/json", Body: renderDeadLetters(h.keyring.For(args.TenantID), rows, args)}, nil
 }
@@ -117,11 +116,11 @@ func (h *deadLetterHandler) deleteDeadLetters(ctx context.Context, in *deleteDea
 }
 
 func (h *deadLetterHandler) replayDeadLetter(ctx context.Context, in *replayInput) (*statusReply, error) {
-	args := db.ReplayDeadLetterParams{TenantID: auth.Tenant(ctx)}
-	var invalid *wire.Error
-	if args.Queue, args.Partition, invalid = readReplay(in.RawBody); invalid != nil {
+	request, invalid := readReplay(in.RawBody)
+	if invalid != nil {
 		return nil, invalid
 	}
+	args := db.ReplayDeadLetterParams{Queue: request.Queue, Partition: request.Partition, OnlyGroup: request.OnlyGroup, TenantID: auth.Tenant(ctx)}
 	var err error
 	if args.ID, err = uuid.Parse(in.ID); err != nil || len(in.ID) != 36 {
 		return missingLetter(in.ID), nil
@@ -142,7 +141,7 @@ func missingLetter(id string) *statusReply {
 	return &statusReply{Status: http.StatusNotFound, ContentType: "application/json", Body: append(out, `"error":"Message not found","code":"QN404","retryable":false}`...)}
 }
 
-func renderDeadLetters(s encryption.Cipher, rows []db.DeadLetterRow, args db.ListDeadLettersParams) []byte {
+func renderDeadLetters(s encryption.Cipher, rows []deadLetter, args db.ListDeadLettersParams) []byte {
 	size := 128
 	for i := range rows {
 		size += 640 + len(codec.Deref(rows[i].Payload))
@@ -160,7 +159,7 @@ func renderDeadLetters(s encryption.Cipher, rows []db.DeadLetterRow, args db.Lis
 }
 
 // openDeadLetter appends a dead letter without the closing brace.
-func openDeadLetter(out []byte, s encryption.Cipher, row *db.DeadLetterRow) []byte {
+func openDeadLetter(out []byte, s encryption.Cipher, row *deadLetter) []byte {
 	failed := row.FailedAt.UTC().Format(millisLayout)
 	out = codec.AppendUUID(append(out, `{"id":"`...), row.ID)
 	out = codec.AppendText(append(out, `","transactionId":`...), row.TransactionID)
@@ -170,6 +169,7 @@ func openDeadLetter(out []byte, s encryption.Cipher, row *db.DeadLetterRow) []by
 	out = codec.AppendText(append(out, `,"consumerGroup":`...), row.ConsumerGroup)
 	out = codec.AppendOptional(append(out, `,"errorMessage":`...), row.Error)
 	out = strconv.AppendInt(append(out, `,"retryCount":`...), int64(row.RetryCount), 10)
+	out = codec.AppendHeaders(out, row.headers)
 	payload, encrypted := s.Display(row.Payload)
 	out = codec.AppendData(append(out, `,"data":`...), payload)
 	out = append(out, `,"producerSub":null,"createdAt":"`+failed+`","failedAt":"`+failed+`"`...)

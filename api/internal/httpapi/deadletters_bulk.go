@@ -26,8 +26,8 @@ func (h *letterBulkHandler) register(api huma.API) {
 	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
 		OperationID: "redrive-dead-letters", Method: http.MethodPost, Path: "/api/v1/dlq/redrive",
 		Summary: "Move matching dead letters back to their queues",
-		Description: "Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so " +
-			"it is safe to repeat a step." + steps,
+		Description: "Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that " +
+			"failed. A dead letter moves only once, so it is safe to repeat a step." + steps,
 		RequestBody: jsonBody[wire.DeadLetterBatchRequest](api, "The filter and position.", example), SkipValidateBody: true,
 	}), h.redrive)
 	route(api, auth.Admin, h.letterOp(huma.Operation{
@@ -44,7 +44,7 @@ func (h *letterBulkHandler) register(api huma.API) {
 }
 
 func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (*typedReply[wire.RedriveResponse], error) {
-	l, invalid := readLetterBatch(ctx, in.RawBody)
+	l, onlyGroup, invalid := readLetterBatch(ctx, in.RawBody)
 	if invalid != nil {
 		return nil, invalid
 	}
@@ -55,7 +55,8 @@ func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (
 		}
 		rows, err = q.RedriveMatchingStep(ctx, db.RedriveMatchingStepParams{Queue: l.Queue, ConsumerGroup: l.ConsumerGroup,
 			Partition: l.Partition, TransactionID: l.TransactionID, Error: l.Error, Signature: l.Signature, Since: l.Since,
-			Until: l.Until, MaxRows: l.MaxRows, AfterFailedAt: l.AfterFailedAt, AfterID: l.AfterID, TenantID: l.TenantID})
+			Until: l.Until, MaxRows: l.MaxRows, AfterFailedAt: l.AfterFailedAt, AfterID: l.AfterID, TenantID: l.TenantID,
+			OnlyGroup: onlyGroup})
 		return err
 	})
 	if err != nil {
@@ -65,7 +66,7 @@ func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (
 	if last := len(rows) - 1; last >= 0 {
 		next = l.cursorAfter(rows[last].FailedAt, rows[last].DlqID)
 	}
-	h.replayKept(ctx, rows)
+	h.replayKept(ctx, rows, onlyGroup)
 	counts, kept := map[string]int{}, []wire.KeptDeadLetter{}
 	for _, row := range rows {
 		counts[row.Result]++
@@ -82,9 +83,9 @@ func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (
 
 // replayKept individually replays the dead letters that a step skipped because their partition was locked or their
 // payload must be encrypted. It stops at the first error, so that a step waits for at most one lock timeout.
-func (h *letterBulkHandler) replayKept(ctx context.Context, rows []db.ReplayRow) {
+func (h *letterBulkHandler) replayKept(ctx context.Context, rows []db.ReplayRow, onlyGroup bool) {
 	for i := range rows {
-		args := db.ReplayDeadLetterParams{ID: rows[i].DlqID, TenantID: auth.Tenant(ctx)}
+		args := db.ReplayDeadLetterParams{ID: rows[i].DlqID, OnlyGroup: onlyGroup, TenantID: auth.Tenant(ctx)}
 		result := rows[i : i+1]
 		var failed *statusReply
 		if rows[i].Result == "busy" {
@@ -100,7 +101,10 @@ func (h *letterBulkHandler) replayKept(ctx context.Context, rows []db.ReplayRow)
 }
 
 func (h *letterBulkHandler) purge(ctx context.Context, in *letterBatchInput) (*typedReply[wire.PurgeResponse], error) {
-	query, invalid := readLetterBatch(ctx, in.RawBody)
+	query, onlyGroup, invalid := readLetterBatch(ctx, in.RawBody)
+	if invalid == nil && onlyGroup {
+		invalid = wire.BadField("onlyGroup", "applies only to a redrive; use consumerGroup to purge the dead letters of one group")
+	}
 	if invalid != nil {
 		return nil, invalid
 	}

@@ -75,30 +75,31 @@ func (l *letterQuery) cursorAfter(failedAt time.Time, id uuid.UUID) string {
 
 // readLetterBatch parses the body of a redrive or purge. An unknown or empty filter is an error, because ignoring it
 // would affect more dead letters than intended.
-func readLetterBatch(ctx context.Context, body []byte) (letterQuery, *wire.Error) {
+func readLetterBatch(ctx context.Context, body []byte) (query letterQuery, onlyGroup bool, invalid *wire.Error) {
 	if hasTooManyTokens(body) {
-		return letterQuery{}, errTooManyTokens
+		return query, false, errTooManyTokens
 	}
 	var request wire.DeadLetterBatchRequest
 	var members map[string]any
 	if err := cmp.Or(readJSON(body, &request), readJSON(body, &members)); err != nil {
-		return letterQuery{}, wire.BadRequest("bad body: " + reasonOf(err))
+		return query, false, wire.BadRequest("bad body: " + reasonOf(err))
 	}
 	known := slices.Sorted(maps.Keys(fieldDocs[wire.DeadLetterBatchRequest]()))
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		switch {
 		case !slices.Contains(known, name):
-			return letterQuery{}, wire.BadRequest(unknownName("field", name, known))
+			return query, false, wire.BadRequest(unknownName("field", name, known))
 		case name != "after" && (members[name] == "" || members[name] == nil):
-			return letterQuery{}, wire.BadField(name, "must not be empty")
+			return query, false, wire.BadField(name, "must not be empty")
 		}
 	}
 	limit := *cmp.Or(request.Limit, new(int32(100)))
 	switch {
 	case request.Queue == "" && !request.All:
-		return letterQuery{}, wire.BadField("queue", "is required unless all is true")
+		return query, false, wire.BadField("queue", "is required unless all is true")
 	case limit < 1 || limit > maxListed:
-		return letterQuery{}, wire.BadField("limit", "must be from 1 to 1000")
+		return query, false, wire.BadField("limit", "must be from 1 to 1000")
 	}
-	return readLetterQuery(ctx, request.DeadLetterFilter, Paging{Limit: limit, After: request.After})
+	query, invalid = readLetterQuery(ctx, request.DeadLetterFilter, Paging{Limit: limit, After: request.After})
+	return query, request.OnlyGroup, invalid
 }

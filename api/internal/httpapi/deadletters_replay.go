@@ -69,7 +69,7 @@ func (h *replayer) replayByID(ctx context.Context, args db.ReplayDeadLetterParam
 // replayEncrypted retries a rejected replay with the payload encrypted, because the stored
 // functions have no key. They use the envelope only for an encrypted queue.
 func (h *replayer) replayEncrypted(ctx context.Context, refused []db.ReplayRow, args db.ReplayDeadLetterParams) ([]db.ReplayRow, *statusReply) {
-	if refused[0].Result != "failed" {
+	if refused[0].Result != "failed" || codec.Deref(refused[0].Code) != "QN409" {
 		return refused, nil
 	}
 	args.ID = refused[0].DlqID
@@ -92,7 +92,11 @@ func (h *replayer) replayEncrypted(ctx context.Context, refused []db.ReplayRow, 
 // replayed returns the response for a dead letter that was found.
 func (h *replayer) replayed(ctx context.Context, row *db.ReplayRow) *statusReply {
 	if row.Result == "failed" {
-		refused := wire.NewError(http.StatusInternalServerError, codec.Deref(row.Code), codec.Deref(row.Error))
+		status := http.StatusInternalServerError
+		if codec.Deref(row.Code) == "QN400" {
+			status = http.StatusBadRequest
+		}
+		refused := wire.NewError(status, codec.Deref(row.Code), codec.Deref(row.Error))
 		out := codec.AppendUUID([]byte(`{"success":false,"dlqRowRemoved":false,"result":"failed","dlqId":"`), row.DlqID)
 		return &statusReply{Status: refused.GetStatus(), ContentType: "application/json", Body: append(appendFailure(append(out, '"'), refused), '}')}
 	}
@@ -103,27 +107,21 @@ func (h *replayer) replayed(ctx context.Context, row *db.ReplayRow) *statusReply
 	return &statusReply{Status: http.StatusOK, ContentType: "application/json", Body: renderReplay(row)}
 }
 
-// readReplay parses the optional destination of a replay.
-func readReplay(body []byte) (queue, partition *string, invalid *wire.Error) {
+// readReplay parses the optional body of a replay.
+func readReplay(body []byte) (in wire.ReplayRequest, invalid *wire.Error) {
 	if len(body) == 0 {
-		return nil, nil, nil
+		return in, nil
 	}
-	var in wire.ReplayRequest
 	if err := readJSON(body, &in); err != nil {
-		return nil, nil, wire.BadRequest("bad body: " + reasonOf(err))
+		return in, wire.BadRequest("bad body: " + reasonOf(err))
 	}
-	for _, f := range []struct {
-		name  string
-		value **string
-	}{{"queue", &in.Queue}, {"partition", &in.Partition}} {
-		if *f.value == nil {
-			continue
-		}
-		if invalid = trimName(f.name, *f.value); invalid != nil {
-			return nil, nil, invalid
-		}
+	if in.Queue != nil {
+		invalid = trimName("queue", in.Queue)
 	}
-	return in.Queue, in.Partition, nil
+	if in.Partition != nil && invalid == nil {
+		invalid = trimName("partition", in.Partition)
+	}
+	return in, invalid
 }
 
 // trimName trims and validates a destination name in place.

@@ -58,9 +58,9 @@ func (h *letterSearchHandler) search(ctx context.Context, in *letterSearchInput)
 		return nil, invalid
 	}
 	query.MaxRows++ // An extra row shows that another page follows.
-	rows, err := readValue(ctx, h.base, "search dead letters", func(ctx context.Context, q db.Querier) ([]db.DeadLetterRow, error) {
+	rows, err := readValue(ctx, h.base, "search dead letters", withLetterHeaders(func(ctx context.Context, q db.Querier) ([]db.DeadLetterRow, error) {
 		return q.SearchDeadLetters(ctx, db.SearchDeadLettersParams(query))
-	})
+	}))
 	if err != nil {
 		return nil, err
 	}
@@ -93,9 +93,9 @@ func (h *letterSearchHandler) get(ctx context.Context, in *letterInput) (*rawRep
 	if err != nil {
 		return nil, errNoDeadLetter
 	}
-	rows, err := readValue(ctx, h.base, "get a dead letter", func(ctx context.Context, q db.Querier) ([]db.DeadLetterRow, error) {
+	rows, err := readValue(ctx, h.base, "get a dead letter", withLetterHeaders(func(ctx context.Context, q db.Querier) ([]db.DeadLetterRow, error) {
 		return q.GetDeadLetter(ctx, id, auth.Tenant(ctx))
-	})
+	}))
 	if err != nil {
 		return nil, err
 	}
@@ -105,6 +105,6 @@ func (h *letterSearchHandler) get(ctx context.Context, in *letterInput) (*rawRep
 	return &rawReply{ContentType: "application/json", Body: appendLetterWithOffset(nil, h.keyring.For(auth.Tenant(ctx)), &rows[0])}, nil
 }
 
-func appendLetterWithOffset(out []byte, cipher encryption.Cipher, row *db.DeadLetterRow) []byte {
+func appendLetterWithOffset(out []byte, cipher encryption.Cipher, row *deadLetter) []byte {
 	return append(strconv.AppendInt(append(openDeadLetter(out, cipher, row), `,"offset":`...), row.Offset, 10), '}')
 }

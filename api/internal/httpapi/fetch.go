@@ -36,7 +36,7 @@ type fetchInput struct {
 }
 
 type fetchRequest struct {
-	args     db.FetchParams
+	args     db.FetchV2Params
 	wait     time.Duration
 	minBytes int64
 }
@@ -75,12 +75,12 @@ func (h *fetchHandler) fetch(ctx context.Context, in *fetchInput) (*rawReply, er
 // fetchWaiting reads until there are enough bytes, an entry has an error other than lag, or the wait
 // ends. It holds no connection while it waits. The timeline is read last, so that messages of a new
 // one are never returned with the old number.
-func (h *fetchHandler) fetchWaiting(ctx context.Context, r *fetchRequest) (rows []db.FetchRow, timeline int64, err error) {
+func (h *fetchHandler) fetchWaiting(ctx context.Context, r *fetchRequest) (rows []db.FetchRowV2, timeline int64, err error) {
 	end := time.Now().Add(r.wait)
 	for len(r.args.Queues) > 0 {
 		done := false
 		err = h.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
-			rows, err = q.Fetch(ctx, r.args)
+			rows, err = q.FetchV2(ctx, r.args)
 			if done = time.Until(end) <= 0 || r.enough(rows); done && err == nil {
 				timeline, err = q.GetTimeline(ctx)
 			}
@@ -100,7 +100,7 @@ func (h *fetchHandler) fetchWaiting(ctx context.Context, r *fetchRequest) (rows 
 	return nil, 0, nil
 }
 
-func (r *fetchRequest) enough(rows []db.FetchRow) bool {
+func (r *fetchRequest) enough(rows []db.FetchRowV2) bool {
 	left := r.minBytes
 	for i := range rows {
 		if rows[i].Error != nil && *rows[i].Error != replicaLag {
@@ -113,7 +113,7 @@ func (r *fetchRequest) enough(rows []db.FetchRow) bool {
 	return left <= 0
 }
 
-func (r *fetchRequest) render(rows []db.FetchRow, timeline int64) []byte {
+func (r *fetchRequest) render(rows []db.FetchRowV2, timeline int64) []byte {
 	size := 64
 	for i := range rows {
 		size += 256
@@ -146,7 +146,7 @@ func appendTimeline(out []byte, timeline int64) []byte {
 }
 
 // appendEntry appends one entry. Its first row holds the bounds and the others hold messages.
-func (r *fetchRequest) appendEntry(out []byte, entry int, rows []db.FetchRow) []byte {
+func (r *fetchRequest) appendEntry(out []byte, entry int, rows []db.FetchRowV2) []byte {
 	out = codec.AppendText(append(out, `{"queue":`...), r.args.Queues[entry])
 	out = codec.AppendText(append(out, `,"partition":`...), r.args.Partitions[entry])
 	out = append(out, `,"records":[`...)
@@ -161,7 +161,7 @@ func (r *fetchRequest) appendEntry(out []byte, entry int, rows []db.FetchRow) []
 	return append(out, '}')
 }
 
-func appendRecords(out []byte, row *db.FetchRow, comma bool) []byte {
+func appendRecords(out []byte, row *db.FetchRowV2, comma bool) []byte {
 	slice := db.SliceRow{IDBase: row.IDBase, SegmentBase: row.SegmentBase, FirstOffset: row.FirstOffset, TransactionIds: row.TransactionIds, Offsets: row.Offsets}
 	tail := append(row.CreatedAt.UTC().AppendFormat([]byte(`,"ts":"`), codec.TimeLayout), `"}`...)
 	for i, payload := range row.Payloads {
@@ -171,6 +171,7 @@ func appendRecords(out []byte, row *db.FetchRow, comma bool) []byte {
 		out = strconv.AppendInt(append(out, `{"offset":`...), consume.OffsetOf(&slice, i), 10)
 		out = codec.AppendText(append(out, `,"transactionId":`...), consume.TransactionID(&slice, i))
 		out = codec.AppendKey(out, codec.At(row.Keys, i))
+		out = codec.AppendHeaders(out, codec.Deref(codec.At(row.Headers, i)))
 		out = codec.AppendData(append(out, `,"payload":`...), payload)
 		out = append(out, tail...)
 	}
@@ -179,7 +180,7 @@ func appendRecords(out []byte, row *db.FetchRow, comma bool) []byte {
 
 func scanFetch(body []byte) (*fetchRequest, error) {
 	s := codec.NewScanner(body)
-	r := &fetchRequest{minBytes: 1, args: db.FetchParams{Queues: []string{}, Partitions: []string{}, Offsets: []int64{}, MaxBytes: []int32{}}}
+	r := &fetchRequest{minBytes: 1, args: db.FetchV2Params{Queues: []string{}, Partitions: []string{}, Offsets: []int64{}, MaxBytes: []int32{}}}
 	var entries bool
 	var wait, least codec.OptionalInteger
 	err := s.Document(func(name string) error {

@@ -124,6 +124,7 @@ func resources(b *base, d Deps) []resource {
 		&streamQueryHandler{b},
 		&streamHandler{b, d.Producer},
 		&groupHandler{b, d.Waiters, d.Notifier},
+		&controlHandler{b, d.Waiters},
 		&traceHandler{b},
 		&maintenanceHandler{b, d.Pause, d.Spool, d.Producer},
 		&statsHandler{b, semaphore.NewWeighted(1)},

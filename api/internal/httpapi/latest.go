@@ -2,11 +2,13 @@ package httpapi
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 	"strconv"
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
@@ -45,9 +47,15 @@ func (h *latestHandler) getLatest(ctx context.Context, in *latestInput) (*rawRep
 		return nil, wire.BadField("key", reason)
 	}
 	var rows []db.LatestRow
+	var headers []json.RawMessage
 	args := db.GetLatestParams{Queue: in.Queue, Key: in.Key, Partition: in.Partition, TenantID: auth.Tenant(ctx)}
 	err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.GetLatest(ctx, args)
+		if rows, err = q.GetLatest(ctx, args); err != nil || len(rows) == 0 {
+			return err
+		}
+		headers, err = q.MessageHeaders(ctx, db.MessageHeadersParams{
+			PartitionIds: []uuid.UUID{rows[0].PartitionID}, Offsets: []int64{rows[0].Offset}, MessageIds: []uuid.UUID{rows[0].ID}, TenantID: args.TenantID,
+		})
 		return err
 	})
 	if err != nil {
@@ -62,10 +70,10 @@ func (h *latestHandler) getLatest(ctx context.Context, in *latestInput) (*rawRep
 	if encrypted && strings.TrimSpace(payload) == "null" {
 		return nil, wire.NewError(http.StatusNotFound, "", "The key has no message, or it was deleted")
 	}
-	return &rawReply{ContentType: "application/json", Body: renderLatest(in.Queue, row, payload)}, nil
+	return &rawReply{ContentType: "application/json", Body: renderLatest(in.Queue, row, payload, headers[0])}, nil
 }
 
-func renderLatest(queue string, row *db.LatestRow, payload string) []byte {
+func renderLatest(queue string, row *db.LatestRow, payload string, headers json.RawMessage) []byte {
 	out := codec.AppendText([]byte(`{"queue":`), queue)
 	out = codec.AppendText(append(out, `,"partition":`...), row.Partition)
 	out = append(codec.AppendUUID(append(out, `,"partitionId":"`...), row.PartitionID), '"')
@@ -73,6 +81,7 @@ func renderLatest(queue string, row *db.LatestRow, payload string) []byte {
 	out = strconv.AppendInt(append(out, `,"offset":`...), row.Offset, 10)
 	out = append(codec.AppendUUID(append(out, `,"id":"`...), row.ID), '"')
 	out = codec.AppendText(append(out, `,"transactionId":`...), row.TransactionID)
+	out = codec.AppendHeaders(out, headers)
 	out = codec.AppendData(append(out, `,"data":`...), payload)
 	out = row.CreatedAt.UTC().AppendFormat(append(out, `,"createdAt":"`...), codec.TimeLayout)
 	return append(out, `"}`...)

@@ -42,10 +42,14 @@ func (h *messageHandler) listMessages(ctx context.Context, in *listMessagesInput
 		return nil, invalid
 	}
 	args.TenantID = auth.Tenant(ctx)
-	var rows []db.MessageRow
+	var rows []browsedMessage
 	var mode db.MessageModeRow
 	err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
-		if rows, err = q.ListMessages(ctx, args); err != nil {
+		found, err := q.ListMessages(ctx, args)
+		if err != nil {
+			return err
+		}
+		if rows, err = addMessageHeaders(ctx, q, found); err != nil {
 			return err
 		}
 		mode, err = q.MessageMode(ctx, db.MessageModeParams{Queue: args.Queue, Partition: args.Partition, Namespace: args.Namespace, Task: args.Task, TenantID: args.TenantID})
@@ -90,9 +94,12 @@ func (h *messageHandler) getMessage(ctx context.Context, in *messageInput) (*raw
 		return nil, wire.NewError(http.StatusNotFound, "", "Message not found")
 	}
 	args := db.GetMessageParams{PartitionID: partition, TransactionID: in.TransactionID, TenantID: auth.Tenant(ctx)}
-	var rows []db.MessageRow
+	var rows []browsedMessage
 	err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
-		rows, err = q.GetMessage(ctx, args)
+		found, err := q.GetMessage(ctx, args)
+		if err == nil {
+			rows, err = addMessageHeaders(ctx, q, found)
+		}
 		return err
 	})
 	switch {
@@ -106,7 +113,7 @@ func (h *messageHandler) getMessage(ctx context.Context, in *messageInput) (*raw
 	return &rawReply{ContentType: "application/json", Body: renderDetail(h.keyring.For(args.TenantID), &rows[0])}, nil
 }
 
-func appendBrowsed(out []byte, keys encryption.Cipher, row *db.MessageRow) []byte {
+func appendBrowsed(out []byte, keys encryption.Cipher, row *browsedMessage) []byte {
 	available := row.Payload != nil && codec.IsJSON(*row.Payload)
 	out = append(out, `{"id":`...)
 	if available {
@@ -136,7 +143,7 @@ func appendBrowsed(out []byte, keys encryption.Cipher, row *db.MessageRow) []byt
 }
 
 // appendPlace appends the members that the list and the detail share.
-func appendPlace(out []byte, row *db.MessageRow) []byte {
+func appendPlace(out []byte, row *browsedMessage) []byte {
 	out = append(codec.AppendUUID(append(out, `,"partitionId":"`...), row.PartitionID), '"')
 	for _, f := range []named{{"queuePath", row.Queue + "/" + row.Partition}, {"queue", row.Queue}, {"partition", row.Partition},
 		{"namespace", row.Namespace}, {"task", row.Task}, {"status", row.Status}, {"state", row.State},
@@ -145,6 +152,7 @@ func appendPlace(out []byte, row *db.MessageRow) []byte {
 	}
 	out = codec.AppendOptional(append(out, `,"traceId":`...), row.TraceID)
 	out = codec.AppendOptional(append(out, `,"producerSub":`...), row.ProducerSub)
+	out = codec.AppendHeaders(out, row.headers)
 	var lease *string
 	if row.LeaseExpiresAt != nil {
 		at := row.LeaseExpiresAt.UTC().Format(millisLayout)
@@ -160,7 +168,7 @@ func appendPayload(out []byte, keys encryption.Cipher, payload *string) (_ []byt
 	return codec.AppendData(append(out, `,"payload":`...), text), encrypted
 }
 
-func renderDetail(keys encryption.Cipher, row *db.MessageRow) []byte {
+func renderDetail(keys encryption.Cipher, row *browsedMessage) []byte {
 	out := append(codec.AppendUUID([]byte(`{"id":"`), row.ID), '"')
 	out = codec.AppendText(append(out, `,"transactionId":`...), row.TransactionID)
 	out = appendPlace(out, row)

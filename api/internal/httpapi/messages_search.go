@@ -44,7 +44,8 @@ type messageAtInput struct {
 // storedMessage is a message as the stored functions return it, with a payload that may be encrypted.
 type storedMessage struct {
 	wire.StoredMessage
-	Payload *string
+	Payload    *string
+	RawHeaders json.RawMessage `json:"headers"`
 }
 
 // searchResult is the result of search_messages_v1.
@@ -144,6 +145,7 @@ func (m *storedMessage) appendTo(out []byte, cipher encryption.Cipher) []byte {
 	out = codec.AppendOptional(append(out, `,"key":`...), m.Key)
 	out = codec.AppendOptional(append(out, `,"traceId":`...), m.TraceID)
 	out = codec.AppendOptional(append(out, `,"producerSub":`...), m.ProducerSub)
+	out = codec.AppendHeaders(out, m.RawHeaders)
 	out = codec.AppendText(append(out, `,"createdAt":`...), m.CreatedAt.Format(millisLayout))
 	out = strconv.AppendBool(append(out, `,"isEncrypted":`...), encrypted)
 	return append(codec.AppendData(append(out, `,"data":`...), payload), '}')

@@ -127,10 +127,10 @@ func FuzzReadBodies(f *testing.F) {
 		} else {
 			require.True(t, args.ToEnd || args.AtOffset != nil || codec.CheckText(*args.Since) == "")
 		}
-		if queue, partition, invalid := readReplay(bytes.Clone(body)); invalid != nil {
+		if request, invalid := readReplay(bytes.Clone(body)); invalid != nil {
 			rejected(t, invalid)
 		} else {
-			require.Equal(t, "", codec.CheckName(codec.Deref(queue))+codec.CheckName(codec.Deref(partition)))
+			require.Equal(t, "", codec.CheckName(codec.Deref(request.Queue))+codec.CheckName(codec.Deref(request.Partition)))
 		}
 		if args, invalid := readTrace(bytes.Clone(body)); invalid != nil {
 			rejected(t, invalid)

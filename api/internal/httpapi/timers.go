@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"encoding/json"
 	"net/http"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -142,10 +143,15 @@ func (h *timerHandler) get(ctx context.Context, in *TimerPath) (*timerReply[wire
 	args := db.GetTimerParams{Queue: in.Queue, TimerKey: in.TimerKey, TenantID: new(auth.Tenant(ctx))}
 	err := h.pool.Read(ctx, func(ctx context.Context, q db.Querier) error {
 		rows, err := q.GetTimer(ctx, args)
-		for _, row := range rows {
-			reply.Body = wire.TimerLookup{Found: true, Timer: new(timerOf(row)), Payload: base64.StdEncoding.EncodeToString(row.Payload)}
+		if err != nil || len(rows) == 0 {
+			return err
 		}
-		return err
+		reply.Body = wire.TimerLookup{Found: true, Timer: new(timerOf(rows[0])), Payload: base64.StdEncoding.EncodeToString(rows[0].Payload)}
+		headers, err := q.TimerHeaders(ctx, db.TimerHeadersParams(args))
+		if err != nil || headers == nil {
+			return err
+		}
+		return json.Unmarshal(headers, &reply.Body.Headers)
 	})
 	if err != nil {
 		return nil, h.failTimers(ctx, err)

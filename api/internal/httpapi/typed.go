@@ -34,6 +34,22 @@ func readDocument[T any](ctx context.Context, h *base, what string, fn func(cont
 	})
 }
 
+// writeDocument responds with the JSON that a database call returns. The call may write.
+func writeDocument[T any](ctx context.Context, h *base, what string, fn func(context.Context, db.Querier) ([]byte, error)) (*typedReply[T], error) {
+	var reply typedReply[T]
+	err := h.pool.Write(ctx, func(ctx context.Context, q db.Querier) error {
+		document, err := fn(ctx, q)
+		if err != nil {
+			return err
+		}
+		return json.Unmarshal(document, &reply.Body)
+	})
+	if err != nil {
+		return nil, h.fail(ctx, what, err)
+	}
+	return &reply, nil
+}
+
 // inUTC converts an optional time to the zone and precision of the management routes.
 func inUTC(at *time.Time) *time.Time {
 	if at == nil {

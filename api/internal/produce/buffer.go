@@ -163,7 +163,7 @@ func (p *Producer) spoolRecords(b *pushBatch, commit *spool.UnknownCommit) []*sp
 		}
 		r := records[len(records)-1]
 		entry.Work.eachPending(func(item *pushItem, _ *result) {
-			spooled := spool.Item{Key: item.key, Producer: entry.Work.request.producer, Payload: item.payload, GeneratedID: item.id == nil}
+			spooled := spool.Item{Key: item.key, Headers: item.headers, Producer: entry.Work.request.producer, Payload: item.payload, GeneratedID: item.id == nil}
 			if p.keyring.HasKey() {
 				spooled.Payload, spooled.Encrypted = p.keyring.For(b.Key.Tenant).Encrypt(item.payload), true
 			}

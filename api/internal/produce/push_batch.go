@@ -116,40 +116,32 @@ func (p *Producer) pushArguments(batches []*pushBatch, skipLocked bool) (db.Push
 		for _, entry := range b.Entries {
 			entry.Work.eachPending(func(item *pushItem, v *result) {
 				args.Payloads = append(args.Payloads, p.keyring.For(b.Key.Tenant).Prepare(item.payload, args.Sealed[i]))
-				setOptionalFields(&args, item, entry.Work.request.producer, items)
+				at := len(all)
+				args.TransactionIds, args.Keys = setOptional(args.TransactionIds, at, item.id, items), setOptional(args.Keys, at, item.key, items)
+				args.Headers = setOptional(args.Headers, at, item.headers, items)
+				args.ProducerSubs = setOptional(args.ProducerSubs, at, entry.Work.request.producer, items)
 				all = append(all, v)
 			})
 		}
 		slots[i] = all[from:len(all):len(all)]
 		args.Queues[i], args.Partitions[i], args.Counts[i] = b.Key.Queue, b.Key.Name, int32(len(slots[i]))
 	}
-	args.TransactionIds, args.Keys = args.TransactionIds[:min(len(args.TransactionIds), len(all))], args.Keys[:min(len(args.Keys), len(all))]
-	args.ProducerSubs = args.ProducerSubs[:min(len(args.ProducerSubs), len(all))]
+	for _, values := range []*[]*string{&args.TransactionIds, &args.Keys, &args.Headers, &args.ProducerSubs} {
+		*values = (*values)[:min(len(*values), len(all))]
+	}
 	return args, slots, err
 }
 
-// setOptionalFields sets the id, key and producer of the last item. Each array stays nil until an
-// item has a value for it.
-func setOptionalFields(args *db.PushParams, item *pushItem, producer *string, items int) {
-	at := len(args.Payloads) - 1
-	if item.id != nil {
-		if args.TransactionIds == nil {
-			args.TransactionIds = make([]*string, items)
-		}
-		args.TransactionIds[at] = item.id
+// setOptional sets one element of an array of the given size, which stays nil until an element has a value.
+func setOptional(values []*string, at int, value *string, size int) []*string {
+	if value == nil {
+		return values
 	}
-	if item.key != nil {
-		if args.Keys == nil {
-			args.Keys = make([]*string, items)
-		}
-		args.Keys[at] = item.key
+	if values == nil {
+		values = make([]*string, size)
 	}
-	if producer != nil {
-		if args.ProducerSubs == nil {
-			args.ProducerSubs = make([]*string, items)
-		}
-		args.ProducerSubs[at] = producer
-	}
+	values[at] = value
+	return values
 }
 
 // randomNonces returns n values of 42 random bits. A nonce identifies a group in the log after a

@@ -25,6 +25,7 @@ type pushItem struct {
 	payload string
 	id      *string
 	key     *string
+	headers *string
 	group   *pushGroup
 	slot    int32 // position in the group
 	repeat  bool  // the item repeats the id of the item at slot
@@ -79,6 +80,7 @@ func (r *PushRequest) scanItem(s *codec.Scanner) error {
 	var item pushItem
 	var queue, partition codec.OptionalText
 	var id, key codec.OptionalText
+	var headers codec.OptionalHeaders
 	var hasPayload bool
 	partition.Text = "Default"
 	err := s.Object(func(name string) (err error) {
@@ -91,6 +93,8 @@ func (r *PushRequest) scanItem(s *codec.Scanner) error {
 			return id.Scan(s, name, codec.CheckID)
 		case "key":
 			return key.Scan(s, name, codec.CheckKey)
+		case "headers":
+			return headers.Scan(s)
 		case "payload":
 			if err := s.Once(&hasPayload, name); err != nil {
 				return err
@@ -108,7 +112,7 @@ func (r *PushRequest) scanItem(s *codec.Scanner) error {
 	case !hasPayload:
 		return s.Missing("payload")
 	}
-	item.id, item.key = id.Pointer(), key.Pointer()
+	item.id, item.key, item.headers = id.Pointer(), key.Pointer(), headers.Text
 	r.place(item, queue.Text, partition.Text)
 	return nil
 }
@@ -116,7 +120,7 @@ func (r *PushRequest) scanItem(s *codec.Scanner) error {
 // place adds an item to its group. An item that repeats an id for the same partition is not sent
 // and shares the result of the first.
 func (r *PushRequest) place(item pushItem, queue, partition string) {
-	bytes := r.size(len(item.payload)) + ident.ItemOverhead
+	bytes := r.size(len(item.payload)) + len(codec.Deref(item.headers)) + ident.ItemOverhead
 	g := r.group(queue, partition, bytes)
 	if item.id != nil {
 		if g.firstByID == nil {

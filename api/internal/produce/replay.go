@@ -178,7 +178,7 @@ func (p *Producer) replayArguments(c *spool.Chunk, records []*spool.Record) db.R
 		SpoolID: id, File: number, FromPosition: c.From, ToPosition: c.To, TenantID: c.Records[0].Tenant,
 		Queues: []string{}, Partitions: []string{}, Counts: []int32{}, Payloads: []string{}, TransactionIds: []*string{}, Sealed: []bool{},
 	}
-	var keys, producers []*string
+	var keys, headers, producers []*string
 	for _, r := range records {
 		args.Queues = append(args.Queues, r.Queue)
 		args.Partitions = append(args.Partitions, r.Partition)
@@ -189,10 +189,10 @@ func (p *Producer) replayArguments(c *spool.Chunk, records []*spool.Record) db.R
 			item := &r.Items[i]
 			args.Payloads = append(args.Payloads, p.keyring.For(r.Tenant).Prepare(p.plaintext(r, item), encrypted))
 			args.TransactionIds = append(args.TransactionIds, &item.TransactionID)
-			keys, producers = append(keys, item.Key), append(producers, item.Producer)
+			keys, headers, producers = append(keys, item.Key), append(headers, item.Headers), append(producers, item.Producer)
 		}
 	}
-	args.Keys, args.ProducerSubs = nilIfAllNil(keys), nilIfAllNil(producers)
+	args.Keys, args.Headers, args.ProducerSubs = nilIfAllNil(keys), nilIfAllNil(headers), nilIfAllNil(producers)
 	return args
 }
 
@@ -204,8 +204,8 @@ func (p *Producer) plaintext(r *spool.Record, item *spool.Item) string {
 	return item.Payload
 }
 
-// withoutStored removes the items that are already in the log from a record with an unknown
-// outcome. Such a record is alone in its chunk.
+// withoutStored leaves out a record with an unknown outcome if its push has committed, which it did
+// entirely or not at all. Such a record is alone in its chunk.
 func (p *Producer) withoutStored(ctx context.Context, records []*spool.Record) ([]*spool.Record, error) {
 	r := records[0]
 	if r.UnknownCommit == nil {
@@ -213,32 +213,8 @@ func (p *Producer) withoutStored(ctx context.Context, records []*spool.Record) (
 	}
 	call := sentCall{pid: r.UnknownCommit.PID, id: r.UnknownCommit.CallID, started: r.UnknownCommit.Started}
 	rows, err := p.findStored(ctx, r.Tenant, []sentGroup{{r.Queue, r.Partition, r.UnknownCommit.Nonce}}, call)
-	if err != nil {
+	if err != nil || len(rows) > 0 {
 		return nil, err
 	}
-	ids := make([]*string, len(r.Items))
-	for i := range r.Items {
-		if !r.Items[i].GeneratedID {
-			ids[i] = &r.Items[i].TransactionID
-		}
-	}
-	stored, from := map[int]bool{}, 0
-	for i := range rows {
-		for _, item := range matchStored(&rows[i], ids, from) {
-			if item < 0 {
-				return nil, errBadResults
-			}
-			stored[item], from = true, item+1
-		}
-	}
-	rest := &spool.Record{Tenant: r.Tenant, Queue: r.Queue, Partition: r.Partition}
-	for i := range r.Items {
-		if !stored[i] {
-			rest.Items = append(rest.Items, r.Items[i])
-		}
-	}
-	if len(rest.Items) == 0 {
-		return nil, nil
-	}
-	return []*spool.Record{rest}, nil
+	return records, nil
 }

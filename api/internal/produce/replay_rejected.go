@@ -64,7 +64,7 @@ func (p *Producer) needsKey(err error) bool {
 func (p *Producer) failedItems(ctx context.Context, r *spool.Record) (items []spool.FailedItem) {
 	encrypted := p.isEncrypted(ctx, r.Key().QueueKey)
 	for i := range r.Items {
-		item := spool.FailedItem{TransactionID: r.Items[i].TransactionID, Key: r.Items[i].Key, Payload: r.Items[i].Payload}
+		item := spool.FailedItem{TransactionID: r.Items[i].TransactionID, Key: r.Items[i].Key, Headers: r.Items[i].Headers, Payload: r.Items[i].Payload}
 		switch {
 		case !encrypted:
 			item.Payload = p.plaintext(r, &r.Items[i])

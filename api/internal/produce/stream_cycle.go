@@ -57,10 +57,10 @@ func (c *Cycle) arguments(keyring *encryption.Keyring) db.StreamCycleParams {
 			payload := cmp.Or(string(item.Payload), string(item.Data), "{}")
 			args.Payloads = append(args.Payloads, keyring.For(args.TenantID).Prepare(payload, encrypted))
 			args.TransactionIds = append(args.TransactionIds, codec.NilIfEmpty(cmp.Or(item.TransactionID, item.MessageID)))
-			args.Keys = append(args.Keys, item.Key)
+			args.Keys, args.Headers = append(args.Keys, item.Key), append(args.Headers, item.headers)
 		}
 	}
-	args.TransactionIds, args.Keys = nilIfAllNil(args.TransactionIds), nilIfAllNil(args.Keys)
+	args.TransactionIds, args.Keys, args.Headers = nilIfAllNil(args.TransactionIds), nilIfAllNil(args.Keys), nilIfAllNil(args.Headers)
 	return args
 }
 

@@ -15,8 +15,14 @@ import (
 
 // Cycle is a validated stream cycle.
 type Cycle struct {
-	args   db.StreamCycleParams    // without the messages
-	groups [][]wire.StreamPushItem // the messages for each element of args.Queues and args.Partitions
+	args   db.StreamCycleParams // without the messages
+	groups [][]cycleMessage     // the messages for each element of args.Queues and args.Partitions
+}
+
+// cycleMessage is a message of a cycle with its headers as they are stored.
+type cycleMessage struct {
+	wire.StreamPushItem
+	headers *string
 }
 
 // NewCycle validates a cycle of the given query and source partition.
@@ -87,7 +93,9 @@ func (c *Cycle) addPushes(items []wire.StreamPushItem) error {
 		if item.Partition != nil {
 			partition = *item.Partition
 		}
+		headers, invalid := codec.EncodeHeaders(item.Headers)
 		if err := cmp.Or(
+			fieldError(invalid, "push_items[%d].headers", i),
 			fieldError(codec.CheckName(item.Queue), "push_items[%d].queue", i),
 			fieldError(codec.CheckName(partition), "push_items[%d].partition", i),
 			fieldError(codec.CheckID(item.TransactionID), "push_items[%d].transactionId", i),
@@ -101,7 +109,7 @@ func (c *Cycle) addPushes(items []wire.StreamPushItem) error {
 			groupOf[key], c.groups = len(c.groups), append(c.groups, nil)
 			c.args.Queues, c.args.Partitions = append(c.args.Queues, item.Queue), append(c.args.Partitions, partition)
 		}
-		c.groups[groupOf[key]] = append(c.groups[groupOf[key]], item)
+		c.groups[groupOf[key]] = append(c.groups[groupOf[key]], cycleMessage{item, headers})
 	}
 	return nil
 }

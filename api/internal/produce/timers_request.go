@@ -45,6 +45,7 @@ type timerOperation struct {
 	Cancel        bool    `json:"cancel"`
 	Partition     string  `json:"partition"`
 	Payload       string  `json:"payload"`
+	Headers       *string `json:"headers"`
 	DelayMs       float64 `json:"delay_ms"`
 	Encrypted     bool    `json:"encrypted"`
 	Sealed        bool    `json:"sealed"`
@@ -146,8 +147,11 @@ func (t *Timers) decodeOperation(decoder *jsontext.Decoder, where string) (sent 
 		if _, reserved := input.Match(name, reservedTimerMembers...); reserved || strings.HasPrefix(name, "_") {
 			return sent, BadTimer(where+"."+wire.Clip(name, 64), "cannot be set; the members are "+strings.Join(TimerMembers, ", "))
 		}
-		if _, known := input.Match(name, TimerMembers...); !known {
+		switch member, known := input.Match(name, TimerMembers...); {
+		case !known:
 			t.Unknown = append(t.Unknown, name)
+		case member == "headers" && !codec.AreStrings(members[name]):
+			return sent, BadTimer(where+".headers", codec.NotStrings)
 		}
 	}
 	var mismatch *jsonv2.SemanticError
@@ -187,6 +191,12 @@ func checkTimerOperation(sent wire.TimerOperation, where string, maxBytes int) (
 		return op, BadTimer(where+".payload", "is required")
 	case sent.Partition != nil:
 		op.Partition = *sent.Partition
+	}
+	if sent.Headers != nil {
+		var invalid string
+		if op.Headers, invalid = codec.EncodeHeaders(*sent.Headers); invalid != "" {
+			return op, BadTimer(where+".headers", invalid)
+		}
 	}
 	op.DelayMs, op.Encrypted = *sent.DelayMs, sent.Encrypted
 	op.Payload, err = decodeTimerPayload(where+".payload", *sent.Payload, sent.PayloadZstd, maxBytes)

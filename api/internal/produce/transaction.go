@@ -100,10 +100,10 @@ func (t *Transaction) arguments(keyring *encryption.Keyring) (db.TransactionV2Pa
 			r := &t.operations[at]
 			t.pushes = append(t.pushes, at)
 			args.Payloads, args.TransactionIds = append(args.Payloads, keyring.For(t.tenant).Prepare(r.payload, encrypted)), append(args.TransactionIds, codec.NilIfEmpty(r.id))
-			args.Keys, args.TraceIds = append(args.Keys, r.key), append(args.TraceIds, r.trace)
+			args.Keys, args.TraceIds, args.Headers = append(args.Keys, r.key), append(args.TraceIds, r.trace), append(args.Headers, r.headers)
 		}
 	}
-	args.Keys, args.TraceIds = nilIfAllNil(args.Keys), nilIfAllNil(args.TraceIds)
+	args.Keys, args.TraceIds, args.Headers = nilIfAllNil(args.Keys), nilIfAllNil(args.TraceIds), nilIfAllNil(args.Headers)
 	for _, g := range t.groups {
 		args.AckPartitionIds, args.AckGroups = append(args.AckPartitionIds, g.partition), append(args.AckGroups, g.name)
 		args.AckLeaseIds, args.AckCounts = append(args.AckLeaseIds, g.lease), append(args.AckCounts, int32(len(g.items)))

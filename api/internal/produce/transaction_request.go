@@ -38,6 +38,7 @@ type operation struct {
 	push       *transactionPushes // set for a push
 	payload    string
 	trace, key *string
+	headers    *string
 
 	ack    *transactionAcks // set for an ack
 	status string
@@ -178,6 +179,7 @@ type transactionFields struct {
 	hasPayload, hasData       bool
 	trace                     *string
 	hasTrace                  bool
+	headers                   codec.OptionalHeaders
 }
 
 // scanPush reads a push operation, which has items or is itself one message.
@@ -224,6 +226,8 @@ func (f *transactionFields) scan(s *codec.Scanner, name string) (err error) {
 		return f.id.Scan(s, name, codec.CheckID)
 	case "key":
 		return f.key.Scan(s, name, codec.CheckKey)
+	case "headers":
+		return f.headers.Scan(s)
 	case "payload":
 		if err := s.Once(&f.hasPayload, name); err != nil {
 			return err
@@ -282,7 +286,9 @@ func (t *Transaction) push(f *transactionFields, where string) {
 		payload = f.data
 	}
 	g.items = append(g.items, len(t.operations))
-	t.operations = append(t.operations, operation{id: f.id.Text, where: where, push: g, payload: payload, trace: f.trace, key: f.key.Pointer()})
+	t.operations = append(t.operations, operation{
+		id: f.id.Text, where: where, push: g, payload: payload, trace: f.trace, key: f.key.Pointer(), headers: f.headers.Text,
+	})
 }
 
 func (t *Transaction) scanAck(s *codec.Scanner) error {

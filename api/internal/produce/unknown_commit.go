@@ -10,7 +10,6 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/db"
 	"regent.local/regent/db/connect"
@@ -88,20 +87,20 @@ type sentGroup struct {
 
 // findStored returns the segments that a push with an unknown outcome stored, after making sure
 // that it can no longer commit. Grp in each row is an index into groups.
-func (p *Producer) findStored(ctx context.Context, tenant uuid.UUID, groups []sentGroup, call sentCall) ([]db.FoundPushRow, error) {
-	args := db.FindPushesParams{TenantID: tenant}
+func (p *Producer) findStored(ctx context.Context, tenant uuid.UUID, groups []sentGroup, call sentCall) ([]db.FoundPushRowV2, error) {
+	args := db.FindPushesV2Params{TenantID: tenant}
 	for _, group := range groups {
 		args.Queues = append(args.Queues, group.queue)
 		args.Partitions = append(args.Partitions, group.partition)
 		args.Nonces = append(args.Nonces, group.nonce)
 	}
-	var rows []db.FoundPushRow
+	var rows []db.FoundPushRowV2
 	err := p.pool.CallConn(ctx, func(ctx context.Context, conn *pgx.Conn) error {
 		if err := p.fence(ctx, conn, call); err != nil {
 			return err
 		}
 		args.WithinSeconds = int32(min((time.Since(call.started)+clockLeeway).Seconds()+1, 1<<31-1))
-		found, err := db.New(conn).FindPushes(ctx, args)
+		found, err := db.New(conn).FindPushesV2(ctx, args)
 		if err != nil {
 			return err
 		}
@@ -149,81 +148,4 @@ func (p *Producer) resolve(batches []*pushBatch, slots [][]*result, e *unknownCo
 			return fmt.Errorf("look up the outcome: %w", err)
 		}
 	}
-}
-
-// applyFound marks the items that were found in the log as queued.
-func (p *Producer) applyFound(batches []*pushBatch, slots [][]*result, rows []db.FoundPushRow) error {
-	ids := make([][]*string, len(batches))
-	for i, b := range batches {
-		ids[i] = pendingIDs(b)
-	}
-	at := make([]int, len(batches))
-	for i := range rows {
-		row := &rows[i]
-		if int(row.Grp) >= len(batches) {
-			return errBadResults
-		}
-		into := slots[row.Grp]
-		matched := matchStored(row, ids[row.Grp], at[row.Grp])
-		for k, item := range matched {
-			if item < 0 {
-				return errBadResults
-			}
-			*into[item] = result{ident.FrameID(row.IDBase, int64(k)), pushQueued}
-			at[row.Grp] = item + 1
-		}
-	}
-	for i, b := range batches {
-		if at[i] > 0 {
-			p.wake(queueOf(b.Key), b.Key.Name)
-		}
-	}
-	return nil
-}
-
-// matchStored returns, for each message of a segment, the index of the item it came from, or -1.
-// The search starts at index from. Stored messages are a subsequence of the items, because
-// duplicates are left out, and an item without an id is never a duplicate. A compacted message
-// matches the next item that has an id.
-func matchStored(row *db.FoundPushRow, ids []*string, from int) []int {
-	matched := make([]int, row.Frames)
-	for k := range matched {
-		var stored *string
-		if k < len(row.TransactionIds) {
-			stored = row.TransactionIds[k]
-		}
-		for from < len(ids) && !sameID(ids[from], stored) {
-			from++
-		}
-		if from == len(ids) {
-			matched[k] = -1
-			continue
-		}
-		matched[k] = from
-		from++
-	}
-	return matched
-}
-
-// compactedID replaces an id of which compaction kept only the hash.
-const compactedID = "\x01"
-
-func sameID(sent, stored *string) bool {
-	if stored != nil && *stored == compactedID {
-		return sent != nil
-	}
-	return equalText(sent, stored)
-}
-
-func equalText(a, b *string) bool {
-	return a == nil && b == nil || a != nil && b != nil && *a == *b
-}
-
-// pendingIDs returns the client's ids of the pending items of a batch.
-func pendingIDs(b *pushBatch) []*string {
-	var ids []*string
-	for _, entry := range b.Entries {
-		entry.Work.eachPending(func(item *pushItem, _ *result) { ids = append(ids, item.id) })
-	}
-	return ids
 }

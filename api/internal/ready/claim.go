@@ -30,8 +30,12 @@ func (g *Group) Claim(ctx context.Context, args db.ClaimParams, candidates int) 
 			return g.search(ctx, args)
 		}
 		rows, err := g.tracker.claim(ctx, withCandidates(args, tried.candidates))
-		missed := g.settle(tried, rows, err)
-		if err != nil || len(rows) > 0 {
+		held := false
+		if err == nil && len(rows) == 0 {
+			held, err = g.checkControls(ctx, args)
+		}
+		missed := g.settle(tried, rows, err != nil || held)
+		if err != nil || len(rows) > 0 || held {
 			g.finishLater(missed)
 			return rows, err
 		}
@@ -87,8 +91,9 @@ func (t *Tracker) claim(ctx context.Context, args db.ClaimParams) (rows []db.Sli
 }
 
 // settle records the outcome of a claim, whose rows are in the order of its candidates. It returns
-// the candidates that the claim passed over. Those after the last delivery may not have been tried.
-func (g *Group) settle(tried checkSet, rows []db.SliceRow, err error) (missed checkSet) {
+// the candidates that the claim passed over. Those after the last delivery may not have been tried,
+// and none was if the whole claim was refused.
+func (g *Group) settle(tried checkSet, rows []db.SliceRow, refused bool) (missed checkSet) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	missed, missed.candidates = tried, nil
@@ -99,7 +104,7 @@ func (g *Group) settle(tried checkSet, rows []db.SliceRow, err error) (missed ch
 			n := SamePartition(rows)
 			tried.list.delivered(c, &rows[n-1], now)
 			rows = rows[n:]
-		case err != nil || found && len(rows) == 0:
+		case refused || found && len(rows) == 0:
 			tried.list.untried(c)
 		default:
 			missed.candidates = append(missed.candidates, c)

@@ -28,6 +28,8 @@ type Group struct {
 	complete  bool  // the list has every pending partition
 	forgotten bool  // the Tracker no longer updates the group
 	hurried   bool  // listAt has been brought forward
+	hold      hold
+	releases  uint64 // counts the leases that have ended through this server
 	usedAt    time.Time
 	listedAt  time.Time // end of the last listing
 	listAt    time.Time // when the next listing is due
@@ -90,6 +92,9 @@ func (g *Group) blocked(n int, all bool) checkSet {
 
 // wakeReady wakes a waiting pop for each ready partition, up to a few. Each wakes more after its claim.
 func (g *Group) wakeReady() {
+	if g.IsHeld() {
+		return
+	}
 	if n, _ := g.Ready(128); n > 0 {
 		g.tracker.Waiters.Wake(g.queue, g.name, n)
 	}

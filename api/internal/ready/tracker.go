@@ -120,7 +120,7 @@ func (t *Tracker) Written(queue ident.QueueKey, partition uuid.UUID, endOffset i
 }
 
 // Released records the end of a lease. completed means that all its messages were completed. The
-// caller wakes the pops, unless the result is false: then the partition has no pending messages.
+// caller wakes the pops, unless the result is false: then the end of the lease makes nothing ready.
 func (t *Tracker) Released(queue ident.QueueKey, group string, partition uuid.UUID, lease string, completed bool) (pending bool) {
 	pending = true
 	if g := t.find(queue, group); g != nil {
@@ -128,6 +128,7 @@ func (t *Tracker) Released(queue ident.QueueKey, group string, partition uuid.UU
 			l.released(partition, lease, completed, time.Now())
 			pending = l.entries[partition] != nil
 		})
+		pending = g.leaseEnded() || pending
 	}
 	return pending
 }

@@ -35,10 +35,11 @@ type failedRecord struct {
 	Items     []FailedItem `json:"items"`
 }
 
-// FailedItem is a message that could not be stored. Payload is its JSON text.
+// FailedItem is a message that could not be stored. Payload and Headers are JSON text.
 type FailedItem struct {
 	TransactionID string  `json:"transactionId"`
 	Key           *string `json:"key,omitempty"`
+	Headers       *string `json:"headers,omitempty"`
 	Payload       string  `json:"payload"`
 }
 

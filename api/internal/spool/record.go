@@ -47,6 +47,7 @@ type Item struct {
 	TransactionID string  `json:"transactionId"`
 	GeneratedID   bool    `json:"minted,omitempty"` // the client sent no transaction id
 	Key           *string `json:"key,omitempty"`
+	Headers       *string `json:"headers,omitempty"` // JSON text
 	Producer      *string `json:"producer,omitempty"`
 	Encrypted     bool    `json:"sealed,omitempty"`
 	Payload       string  `json:"payload"`
@@ -75,6 +76,9 @@ func (r *Record) Key() Partition {
 func (r *Record) size() (bytes int) {
 	for i := range r.Items {
 		bytes += len(r.Items[i].Payload) + len(r.Items[i].TransactionID) + ident.ItemOverhead
+		if headers := r.Items[i].Headers; headers != nil {
+			bytes += len(*headers)
+		}
 	}
 	return bytes
 }

@@ -42,6 +42,7 @@ func optionFlags() []optionFlag {
 		{"retry-backoff", "retryBackoffMs", "delay after a failed message, doubled with each failure; 0s: none", optMillis, "0s"},
 		{"retry-backoff-max", "retryBackoffMaxMs", "upper limit of that delay; 0s: unlimited", optMillis, "1m"},
 		{"max-deliveries", "maxDeliveries", "expired leases after which a message is dead-lettered; 0: unlimited", optInt, "0"},
+		{"spread-partitions", "spreadPartitions", "partitions over which messages without one are spread; 0: off", optInt, "0"},
 		{"dead-letter-queue", "deadLetterQueue", "keep messages that failed too often", optBool, "true"},
 		{"dlq-after-max-retries", "dlqAfterMaxRetries", "alias of --dead-letter-queue; both must be false to disable it", optBool, "true"},
 		{"delayed-processing", "delayedProcessing", "minimum age of a message before delivery", optSeconds, "0s"},

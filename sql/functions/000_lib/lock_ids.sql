@@ -69,3 +69,17 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashint8extended(p_call_id, 20)
 $$;
 REVOKE ALL ON FUNCTION queen._push_call_lock(bigint) FROM PUBLIC;
+
+-- Guards the token bucket of a group with a rate limit.
+CREATE OR REPLACE FUNCTION queen._bucket_lock(p_queue_id uuid, p_group text) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT hashtextextended(p_queue_id::text || ':' || p_group COLLATE "C", 46)
+$$;
+REVOKE ALL ON FUNCTION queen._bucket_lock(uuid, text) FROM PUBLIC;
+
+-- Guards one slot of a group with maxConcurrency. It is only tried.
+CREATE OR REPLACE FUNCTION queen._slot_lock(p_queue_id uuid, p_group text, p_slot integer) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT hashtextextended(p_queue_id::text || ':' || p_group COLLATE "C", 1000 + p_slot)
+$$;
+REVOKE ALL ON FUNCTION queen._slot_lock(uuid, text, integer) FROM PUBLIC;

@@ -47,7 +47,8 @@ SELECT
     NULL::text[] AS buried,
     NULL::bigint[] AS buried_at,
     false AS tombstones,
-    NULL::bit varying AS gone
+    NULL::bit varying AS gone,
+    NULL::text[] AS headers
 WHERE false;
 COMMENT ON VIEW queen.compacted_segment IS
 'Internal to compaction: the new contents of a segment, its old size, the keys and offsets of the tombstones to '

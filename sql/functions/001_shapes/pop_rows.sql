@@ -19,7 +19,8 @@ SELECT
     NULL::text[] AS keys,
     NULL::text[] AS trace_ids,
     NULL::text[] AS producer_subs,
-    NULL::bigint[] AS offsets
+    NULL::bigint[] AS offsets,
+    NULL::text[] AS headers
 WHERE false;
 COMMENT ON VIEW queen.slice_row IS
 'Delivered messages of one segment. Message i has the offset first_offset + i, or offsets[i] after compaction. With k '
@@ -30,7 +31,8 @@ CREATE OR REPLACE VIEW queen.subscription_row AS
 SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS queue_id,
     false AS conflation,
-    0::integer AS min_pop_wait_time
+    0::integer AS min_pop_wait_time,
+    false AS has_controls
 WHERE false;
 COMMENT ON VIEW queen.subscription_row IS 'The settings that apply to the pops of a consumer group on a queue.';
 
@@ -74,7 +76,7 @@ SELECT
     NULL::boolean AS separate_leases,  -- each partition gets its own lease
     NULL::boolean AS lease_ahead,      -- the consumer may not start the batches at once; see _expire_lease
     NULL::text AS lease_id,            -- continues a lease that began on another queue
-    -- _load_queue sets the remaining columns.
+    -- _load_queue sets the next columns.
     NULL::uuid AS queue_id,
     NULL::boolean AS conflates,        -- NULL if the group is not registered
     NULL::integer AS delay_seconds,
@@ -82,7 +84,13 @@ SELECT
     NULL::integer AS min_pop_wait_time,
     NULL::integer AS max_deliveries,
     NULL::boolean AS random_order,     -- the previous pop rolled back; see _shuffled_partitions
-    NULL::timestamptz AS new_since     -- if set, mode new starts at this time instead of at the head
+    NULL::timestamptz AS new_since,    -- if set, mode new starts at this time instead of at the head
+    NULL::boolean AS has_controls,
+    -- _load_controls sets these. NULL means no limit.
+    NULL::integer AS max_messages,     -- in total, even with separate_leases
+    NULL::integer AS max_concurrency,
+    NULL::integer AS rate_messages,
+    NULL::integer AS rate_seconds
 WHERE false;
 
 -- The range of offsets that a pop is about to deliver from one partition.
@@ -92,7 +100,7 @@ SELECT
     NULL::text AS partition,
     NULL::bigint AS log_start,
     NULL::bigint AS head_offset,
-    NULL::boolean AS compacted,
+    NULL::boolean AS compacted,       -- or it has pending messages for a single group; either way, offsets have gaps
     NULL::bigint AS first_offset,
     NULL::bigint AS last_offset,
     NULL::integer AS messages,        -- fewer than the offsets in a compacted partition
@@ -111,3 +119,45 @@ SELECT
     NULL::timestamptz AS last_write_at,
     NULL::timestamptz AS last_stamp
 WHERE false;
+
+CREATE OR REPLACE VIEW queen.pop_row_v2 AS
+SELECT
+    '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
+    ''::text AS partition,
+    ''::text AS lease_id,
+    NULL::timestamptz AS lease_expires_at,
+    0::integer AS delivery_attempt,
+    'epoch'::timestamptz AS created_at,
+    '00000000-0000-0000-0000-000000000000'::uuid AS id_base,
+    0::bigint AS segment_base,
+    0::bigint AS first_offset,
+    0::bigint AS last_offset,
+    ARRAY[]::text[] AS payloads,
+    NULL::text[] AS transaction_ids,
+    NULL::text[] AS keys,
+    NULL::text[] AS trace_ids,
+    NULL::text[] AS producer_subs,
+    NULL::bigint[] AS offsets,
+    NULL::boolean AS conflation,
+    NULL::boolean AS conflation_conflict,
+    NULL::bigint AS skipped,
+    NULL::text[] AS headers
+WHERE false;
+COMMENT ON VIEW queen.pop_row_v2 IS 'A pop_row with the headers of each message as JSON text.';
+
+CREATE OR REPLACE VIEW queen.popped_message_v2 AS
+SELECT
+    '00000000-0000-0000-0000-000000000000'::uuid AS id,
+    ''::text AS transaction_id,
+    ''::text AS partition,
+    '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
+    0::bigint AS "offset",
+    'null'::json AS payload,
+    NULL::text AS key,
+    'epoch'::timestamptz AS created_at,
+    ''::text AS lease_id,
+    NULL::timestamptz AS lease_expires_at,
+    0::integer AS delivery_attempt,
+    NULL::jsonb AS headers
+WHERE false;
+COMMENT ON VIEW queen.popped_message_v2 IS 'One delivered message with its headers, which are null if it has none.';

@@ -48,7 +48,8 @@ SELECT
     NULL::bigint[] AS hashes,
     NULL::text AS lowest_id,
     NULL::text AS highest_id,
-    NULL::text AS highest_earlier_id
+    NULL::text AS highest_earlier_id,
+    NULL::text[] AS headers
 WHERE false;
 
 -- The values that a push copies to a partition row.
@@ -68,4 +69,17 @@ SELECT
     NULL::uuid AS partition_id,
     NULL::bigint AS base_offset,
     NULL::integer AS k
+WHERE false;
+
+-- The groups of a push after _spread has divided some of them.
+CREATE OR REPLACE VIEW queen._spread_groups AS
+SELECT
+    NULL::text[] AS queues,
+    NULL::text[] AS partitions,
+    NULL::integer[] AS counts,
+    NULL::bigint[] AS nonces,
+    NULL::integer[] AS origins,   -- the group of the call that each comes from, from 0
+    NULL::boolean[] AS is_spread,
+    NULL::integer[] AS items,     -- the positions of their items in the call, from 0
+    NULL::bigint[] AS call_nonces -- one per group of the call; given these, _spread returns the same result again
 WHERE false;

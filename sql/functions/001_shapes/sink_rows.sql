@@ -37,6 +37,23 @@ COMMENT ON VIEW queen.sink_segment_row IS
 'A segment in a window. Message i has offset base_offset + i (offsets[i] after compaction). A row with null payloads '
 'ends a full page: continue from its partition and base_offset.';
 
+CREATE OR REPLACE VIEW queen.sink_segment_row_v2 AS
+SELECT
+    ''::text AS partition,
+    0::bigint AS base_offset,
+    'epoch'::timestamptz AS created_at,
+    '00000000-0000-0000-0000-000000000000'::uuid AS id_base,
+    NULL::text[] AS payloads,
+    NULL::text[] AS transaction_ids,
+    NULL::text[] AS keys,
+    NULL::text[] AS trace_ids,
+    NULL::text[] AS producer_subs,
+    NULL::bigint[] AS offsets,
+    NULL::uuid[] AS message_ids,
+    NULL::text[] AS headers
+WHERE false;
+COMMENT ON VIEW queen.sink_segment_row_v2 IS 'A sink_segment_row with the headers of each message as JSON text.';
+
 CREATE OR REPLACE VIEW queen.sink_loss_row AS
 SELECT
     ''::text AS partition,

@@ -151,7 +151,8 @@ CREATE OR REPLACE FUNCTION queen._stored(
 ) RETURNS SETOF queen.stored_row
 LANGUAGE sql STABLE AS $$
     -- Aggregate directly over the scan: a sort or hash step would rewrite the arrays and change their size.
-    SELECT count(*), coalesce(sum(pg_column_size(s.payloads)), 0)::bigint, coalesce(sum(s.bytes), 0)::bigint
+    SELECT count(*), coalesce(sum(pg_column_size(s.payloads) + coalesce(pg_column_size(s.headers), 0)), 0)::bigint,
+           coalesce(sum(s.bytes), 0)::bigint
     FROM queen.log_segments s
     WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start
 $$;

@@ -56,6 +56,7 @@ BEGIN
             'segments', json_build_object('segments', w.segments, 'messages', w.total),
             'sizeBytes', w.size_bytes,
             'lagSeconds', queen._lag_seconds(w.oldest_pending_at, statement_timestamp()),
+            'pausedAt', queen._utc_ms(r_queue.paused_at),
             'heldBy', h.consumer_group,
             'heldMessages', coalesce(h.messages, 0))
         FROM whole w

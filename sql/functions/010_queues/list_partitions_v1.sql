@@ -122,6 +122,7 @@ LANGUAGE sql STABLE AS $$
         'retryAt', CASE WHEN c.retry_at > statement_timestamp() THEN queen._utc_ms(c.retry_at) END,
         'pending', b.pending,
         'lagSeconds', queen._lag_seconds(b.since, statement_timestamp()),
+        'lastError', queen._last_error(c, greatest(c.committed, h.log_start - 1)),
         'stuck', queen._is_stuck(c.attempt_count, c.attempt_offset, greatest(c.committed, h.log_start - 1)) IS TRUE)
     FROM queen.partition_head h
     LEFT JOIN LATERAL queen._slowest_group(h.id, h.queue_id, p_group) g ON true

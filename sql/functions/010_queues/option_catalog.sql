@@ -13,6 +13,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
             ('idle', 'number', 0, 2147483647, '^(0|[3-9][0-9]{2}|[1-9][0-9]{3,})$',
                 '0 or a whole number of seconds from 300 to 2147483647'),
             ('cap', 'number', 60, 31536000, NULL, 'a whole number from 60 to 31536000'),
+            ('spread', 'number', 0, 1024, NULL, 'a whole number from 0 to 1024'),
             ('bool', 'boolean', NULL, NULL, NULL, 'true or false'),
             ('label', 'string', NULL, NULL, E'^[^\\x01-\\x1f\\x7f]{0,255}$',
                 'text of at most 255 characters, none of them a control character'),
@@ -56,7 +57,8 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         (28, 'groupIdleSeconds', 'group_idle_seconds', 'idle', '0', NULL, NULL),
         (29, 'retryBackoffMs', 'retry_backoff_ms', 'count', '0', NULL, NULL),
         (30, 'retryBackoffMaxMs', 'retry_backoff_max_ms', 'count', '60000', NULL, NULL),
-        (31, 'maxDeliveries', 'max_deliveries', 'count', '0', NULL, NULL)
+        (31, 'maxDeliveries', 'max_deliveries', 'count', '0', NULL, NULL),
+        (32, 'spreadPartitions', 'spread_partitions', 'spread', '0', NULL, NULL)
     ) AS o (pos, key, column_name, kind, default_value, clamp_below, clamp_above)
     JOIN kind k ON k.name = o.kind
 $$;

@@ -19,7 +19,7 @@ LANGUAGE sql VOLATILE AS $$
         retention_sink_hold, retention_sink_hold_max_seconds, dead_letter_retention_seconds,
         retention_bytes, retention_messages, cleanup_policy, delete_retention_seconds, min_compaction_lag_seconds,
         group_idle_seconds,
-        retry_backoff_ms, retry_backoff_max_ms, max_deliveries
+        retry_backoff_ms, retry_backoff_max_ms, max_deliveries, spread_partitions
     ) = (
         SELECT
             coalesce(n.namespace, ''), coalesce(n.task, ''), n.priority, n.lease_time, n.retry_limit, n.retry_delay,
@@ -29,7 +29,7 @@ LANGUAGE sql VOLATILE AS $$
             n.retention_sink_hold, n.retention_sink_hold_max_seconds, n.dead_letter_retention_seconds,
             n.retention_bytes, n.retention_messages, n.cleanup_policy, n.delete_retention_seconds,
             n.min_compaction_lag_seconds, n.group_idle_seconds,
-            n.retry_backoff_ms, n.retry_backoff_max_ms, n.max_deliveries
+            n.retry_backoff_ms, n.retry_backoff_max_ms, n.max_deliveries, n.spread_partitions
         FROM jsonb_populate_record(p_queue, p_columns) n
     )
     WHERE q.id = p_queue.id

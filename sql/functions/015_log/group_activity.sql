@@ -66,8 +66,8 @@ END $$;
 REVOKE ALL ON FUNCTION queen._touch_partition_groups(uuid[], text[]) FROM PUBLIC;
 
 /*
- * Reports whether a group has been inactive on a queue since p_before. A group with no activity row, or with a row
- * locked by another session, counts as active.
+ * Reports whether a group has been inactive on a queue since p_before. A group counts as active if it has no activity
+ * row or one that another session has locked, and while it is paused or has a limit.
  *
  * Locks:     the group's rows, SKIP LOCKED; none with p_no_lock.
  * Isolation: READ COMMITTED.
@@ -93,7 +93,7 @@ BEGIN
     END IF;
     SELECT max(a.last_active_at) < p_before AS idle, count(*) AS rows INTO r
     FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group;
-    RETURN coalesce(r.idle, false) AND coalesce(v_free = r.rows, true);
+    RETURN coalesce(r.idle, false) AND coalesce(v_free = r.rows, true) AND NOT queen._has_controls(p_queue_id, p_group);
 END $$;
 REVOKE ALL ON FUNCTION queen._is_idle(uuid, text, timestamptz, boolean) FROM PUBLIC;
 

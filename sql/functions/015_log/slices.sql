@@ -27,12 +27,13 @@ BEGIN
            array_agg(f.key) FILTER (WHERE f.payload IS NOT NULL),
            array_agg(f.trace_id) FILTER (WHERE f.payload IS NOT NULL),
            array_agg(f.producer_sub) FILTER (WHERE f.payload IS NOT NULL),
+           array_agg(f.headers) FILTER (WHERE f.payload IS NOT NULL),
            array_agg(f.at) FILTER (WHERE f.payload IS NOT NULL)
     INTO v_lost, r_slice.payloads, r_slice.transaction_ids, r_slice.keys, r_slice.trace_ids, r_slice.producer_subs,
-        r_slice.offsets
+        r_slice.headers, r_slice.offsets
     FROM unnest(r_slice.payloads, r_slice.transaction_ids, r_slice.keys, r_slice.trace_ids, r_slice.producer_subs,
-        coalesce(r_slice.offsets, ARRAY(SELECT generate_series(r_slice.first_offset, r_slice.last_offset))))
-        f (payload, id, key, trace_id, producer_sub, at);
+        r_slice.headers, coalesce(r_slice.offsets, ARRAY(SELECT generate_series(r_slice.first_offset, r_slice.last_offset))))
+        f (payload, id, key, trace_id, producer_sub, headers, at);
     RAISE WARNING 'messages at offsets % of partition % are lost and passed over', v_lost, r_slice.partition_id;
     r_slice.first_offset := r_slice.offsets[1];
     r_slice.last_offset := r_slice.offsets[cardinality(r_slice.offsets)];
@@ -60,6 +61,7 @@ BEGIN
         r_one.keys := CASE WHEN r_slice.keys[i] IS NOT NULL THEN ARRAY[r_slice.keys[i]] END;
         r_one.trace_ids := CASE WHEN r_slice.trace_ids[i] IS NOT NULL THEN ARRAY[r_slice.trace_ids[i]] END;
         r_one.producer_subs := CASE WHEN r_slice.producer_subs[i] IS NOT NULL THEN ARRAY[r_slice.producer_subs[i]] END;
+        r_one.headers := CASE WHEN r_slice.headers[i] IS NOT NULL THEN ARRAY[r_slice.headers[i]] END;
         v_slices := array_append(v_slices, r_one);
         r_one.skipped := NULL;
     END LOOP;

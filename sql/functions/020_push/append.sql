@@ -19,7 +19,8 @@ CREATE OR REPLACE FUNCTION queen._append(
     p_keys text[],
     p_trace_ids text[],
     p_producer_subs text[],
-    p_message_ids uuid[] DEFAULT NULL
+    p_message_ids uuid[] DEFAULT NULL,
+    p_headers text[] DEFAULT NULL
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -64,11 +65,11 @@ BEGIN
         END LOOP;
         IF v_stored IS NOT NULL OR cardinality(p_ids) > cardinality(v_groups) AND queen._has_repeats(p_ids) THEN
             RETURN queen._write_without_duplicates(v_groups, v_stored, p_payloads, p_ids, p_keys, p_trace_ids,
-                p_producer_subs);
+                p_producer_subs, p_headers);
         END IF;
     END IF;
     RETURN queen._write_segments(v_groups, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
-        nullif(p_message_ids, '{}'));
+        nullif(p_message_ids, '{}'), p_headers);
 END $$;
-REVOKE ALL ON FUNCTION queen._append(queen._push_group[], tid[], text[], text[], text[], text[], text[], uuid[])
+REVOKE ALL ON FUNCTION queen._append(queen._push_group[], tid[], text[], text[], text[], text[], text[], uuid[], text[])
     FROM PUBLIC;

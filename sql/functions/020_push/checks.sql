@@ -10,7 +10,8 @@ CREATE OR REPLACE FUNCTION queen._check_push(
     p_trace_ids text[],
     p_producer_subs text[],
     p_nonces bigint[],
-    p_sealed boolean[]
+    p_sealed boolean[],
+    p_headers text[]
 ) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -24,7 +25,7 @@ BEGIN
     IF NOT (queen._is_list(p_queues) AND queen._is_list(p_partitions) AND queen._is_list(p_counts)
         AND queen._is_list(p_payloads)
         AND queen._is_list(p_ids) AND queen._is_list(p_keys) AND queen._is_list(p_trace_ids)
-        AND queen._is_list(p_producer_subs)
+        AND queen._is_list(p_producer_subs) AND queen._is_list(p_headers)
         AND queen._is_list(p_nonces) AND queen._is_list(p_sealed)) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_payloads');
     ELSIF cardinality(p_partitions) IS DISTINCT FROM v_groups OR cardinality(p_counts) IS DISTINCT FROM v_groups
@@ -35,7 +36,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_sealed must have one element a group', 'p_sealed');
     ELSIF (v_items = v_total) IS NOT TRUE OR 0 > ANY (p_counts) THEN
         PERFORM queen._raise('QN400', 'p_counts must add up to the number of payloads', 'p_counts');
-    ELSIF cardinality(p_ids) <> v_items OR cardinality(p_keys) <> v_items
+    ELSIF cardinality(p_ids) <> v_items OR cardinality(p_keys) <> v_items OR cardinality(p_headers) <> v_items
        OR cardinality(p_trace_ids) <> v_items OR cardinality(p_producer_subs) <> v_items THEN
         PERFORM queen._raise('QN400', 'every array of items must have one element a payload', 'p_transaction_ids');
     ELSIF array_position(p_payloads, NULL) IS NOT NULL THEN
@@ -48,7 +49,7 @@ BEGIN
     RETURN true;
 END $$;
 REVOKE ALL ON FUNCTION queen._check_push(text[], text[], integer[], text[], text[], text[], text[], text[], bigint[],
-    boolean[]) FROM PUBLIC;
+    boolean[], text[]) FROM PUBLIC;
 
 -- Raises QN400 for a transaction id over 65535 bytes, a key over 1024 bytes, or a control character in either.
 CREATE OR REPLACE FUNCTION queen._check_items(

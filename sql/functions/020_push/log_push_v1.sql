@@ -4,6 +4,9 @@
  * queue's deduplication window applies. p_nonces (42 random bits per group) lets log_find_push_v1 resolve an unknown
  * commit outcome. With a random p_call_id, log_abandon_push_v1 can stop the call; this needs READ COMMITTED.
  *
+ * Payloads and headers are JSON text that the server has validated. A group for the default partition of a queue with
+ * spreadPartitions has rows for several partitions.
+ *
  * A group fails with QN409 if it has plaintext for an encrypted queue, or if p_sealed disagrees with the queue. Without
  * p_sealed, any payload shaped like an envelope counts as one.
  *
@@ -25,7 +28,8 @@ CREATE OR REPLACE FUNCTION queen.log_push_v1(
     p_trace_ids text[] DEFAULT NULL,
     p_producer_subs text[] DEFAULT NULL,
     p_sealed boolean[] DEFAULT NULL,
-    p_call_id bigint DEFAULT NULL
+    p_call_id bigint DEFAULT NULL,
+    p_headers text[] DEFAULT NULL
 ) RETURNS SETOF queen.push_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -40,13 +44,13 @@ DECLARE
 BEGIN
     IF cardinality(p_queues) = 1 AND p_counts[1] > 0 AND p_sealed[1] IS NOT TRUE
        AND queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
-           p_producer_subs, p_nonces, p_sealed) THEN
+           p_producer_subs, p_nonces, p_sealed, p_headers) THEN
         v_rows := queen._push_partition(queen._tenant(p_tenant_id), p_queues[1], p_partitions[1], p_payloads,
             queen._unless_all_null(p_transaction_ids), p_keys, p_nonces[1], p_skip_locked, p_trace_ids,
-            p_producer_subs, p_sealed[1]);
+            p_producer_subs, p_sealed[1], p_headers);
     ELSE
         v_rows := queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces,
-            p_skip_locked, queen._tenant(p_tenant_id), p_trace_ids, p_producer_subs, p_sealed);
+            p_skip_locked, queen._tenant(p_tenant_id), p_trace_ids, p_producer_subs, p_sealed, p_headers);
     END IF;
     IF p_call_id IS NOT NULL THEN
         PERFORM queen._check_not_abandoned(p_call_id);
@@ -56,8 +60,8 @@ BEGIN
     END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.log_push_v1(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,
-    text[], text[], boolean[], bigint) IS
+    text[], text[], boolean[], bigint, text[]) IS
 'Pushes groups of messages to partitions in one call. Returns one row per stored segment and one for the duplicates '
 'of each group.';
 REVOKE ALL ON FUNCTION queen.log_push_v1(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,
-    text[], text[], boolean[], bigint) FROM PUBLIC;
+    text[], text[], boolean[], bigint, text[]) FROM PUBLIC;

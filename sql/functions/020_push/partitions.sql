@@ -114,3 +114,11 @@ BEGIN
     RETURN v_tids;
 END $$;
 REVOKE ALL ON FUNCTION queen._lock_partitions(queen._push_group[], boolean) FROM PUBLIC;
+
+-- Returns the name of a partition, for a push whose messages may have been spread.
+CREATE OR REPLACE FUNCTION queen._partition_name(p_partition_id uuid) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT p.name FROM queen.log_partitions p WHERE p.id = p_partition_id);
+END $$;
+REVOKE ALL ON FUNCTION queen._partition_name(uuid) FROM PUBLIC;

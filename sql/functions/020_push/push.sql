@@ -1,6 +1,7 @@
 -- Validates and stores groups of messages at any isolation level. Above READ COMMITTED the last segment may be
 -- invisible; the insert then collides with it, which is reported as 40001. READ COMMITTED needs no exception block and
--- so no subtransaction. Arguments, locks and errors are those of log_push_v1.
+-- so no subtransaction. p_spread is false for groups that _spread has already divided. The other arguments, the locks
+-- and the errors are those of log_push_v1.
 CREATE OR REPLACE FUNCTION queen._push(
     p_queues text[],
     p_partitions text[],
@@ -13,7 +14,9 @@ CREATE OR REPLACE FUNCTION queen._push(
     p_tenant_id uuid,
     p_trace_ids text[],
     p_producer_subs text[],
-    p_sealed boolean[] DEFAULT NULL
+    p_sealed boolean[] DEFAULT NULL,
+    p_headers text[] DEFAULT NULL,
+    p_spread boolean DEFAULT true
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE
 SET plan_cache_mode = force_generic_plan
@@ -21,22 +24,31 @@ SET enable_seqscan = off
 SET enable_sort = off
 SET jit = off
 AS $$
+DECLARE
+    r_spread queen._spread_groups;
 BEGIN
     IF coalesce(greatest(cardinality(p_queues), cardinality(p_payloads), cardinality(p_counts)), 0) = 0
        OR NOT queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_trace_ids,
-           p_producer_subs, p_nonces, p_sealed) THEN
+           p_producer_subs, p_nonces, p_sealed, p_headers) THEN
         RETURN NULL;
+    END IF;
+    IF p_spread THEN
+        r_spread := queen._spread(p_tenant_id, p_queues, p_partitions, p_counts, p_ids, p_keys, p_nonces);
+    END IF;
+    IF r_spread.origins IS NOT NULL THEN
+        RETURN queen._push_spread(r_spread, p_counts, p_payloads, p_ids, p_keys, p_skip_locked, p_tenant_id,
+            p_trace_ids, p_producer_subs, p_sealed, p_headers);
     ELSIF current_setting('transaction_isolation') = 'read committed' THEN
         RETURN queen._push_groups(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_nonces,
-            p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, p_sealed);
+            p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, p_sealed, NULL, p_headers);
     END IF;
     BEGIN
         RETURN queen._push_groups(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_nonces,
-            p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, p_sealed);
+            p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, p_sealed, NULL, p_headers);
     EXCEPTION WHEN unique_violation THEN
         PERFORM queen._raise('40001', 'another push came first; retry the transaction');
     END;
     RETURN NULL;
 END $$;
 REVOKE ALL ON FUNCTION queen._push(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid, text[],
-    text[], boolean[]) FROM PUBLIC;
+    text[], boolean[], text[], boolean) FROM PUBLIC;

@@ -15,7 +15,8 @@ CREATE OR REPLACE FUNCTION queen._push_groups(
     p_trace_ids text[],
     p_producer_subs text[],
     p_sealed boolean[],
-    p_message_ids uuid[] DEFAULT NULL
+    p_message_ids uuid[] DEFAULT NULL,
+    p_headers text[] DEFAULT NULL
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -58,19 +59,19 @@ BEGIN
     END IF;
     v_tids := queen._lock_partitions(v_groups, p_skip_locked);
     v_rows := v_rows || queen._append(v_groups, v_tids, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
-        p_message_ids);
+        p_message_ids, p_headers);
     FOREACH v_i IN ARRAY array_positions(v_tids, NULL) LOOP
         v_rows := array_append(v_rows, queen._unstored_row(v_groups[v_i].grp, 'busy'));
         v_busy := array_append(v_busy, v_groups[v_i].partition_id);
     END LOOP;
     IF v_later IS NOT NULL THEN
         RETURN v_rows || queen._push_later_groups(v_later, v_busy, p_payloads, p_ids, p_keys, p_trace_ids,
-            p_producer_subs, p_message_ids);
+            p_producer_subs, p_message_ids, p_headers);
     END IF;
     RETURN v_rows;
 END $$;
 REVOKE ALL ON FUNCTION queen._push_groups(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,
-    text[], text[], boolean[], uuid[]) FROM PUBLIC;
+    text[], text[], boolean[], uuid[], text[]) FROM PUBLIC;
 
 -- Reports whether a group has plaintext for an encrypted queue, or whether p_sealed disagrees with the queue.
 CREATE OR REPLACE FUNCTION queen._breaks_encryption(r_group queen._push_group, p_sealed boolean, p_payloads text[])

@@ -14,7 +14,8 @@ CREATE OR REPLACE FUNCTION queen._push_later_groups(
     p_keys text[],
     p_trace_ids text[],
     p_producer_subs text[],
-    p_message_ids uuid[]
+    p_message_ids uuid[],
+    p_headers text[]
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -55,7 +56,8 @@ BEGIN
             queen._pick(p_payloads, v_items), queen._pick(p_ids, v_items), queen._pick(p_keys, v_items),
             queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items),
             CASE WHEN p_message_ids <> '{}' THEN ARRAY(SELECT p_message_ids[i + 1] FROM unnest(v_items) i)
-                ELSE p_message_ids END)
+                ELSE p_message_ids END,
+            queen._pick(p_headers, v_items))
         LOOP
             v_rows := array_append(v_rows, r_row);
         END LOOP;
@@ -63,4 +65,4 @@ BEGIN
     RETURN v_rows;
 END $$;
 REVOKE ALL ON FUNCTION queen._push_later_groups(queen._push_group[], uuid[], text[], text[], text[], text[], text[],
-    uuid[]) FROM PUBLIC;
+    uuid[], text[]) FROM PUBLIC;

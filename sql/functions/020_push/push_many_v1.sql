@@ -14,80 +14,8 @@ SET enable_seqscan = off
 SET enable_sort = off
 SET jit = off
 AS $$
-DECLARE
-    v_timeout text;
-    v_rows queen.push_row[];
-    v_items integer := cardinality(p_payloads);
-    v_payloads text[] := p_payloads::text[];
-    v_partitions text[] := coalesce(p_partitions, '{Default}');
-    v_counts integer[];
-    v_starts integer[] := '{0}'::integer[];
-    v_order integer[]; -- input positions, from 0, grouped by partition
 BEGIN
-    IF p_transaction_ids IS NOT NULL OR p_keys IS NOT NULL THEN
-        PERFORM queen._check_items(p_transaction_ids, p_keys);
-    END IF;
-    -- Searching for one character is much faster than for two, and most payloads have no backslash.
-    IF strpos(array_to_string(v_payloads, ''), E'\\') > 0 THEN
-        PERFORM queen._check_surrogates(p_payloads);
-    END IF;
-    IF cardinality(p_transaction_ids) <> v_items OR cardinality(p_keys) <> v_items
-       OR cardinality(p_partitions) NOT IN (1, v_items) THEN
-        PERFORM queen._raise('QN400', 'every array must have one element a payload', 'p_transaction_ids');
-    ELSIF NOT (queen._is_list(p_payloads) AND queen._is_list(p_partitions) AND queen._is_list(p_transaction_ids)
-        AND queen._is_list(p_keys)) THEN
-        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_payloads');
-    ELSIF coalesce(v_items, 0) = 0 THEN
-        RETURN;
-    ELSIF array_position(v_payloads, NULL) IS NOT NULL THEN
-        PERFORM queen._raise('QN400', 'a payload must not be null; write the JSON null', 'p_payloads');
-    END IF;
-
-    v_timeout := queen._limit_lock_wait();
-    IF v_partitions[1] COLLATE "C" = ALL (v_partitions) THEN
-        v_rows := queen._push_partition(queen._current_tenant(), p_queue, v_partitions[1], v_payloads,
-            p_transaction_ids, p_keys);
-    ELSE
-        SELECT array_agg(s.item), array_agg(s.name) FILTER (WHERE s.first), array_agg(s.size) FILTER (WHERE s.first)
-        INTO v_order, v_partitions, v_counts
-        FROM (
-            SELECT u.name, (u.ord - 1)::integer AS item, u.ord = min(u.ord) OVER w AS first,
-                   (count(*) OVER w)::integer AS size
-            FROM unnest(p_partitions COLLATE "C") WITH ORDINALITY u (name, ord)
-            WINDOW w AS (PARTITION BY u.name)
-            ORDER BY u.name, u.ord
-        ) s;
-        IF queen._is_bad_name(p_queue) THEN
-            PERFORM queen._check_name(p_queue, 'queue'); -- before it is repeated for every partition
-        ELSIF cardinality(v_order) < v_items THEN
-            PERFORM queen._check_name(v_partitions[1], 'partition'); -- a single NULL for all payloads
-        END IF;
-        v_starts := 0 || queen._running_sums(v_counts);
-        v_rows := queen._push(array_fill(p_queue, ARRAY[cardinality(v_counts)]), v_partitions, v_counts,
-            queen._pick(v_payloads, v_order), queen._pick(p_transaction_ids, v_order), queen._pick(p_keys, v_order),
-            NULL, false, queen._current_tenant(), NULL, NULL);
-    END IF;
-    v_timeout := set_config('lock_timeout', v_timeout, true);
-
-    RETURN QUERY
-    SELECT m.item, m.status, m.id::uuid, coalesce(p_transaction_ids[m.item + 1], m.id), m.at, m.name
-    FROM (
-        SELECT coalesce(v_order[r.start + coalesce(r.items[r.k + 1], r.first_item + r.k) + 1],
-                        r.items[r.k + 1], r.first_item + r.k) AS item,
-               coalesce(r.prefix || lpad(to_hex(r.k), 5, '0'), r.item_ids[r.k + 1]::text) AS id,
-               coalesce(r.item_offsets[r.k + 1], r.base_offset + r.k) AS at, r.status, r.name
-        FROM (
-            SELECT s.*, generate_series(0, coalesce(cardinality(s.items), s.frames) - 1) AS k
-            FROM (
-                SELECT u.*, left(u.id_base::text, 31) AS prefix, v_starts[u.grp + 1] AS start,
-                       v_partitions[u.grp + 1] AS name
-                FROM unnest(v_rows) u
-                WHERE CASE WHEN u.code IS NULL THEN true ELSE queen._raise(u.code, u.error) IS NULL END
-                OFFSET 0 -- once per segment
-            ) s
-        ) r
-        ORDER BY 1
-    ) m;
+    RETURN QUERY SELECT * FROM queen._push_many(p_queue, p_payloads, p_partitions, p_transaction_ids, p_keys, NULL);
 END $$;
 COMMENT ON FUNCTION queen.push_many_v1(text, json[], text[], text[], text[]) IS
 'Pushes messages to one queue, which commit or roll back with your transaction. Returns one row per message, in input '

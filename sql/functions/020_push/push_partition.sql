@@ -1,6 +1,6 @@
 -- Stores one group of unencrypted messages in the named partition. One lock cannot be taken out of order, so it is
--- taken during the lookup. If the partition is missing or busy, the queue is encrypted or the isolation level is not
--- READ COMMITTED, _push handles the call. Locks and errors are those of log_push_v1.
+-- taken during the lookup. If the partition is missing, busy or spread, the queue is encrypted or the isolation level
+-- is not READ COMMITTED, _push handles the call. Locks and errors are those of log_push_v1.
 CREATE OR REPLACE FUNCTION queen._push_partition(
     p_tenant_id uuid,
     p_queue text,
@@ -12,7 +12,8 @@ CREATE OR REPLACE FUNCTION queen._push_partition(
     p_skip_locked boolean DEFAULT false,
     p_trace_ids text[] DEFAULT NULL,
     p_producer_subs text[] DEFAULT NULL,
-    p_sealed boolean DEFAULT NULL
+    p_sealed boolean DEFAULT NULL,
+    p_headers text[] DEFAULT NULL
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -22,7 +23,8 @@ DECLARE
     v_tid tid;
 BEGIN
     SELECT q.id, q.dedup_window_seconds INTO v_queue_id, v_window FROM queen.queues q
-    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled;
+    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled
+      AND (q.spread_partitions = 0 OR p_partition <> 'Default');
     -- An ordered range forces the name index.
     IF p_skip_locked THEN
         SELECT p.id, p.ctid INTO v_id, v_tid FROM queen.log_partitions p
@@ -36,10 +38,10 @@ BEGIN
     IF FOUND AND current_setting('transaction_isolation') = 'read committed' THEN
         RETURN queen._append(
             ARRAY[ROW(0, v_id, 1, cardinality(p_payloads), v_window, false, p_nonce)::queen._push_group], ARRAY[v_tid],
-            p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs);
+            p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs, NULL, p_headers);
     END IF;
     RETURN queen._push(ARRAY[p_queue], ARRAY[p_partition], ARRAY[cardinality(p_payloads)], p_payloads, p_ids, p_keys,
-        ARRAY[p_nonce], p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, ARRAY[p_sealed]);
+        ARRAY[p_nonce], p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, ARRAY[p_sealed], p_headers);
 END $$;
 REVOKE ALL ON FUNCTION queen._push_partition(uuid, text, text, text[], text[], text[], bigint, boolean, text[], text[],
-    boolean) FROM PUBLIC;
+    boolean, text[]) FROM PUBLIC;

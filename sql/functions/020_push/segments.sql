@@ -4,7 +4,8 @@ CREATE OR REPLACE FUNCTION queen._build_segment(
     r_group queen._placed_group,
     p_payloads text[],
     p_ids text[],
-    p_keys text[]
+    p_keys text[],
+    p_headers text[]
 ) RETURNS queen._new_segment
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -14,6 +15,7 @@ DECLARE
     v_payloads text[];
     v_ids text[];
     v_keys text[];
+    v_headers text[];
     v_bytes bigint;
     v_hashes bigint[];
     v_lowest text;
@@ -23,26 +25,30 @@ BEGIN
         v_payloads := queen._elements(p_payloads, v_first, v_last);
         v_ids := queen._elements(p_ids, v_first, v_last);
         v_keys := queen._elements(p_keys, v_first, v_last);
+        v_headers := queen._elements(p_headers, v_first, v_last);
         SELECT s.bytes, s.hashes, s.lowest, s.highest INTO v_bytes, v_hashes, v_lowest, v_highest
-        FROM queen._summarize(v_payloads, v_ids, v_keys, v_id_base::text, queen._id_seed(r_group.partition_id)) s;
+        FROM queen._summarize(v_payloads, v_ids, v_keys, v_id_base::text, queen._id_seed(r_group.partition_id),
+            v_headers) s;
         IF v_bytes <= 1048576 THEN
             RETURN ROW(r_group.partition_id, r_group.next_offset, v_last - v_first + 1, r_group.next_stamp, v_id_base,
                 v_bytes, r_group.cum_bytes + v_bytes, v_first, v_last, v_payloads, v_ids, v_keys, v_hashes, v_lowest,
-                v_highest, r_group.highest_id)::queen._new_segment;
+                v_highest, r_group.highest_id, v_headers)::queen._new_segment;
         END IF;
-        v_last := queen._last_that_fits(p_payloads, p_ids, p_keys, v_first, v_last);
+        v_last := queen._last_that_fits(p_payloads, p_ids, p_keys, v_first, v_last, p_headers);
     END LOOP;
     -- One frame needs no aggregates.
-    v_bytes := octet_length(p_payloads[v_first]) + octet_length(concat(p_ids[v_first], p_keys[v_first]));
+    v_bytes := octet_length(p_payloads[v_first])
+        + octet_length(concat(p_ids[v_first], p_keys[v_first], p_headers[v_first]));
     v_lowest := coalesce(p_ids[v_first], v_id_base::text);
     RETURN ROW(r_group.partition_id, r_group.next_offset, 1, r_group.next_stamp, v_id_base,
         v_bytes, r_group.cum_bytes + v_bytes, v_first, v_first, ARRAY[p_payloads[v_first]],
         CASE WHEN p_ids[v_first] IS NOT NULL THEN ARRAY[v_lowest] END,
         CASE WHEN p_keys[v_first] IS NOT NULL THEN ARRAY[p_keys[v_first]] END,
         ARRAY[hashtextextended(v_lowest COLLATE "C", queen._id_seed(r_group.partition_id))], left(v_lowest, 64),
-        left(v_lowest, 64), r_group.highest_id)::queen._new_segment;
+        left(v_lowest, 64), r_group.highest_id,
+        CASE WHEN p_headers[v_first] IS NOT NULL THEN ARRAY[p_headers[v_first]] END)::queen._new_segment;
 END $$;
-REVOKE ALL ON FUNCTION queen._build_segment(queen._placed_group, text[], text[], text[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._build_segment(queen._placed_group, text[], text[], text[], text[]) FROM PUBLIC;
 
 -- Returns the part of a group that follows one of its segments.
 CREATE OR REPLACE FUNCTION queen._rest_of_group(r_group queen._placed_group, r_segment queen._new_segment)
@@ -64,22 +70,24 @@ CREATE OR REPLACE FUNCTION queen._summarize(
     p_ids text[],
     p_keys text[],
     p_id_base text,
-    p_seed bigint
+    p_seed bigint,
+    p_headers text[]
 ) RETURNS TABLE (bytes bigint, hashes bigint[], lowest text, highest text)
 LANGUAGE sql IMMUTABLE AS $$
     SELECT sum(f.bytes), array_agg(hashtextextended(f.id, (SELECT p_seed))), left(min(f.id), 64), left(max(f.id), 64)
     FROM (
-        SELECT octet_length(u.payload) + coalesce(octet_length(u.id), 0) + coalesce(octet_length(u.key), 0) AS bytes,
+        SELECT octet_length(u.payload) + coalesce(octet_length(u.id), 0) + coalesce(octet_length(u.key), 0)
+                   + coalesce(octet_length(u.headers), 0) AS bytes,
                coalesce(u.id, (SELECT left(p_id_base, 31)) || lpad(to_hex(u.k), 5, '0')) COLLATE "C" AS id
         FROM (
             -- In the select list, unlike in FROM, these functions do not materialize their rows.
             SELECT unnest(p_payloads) AS payload, unnest(p_ids) AS id, unnest(p_keys) AS key,
-                   generate_series(0, cardinality(p_payloads) - 1) AS k
+                   unnest(p_headers) AS headers, generate_series(0, cardinality(p_payloads) - 1) AS k
         ) u
         OFFSET 0
     ) f
 $$;
-REVOKE ALL ON FUNCTION queen._summarize(text[], text[], text[], text, bigint) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._summarize(text[], text[], text[], text, bigint, text[]) FROM PUBLIC;
 
 -- Returns the last of the items p_first to p_last that fits into 1 MiB with those before it, but at least p_first.
 CREATE OR REPLACE FUNCTION queen._last_that_fits(
@@ -87,18 +95,19 @@ CREATE OR REPLACE FUNCTION queen._last_that_fits(
     p_ids text[],
     p_keys text[],
     p_first integer,
-    p_last integer
+    p_last integer,
+    p_headers text[]
 ) RETURNS integer
 LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE AS $$
 DECLARE
     v_bytes bigint := 0;
 BEGIN
     FOR i IN p_first..p_last LOOP
-        v_bytes := v_bytes + octet_length(p_payloads[i]) + octet_length(concat(p_ids[i], p_keys[i]));
+        v_bytes := v_bytes + octet_length(p_payloads[i]) + octet_length(concat(p_ids[i], p_keys[i], p_headers[i]));
         IF v_bytes > 1048576 THEN
             RETURN greatest(i - 1, p_first);
         END IF;
     END LOOP;
     RETURN p_last;
 END $$;
-REVOKE ALL ON FUNCTION queen._last_that_fits(text[], text[], text[], integer, integer) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._last_that_fits(text[], text[], text[], integer, integer, text[]) FROM PUBLIC;

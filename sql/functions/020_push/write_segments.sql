@@ -16,7 +16,8 @@ CREATE OR REPLACE FUNCTION queen._write_segments(
     p_keys text[],
     p_trace_ids text[],
     p_producer_subs text[],
-    p_message_ids uuid[]
+    p_message_ids uuid[],
+    p_headers text[]
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -28,7 +29,7 @@ DECLARE
     v_rows queen.push_row[] := '{}';
 BEGIN
     FOREACH r_group IN ARRAY p_groups LOOP
-        r_segment := queen._build_segment(r_group, p_payloads, p_ids, p_keys);
+        r_segment := queen._build_segment(r_group, p_payloads, p_ids, p_keys, p_headers);
         LOOP
             v_segments := array_append(v_segments, r_segment);
             v_rows := array_append(v_rows, ROW(r_group.grp, 'queued', r_group.partition_id, r_segment.base_offset,
@@ -39,9 +40,9 @@ BEGIN
             -- _build_segment tries 1000 frames first, which would copy large ones again for every segment.
             IF r_segment.frames < 1000 THEN
                 r_rest.last_item := queen._last_that_fits(p_payloads, p_ids, p_keys, r_rest.first_item,
-                    least(r_rest.last_item, r_rest.first_item + 999));
+                    least(r_rest.last_item, r_rest.first_item + 999), p_headers);
             END IF;
-            r_segment := queen._build_segment(r_rest, p_payloads, p_ids, p_keys);
+            r_segment := queen._build_segment(r_rest, p_payloads, p_ids, p_keys, p_headers);
         END LOOP;
         CONTINUE WHEN r_segment.created_at <= r_group.lazy_until;
         v_heads := array_append(v_heads, ROW(r_group.partition_tid, r_segment.base_offset + r_segment.frames - 1,
@@ -51,9 +52,9 @@ BEGIN
     WITH segments AS (
         INSERT INTO queen.log_segments (
             partition_id, base_offset, end_offset, created_at, id_base, frames, bytes, orig_bytes, cum_bytes,
-            payloads, transaction_ids, keys, trace_ids, producer_subs, message_ids)
+            payloads, transaction_ids, keys, headers, trace_ids, producer_subs, message_ids)
         SELECT s.partition_id, s.base_offset, s.base_offset + s.frames - 1, s.created_at, s.id_base, s.frames, s.bytes,
-               s.bytes, s.cum_bytes, s.payloads, s.transaction_ids, s.keys,
+               s.bytes, s.cum_bytes, s.payloads, s.transaction_ids, s.keys, s.headers,
                queen._elements(p_trace_ids, s.first_item, s.last_item)::uuid[],
                queen._elements(p_producer_subs, s.first_item, s.last_item), p_message_ids[s.first_item : s.last_item]
         FROM unnest(v_segments) s
@@ -76,5 +77,5 @@ BEGIN
     END IF;
     RETURN v_rows;
 END $$;
-REVOKE ALL ON FUNCTION queen._write_segments(queen._placed_group[], text[], text[], text[], text[], text[], uuid[])
-    FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._write_segments(queen._placed_group[], text[], text[], text[], text[], text[], uuid[],
+    text[]) FROM PUBLIC;

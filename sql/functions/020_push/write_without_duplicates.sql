@@ -12,7 +12,8 @@ CREATE OR REPLACE FUNCTION queen._write_without_duplicates(
     p_ids text[],
     p_keys text[],
     p_trace_ids text[],
-    p_producer_subs text[]
+    p_producer_subs text[],
+    p_headers text[]
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -45,7 +46,8 @@ BEGIN
     END LOOP;
 
     FOREACH r_row IN ARRAY queen._write_segments(v_groups, queen._pick(p_payloads, v_kept), queen._pick(p_ids, v_kept),
-        queen._pick(p_keys, v_kept), queen._pick(p_trace_ids, v_kept), queen._pick(p_producer_subs, v_kept), NULL)
+        queen._pick(p_keys, v_kept), queen._pick(p_trace_ids, v_kept), queen._pick(p_producer_subs, v_kept), NULL,
+        queen._pick(p_headers, v_kept))
     LOOP
         IF v_starts[r_row.grp] IS NOT NULL THEN
             r_row.items := ARRAY(
@@ -61,7 +63,7 @@ BEGIN
     RETURN v_rows;
 END $$;
 REVOKE ALL ON FUNCTION queen._write_without_duplicates(queen._placed_group[], bigint[], text[], text[], text[], text[],
-    text[]) FROM PUBLIC;
+    text[], text[]) FROM PUBLIC;
 
 -- Returns for the nth group the positions of the items to store, counted from 0 in the call, and those of its
 -- duplicates, counted from 0 in the group, with the offsets of their originals. This query must not be that of a FOR

@@ -18,7 +18,8 @@ DECLARE
     r_batch queen._batch;
     v_ids uuid[];
     v_limit integer := queen._partition_limit(r_pop.max_partitions, r_pop.conflates, r_pop.batch);
-    v_left integer := CASE WHEN r_pop.separate_leases THEN greatest(r_pop.batch, 10000) ELSE r_pop.batch END;
+    v_left integer := least(r_pop.max_messages,
+        CASE WHEN r_pop.separate_leases THEN greatest(r_pop.batch, 10000) ELSE r_pop.batch END);
     v_has_options boolean := r_pop.conflates OR greatest(r_pop.delay_seconds, r_pop.max_deliveries) > 0;
 BEGIN
     IF batches IS NOT NULL THEN

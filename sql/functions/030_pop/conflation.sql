@@ -3,7 +3,8 @@
 CREATE OR REPLACE FUNCTION queen._latest_offset(
     p_partition_id uuid,
     p_from bigint,
-    p_visible timestamptz
+    p_visible timestamptz,
+    p_group text
 ) RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -18,6 +19,7 @@ BEGIN
     FOR r_seg IN
         SELECT * FROM queen.log_segments s
         WHERE s.partition_id = p_partition_id AND s.base_offset BETWEEN r_head.log_start AND v_offset AND s.frames > 0
+          AND (s.only_group <> p_group) IS NOT TRUE
         ORDER BY s.base_offset DESC
     LOOP
         v_frames := r_seg.payloads;
@@ -30,7 +32,7 @@ BEGIN
     END LOOP;
     RETURN NULL;
 END $$;
-REVOKE ALL ON FUNCTION queen._latest_offset(uuid, bigint, timestamptz) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._latest_offset(uuid, bigint, timestamptz, text) FROM PUBLIC;
 
 -- Returns the end of the newest segment between two offsets that was written at or before p_visible, or NULL.
 -- Timestamps increase with the offset, so this is a binary search.

@@ -36,7 +36,7 @@ BEGIN
             INTO r_slice.skipped
             FROM queen.log_partitions p WHERE p.id = r_slice.partition_id;
         END IF;
-        v_bytes := v_bytes + pg_column_size(r_slice.payloads);
+        v_bytes := v_bytes + pg_column_size(r_slice.payloads) + coalesce(pg_column_size(r_slice.headers), 0);
         EXIT WHEN v_bytes > 16777216 AND v_last_slices[v_batch] IS NOT NULL;
         v_slices := array_append(v_slices, r_slice);
         v_last_slices[v_batch] := cardinality(v_slices);
@@ -59,7 +59,10 @@ BEGIN
             lease_conflated = r_pop.conflates IS TRUE, lease_ahead = r_pop.lease_ahead IS TRUE,
             attempt_offset = CASE WHEN r_pop.conflates THEN c.committed + 1 ELSE (u.batch).first_offset END,
             attempt_end = v_slices[u.slice].last_offset, attempt_count = v_slices[u.slice].delivery_attempt,
-            claimed_at = v_now, retry_at = NULL, skipped = NULL
+            claimed_at = v_now, retry_at = NULL, skipped = NULL,
+            last_error = CASE WHEN c.worker_id IS NULL THEN c.last_error ELSE 'the lease expired' END,
+            last_error_offset = CASE WHEN c.worker_id IS NULL THEN c.last_error_offset ELSE (u.batch).first_offset END,
+            last_error_at = coalesce(c.lease_expires_at, c.last_error_at)
         FROM (SELECT unnest(p_batches) AS batch, unnest(v_last_slices) AS slice) u
         WHERE c.ctid = (u.batch).cursor_tid AND u.slice IS NOT NULL;
     END IF;
@@ -93,7 +96,7 @@ BEGIN
            coalesce(s.offsets[s.hi], s.base_offset + s.hi - 1) AS last_offset,
            CASE WHEN cardinality(s.offsets) <> s.frames THEN '{}' ELSE s.payloads[s.lo : s.hi] END AS payloads,
            s.transaction_ids[s.lo : s.hi], s.keys[s.lo : s.hi], s.trace_ids[s.lo : s.hi]::text[],
-           s.producer_subs[s.lo : s.hi], s.offsets[s.lo : s.hi]
+           s.producer_subs[s.lo : s.hi], s.offsets[s.lo : s.hi], s.headers[s.lo : s.hi]
     FROM (
         SELECT u.*, coalesce(v_shared_lease, queen._draw_lease_id(u.partition_id, p_now)) AS lease_id,
                CASE WHEN r_pop.auto_ack THEN 1
@@ -116,7 +119,7 @@ BEGIN
             ORDER BY y.base_offset DESC LIMIT 1), b.first_offset)
         ORDER BY x.base_offset
     ) s
-    WHERE s.lo <= s.hi;
+    WHERE s.lo <= s.hi AND (s.only_group <> r_pop.consumer_group) IS NOT TRUE;
     RETURN v_read;
 END $$;
 REVOKE ALL ON FUNCTION queen._read_batches(queen._pop_request, queen._batch[], timestamptz) FROM PUBLIC;

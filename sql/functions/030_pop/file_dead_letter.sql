@@ -27,7 +27,7 @@ BEGIN
         v_error := v_error || ' (the message was already deleted, its payload is lost)';
     END IF;
     INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload, error,
-        retry_count, key, trace_id, producer_sub)
+        retry_count, key, trace_id, producer_sub, headers)
     VALUES (
         p_partition_id, p_group, p_offset,
         CASE WHEN v_payload IS NULL THEN '00000000-0000-0000-0000-000000000000'
@@ -36,6 +36,7 @@ BEGIN
                  CASE WHEN v_payload IS NOT NULL THEN queen._frame_id(r_seg.id_base,
                      p_offset - r_seg.base_offset)::text END,
                  p_transaction_id),
-        v_payload, v_error, p_retry_count, r_seg.keys[v_pos], r_seg.trace_ids[v_pos], r_seg.producer_subs[v_pos]);
+        v_payload, v_error, p_retry_count, r_seg.keys[v_pos], r_seg.trace_ids[v_pos], r_seg.producer_subs[v_pos],
+        r_seg.headers[v_pos]);
 END $$;
 REVOKE ALL ON FUNCTION queen._file_dead_letter(uuid, text, bigint, text, text, integer) FROM PUBLIC;

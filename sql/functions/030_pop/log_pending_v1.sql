@@ -35,23 +35,30 @@ BEGIN
     LEFT JOIN LATERAL (
         SELECT * FROM queen.consumer_watermarks x WHERE x.queue_id = q.id AND x.consumer_group = w.grp OFFSET 0
     ) m ON true
+    -- maxConcurrency does not apply to pops with autoAck, so it is not checked here.
+    CROSS JOIN LATERAL (
+        SELECT CASE WHEN q.has_controls THEN queen._seconds_until_allowed(q.id, w.grp, false, false) > 0 END AS held
+        OFFSET 0
+    ) c
     WHERE (
         SELECT true FROM (
             (SELECT o.* FROM queen._group_partitions(w.grp) o
              WHERE o.queue_id = q.id AND o.name COLLATE "C" BETWEEN w.part AND w.part ORDER BY o.name COLLATE "C")
             UNION ALL
             (SELECT o.* FROM queen._group_partitions(w.grp) o
-             WHERE w.part IS NULL AND o.queue_id = q.id
+             WHERE w.part IS NULL AND c.held IS NOT TRUE AND o.queue_id = q.id
                AND o.last_write_at >= queen._watermark_bound(m.last_empty_scan_at)
              ORDER BY o.last_write_at DESC)
             UNION ALL
             SELECT o.* FROM unnest(m.held) u (id)
             CROSS JOIN LATERAL (SELECT * FROM queen._group_partitions(w.grp) x WHERE x.id = u.id OFFSET 0) o
-            WHERE w.part IS NULL
+            WHERE w.part IS NULL AND c.held IS NOT TRUE
             OFFSET 0
         ) s
         WHERE CASE WHEN s.head_offset > coalesce(s.committed, -1) AND s.head_offset >= s.log_start
-                    AND coalesce(s.blocked_until <= clock_timestamp(), true) THEN
+                    AND coalesce(s.blocked_until <= clock_timestamp(), true)
+                    -- Even a paused group pops a named partition once, in order to start there.
+                    AND (c.held IS NOT TRUE OR s.committed IS NULL) THEN
             queen._is_due(q.window_buffer, q.delayed_processing, s.id, s.log_start, s.committed) END
         LIMIT 1)
     ORDER BY w.ord;

@@ -25,7 +25,8 @@ DECLARE
 BEGIN
     IF r_pop.conflates IS NOT NULL THEN
         PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group);
-        RETURN QUERY SELECT r_pop.queue_id, r_pop.conflates, r_pop.min_pop_wait_time;
+        RETURN QUERY SELECT r_pop.queue_id, r_pop.conflates, r_pop.min_pop_wait_time,
+            r_pop.has_controls AND queen._has_controls(r_pop.queue_id, r_pop.consumer_group);
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.log_subscribe_v1(text, text, text, text, boolean, integer, uuid) IS

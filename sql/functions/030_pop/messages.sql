@@ -29,33 +29,35 @@ CREATE OR REPLACE FUNCTION queen._messages(
     p_payloads text[],
     p_transaction_ids text[],
     p_keys text[],
-    p_offsets bigint[]
-) RETURNS TABLE (id uuid, transaction_id text, at bigint, payload json, key text)
+    p_offsets bigint[],
+    p_headers text[]
+) RETURNS TABLE (id uuid, transaction_id text, at bigint, payload json, key text, headers jsonb)
 LANGUAGE sql IMMUTABLE AS $$
     SELECT coalesce(p_message_ids[m.at - p_segment_base + 1], m.id::uuid), coalesce(m.transaction_id, m.id), m.at,
-           m.payload, m.key
+           m.payload, m.key, m.headers::jsonb
     FROM (
-        SELECT u.payload, u.transaction_id, u.key, coalesce(u.kept, u.counted) AS at,
+        SELECT u.payload, u.transaction_id, u.key, u.headers, coalesce(u.kept, u.counted) AS at,
                (SELECT left(p_id_base::text, 31))
                    || lpad(to_hex(coalesce(u.kept, u.counted) - p_segment_base), 5, '0') AS id
         FROM (
             SELECT unnest(queen._as_json_array(p_payloads)) AS payload, unnest(p_transaction_ids) AS transaction_id,
-                   unnest(p_keys) AS key, unnest(p_offsets) AS kept,
+                   unnest(p_keys) AS key, unnest(p_headers) AS headers, unnest(p_offsets) AS kept,
                    generate_series(p_first_offset, p_first_offset + cardinality(p_payloads) - 1) AS counted
         ) u
         OFFSET 0 -- computes each id once
     ) m
 $$;
-REVOKE ALL ON FUNCTION queen._messages(uuid, uuid[], bigint, bigint, text[], text[], text[], bigint[]) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._messages(uuid, uuid[], bigint, bigint, text[], text[], text[], bigint[], text[])
+    FROM PUBLIC;
 
 -- Returns the messages of a pop, and sends a NOTICE about those that were deleted unread. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._popped_messages(p_slices queen.slice_row[]) RETURNS SETOF queen.popped_message
+CREATE OR REPLACE FUNCTION queen._popped_messages(p_slices queen.slice_row[]) RETURNS SETOF queen.popped_message_v2
 LANGUAGE sql STABLE AS $$
     SELECT m.id, m.transaction_id, s.partition, s.partition_id, m.at, m.payload, m.key, s.created_at, s.lease_id,
-           s.lease_expires_at, s.delivery_attempt
+           s.lease_expires_at, s.delivery_attempt, m.headers
     FROM unnest(p_slices) s
     CROSS JOIN LATERAL queen._messages(s.id_base, s.message_ids, s.segment_base, s.first_offset, s.payloads,
-        s.transaction_ids, s.keys, s.offsets) m
+        s.transaction_ids, s.keys, s.offsets, s.headers) m
     WHERE s.skipped IS NULL OR queen._report_skipped(s.partition, s.skipped)
 $$;
 REVOKE ALL ON FUNCTION queen._popped_messages(queen.slice_row[]) FROM PUBLIC;

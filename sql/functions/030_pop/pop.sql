@@ -2,7 +2,7 @@
  * Delivers to a group from the given partitions in order, or from any ready partitions if p_ids is NULL. For
  * p_listed_at, see _scan_list. The request must have passed _load_queue.
  *
- * Locks:     as _touch_group, _search and _choose_batches. Never waits.
+ * Locks:     as _touch_group, _search, _choose_batches and _deliver_within_limits. Waits only as _lock_bucket.
  */
 CREATE OR REPLACE FUNCTION queen._pop(r_pop queen._pop_request, p_ids uuid[], p_listed_at timestamptz[] DEFAULT NULL)
 RETURNS queen.slice_row[]
@@ -16,13 +16,21 @@ BEGIN
     END IF;
     PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group,
         CASE WHEN r_pop.auto_ack IS NOT TRUE THEN r_pop.lease_seconds END);
-    IF p_ids IS NULL THEN
+    IF r_pop.has_controls THEN
+        r_pop := queen._load_controls(r_pop);
+    END IF;
+    IF r_pop.max_messages = 0 THEN
+        -- A group without a registration starts where it first meets a partition, even if it is paused.
+        PERFORM queen._choose_batches(r_pop, queen._scan_list(r_pop, p_ids)) WHERE r_pop.conflates IS NULL;
+        RETURN NULL;
+    ELSIF p_ids IS NULL THEN
         v_slices := (queen._search(r_pop)).slices;
     ELSE
         -- If no batch was readable, _deliver has moved the cursors past them.
         LOOP
             v_batches := (queen._choose_batches(r_pop, queen._scan_list(r_pop, p_ids, p_listed_at))).batches;
-            v_slices := queen._deliver(r_pop, v_batches);
+            v_slices := CASE WHEN r_pop.has_controls THEN queen._deliver_within_limits(r_pop, v_batches)
+                ELSE queen._deliver(r_pop, v_batches) END;
             EXIT WHEN v_slices IS NOT NULL OR v_batches IS NULL;
         END LOOP;
     END IF;

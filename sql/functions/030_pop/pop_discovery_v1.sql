@@ -1,4 +1,4 @@
--- Calls _pop_labelled and returns one row per message.
+-- Calls pop_discovery_v2 and leaves out the headers.
 CREATE OR REPLACE FUNCTION queen.pop_discovery_v1(
     p_namespace text DEFAULT NULL,
     p_task text DEFAULT NULL,
@@ -14,23 +14,15 @@ CREATE OR REPLACE FUNCTION queen.pop_discovery_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET enable_sort = off
-SET jit = off
 AS $$
-DECLARE
-    v_timeout text := queen._limit_lock_wait();
-    v_slices queen.slice_row[] := (queen._pop_labelled(
-        queen._new_pop(NULL, p_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack, p_subscription_mode,
-            p_subscription_from),
-        p_namespace, p_task, p_conflation, NULL)).slices;
 BEGIN
-    RETURN QUERY SELECT * FROM queen._popped_messages(v_slices);
-    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN QUERY
+    SELECT r.id, r.transaction_id, r.partition, r.partition_id, r."offset", r.payload, r.key, r.created_at, r.lease_id,
+           r.lease_expires_at, r.delivery_attempt
+    FROM queen.pop_discovery_v2(p_namespace, p_task, p_batch, p_group, p_lease_seconds, p_auto_ack, p_max_partitions,
+        p_subscription_mode, p_subscription_from, p_conflation) r;
 END $$;
 COMMENT ON FUNCTION queen.pop_discovery_v1(text, text, integer, text, integer, boolean, integer, text, text, boolean) IS
-'Leases the next messages of all queues with a namespace, a task or both. Acknowledge them with ack_lease_v1 or '
-'ack_v1 before the lease expires, or they are redelivered.';
+'Like pop_discovery_v2, without the headers.';
 REVOKE ALL ON FUNCTION queen.pop_discovery_v1(text, text, integer, text, integer, boolean, integer, text, text, boolean)
     FROM PUBLIC;

@@ -64,6 +64,10 @@ BEGIN
             INTO r_queue.lease_id, r_queue.batch, r_queue.max_partitions
             FROM unnest(slices) s;
         END IF;
+        IF r_queue.has_controls THEN
+            r_queue := queen._load_controls(r_queue);
+            CONTINUE WHEN r_queue.max_messages = 0;
+        END IF;
         r_found := queen._search(r_queue);
         slices := slices || r_found.slices;
         EXIT WHEN r_found.is_full AND slices IS NOT NULL;

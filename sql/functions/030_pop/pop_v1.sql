@@ -2,7 +2,7 @@
  * Leases messages in the caller's transaction and returns one row for each. If the transaction rolls back, so does the
  * lease. A caller that polls passes the time since its first call as p_waited_ms.
  *
- * Locks, isolation, bounds and errors are those of log_pop_v1.
+ * Locks, isolation, bounds and errors are those of log_pop_v2.
  */
 CREATE OR REPLACE FUNCTION queen.pop_v1(
     p_queue text,
@@ -33,7 +33,10 @@ DECLARE
         p_queue, p_partition IS NOT NULL, p_conflation, p_waited_ms);
     v_slices queen.slice_row[] := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
 BEGIN
-    RETURN QUERY SELECT * FROM queen._popped_messages(v_slices);
+    RETURN QUERY
+    SELECT r.id, r.transaction_id, r.partition, r.partition_id, r."offset", r.payload, r.key, r.created_at, r.lease_id,
+           r.lease_expires_at, r.delivery_attempt
+    FROM queen._popped_messages(v_slices) r;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.pop_v1(text, integer, text, text, integer, boolean, integer, text, text, boolean, integer) IS

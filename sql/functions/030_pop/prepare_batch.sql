@@ -1,7 +1,7 @@
 /*
  * Determines a batch of up to p_messages when it is not simply the offsets after the cursor: the group has no cursor
- * yet, retention or compaction has removed messages, the queue has maxDeliveries or a delay, or the group conflates.
- * In the result, messages is NULL or 0 if there is nothing to deliver.
+ * yet, retention or compaction has removed messages, some are for one group only, the queue has maxDeliveries or a
+ * delay, or the group conflates. In the result, messages is NULL or 0 if there is nothing to deliver.
  *
  * Locks:     the caller holds the cursor if there is one; otherwise as _create_cursor.
  */
@@ -30,6 +30,9 @@ BEGIN
         END IF;
     END IF;
     r_batch.first_offset := greatest(r_batch.committed + 1, r_batch.log_start);
+    IF r_batch.compacted THEN
+        r_batch := queen._skip_other_groups(r_pop, r_batch);
+    END IF;
     r_batch.isolated := r_cursor.isolated_to >= r_batch.first_offset;
     p_messages := CASE WHEN r_batch.isolated THEN 1 ELSE p_messages END;
 
@@ -37,12 +40,13 @@ BEGIN
         r_batch.last_offset := r_batch.head_offset;
         PERFORM queen._skip_unreadable(r_pop, r_batch);
     ELSIF r_pop.conflates THEN
-        r_batch.last_offset := queen._latest_offset(r_batch.partition_id, r_batch.first_offset, v_visible);
+        r_batch.last_offset := queen._latest_offset(r_batch.partition_id, r_batch.first_offset, v_visible,
+            r_pop.consumer_group);
         r_batch.first_offset := r_batch.last_offset;
         r_batch.messages := num_nonnulls(r_batch.last_offset);
     ELSIF r_batch.compacted OR v_visible IS NOT NULL THEN
         SELECT min(m.at), max(m.at), count(*) INTO r_batch.first_offset, r_batch.last_offset, r_batch.messages
-        FROM queen._message_offsets(r_batch.partition_id, r_batch.first_offset, p_messages) m
+        FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset, p_messages) m
         WHERE (m.created_at > v_visible) IS NOT TRUE;
     ELSE
         r_batch.messages := greatest(least(r_batch.head_offset - r_batch.first_offset + 1, p_messages), 0);

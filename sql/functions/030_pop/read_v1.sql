@@ -1,10 +1,4 @@
-/*
- * Reads messages of one partition without writing anything.
- *
- * Bounds:    p_max_rows messages, at most 10,000.
- * Raises:    QN404 for an unknown queue or partition, or QN503 if a standby cannot tell; QN400 if p_max_rows is
- *            below 1.
- */
+-- Calls read_v2 and leaves out the headers.
 CREATE OR REPLACE FUNCTION queen.read_v1(
     p_queue text,
     p_partition text DEFAULT 'Default',
@@ -14,70 +8,14 @@ CREATE OR REPLACE FUNCTION queen.read_v1(
 ) RETURNS SETOF queen.popped_message
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
 AS $$
-DECLARE
-    r_head queen.partition_head;
-    v_from bigint;
-    v_max integer := least(p_max_rows, 10000);
 BEGIN
-    IF coalesce(v_max, 0) < 1 THEN
-        PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
-    END IF;
-    SELECT h.* INTO r_head
-    FROM queen.queues q
-    JOIN queen.partition_head h ON h.queue_id = q.id AND h.name = p_partition
-    WHERE q.tenant_id = queen._current_tenant() AND q.name = p_queue AND q.deleted_at IS NULL;
-    IF r_head.id IS NULL THEN
-        IF queen._may_exist_elsewhere(queen._current_tenant(), p_queue, p_partition) THEN
-            PERFORM queen._raise('QN503', 'the partition has not reached this standby, or does not exist');
-        END IF;
-        PERFORM queen._raise('QN404', 'Queue or partition not found', 'p_queue');
-    END IF;
-    v_from := coalesce(p_from_offset,
-        CASE WHEN p_since IS NOT NULL THEN queen._seed_cursor(r_head.id, 'timestamp', p_since) + 1
-             WHEN r_head.removed_frames > 0 THEN queen._last_from(r_head.id, r_head.log_start, v_max)
-             ELSE r_head.head_offset - v_max + 1 END);
-    v_from := greatest(v_from, r_head.log_start);
     RETURN QUERY
-    SELECT m.id, m.transaction_id, r_head.name, r_head.id, m.at, m.payload, m.key, s.created_at,
-           ''::text, NULL::timestamptz, 0
-    FROM queen.log_segments s
-    CROSS JOIN LATERAL queen._messages(s.id_base, s.message_ids, s.base_offset, s.base_offset, s.payloads,
-        s.transaction_ids, s.keys, s.offsets) m
-    WHERE s.partition_id = r_head.id
-      AND s.base_offset >= greatest(r_head.log_start, v_from - 1000)
-      AND s.end_offset >= v_from
-      AND m.at >= v_from
-    ORDER BY s.base_offset, m.at
-    LIMIT v_max;
+    SELECT r.id, r.transaction_id, r.partition, r.partition_id, r."offset", r.payload, r.key, r.created_at, r.lease_id,
+           r.lease_expires_at, r.delivery_attempt
+    FROM queen.read_v2(p_queue, p_partition, p_from_offset, p_max_rows, p_since) r;
 END $$;
 COMMENT ON FUNCTION queen.read_v1(text, text, bigint, integer, timestamptz) IS
-'Reads messages of a partition from an offset or a time, or the last ones if neither is given. Takes no lease and '
-'moves no cursor.';
+'Like read_v2, without the headers.';
 REVOKE ALL ON FUNCTION queen.read_v1(text, text, bigint, integer, timestamptz) FROM PUBLIC;
-
--- Returns the offset where the last p_count messages of a compacted partition start.
-CREATE OR REPLACE FUNCTION queen._last_from(
-    p_partition_id uuid,
-    p_log_start bigint,
-    p_count integer
-) RETURNS bigint
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    r_seg queen.log_segments;
-    v_left integer := p_count;
-BEGIN
-    -- A loop, so that it can stop when it has enough.
-    FOR r_seg IN
-        SELECT s.* FROM queen.log_segments s
-        WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start AND s.frames > 0
-        ORDER BY s.base_offset DESC
-    LOOP
-        IF r_seg.frames >= v_left THEN
-            RETURN coalesce(r_seg.offsets[r_seg.frames - v_left + 1], r_seg.end_offset - v_left + 1);
-        END IF;
-        v_left := v_left - r_seg.frames;
-    END LOOP;
-    RETURN p_log_start;
-END $$;
-REVOKE ALL ON FUNCTION queen._last_from(uuid, bigint, integer) FROM PUBLIC;

@@ -29,7 +29,8 @@ LANGUAGE sql STABLE AS $$
                SELECT s.end_offset FROM queen.log_segments s
                WHERE s.partition_id = p.id AND s.base_offset >= greatest(p.last_offset + 1, p.log_start)
                ORDER BY s.base_offset DESC LIMIT 1), p.last_offset) END,
-           p.removed_frames > 0, c.committed, c.claimed_at, c.leased, c.blocked_until,
+           p.removed_frames > 0 OR p.restricted_to > coalesce(c.committed, -1),
+           c.committed, c.claimed_at, c.leased, c.blocked_until,
            nullif(CASE WHEN c.committed IS NULL THEN p.xmax ELSE c.locker END, '0')
     FROM queen.log_partitions p
     LEFT JOIN LATERAL (

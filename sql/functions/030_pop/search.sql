@@ -6,7 +6,7 @@
  * therefore served within 2P pops. When a round has nothing left, the pop starts the next one, which covers all
  * partitions.
  *
- * Locks:     as _round_position, _choose_batches and _save_round_position. Never waits.
+ * Locks:     as _round_position, _choose_batches, _deliver_within_limits and _save_round_position.
  */
 CREATE OR REPLACE FUNCTION queen._search(r_pop queen._pop_request, OUT slices queen.slice_row[], OUT is_full boolean)
 LANGUAGE plpgsql VOLATILE AS $$
@@ -39,17 +39,22 @@ BEGIN
     IF v_batches IS NOT NULL AND (r_pop.random_order OR queen._rolled_back(v_batches[1].previous_locker)) THEN
         r_chosen := queen._choose_batches(r_pop,
             queen._scan_list(r_pop, queen._shuffled_partitions(r_pop, v_batches[1].partition_id)));
-        slices := queen._deliver(r_pop, r_chosen.batches);
+        slices := nullif(queen._deliver_within_limits(r_pop, r_chosen.batches), '{}');
         is_full := r_chosen.is_full;
         RETURN;
     END IF;
-    slices := queen._deliver(r_pop, v_batches);
-    IF slices IS NULL AND v_batches IS NOT NULL THEN
+    slices := CASE WHEN r_pop.has_controls THEN queen._deliver_within_limits(r_pop, v_batches)
+        ELSE queen._deliver(r_pop, v_batches) END;
+    IF cardinality(slices) = 0 THEN
+        slices := NULL;
+        is_full := false;
+        RETURN;
+    ELSIF slices IS NULL AND v_batches IS NOT NULL THEN
         SELECT s.slices, s.is_full INTO slices, is_full FROM queen._search(r_pop) s; -- the batches were unreadable
         RETURN;
     END IF;
 
-    -- The size limit may have ended the pop before its last batch.
+    -- The size limit or the group's limits may have ended the pop before its last batch.
     FOR i IN REVERSE coalesce(cardinality(v_batches), 0)..1 LOOP
         r_last := v_batches[i];
         EXIT WHEN r_last.partition_id = slices[cardinality(slices)].partition_id;

@@ -1,15 +1,40 @@
 -- Moves a cursor past a batch that has no readable message, so that the partition does not stay ready forever. Either
--- retention has deleted the messages, which the next delivery reports, or they were removed by hand. The caller holds
--- the cursor.
+-- retention has deleted the messages, which the next delivery reports, or they are for another group only, or they were
+-- removed by hand. The caller holds the cursor.
 CREATE OR REPLACE FUNCTION queen._skip_unreadable(r_pop queen._pop_request, r_batch queen._batch) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_log_start bigint := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = r_batch.partition_id);
     v_upto bigint := greatest(r_batch.last_offset, v_log_start - 1, (
-        SELECT o.at - 1 FROM queen._message_offsets(r_batch.partition_id, r_batch.last_offset + 1, 1) o));
+        SELECT o.at - 1 FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group,
+            r_batch.last_offset + 1, 1) o));
 BEGIN
     UPDATE queen.log_consumers c
     SET committed = v_upto, skipped = nullif(coalesce(c.skipped, 0) + greatest(v_log_start - c.committed - 1, 0), 0)
     WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_pop.consumer_group AND c.committed < v_upto;
 END $$;
 REVOKE ALL ON FUNCTION queen._skip_unreadable(queen._pop_request, queen._batch) FROM PUBLIC;
+
+-- Moves a cursor past the messages for other groups with which a batch would begin, and returns the adjusted batch.
+CREATE OR REPLACE FUNCTION queen._skip_other_groups(r_pop queen._pop_request, r_batch queen._batch) RETURNS queen._batch
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF (SELECT s.only_group <> r_pop.consumer_group FROM queen.log_segments s
+        WHERE s.partition_id = r_batch.partition_id AND s.base_offset >= (
+            SELECT max(x.base_offset) FROM queen.log_segments x
+            WHERE x.partition_id = r_batch.partition_id AND x.base_offset <= r_batch.first_offset)
+          AND s.frames > 0 AND queen._last_offset(s) >= r_batch.first_offset
+        ORDER BY s.base_offset LIMIT 1) IS NOT TRUE THEN
+        RETURN r_batch;
+    END IF;
+    r_batch.last_offset := coalesce((
+        SELECT o.at - 1
+        FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset, 1) o
+    ), r_batch.head_offset);
+    PERFORM queen._skip_unreadable(r_pop, r_batch);
+    SELECT c.ctid, c.committed, c.skipped, c.committed + 1
+    INTO r_batch.cursor_tid, r_batch.committed, r_batch.skipped, r_batch.first_offset
+    FROM queen.log_consumers c WHERE c.partition_id = r_batch.partition_id AND c.consumer_group = r_pop.consumer_group;
+    RETURN r_batch;
+END $$;
+REVOKE ALL ON FUNCTION queen._skip_other_groups(queen._pop_request, queen._batch) FROM PUBLIC;

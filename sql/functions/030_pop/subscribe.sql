@@ -5,12 +5,13 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_lease_time integer;
 BEGIN
-    SELECT q.id, q.lease_time, q.delayed_processing, q.window_buffer, q.min_pop_wait_time, q.max_deliveries, (
+    SELECT q.id, q.lease_time, q.delayed_processing, q.window_buffer, q.min_pop_wait_time, q.max_deliveries,
+           q.has_controls, (
                SELECT m.conflation FROM queen.consumer_groups_metadata m
                WHERE m.tenant_id = q.tenant_id AND m.consumer_group = r_pop.consumer_group AND m.queue_id = q.id
                  AND m.partition_name = '' AND m.namespace = '' AND m.task = '')
     INTO r_pop.queue_id, v_lease_time, r_pop.delay_seconds, r_pop.window_seconds, r_pop.min_pop_wait_time,
-        r_pop.max_deliveries, r_pop.conflates
+        r_pop.max_deliveries, r_pop.has_controls, r_pop.conflates
     FROM queen.queues q
     WHERE q.tenant_id = r_pop.tenant_id AND q.name = p_queue AND q.deleted_at IS NULL;
     r_pop.lease_seconds := queen._lease_seconds(r_pop.lease_seconds, v_lease_time);

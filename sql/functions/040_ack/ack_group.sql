@@ -65,12 +65,17 @@ BEGIN
     r_decision := queen._ack_decision(r_cur, r_resolved.at, p_statuses,
         0 <= ANY (p_retry_after_ms || p_default_retry_after_ms));
     v_status := p_statuses[r_decision.poison_item];
+    IF v_status IN ('failed', 'dlq') THEN
+        v_error := coalesce(nullif(p_errors[r_decision.poison_item], ''),
+            (SELECT e.t FROM unnest(p_errors) WITH ORDINALITY e (t, ord) WHERE e.t <> '' ORDER BY e.ord LIMIT 1));
+    END IF;
     IF r_decision.dead_lettered THEN
         PERFORM queen._file_dead_letter(p_partition_id, p_group, r_decision.poison, p_ids[r_decision.poison_item],
-            coalesce(nullif(p_errors[r_decision.poison_item], ''),
-                (SELECT e.t FROM unnest(p_errors) WITH ORDINALITY e (t, ord) WHERE e.t <> '' ORDER BY e.ord LIMIT 1)),
-            r_cur.batch_retry_count);
+            v_error, r_cur.batch_retry_count);
     END IF;
+    r_cur := queen._note_failure(r_cur, r_decision.finished, r_decision.poison, CASE v_status
+        WHEN 'failed' THEN coalesce(v_error, 'the consumer reported a failure without an error text')
+        WHEN 'retry' THEN nullif(p_errors[r_decision.poison_item], '') END);
     IF r_decision.cursor > r_cur.committed OR r_decision.released THEN
         UPDATE queen.log_consumers c
         SET committed = greatest(c.committed, r_decision.cursor),
@@ -86,7 +91,8 @@ BEGIN
                 + interval '1 ms' * nullif(coalesce(nullif(p_retry_after_ms[r_decision.poison_item], -1),
                     nullif(r_decision.backoff_ms, 0), greatest(p_default_retry_after_ms[r_decision.poison_item], 0)), 0)
                 END,
-            batch_retry_count = r_decision.retries,
+            batch_retry_count = r_decision.retries, last_error = r_cur.last_error,
+            last_error_offset = r_cur.last_error_offset, last_error_at = r_cur.last_error_at,
             attempt_offset = CASE WHEN NOT r_decision.finished THEN c.attempt_offset END,
             attempt_count = CASE WHEN r_decision.finished THEN 0
                 WHEN v_status = 'unstarted' AND r_decision.cursor < c.attempt_offset THEN c.attempt_count - 1
@@ -134,3 +140,22 @@ LANGUAGE sql VOLATILE AS $$
     END
 $$;
 REVOKE ALL ON FUNCTION queen._lease_error(queen.log_consumers, text, boolean) FROM PUBLIC;
+
+-- Returns a cursor with its last error set to p_error if that is given, or cleared if the batch is finished. Every
+-- later update copies the row, so only the first 1000 characters are kept.
+CREATE OR REPLACE FUNCTION queen._note_failure(
+    r_cur queen.log_consumers,
+    p_finished boolean,
+    p_offset bigint,
+    p_error text
+) RETURNS queen.log_consumers
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF p_finished OR p_error IS NOT NULL THEN
+        r_cur.last_error := CASE WHEN NOT p_finished THEN left(p_error, 1000) END;
+        r_cur.last_error_offset := CASE WHEN NOT p_finished THEN p_offset END;
+        r_cur.last_error_at := CASE WHEN NOT p_finished THEN clock_timestamp() END;
+    END IF;
+    RETURN r_cur;
+END $$;
+REVOKE ALL ON FUNCTION queen._note_failure(queen.log_consumers, boolean, bigint, text) FROM PUBLIC;

@@ -36,17 +36,21 @@ $$;
 REVOKE ALL ON FUNCTION queen._span_hashes(uuid, bigint, bigint) FROM PUBLIC;
 
 -- Returns every hash and offset of a leased batch, from the sidecar or, where that is purged, from the segments.
--- Without a lease it covers 1000 sidecar rows above the cursor. gone marks frames removed by compaction.
+-- Without a lease it covers 1000 sidecar rows above the cursor. gone marks frames removed by compaction, and
+-- those that p_group does not receive.
 CREATE OR REPLACE FUNCTION queen._span_occurrences(
     p_partition_id uuid,
     p_committed bigint,
-    p_batch_end bigint
+    p_batch_end bigint,
+    p_group text DEFAULT NULL
 ) RETURNS TABLE (hash bigint, at bigint, gone boolean)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_seed bigint := queen._id_seed(p_partition_id);
     v_first bigint;
-    v_gaps boolean := (SELECT p.removed_frames > 0 FROM queen.log_partitions p WHERE p.id = p_partition_id);
+    v_gaps boolean := (
+        SELECT p.removed_frames > 0 OR p.restricted_to > p_committed FROM queen.log_partitions p
+        WHERE p.id = p_partition_id);
 BEGIN
     v_first := (
         SELECT c.base_offset FROM queen.log_txns c
@@ -56,8 +60,8 @@ BEGIN
     SELECT o.h, t.base_offset + o.ord - 1, coalesce(t.base_offset + o.ord - 1 <> ALL (t.kept), false)
     FROM (
         SELECT x.base_offset, x.hashes, CASE WHEN v_gaps THEN (
-                   SELECT s.offsets FROM queen.log_segments s WHERE s.partition_id = x.partition_id
-                       AND s.base_offset = x.base_offset) END AS kept
+                   SELECT CASE WHEN s.only_group <> p_group THEN '{}' ELSE s.offsets END FROM queen.log_segments s
+                   WHERE s.partition_id = x.partition_id AND s.base_offset = x.base_offset) END AS kept
         FROM queen.log_txns x
         WHERE x.partition_id = p_partition_id
           AND x.base_offset >= coalesce(v_first, p_committed + 1)
@@ -73,7 +77,7 @@ BEGIN
     END IF;
     RETURN QUERY
     SELECT hashtextextended(coalesce(f.txn, queen._frame_id(s.id_base, f.off - s.base_offset)::text) COLLATE "C",
-        v_seed), f.off, false
+        v_seed), f.off, (s.only_group <> p_group) IS TRUE
     FROM queen.log_segments s
     CROSS JOIN LATERAL (
         SELECT u.txn, coalesce(u.off, s.base_offset + u.ord - 1) AS off
@@ -89,4 +93,4 @@ BEGIN
       AND NOT EXISTS (SELECT FROM queen.log_txns t WHERE t.partition_id = s.partition_id
       AND t.base_offset = s.base_offset);
 END $$;
-REVOKE ALL ON FUNCTION queen._span_occurrences(uuid, bigint, bigint) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._span_occurrences(uuid, bigint, bigint, text) FROM PUBLIC;

@@ -56,6 +56,9 @@ BEGIN
         DELETE FROM queen.consumer_groups_metadata m
         WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
           AND (m.queue_id = ANY (v_queue_ids) OR (p_queue IS NULL AND m.queue_id IS NULL));
+        PERFORM queen._delete_controls(ARRAY(
+            SELECT q.id FROM queen.queues q
+            WHERE q.tenant_id = v_tenant AND q.has_controls AND (p_queue IS NULL OR q.name = p_queue)), p_group);
     ELSE
         -- Mode new relies on the cursors created at registration. Without them, only the registration time separates
         -- old messages from new ones.
@@ -90,9 +93,9 @@ BEGIN
         'success', true, 'consumerGroup', p_group, 'deletedPartitions', v_count, 'metadataDeleted', v_delete_metadata);
 END $$;
 COMMENT ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid) IS
-'Deletes a consumer group from one queue or from all queues. Its next pop starts as a new group. If p_delete_metadata '
-'is false, only the cursors are deleted and the group restarts from its stored subscription. Deleting an unknown '
-'group is not an error.';
+'Deletes a consumer group from one queue or from all queues. Its next pop starts as a new group, without a '
+'pause or limits. If p_delete_metadata is false, only the cursors are deleted and the group restarts from its stored '
+'subscription. Deleting an unknown group is not an error.';
 REVOKE ALL ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid) FROM PUBLIC;
 
 /*

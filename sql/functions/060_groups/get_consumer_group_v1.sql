@@ -19,6 +19,7 @@ BEGIN
     RETURN (
         SELECT coalesce(json_object_agg(d.queue, json_build_object(
             'conflation', queen._conflates(d.queue_id, p_group),
+            'controls', queen._controls_if_any(d.queue_id, p_group),
             'partitions', d.partitions) ORDER BY d.queue COLLATE "C"), '{}')
         FROM (
             SELECT s.queue_id, s.queue, json_agg(json_build_object(
@@ -29,15 +30,21 @@ BEGIN
                 'offsetLag', s.lag,
                 'timeLagSeconds', queen._age_seconds(s.oldest_at),
                 'leaseActive', coalesce(s.worker_id IS NOT NULL AND s.lease_expires_at > clock_timestamp(), false),
-                'stuckOffset', k.attempt_offset,
-                'stuckDeliveries', k.attempt_count)
+                'stuckOffset', CASE WHEN k.stuck THEN k.attempt_offset END,
+                'stuckDeliveries', CASE WHEN k.stuck THEN k.attempt_count END,
+                'lastError', k.last_error)
                 ORDER BY s.partition COLLATE "C") AS partitions
             FROM queen._group_lag(v_tenant, p_group) s
             LEFT JOIN LATERAL (
-                SELECT c.attempt_offset, c.attempt_count FROM queen.log_consumers c
+                SELECT c.attempt_offset, c.attempt_count, queen._last_error(c, d.done) AS last_error,
+                    queen._is_stuck(c.attempt_count, c.attempt_offset, d.done) AS stuck
+                FROM queen.log_consumers c
+                CROSS JOIN LATERAL (
+                    SELECT greatest(c.committed, p.log_start - 1) AS done
+                    FROM queen.log_partitions p WHERE p.id = c.partition_id
+                ) d
                 WHERE s.lag > 0 AND c.partition_id = s.partition_id AND c.consumer_group = p_group
-                  AND queen._is_stuck(c.attempt_count, c.attempt_offset, greatest(c.committed,
-                      (SELECT p.log_start - 1 FROM queen.log_partitions p WHERE p.id = c.partition_id)))
+                  AND (c.attempt_count > 1 OR c.last_error IS NOT NULL)
                 OFFSET 0 -- one key lookup per lagging partition
             ) k ON true
             WHERE s.has_cursor

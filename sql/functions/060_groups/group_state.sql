@@ -1,7 +1,7 @@
 /*
  * Defines the state of a consumer group on a queue, from its counts at time p_at. The views, the routes, the doctor,
- * the command line and the console all show this value. The first state that applies is returned, and rank is its place
- * in the list, so the worst state has the lowest rank. needs_attention makes the doctor report the group.
+ * the command line and the console all show this value. The first state that applies is returned. The state that is
+ * most urgent has the lowest rank. needs_attention makes the doctor report the group.
  *
  * To add a state, add a row here and to the table in docs/monitoring.md. Returns one row, and is inlined.
  */
@@ -9,14 +9,21 @@ CREATE OR REPLACE FUNCTION queen._group_state(r_group queen.group_stats, p_at ti
 RETURNS TABLE (state text, rank integer, needs_attention boolean)
 LANGUAGE sql STABLE AS $$
     SELECT s.state, s.rank, s.needs_attention
-    FROM (VALUES
-        (1, 'stuck', true, r_group.stuck_partitions > 0),
-        (2, 'lagging', true, queen._lag_seconds(r_group.oldest_pending_at, p_at) > 300),
-        (3, 'behind', false, r_group.lag > 0),
-        (4, 'up_to_date', false, true)
-    ) s (rank, state, needs_attention, applies)
+    FROM (
+        SELECT CASE WHEN queen._has_controls(r_group.queue_id, r_group.consumer_group)
+            THEN queen._restriction(r_group.queue_id, r_group.consumer_group) END AS restriction
+        OFFSET 0
+    ) r
+    CROSS JOIN LATERAL (VALUES
+        (1, 3, 'paused', false, r.restriction = 'paused'),
+        (2, 4, 'limited', false, r.restriction = 'limited' AND r_group.lag > 0),
+        (3, 1, 'stuck', true, r_group.stuck_partitions > 0),
+        (4, 2, 'lagging', true, queen._lag_seconds(r_group.oldest_pending_at, p_at) > 300),
+        (5, 5, 'behind', false, r_group.lag > 0),
+        (6, 6, 'up_to_date', false, true)
+    ) s (precedence, rank, state, needs_attention, applies)
     WHERE s.applies
-    ORDER BY s.rank
+    ORDER BY s.precedence
     LIMIT 1
 $$;
 REVOKE ALL ON FUNCTION queen._group_state(queen.group_stats, timestamptz) FROM PUBLIC;

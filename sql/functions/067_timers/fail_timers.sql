@@ -37,9 +37,9 @@ BEGIN
             DELETE FROM queen.log_timers t WHERE t.ctid = ANY (v_exhausted) RETURNING t.*
         )
         INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload, error,
-            retry_count, producer_sub)
+            retry_count, producer_sub, headers)
         SELECT v_partition, '__timer__', -1, d.message_id, d.transaction_id, d.payload, d.last_error, d.attempts,
-               d.producer_sub
+               d.producer_sub, d.headers
         FROM dead d
         ORDER BY d.message_id;
     EXCEPTION WHEN OTHERS THEN

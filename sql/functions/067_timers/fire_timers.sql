@@ -24,7 +24,8 @@ BEGIN
     FROM (
         SELECT d.id, sum(d.bytes) OVER (ROWS UNBOUNDED PRECEDING) <= greatest(d.bytes, 8388608) AS fits
         FROM (
-            SELECT t.ctid AS id, octet_length(t.payload) AS bytes FROM queen.log_timers t
+            SELECT t.ctid AS id, octet_length(t.payload) + coalesce(octet_length(t.headers), 0) AS bytes
+            FROM queen.log_timers t
             WHERE t.tenant_id = p_tenant_id AND t.fire_at <= p_now
             ORDER BY t.fire_at, t.message_id
             LIMIT p_limit

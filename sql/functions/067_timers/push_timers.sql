@@ -14,16 +14,21 @@ DECLARE
     v_rows queen.push_row[];
 BEGIN
     WITH due AS (
-        SELECT t.ctid AS id, t.queue, t.partition, t.message_id, t.transaction_id, t.payload, t.producer_sub,
+        SELECT t.ctid AS id, t.queue, t.message_id, t.transaction_id, t.payload, t.producer_sub, t.headers,
+               coalesce(CASE WHEN t.partition = 'Default' THEN (
+                   SELECT queen._spread_name(queen._spread_number(t.transaction_id, q.spread_partitions))
+                   FROM queen._named_queue(p_tenant_id, t.queue) q WHERE q.spread_partitions > 0) END,
+                   t.partition) AS partition,
                CASE WHEN t.encrypted THEN queen._are_envelopes(ARRAY[t.payload]) ELSE false END AS sealed
         FROM queen.log_timers t
         WHERE t.ctid = ANY (p_timers)
-        ORDER BY t.queue, t.partition, sealed, t.message_id
+        ORDER BY t.queue, partition, sealed, t.message_id
     )
     SELECT * INTO r
     FROM (
         SELECT array_agg(d.id) AS timers, array_agg(d.payload) AS payloads, array_agg(d.transaction_id) AS ids,
-               array_agg(d.message_id) AS message_ids, array_agg(d.producer_sub) AS subs
+               array_agg(d.message_id) AS message_ids, array_agg(d.producer_sub) AS subs,
+               array_agg(d.headers) AS headers
         FROM due d
     ) items, (
         -- A NULL in sealed lets envelopes into a queue that is no longer encrypted. Servers still decrypt them.
@@ -35,7 +40,7 @@ BEGIN
         ) g
     ) groups;
     v_rows := queen._push_groups(r.queues, r.partitions, r.counts, r.payloads, r.ids, NULL, NULL, p_skip_locked,
-        p_tenant_id, NULL, queen._unless_all_null(r.subs), r.sealed, r.message_ids);
+        p_tenant_id, NULL, queen._unless_all_null(r.subs), r.sealed, r.message_ids, queen._unless_all_null(r.headers));
     v_ends := queen._running_sums(r.counts);
     RETURN QUERY
     SELECT r.timers[coalesce(v_ends[u.grp], 0) + 1 : v_ends[u.grp + 1]], u.status,

@@ -1,11 +1,4 @@
-/*
- * Schedules one message in the caller's transaction. The timer key defaults to a random UUID, and the transaction id to
- * the message id.
- *
- * Locks:     the timer row; waits at most 5 s, or the caller's lock_timeout if that is shorter.
- * Isolation: any; above READ COMMITTED, a concurrent change of the timer causes 40001.
- * Raises:    QN400; QN409 for an encrypted queue; 55P03.
- */
+-- Calls schedule_v2 without headers.
 CREATE OR REPLACE FUNCTION queen.schedule_v1(
     p_queue text,
     p_payload json,
@@ -17,26 +10,10 @@ CREATE OR REPLACE FUNCTION queen.schedule_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
 AS $$
-DECLARE
-    v_timeout text := queen._limit_lock_wait();
-    r queen.log_timers;
 BEGIN
-    r.tenant_id := queen._current_tenant();
-    IF (SELECT q.encryption_enabled FROM queen._named_queue(r.tenant_id, p_queue) q) THEN
-        PERFORM queen._raise('QN409', 'the queue is encrypted: schedule its messages over HTTP');
-    END IF;
-    r.queue := p_queue;
-    r.timer_key := coalesce(p_timer_key, gen_random_uuid()::text);
-    r.partition := p_partition;
-    r.transaction_id := p_transaction_id;
-    r.payload := p_payload::text;
-    r.deliver_at := p_deliver_at;
-    RETURN NEXT queen._store_timer(r, nextval('queen.log_timers_id_seq'));
-    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN QUERY SELECT * FROM queen.schedule_v2(p_queue, p_payload, p_deliver_at, p_timer_key, p_partition,
+        p_transaction_id);
 END $$;
 COMMENT ON FUNCTION queen.schedule_v1(text, json, timestamptz, text, text, text) IS
 'Schedules a message to be pushed at p_deliver_at, replacing any timer of the queue with the same key. The timer '

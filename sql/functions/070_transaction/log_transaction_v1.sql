@@ -34,7 +34,8 @@ CREATE OR REPLACE FUNCTION queen.log_transaction_v1(
     p_lock_timeout_ms integer DEFAULT NULL,
     p_tenant_id uuid DEFAULT NULL,
     p_sealed boolean[] DEFAULT NULL,
-    p_producer_sub text DEFAULT NULL
+    p_producer_sub text DEFAULT NULL,
+    p_headers text[] DEFAULT NULL
 ) RETURNS SETOF queen.transaction_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -46,12 +47,13 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_foreign integer;
     v_hidden boolean;
+    r_targets queen._spread_groups;
 BEGIN
     PERFORM queen._require_read_committed();
     IF coalesce(cardinality(p_queues), 0) + coalesce(cardinality(p_payloads), 0)
         + coalesce(cardinality(p_counts), 0) > 0 THEN
         PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
-            NULL, p_nonces, p_sealed);
+            NULL, p_nonces, p_sealed, p_headers);
     END IF;
     IF NOT queen._is_list(p_required_leases) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_required_leases');
@@ -61,14 +63,15 @@ BEGIN
     IF p_lock_timeout_ms IS NOT NULL THEN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true);
     END IF;
-    PERFORM queen._lock_transaction(p_queues, p_partitions,
+    r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, p_nonces);
+    PERFORM queen._lock_transaction(r_targets.queues, r_targets.partitions,
         ARRAY(SELECT u FROM unnest(p_ack_partition_ids) u WHERE queen._owns_partition(v_tenant, u)), v_tenant);
     IF cardinality(p_queues) > 0 THEN
         RETURN QUERY SELECT * FROM queen._transaction_pushes(
-            queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces, false,
-                v_tenant, p_trace_ids,
+            queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, r_targets.call_nonces,
+                false, v_tenant, p_trace_ids,
                 CASE WHEN p_producer_sub IS NOT NULL
-                    THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed),
+                    THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed, p_headers),
             p_counts);
     END IF;
     -- Check ownership after the pushes, so that another tenant's partition and a missing one fail at the same point.
@@ -88,9 +91,10 @@ BEGIN
         p_ack_transaction_ids, p_ack_statuses, p_ack_errors, p_required_leases, p_require_lease);
 END $$;
 COMMENT ON FUNCTION queen.log_transaction_v1(text[], text[], integer[], text[], text[], uuid[], text[], text[],
-    integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text) IS
+    integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text,
+    text[]) IS
 'Atomically pushes and acknowledges messages across any queues, partitions and groups. Arguments are grouped as in '
 'log_push_v1 and log_ack_v1. Returns one row per push or ack item. If it raises an error, nothing has changed.';
 REVOKE ALL ON FUNCTION queen.log_transaction_v1(text[], text[], integer[], text[], text[], uuid[], text[], text[],
-    integer[], text[], text[], text[],
-    text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text) FROM PUBLIC;
+    integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text,
+    text[]) FROM PUBLIC;

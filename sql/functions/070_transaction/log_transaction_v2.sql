@@ -30,7 +30,8 @@ CREATE OR REPLACE FUNCTION queen.log_transaction_v2(
     p_producer_sub text DEFAULT NULL,
     p_kv jsonb DEFAULT NULL,
     p_kv_limits jsonb DEFAULT NULL,
-    p_timers json DEFAULT NULL
+    p_timers json DEFAULT NULL,
+    p_headers text[] DEFAULT NULL
 ) RETURNS SETOF queen.transaction_result_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -53,12 +54,12 @@ BEGIN
     FROM queen.log_transaction_v1(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_ack_partition_ids,
         p_ack_groups, p_ack_lease_ids, p_ack_counts, p_ack_transaction_ids, p_ack_statuses, p_ack_errors,
         p_required_leases, p_require_lease, p_keys, p_trace_ids, p_nonces, p_lock_timeout_ms, p_tenant_id, p_sealed,
-        p_producer_sub) t;
+        p_producer_sub, p_headers) t;
 END $$;
 COMMENT ON FUNCTION queen.log_transaction_v2(text[], text[], integer[], text[], text[], uuid[], text[], text[],
     integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text, jsonb,
-    jsonb, json) IS
+    jsonb, json, text[]) IS
 'Like log_transaction_v1, with key-value and timer operations in the same transaction.';
 REVOKE ALL ON FUNCTION queen.log_transaction_v2(text[], text[], integer[], text[], text[], uuid[], text[], text[],
     integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text, jsonb,
-    jsonb, json) FROM PUBLIC;
+    jsonb, json, text[]) FROM PUBLIC;

@@ -22,7 +22,8 @@ BEGIN
     -- A duplicate within this call points at an offset that the call stored. A lower offset existed before.
     SELECT v_starts[r.grp + 1] + u.item AS item INTO r_bad
     FROM (
-        SELECT x.*, min(x.base_offset) FILTER (WHERE x.status = 'queued') OVER (PARTITION BY x.grp) AS first_stored
+        SELECT x.*, min(x.base_offset) FILTER (WHERE x.status = 'queued') OVER (PARTITION BY x.grp, x.partition_id)
+            AS first_stored
         FROM unnest(p_rows) x
     ) r
     CROSS JOIN LATERAL unnest(r.items, r.item_offsets) u (item, off)

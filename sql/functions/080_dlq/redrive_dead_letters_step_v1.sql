@@ -23,7 +23,8 @@ CREATE OR REPLACE FUNCTION queen.redrive_dead_letters_step_v1(
     p_dry_run boolean DEFAULT false,
     p_tenant_id uuid DEFAULT NULL,
     p_signature text DEFAULT NULL,
-    p_transaction_id text DEFAULT NULL
+    p_transaction_id text DEFAULT NULL,
+    p_only_group boolean DEFAULT false
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -62,7 +63,7 @@ BEGIN
     LOOP
         v_rows := v_rows || ARRAY(SELECT r FROM queen._redrive_partition(v_partition_id,
             ARRAY(SELECT u.id FROM unnest(v_ids, v_partition_ids) WITH ORDINALITY u (id, partition_id, ord)
-                WHERE u.partition_id = v_partition_id ORDER BY u.ord), p_dry_run) r);
+                WHERE u.partition_id = v_partition_id ORDER BY u.ord), p_dry_run, p_only_group) r);
     END LOOP;
     -- Return failed_at as selected above even if the row has since been deleted, because the caller continues from
     -- it.
@@ -72,13 +73,13 @@ BEGIN
     FROM unnest(v_ids, v_times) WITH ORDINALITY u (id, at, ord) JOIN unnest(v_rows) r ON r.dlq_id = u.id ORDER BY u.ord;
 END $$;
 COMMENT ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer,
-    timestamptz, uuid, boolean, uuid, text, text) IS
+    timestamptz, uuid, boolean, uuid, text, text, boolean) IS
 'Moves a batch of matching dead letters back to their partitions, oldest first, and returns one result for each. To '
 'continue, pass the last row''s failed_at and dlq_id as p_after_failed_at and p_after_id until no rows are returned. '
 'Set p_to to the start time of the run, so that messages that fail again are not moved again. p_dry_run only reports '
-'what would move.';
+'what would move. With p_only_group, each message goes only to the group that failed.';
 REVOKE ALL ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer,
-    timestamptz, uuid, boolean, uuid, text, text) FROM PUBLIC;
+    timestamptz, uuid, boolean, uuid, text, text, boolean) FROM PUBLIC;
 
 /*
  * Replays the dead letters of one partition, or predicts the results in a dry run.
@@ -90,7 +91,8 @@ REVOKE ALL ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, time
 CREATE OR REPLACE FUNCTION queen._redrive_partition(
     p_partition_id uuid,
     p_ids uuid[],
-    p_dry_run boolean
+    p_dry_run boolean,
+    p_only_group boolean
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -104,7 +106,7 @@ BEGIN
         SELECT q.* INTO r_queue FROM queen.queues q WHERE q.id = r_part.queue_id AND q.deleted_at IS NULL;
         IF FOUND THEN
             RETURN QUERY SELECT * FROM queen._replay_dead_letters(r_part, r_queue.name, r_queue.dedup_window_seconds,
-                r_queue.encryption_enabled, p_ids, true);
+                r_queue.encryption_enabled, p_ids, true, NULL, p_only_group);
             RETURN;
         END IF;
     END IF;
@@ -117,7 +119,8 @@ BEGIN
     FROM unnest(p_ids) WITH ORDINALITY u (id, ord)
     LEFT JOIN LATERAL (
         SELECT l.id, q.name AS queue, p.name AS partition, l.consumer_group, l.transaction_id, l.failed_at,
-               queen._replay_error(l.payload, q.encryption_enabled) AS replay_error
+               coalesce(queen._replay_error(l.payload, q.encryption_enabled),
+                   queen._only_group_error(p.id, queen._only_group(l, p_only_group))) AS replay_error
         FROM queen.log_dlq l
         JOIN queen.log_partitions p ON p.id = l.partition_id
         JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
@@ -130,4 +133,4 @@ BEGIN
     ) v
     ORDER BY u.ord;
 END $$;
-REVOKE ALL ON FUNCTION queen._redrive_partition(uuid, uuid[], boolean) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._redrive_partition(uuid, uuid[], boolean, boolean) FROM PUBLIC;

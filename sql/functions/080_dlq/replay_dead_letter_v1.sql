@@ -16,7 +16,8 @@ CREATE OR REPLACE FUNCTION queen.replay_dead_letter_v1(
     p_queue text DEFAULT NULL,
     p_partition text DEFAULT NULL,
     p_tenant_id uuid DEFAULT NULL,
-    p_sealed_payload text DEFAULT NULL
+    p_sealed_payload text DEFAULT NULL,
+    p_only_group boolean DEFAULT false
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -43,7 +44,7 @@ BEGIN
     END IF;
     IF r_part.id IS NOT NULL THEN
         RETURN QUERY SELECT * FROM queen._replay_dead_letters(r_part, r_to.queue, r_to.win, r_to.encrypted, ARRAY[p_id],
-            false, p_sealed_payload);
+            false, p_sealed_payload, p_only_group);
         v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN;
     ELSIF r_from.id IS NOT NULL AND (p_queue IS NOT NULL OR p_partition IS NOT NULL) THEN
@@ -60,11 +61,12 @@ BEGIN
     RETURN NEXT r_out;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
-COMMENT ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text) IS
+COMMENT ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text, boolean) IS
 'Atomically moves a dead letter to the end of its partition, or to another queue or partition. It becomes a new '
-'message with transaction id dlq:<id> and is delivered to every group. If it cannot be stored, the dead letter is '
-'kept. Repeating a successful call returns the result gone.';
-REVOKE ALL ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text) FROM PUBLIC;
+'message with transaction id dlq:<id> and the header regent-original-transaction-id. Every group receives it, or with '
+'p_only_group only the one that failed. If it cannot be stored, the dead letter is kept. '
+'Repeating a successful call returns the result gone.';
+REVOKE ALL ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text, boolean) FROM PUBLIC;
 
 /*
  * Returns the destination partition of a replay and its queue's options. The default is the source partition. A named

@@ -1,8 +1,8 @@
 /*
  * Appends dead letters to one partition with transaction ids dlq:<id>, and deletes exactly those that were stored.
- * Keys, trace ids, producers and encryption envelopes are preserved. In an encrypted queue, p_sealed_payload replaces
- * a plaintext payload. Results follow the order of p_ids; a row that was moved or deleted concurrently is reported as
- * gone.
+ * Keys, headers, trace ids, producers and encryption envelopes are preserved. In an encrypted queue, p_sealed_payload
+ * replaces a plaintext payload. Results follow the order of p_ids; a row that was moved or deleted concurrently is
+ * reported as gone.
  *
  * Locks:     the caller must have locked the partition row in an earlier statement. Then the dead letters, last in
  *            the lock order, FOR UPDATE in id order; with p_skip_locked, a locked row is reported as busy.
@@ -16,16 +16,13 @@ CREATE OR REPLACE FUNCTION queen._replay_dead_letters(
     p_encrypted boolean,
     p_ids uuid[],
     p_skip_locked boolean,
-    p_sealed_payload text DEFAULT NULL
+    p_sealed_payload text,
+    p_only_group boolean
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_held uuid[];
-    v_replayable uuid[];
-    v_payloads text[];
-    v_keys text[];
-    v_traces text[];
-    v_subs text[];
+    v_encrypted boolean := p_encrypted AND p_sealed_payload IS NULL;
     r_out queen.replay_row;
     r_pushed record;
 BEGIN
@@ -34,21 +31,21 @@ BEGIN
     ELSE
         v_held := ARRAY(SELECT d.id FROM queen.log_dlq d WHERE d.id = ANY (p_ids) ORDER BY d.id FOR UPDATE);
     END IF;
-    SELECT array_agg(d.id ORDER BY u.ord),
-           array_agg(CASE WHEN p_encrypted AND p_sealed_payload IS NOT NULL
-               AND NOT queen._are_envelopes(ARRAY[d.payload])
-                          THEN p_sealed_payload ELSE d.payload END ORDER BY u.ord),
-           array_agg(d.key ORDER BY u.ord), array_agg(d.trace_id::text ORDER BY u.ord),
-           array_agg(d.producer_sub ORDER BY u.ord)
-    INTO v_replayable, v_payloads, v_keys, v_traces, v_subs
-    FROM unnest(p_ids) WITH ORDINALITY u (id, ord)
-    JOIN queen.log_dlq d ON d.id = u.id
-    WHERE d.id = ANY (v_held) AND queen._replay_error(d.payload, p_encrypted AND p_sealed_payload IS NULL) IS NULL;
     SELECT array_agg(s.id) AS ids, array_agg(s.status) AS statuses, array_agg(s.message_id) AS message_ids,
         array_agg(s.at) AS offsets
     INTO r_pushed
-    FROM queen._push_dead_letters(r_part, p_window, v_replayable, v_payloads, v_keys, v_traces, v_subs) s;
-
+    FROM (
+        SELECT g.only_group, array_agg(d.id ORDER BY u.ord) AS ids
+        FROM unnest(p_ids) WITH ORDINALITY u (id, ord)
+        JOIN queen.log_dlq d ON d.id = u.id
+        CROSS JOIN LATERAL queen._only_group(d, p_only_group) g (only_group)
+        WHERE d.id = ANY (v_held) AND queen._replay_error(d.payload, v_encrypted) IS NULL
+          AND queen._only_group_error(r_part.id, g.only_group) IS NULL
+        GROUP BY g.only_group
+        ORDER BY min(u.ord)
+    ) b
+    CROSS JOIN LATERAL queen._push_dead_letters(r_part.id, p_window, b.ids, b.only_group,
+        CASE WHEN p_encrypted THEN p_sealed_payload END) s;
     -- A loop, because results keep the input order and each outcome is handled differently.
     FOR r_out IN
         SELECT u.id, CASE WHEN s.status = 'queued' THEN 'moved' WHEN s.status IS NOT NULL THEN s.status
@@ -67,9 +64,11 @@ BEGIN
         IF r_out.result = 'moved' THEN
             DELETE FROM queen.log_dlq d WHERE d.id = r_out.dlq_id;
         ELSIF r_out.result = 'failed' THEN
-            r_out.code := 'QN409';
-            r_out.error := (SELECT queen._replay_error(d.payload, p_encrypted AND p_sealed_payload IS NULL)
-                FROM queen.log_dlq d WHERE d.id = r_out.dlq_id);
+            SELECT CASE WHEN e.error IS NULL THEN 'QN409' ELSE 'QN400' END,
+                   coalesce(e.error, queen._replay_error(d.payload, v_encrypted))
+            INTO r_out.code, r_out.error
+            FROM queen.log_dlq d, queen._only_group_error(r_part.id, queen._only_group(d, p_only_group)) e (error)
+            WHERE d.id = r_out.dlq_id;
         ELSIF r_out.result = 'duplicate' THEN
             r_out.error := 'the partition already has a message with this transactionId; the dead letter is kept';
         ELSIF r_out.result = 'busy' THEN
@@ -78,35 +77,43 @@ BEGIN
         RETURN NEXT r_out;
     END LOOP;
 END $$;
-REVOKE ALL ON FUNCTION queen._replay_dead_letters(queen.log_partitions, text, integer, boolean, uuid[], boolean, text)
-    FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._replay_dead_letters(queen.log_partitions, text, integer, boolean, uuid[], boolean, text,
+    boolean) FROM PUBLIC;
 
 /*
- * Pushes dead letter payloads through _append and returns one result for each.
+ * Pushes dead letters through _append, for all groups or only for p_only_group, and returns one result for each.
+ * p_sealed_payload, if given, replaces a plaintext payload.
  *
  * Isolation: READ COMMITTED.
  * Bounds:    the given rows.
  */
 CREATE OR REPLACE FUNCTION queen._push_dead_letters(
-    r_part queen.log_partitions,
+    p_partition_id uuid,
     p_window integer,
     p_ids uuid[],
-    p_payloads text[],
-    p_keys text[],
-    p_trace_ids text[],
-    p_producer_subs text[]
+    p_only_group text,
+    p_sealed_payload text
 ) RETURNS TABLE (id uuid, status text, message_id uuid, at bigint)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    r_items record;
     v_rows queen.push_row[];
 BEGIN
-    IF p_ids IS NULL THEN
-        RETURN;
-    END IF;
-    v_rows := queen._append(ARRAY[ROW(0, r_part.id, 1, cardinality(p_ids), p_window, NULL, NULL)::queen._push_group],
-        ARRAY(SELECT p.ctid FROM queen.log_partitions p WHERE p.id = r_part.id), p_payloads,
-        ARRAY(SELECT 'dlq:' || i FROM unnest(p_ids) WITH ORDINALITY u (i, ord) ORDER BY ord),
-        p_keys, p_trace_ids, p_producer_subs);
+    SELECT array_agg(CASE WHEN p_sealed_payload IS NOT NULL AND NOT queen._are_envelopes(ARRAY[d.payload])
+               THEN p_sealed_payload ELSE d.payload END ORDER BY u.ord) AS payloads,
+           array_agg('dlq:' || d.id ORDER BY u.ord) AS ids, array_agg(d.key ORDER BY u.ord) AS keys,
+           array_agg(d.trace_id::text ORDER BY u.ord) AS traces, array_agg(d.producer_sub ORDER BY u.ord) AS subs,
+           array_agg(queen._redrive_headers(d, p_only_group) ORDER BY u.ord) AS headers
+    INTO r_items
+    FROM unnest(p_ids) WITH ORDINALITY u (id, ord)
+    JOIN queen.log_dlq d ON d.id = u.id;
+    v_rows := queen._append(
+        ARRAY[ROW(0, p_partition_id, 1, cardinality(p_ids), p_window, NULL, NULL)::queen._push_group],
+        ARRAY(SELECT p.ctid FROM queen.log_partitions p WHERE p.id = p_partition_id), r_items.payloads, r_items.ids,
+        r_items.keys, r_items.traces, r_items.subs, NULL, r_items.headers);
+    PERFORM queen._restrict_to_group(p_partition_id, p_only_group, min(r.base_offset),
+        max(r.base_offset + r.frames - 1))
+    FROM unnest(v_rows) r WHERE r.status = 'queued';
     RETURN QUERY
     SELECT p_ids[coalesce(r.items[k + 1], r.first_item + k) + 1], r.status,
            CASE WHEN r.status = 'queued' THEN queen._frame_id(r.id_base, k) ELSE r.item_ids[k + 1] END,
@@ -114,8 +121,7 @@ BEGIN
     FROM unnest(v_rows) r
     CROSS JOIN LATERAL generate_series(0, coalesce(cardinality(r.items), r.frames) - 1) k;
 END $$;
-REVOKE ALL ON FUNCTION queen._push_dead_letters(queen.log_partitions, integer, uuid[], text[], text[], text[], text[])
-    FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._push_dead_letters(uuid, integer, uuid[], text, text) FROM PUBLIC;
 
 /*
  * Returns the reason why a dead letter's payload cannot be pushed to a queue, or NULL if it can.

@@ -9,7 +9,8 @@
 CREATE OR REPLACE FUNCTION queen.retry_message_v1(
     p_partition_id uuid,
     p_transaction_id text,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_only_group boolean DEFAULT false
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -24,10 +25,10 @@ BEGIN
     SELECT x INTO v_id FROM queen._dead_letter_ids(p_partition_id, p_transaction_id, v_tenant)
         WITH ORDINALITY u (x, ord) ORDER BY u.ord LIMIT 1;
     IF v_id IS NOT NULL THEN
-        RETURN QUERY SELECT r.* FROM queen.replay_dead_letter_v1(v_id, p_tenant_id => v_tenant) r
-            WHERE r.result <> 'gone';
+        RETURN QUERY SELECT r.* FROM queen.replay_dead_letter_v1(v_id, p_tenant_id => v_tenant,
+            p_only_group => p_only_group) r WHERE r.result <> 'gone';
     END IF;
 END $$;
-COMMENT ON FUNCTION queen.retry_message_v1(uuid, text, uuid) IS
+COMMENT ON FUNCTION queen.retry_message_v1(uuid, text, uuid, boolean) IS
 'Moves a message''s newest dead letter back to the end of its partition, or returns no row if it has none.';
-REVOKE ALL ON FUNCTION queen.retry_message_v1(uuid, text, uuid) FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen.retry_message_v1(uuid, text, uuid, boolean) FROM PUBLIC;

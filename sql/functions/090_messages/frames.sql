@@ -29,6 +29,7 @@ LANGUAGE sql STABLE AS $$
         'key', s.keys[m.pos],
         'traceId', s.trace_ids[m.pos],
         'producerSub', s.producer_subs[m.pos],
+        'headers', s.headers[m.pos]::json,
         'createdAt', queen._utc_ms(s.created_at),
         'payload', s.payloads[m.pos])
     FROM queen._segment_at(p_partition_id, p_offset) s

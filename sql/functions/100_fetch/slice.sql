@@ -27,6 +27,7 @@ BEGIN
         ELSE r_seg.payloads[v_lo : v_hi] END;
     r_slice.transaction_ids := r_seg.transaction_ids[v_lo : v_hi];
     r_slice.keys := r_seg.keys[v_lo : v_hi];
+    r_slice.headers := r_seg.headers[v_lo : v_hi];
     r_slice.offsets := r_seg.offsets[v_lo : v_hi];
     IF queen._is_damaged(r_slice.payloads, r_slice.offsets, v_hi - v_lo + 1) THEN
         RETURN queen._without_lost(r_slice);

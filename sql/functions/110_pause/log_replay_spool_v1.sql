@@ -23,7 +23,8 @@ CREATE OR REPLACE FUNCTION queen.log_replay_spool_v1(
     p_keys text[] DEFAULT NULL,
     p_tenant_id uuid DEFAULT NULL,
     p_sealed boolean[] DEFAULT NULL,
-    p_producer_subs text[] DEFAULT NULL
+    p_producer_subs text[] DEFAULT NULL,
+    p_headers text[] DEFAULT NULL
 ) RETURNS SETOF queen.spool_step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -51,7 +52,7 @@ BEGIN
     IF r_out.replayed THEN
         FOREACH r_row IN ARRAY coalesce(queen._push(p_queues, p_partitions, p_counts, p_payloads,
             p_transaction_ids, p_keys,
-            NULL, false, queen._tenant(p_tenant_id), NULL, p_producer_subs, p_sealed), '{}')
+            NULL, false, queen._tenant(p_tenant_id), NULL, p_producer_subs, p_sealed, p_headers), '{}')
         LOOP
             IF r_row.status = 'failed' THEN
                 PERFORM queen._raise(r_row.code, r_row.error);
@@ -70,7 +71,7 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_replay_spool_v1(uuid, bigint, bigint, bigint, text[], text[], integer[], text[], text[],
-    text[], uuid, boolean[], text[]) IS
+    text[], uuid, boolean[], text[], text[]) IS
 'Stores part of a server''s spool file exactly once, by recording the file position in the same transaction.';
 REVOKE ALL ON FUNCTION queen.log_replay_spool_v1(uuid, bigint, bigint, bigint, text[], text[], integer[], text[],
-    text[], text[], uuid, boolean[], text[]) FROM PUBLIC;
+    text[], text[], uuid, boolean[], text[], text[]) FROM PUBLIC;

@@ -58,7 +58,7 @@ COMMENT ON FUNCTION queen.log_retention_cutoffs_v1(uuid[], timestamptz) IS
 REVOKE ALL ON FUNCTION queen.log_retention_cutoffs_v1(uuid[], timestamptz) FROM PUBLIC;
 
 /*
- * Returns the groups of a queue that have been inactive since p_before and hold no active lease.
+ * Returns the groups of a queue that have been inactive since p_before, hold no active lease, and have no controls.
  *
  * Isolation: READ COMMITTED.
  * Bounds:    the groups of the queue; its cursors for a group whose last lease may not have ended.
@@ -73,7 +73,8 @@ LANGUAGE sql STABLE AS $$
     FROM (
         SELECT a.consumer_group, max(a.leased_until) AS leased_until FROM queen.group_activity a
         WHERE a.queue_id = p_queue_id
-        GROUP BY a.consumer_group HAVING max(a.last_active_at) < p_before
+        GROUP BY a.consumer_group
+        HAVING max(a.last_active_at) < p_before AND NOT queen._has_controls(p_queue_id, a.consumer_group)
     ) g
     WHERE g.leased_until <= p_now OR NOT EXISTS (
         SELECT FROM queen.log_partitions p

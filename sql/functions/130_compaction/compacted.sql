@@ -82,8 +82,8 @@ BEGIN
         CASE WHEN s.transaction_ids IS NOT NULL THEN queen._unless_all_null(f.txns) END, queen._unless_all_null(f.keys),
         CASE WHEN s.trace_ids IS NOT NULL THEN f.traces END,
         CASE WHEN s.producer_subs IS NOT NULL THEN queen._unless_all_null(f.subs) END,
-        coalesce(f.offsets, '{}'), f.buried, f.buried_at, f.tombstones, d.gone)::queen.compacted_segment
-            ORDER BY s.base_offset)
+        coalesce(f.offsets, '{}'), f.buried, f.buried_at, f.tombstones, d.gone,
+        queen._unless_all_null(f.headers))::queen.compacted_segment ORDER BY s.base_offset)
     INTO segments
     FROM unnest(v_bases) b (base)
     JOIN queen.log_segments s ON s.partition_id = r_at.partition_id AND s.base_offset = b.base
@@ -94,13 +94,14 @@ BEGIN
         SELECT count(*) AS slots, count(x.payload) AS whole,
                count(*) FILTER (WHERE x.kept)::integer AS frames,
                coalesce(sum(octet_length(x.payload) + coalesce(octet_length(x.txn), 0)
-                   + coalesce(octet_length(x.key), 0))
+                   + coalesce(octet_length(x.key), 0) + coalesce(octet_length(x.headers), 0))
                    FILTER (WHERE x.kept), 0)::bigint AS bytes,
                array_agg(x.payload) FILTER (WHERE x.kept) AS payloads,
                array_agg(x.txn) FILTER (WHERE x.kept) AS txns,
                array_agg(x.key) FILTER (WHERE x.kept) AS keys,
                array_agg(x.trace) FILTER (WHERE x.kept) AS traces,
                array_agg(x.sub) FILTER (WHERE x.kept) AS subs,
+               array_agg(x.headers) FILTER (WHERE x.kept) AS headers,
                array_agg(x.at) FILTER (WHERE x.kept) AS offsets,
                array_agg(x.key) FILTER (WHERE x.buried) AS buried,
                array_agg(x.at) FILTER (WHERE x.buried) AS buried_at,
@@ -114,9 +115,10 @@ BEGIN
                 SELECT g.*, queen._is_tombstone(g.payload) AS dead, d.gone IS NULL AS unsure,
                        d.gone IS NOT NULL AND get_bit(d.gone, (g.at - s.base_offset)::integer) = 1 AS gone
                 FROM (
-                    SELECT u.payload, u.txn, u.key, u.trace, u.sub, coalesce(u.off, s.base_offset + u.ord - 1) AS at
-                    FROM unnest(s.payloads, s.transaction_ids, s.keys, s.trace_ids, s.producer_subs, s.offsets)
-                        WITH ORDINALITY u (payload, txn, key, trace, sub, off, ord)
+                    SELECT u.payload, u.txn, u.key, u.trace, u.sub, u.headers,
+                           coalesce(u.off, s.base_offset + u.ord - 1) AS at
+                    FROM unnest(s.payloads, s.transaction_ids, s.keys, s.trace_ids, s.producer_subs, s.headers,
+                        s.offsets) WITH ORDINALITY u (payload, txn, key, trace, sub, headers, off, ord)
                 ) g
                 OFFSET 0
             ) f

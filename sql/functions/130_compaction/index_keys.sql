@@ -57,7 +57,8 @@ BEGIN
             FROM queen.log_segments s
             CROSS JOIN LATERAL unnest(s.keys, s.payloads, s.offsets) WITH ORDINALITY u (key, payload, off, ord)
             WHERE s.partition_id = p_partition_id AND s.base_offset >= v_from AND s.base_offset <= v_upto
-              AND s.keys IS NOT NULL
+              -- A message for one group must not supersede a value that other groups still need.
+              AND s.keys IS NOT NULL AND s.only_group IS NULL
               AND u.key IS NOT NULL
             OFFSET 0 -- evaluate here, to keep payloads out of the sort
         ) f

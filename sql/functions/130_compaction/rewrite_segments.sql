@@ -62,7 +62,8 @@ BEGIN
         v_done := queen._rewritable(p_partition_id, r_new.segments);
         UPDATE queen.log_segments s
         SET payloads = d.payloads, transaction_ids = d.transaction_ids, keys = d.keys, trace_ids = d.trace_ids,
-            producer_subs = d.producer_subs, offsets = d.offsets, frames = d.frames, bytes = d.bytes
+            producer_subs = d.producer_subs, headers = d.headers, offsets = d.offsets, frames = d.frames,
+            bytes = d.bytes
         FROM unnest(v_done) d
         WHERE s.partition_id = p_partition_id AND s.base_offset = d.base_offset AND d.frames < d.old_frames;
         PERFORM queen._account_removed(p_partition_id, v_done);

@@ -18,7 +18,8 @@ CREATE OR REPLACE FUNCTION queen.log_restore_v1(
     p_transaction_ids text[],
     p_keys text[],
     p_trace_ids text[],
-    p_producer_subs text[]
+    p_producer_subs text[],
+    p_headers text[] DEFAULT NULL
 ) RETURNS bigint
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -36,9 +37,14 @@ BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_queue, 'queue'), queen._check_name(p_source, 'p_source');
     PERFORM queen._check_push(v_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
-        p_producer_subs, NULL, NULL);
+        p_producer_subs, NULL, NULL, p_headers);
     PERFORM queen._check_items(p_transaction_ids, p_keys), queen._check_surrogates(p_payloads::json[]);
-    IF (p_from >= 0 AND p_to > p_from) IS NOT TRUE THEN
+    -- The limits of _headers_text do not apply, because Regent may have added headers.
+    IF EXISTS (
+        SELECT FROM unnest(p_headers::jsonb[]) h
+        WHERE jsonb_typeof(h) <> 'object' OR h @? 'strict $.* ? (@.type() != "string")') THEN
+        PERFORM queen._raise('QN400', 'headers must be an object of strings', 'headers');
+    ELSIF (p_from >= 0 AND p_to > p_from) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'p_to must be above p_from', 'p_to');
     END IF;
     PERFORM queen._ensure_queue(p_queue, v_tenant);
@@ -54,14 +60,14 @@ BEGIN
     IF cardinality(p_payloads) > 0 THEN
         PERFORM queen._raise('QN409', format('queue "%s" is encrypted, but the archive holds plaintext', p_queue))
         FROM unnest(queen._push_groups(v_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL,
-            false, v_tenant, p_trace_ids, p_producer_subs, NULL, p_message_ids => '{}')) r
+            false, v_tenant, p_trace_ids, p_producer_subs, NULL, p_message_ids => '{}', p_headers => p_headers)) r
         WHERE r.status = 'failed';
     END IF;
     UPDATE queen.sink_restores r SET position = p_to WHERE r.queue_id = v_queue_id AND r.source = p_source;
     RETURN p_to;
 END $$;
 COMMENT ON FUNCTION queen.log_restore_v1(text, text, bigint, bigint, text[], integer[], text[], text[], text[], text[],
-    text[]) IS
+    text[], text[]) IS
 'Stores a batch of archived messages exactly once and returns the restore''s position in their source.';
 REVOKE ALL ON FUNCTION queen.log_restore_v1(text, text, bigint, bigint, text[], integer[], text[], text[], text[],
-    text[], text[]) FROM PUBLIC;
+    text[], text[], text[]) FROM PUBLIC;

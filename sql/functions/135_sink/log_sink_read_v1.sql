@@ -1,11 +1,4 @@
-/*
- * Returns a page of a queue's segments stamped in [p_start, p_end), by partition name (bytewise) and offset, starting
- * at p_partition and p_offset. A missing queue has none.
- *
- * Isolation: any; STABLE, so a page is read from one snapshot.
- * Bounds:    p_max_bytes (at most 8 MiB) plus one segment. A partition that is searched counts as 500 bytes.
- * Raises:    QN403 unless the session may act for the default tenant.
- */
+-- Calls log_sink_read_v2 and leaves out the headers.
 CREATE OR REPLACE FUNCTION queen.log_sink_read_v1(
     p_queue text,
     p_start timestamptz,
@@ -17,60 +10,13 @@ CREATE OR REPLACE FUNCTION queen.log_sink_read_v1(
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
-SET enable_seqscan = off
-SET enable_bitmapscan = off
-SET jit = off
-SET enable_sort = off
 AS $$
-DECLARE
-    v_queue_id uuid := (SELECT q.id FROM queen._named_queue(queen._sink_tenant(), p_queue) q);
-    v_left bigint := least(greatest(p_max_bytes, 1), 8388608);
-    r_part record;
-    r_stop record;
-    r_next queen.sink_segment_row;
-    v_upto bigint;
 BEGIN
-    PERFORM queen._require_whole_server();
-    -- A loop, because the scan must stop as soon as the page is full.
-    FOR r_part IN
-        SELECT h.id, h.name, h.head_offset, h.head_cum, f.base_offset, f.created_at, f.cum_before
-        FROM queen.partition_head h
-        CROSS JOIN LATERAL queen._sink_first_segment(h.id,
-            greatest(h.log_start, CASE WHEN h.name = p_partition THEN p_offset END), h.head_offset, h.oldest_live_at,
-            p_start) f
-        WHERE h.queue_id = v_queue_id AND h.name >= p_partition AND h.last_write_at >= p_start - interval '2 seconds'
-        ORDER BY h.name
-    LOOP
-        v_upto := r_part.base_offset;
-        IF r_part.created_at < p_end THEN
-            -- The first segment that is outside the window or does not fit on the page.
-            SELECT s.base_offset, s.cum_bytes - s.orig_bytes AS cum_before INTO r_stop
-            FROM queen.log_segments s
-            WHERE s.partition_id = r_part.id AND s.base_offset > r_part.base_offset
-              AND (s.created_at >= p_end OR v_left <= queen._sink_weight(
-                  s.cum_bytes - s.orig_bytes - r_part.cum_before, s.base_offset - r_part.base_offset))
-            ORDER BY s.base_offset
-            LIMIT 1;
-            v_upto := coalesce(r_stop.base_offset, r_part.head_offset + 1);
-            v_left := v_left - queen._sink_weight(
-                coalesce(r_stop.cum_before, r_part.head_cum) - r_part.cum_before, v_upto - r_part.base_offset);
-            RETURN QUERY
-            SELECT r_part.name::text, s.base_offset, s.created_at, s.id_base, s.payloads, s.transaction_ids, s.keys,
-                   s.trace_ids::text[], s.producer_subs, s.offsets, s.message_ids
-            FROM queen.log_segments s
-            WHERE s.partition_id = r_part.id AND s.base_offset >= r_part.base_offset AND s.base_offset < v_upto
-              AND s.frames > 0
-            ORDER BY s.base_offset;
-        END IF;
-        IF v_left <= 0 THEN
-            r_next := ROW(r_part.name, v_upto, p_end, r_part.id, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
-            RETURN NEXT r_next;
-            RETURN;
-        END IF;
-        v_left := v_left - 500;
-    END LOOP;
+    RETURN QUERY
+    SELECT r.partition, r.base_offset, r.created_at, r.id_base, r.payloads, r.transaction_ids, r.keys, r.trace_ids,
+           r.producer_subs, r.offsets, r.message_ids
+    FROM queen.log_sink_read_v2(p_queue, p_start, p_end, p_partition, p_offset, p_max_bytes) r;
 END $$;
 COMMENT ON FUNCTION queen.log_sink_read_v1(text, timestamptz, timestamptz, text, bigint, integer) IS
-'Returns a page of the segments that a queue of the default tenant received in a time range, ordered by partition '
-'and offset.';
+'Like log_sink_read_v2, without the headers.';
 REVOKE ALL ON FUNCTION queen.log_sink_read_v1(text, timestamptz, timestamptz, text, bigint, integer) FROM PUBLIC;

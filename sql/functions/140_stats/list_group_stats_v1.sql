@@ -62,6 +62,7 @@ BEGIN
                     WHERE a.queue_id = g.queue_id AND a.consumer_group = g.consumer_group)),
                 'subscriptionMode', g.subscription_mode,
                 'groupState', CASE WHEN g.lag IS NOT NULL THEN g.state END,
+                'controls', queen._controls_if_any(g.queue_id, g.consumer_group),
                 'pending', coalesce(g.lag, 0),
                 'lagSeconds', queen._lag_seconds(g.oldest_pending_at, g.counted_at))
                 ORDER BY g.rank, g.consumer_group, g.queue),

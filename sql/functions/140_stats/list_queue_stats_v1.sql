@@ -63,6 +63,7 @@ BEGIN
                 'slowestGroup', CASE WHEN s.pending_messages > 0 THEN g.slowest[1] END,
                 'sizeBytes', s.size_bytes,
                 'lagSeconds', queen._lag_seconds(s.oldest_pending_at, s.last_computed_at),
+                'pausedAt', queen._utc_ms((q.queue).paused_at),
                 'heldBy', h.consumer_group,
                 'heldMessages', coalesce(h.messages, 0)) ORDER BY q.rank, q.name),
             array_agg(queen._page_cursor(p_sort, q.rank, q.name, '') ORDER BY q.rank, q.name),

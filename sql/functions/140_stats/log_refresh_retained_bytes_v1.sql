@@ -80,14 +80,17 @@ LANGUAGE sql STABLE AS $$
         SELECT p.queue_id, s.size
         FROM queen.log_partitions p
         JOIN (
-            SELECT x.partition_id, x.base_offset, pg_column_size(x.payloads) AS size FROM queen.log_segments x OFFSET 0
+            SELECT x.partition_id, x.base_offset,
+                   pg_column_size(x.payloads) + coalesce(pg_column_size(x.headers), 0) AS size
+            FROM queen.log_segments x OFFSET 0
         ) s ON s.partition_id = p.id AND s.base_offset >= p.log_start
         WHERE p_scan AND p.queue_id = ANY (p_queue_ids)
         UNION ALL
         SELECT p.queue_id, s.size
         FROM queen.log_partitions p
         CROSS JOIN LATERAL (
-            SELECT pg_column_size(x.payloads) AS size FROM queen.log_segments x
+            SELECT pg_column_size(x.payloads) + coalesce(pg_column_size(x.headers), 0) AS size
+            FROM queen.log_segments x
             WHERE x.partition_id = p.id AND x.base_offset >= p.log_start
             OFFSET 0
         ) s

@@ -14,7 +14,9 @@ LANGUAGE sql VOLATILE AS $$
         'stuck partition', 'warning',
         format('group %s on partition %s of %s', s.consumer_group, s.partition, queen._queue_label(s.queue)),
         format('the group is stuck: the message at offset %s was delivered %s times and blocks the messages after it. '
-            'Fix the consumer, or run %s', o.at, s.attempt_count, CASE
+            '%sFix the consumer, or run %s', o.at, s.attempt_count,
+            CASE WHEN s.last_error_offset > s.committed THEN 'Its last error was ' || to_json(s.last_error) || '. ' END,
+            CASE
                 WHEN NOT s.may_crash THEN 'the statement, which makes it a dead letter'
                 WHEN s.batch_expired THEN 'the statement, which dead-letters a message after three expired leases'
                 ELSE 'the statements: the first dead-letters a message after three expired leases, and the second '
@@ -33,14 +35,16 @@ LANGUAGE sql VOLATILE AS $$
         JOIN queen.queues q ON q.id = p.queue_id
         WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
           AND queen._is_stuck(c.attempt_count, c.attempt_offset, greatest(c.committed, p.log_start - 1))
+          AND queen._restriction(q.id, c.consumer_group) IS DISTINCT FROM 'paused'
         ORDER BY c.attempt_count DESC, c.partition_id, c.consumer_group
         LIMIT 100
     ) s
     CROSS JOIN LATERAL (
         SELECT CASE WHEN queen._conflates((s.queue).id, s.consumer_group) THEN s.attempt_end ELSE (
-            SELECT n.at FROM queen.partition_head h
-            CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, s.committed) n
-            WHERE h.id = s.partition_id) END AS at
+            SELECT n.at FROM queen.log_partitions p
+            CROSS JOIN LATERAL queen._message_offsets(p.id, s.consumer_group,
+                greatest(s.committed + 1, p.log_start), 1) n
+            WHERE p.id = s.partition_id) END AS at
     ) o
 $$;
 REVOKE ALL ON FUNCTION queen._doctor_deliveries(uuid) FROM PUBLIC;

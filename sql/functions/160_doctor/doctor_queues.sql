@@ -48,6 +48,7 @@ SET work_mem = '32MB' AS $$
         GROUP BY q.id, q.name, p.consumer_group
     ) g
     WHERE g.active_at < clock_timestamp() - p_stuck AND coalesce(g.leased_until < clock_timestamp(), true)
+      AND queen._restriction(g.id, g.consumer_group) IS NULL
       -- A group that has been idle for longer than groupIdleSeconds no longer delays retention.
       AND NOT (g.group_idle_seconds > 0
           AND queen._is_idle(g.id, g.consumer_group, clock_timestamp() - g.group_idle_seconds * interval '1 s', true))

@@ -46,6 +46,8 @@ BEGIN
         UNION ALL SELECT * FROM queen._doctor_groups(v_tenant, p_stuck_seconds * interval '1 s')
         UNION ALL SELECT * FROM queen._doctor_deliveries(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_group_states(v_tenant)
+        UNION ALL SELECT * FROM queen._doctor_controls(v_tenant)
+        UNION ALL SELECT * FROM queen._doctor_spread(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_timers(v_tenant, v_late)
         UNION ALL SELECT * FROM queen._doctor_retention(v_tenant, v_late)
         UNION ALL SELECT * FROM queen._doctor_sinks()

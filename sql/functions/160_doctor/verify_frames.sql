@@ -23,18 +23,19 @@ LANGUAGE sql STABLE AS $$
     ) k
     CROSS JOIN LATERAL (
         SELECT
-            coalesce(sum(octet_length(g.payload) + coalesce(octet_length(g.txn), 0) + coalesce(octet_length(g.key), 0)),
-                0) AS bytes,
+            coalesce(sum(octet_length(g.payload) + coalesce(octet_length(g.txn), 0) + coalesce(octet_length(g.key), 0)
+                + coalesce(octet_length(g.headers), 0)), 0) AS bytes,
             min(left(g.id, 64)) AS lo, max(left(g.id, 64)) AS hi, max(g.ord) AS frames,
             min(g.at) FILTER (WHERE g.hash IS DISTINCT FROM hashtextextended(g.id, v.seed)) AS bad_hash,
             bool_or(g.at NOT BETWEEN s.base_offset AND s.end_offset OR g.at <= g.before_at) AS bad_offsets
         FROM (SELECT ('x' || left(p.id::text, 8) || right(p.id::text, 8))::bit(64)::bigint AS seed) v
         CROSS JOIN LATERAL (
-            SELECT f.payload, f.txn, f.key, f.hash, f.ord, x.at, lag(x.at) OVER (ORDER BY f.ord) AS before_at,
+            SELECT f.payload, f.txn, f.key, f.headers, f.hash, f.ord, x.at,
+                lag(x.at) OVER (ORDER BY f.ord) AS before_at,
                 coalesce(f.txn,
                     left(s.id_base::text, 31) || lpad(to_hex(x.at - s.base_offset), 5, '0')) COLLATE "C" AS id
-            FROM unnest(s.payloads, s.transaction_ids, s.keys, s.offsets, k.hashes)
-                WITH ORDINALITY f (payload, txn, key, "offset", hash, ord)
+            FROM unnest(s.payloads, s.transaction_ids, s.keys, s.headers, s.offsets, k.hashes)
+                WITH ORDINALITY f (payload, txn, key, headers, "offset", hash, ord)
             CROSS JOIN LATERAL (SELECT coalesce(f."offset", s.base_offset + f.ord - 1) AS at) x
         ) g
     ) f
@@ -49,6 +50,9 @@ LANGUAGE sql STABLE AS $$
            OR cardinality(s.trace_ids) <> s.frames OR cardinality(s.producer_subs) <> s.frames
            OR cardinality(s.offsets) <> s.frames
            OR f.bad_offsets
+        UNION ALL
+        SELECT 'T-1 frames', NULL, format('%s frames, but %s headers', s.frames, cardinality(s.headers))
+        WHERE cardinality(s.headers) <> s.frames
         UNION ALL
         SELECT 'bytes', NULL, format('%s bytes, but its frames have %s', s.bytes, f.bytes)
         WHERE s.bytes <> f.bytes

@@ -30,7 +30,8 @@ CREATE OR REPLACE FUNCTION queen.log_stream_cycle_v1(
     p_ack_transaction_id text DEFAULT NULL,
     p_lock_timeout_ms integer DEFAULT NULL,
     p_tenant_id uuid DEFAULT NULL,
-    p_if_updated_at timestamptz[] DEFAULT NULL
+    p_if_updated_at timestamptz[] DEFAULT NULL,
+    p_headers text[] DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -42,6 +43,7 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_state_ops integer := coalesce(cardinality(p_state_keys), 0);
     v_pushes boolean := greatest(cardinality(p_queues), cardinality(p_counts), cardinality(p_payloads), 0) > 0;
+    r_targets queen._spread_groups;
     v_queue text;
     v_pushed json := '[]'::json;
     v_acked json;
@@ -58,19 +60,20 @@ BEGIN
         PERFORM queen._raise('QN400', 'ack.count must not be negative', 'ack.count');
     ELSIF v_pushes THEN
         PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL, NULL,
-            NULL, p_sealed);
+            NULL, p_sealed, p_headers);
     END IF;
     IF p_lock_timeout_ms > 0 THEN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true);
     END IF;
-    v_queue := queen._lock_stream_state(v_tenant, p_query_id, p_partition_id, p_queues, p_partitions);
+    r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, NULL);
+    v_queue := queen._lock_stream_state(v_tenant, p_query_id, p_partition_id, r_targets.queues, r_targets.partitions);
 
     IF v_pushes THEN
         v_pushed := queen._stream_push_results(p_queues, p_partitions,
-            queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL, false, v_tenant,
-                NULL,
+            queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, r_targets.call_nonces,
+                false, v_tenant, NULL,
                 CASE WHEN p_producer_sub IS NOT NULL
-                    THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed));
+                    THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed, p_headers));
     END IF;
     IF p_lease_id IS NOT NULL THEN
         v_acked := queen._stream_ack(p_partition_id, coalesce(p_consumer_group, '__QUEUE_MODE__'), p_lease_id,
@@ -91,12 +94,13 @@ BEGIN
         'push_results', v_pushed, 'ack_result', v_acked);
 END $$;
 COMMENT ON FUNCTION queen.log_stream_cycle_v1(uuid, uuid, text[], json[], text[], text[], integer[], text[], text[],
-    text[], boolean[], text, text, text, boolean, boolean, integer, text, integer, uuid, timestamptz[]) IS
+    text[], boolean[], text, text, text, boolean, boolean, integer, text, integer, uuid, timestamptz[], text[]) IS
 'Atomically changes stream state, pushes messages and acknowledges a leased batch. A NULL state value deletes its key. '
 'Messages are grouped as in log_push_v1, and duplicates are skipped. p_if_updated_at has a condition for each key, '
 'as in put_stream_state_v1.';
 REVOKE ALL ON FUNCTION queen.log_stream_cycle_v1(uuid, uuid, text[], json[], text[], text[], integer[], text[], text[],
-    text[], boolean[], text, text, text, boolean, boolean, integer, text, integer, uuid, timestamptz[]) FROM PUBLIC;
+    text[], boolean[], text, text, text, boolean, boolean, integer, text, integer, uuid, timestamptz[], text[])
+    FROM PUBLIC;
 
 -- Summarizes the pushes of a cycle, one element per group. Raises QN409 with detail p_sealed[g] if a group's
 -- encryption does not match its queue.

@@ -39,7 +39,7 @@ BEGIN
             FROM queen._span_occurrences(p_partition_id,
                 CASE WHEN r_cursor.lease_conflated THEN r_cursor.batch_end - 1
                     ELSE greatest(r_cursor.committed, r_cursor.attempt_offset - 1) END,
-                r_cursor.batch_end) o
+                r_cursor.batch_end, p_group) o
         ) m
         WHERE p_release OR coalesce(m.hash = v_hash, m.n <= p_count)
         ORDER BY CASE WHEN p_release THEN -m.n ELSE abs(m.n - p_count) END, m.at

@@ -29,10 +29,10 @@ COMMENT ON COLUMN queen.queue_status.lag_seconds IS 'Whole seconds since oldest_
 COMMENT ON COLUMN queen.queue_status.newest_message_at IS
 'Time when the newest retained message was stored; null if there is none.';
 COMMENT ON COLUMN queen.queue_status.size_bytes IS
-'Size of the retained messages as pushed: payloads, transaction ids and keys.';
+'Size of the retained messages as pushed: payloads, headers, transaction ids and keys.';
 COMMENT ON COLUMN queen.queue_status.retained_bytes IS
-'Stored size: the space that the payloads take, after compression and with a header per segment. As last measured; 0 '
-'before the first measurement.';
+'Stored size: the space that payloads and headers take, after compression and with an overhead per segment. As last '
+'measured; 0 before the first measurement.';
 COMMENT ON COLUMN queen.queue_status.ingested_per_second IS
 'Increase in messages per second between the last two statistics refreshes.';
 COMMENT ON COLUMN queen.queue_status.processed_per_second IS
@@ -64,7 +64,7 @@ COMMENT ON COLUMN queen.group_status.last_active_at IS
 COMMENT ON COLUMN queen.group_status.subscription_mode IS
 'Subscription mode: all, new or timestamp; null if the group is not registered.';
 COMMENT ON COLUMN queen.group_status.queue_id IS 'Id of the queue.';
-COMMENT ON COLUMN queen.group_status.group_state IS 'stuck, lagging, behind or up_to_date.';
+COMMENT ON COLUMN queen.group_status.group_state IS 'paused, limited, stuck, lagging, behind or up_to_date.';
 COMMENT ON COLUMN queen.group_status.pending IS
 'Messages that the group has not completed, including those in partitions that it has not read yet.';
 
@@ -92,7 +92,7 @@ COMMENT ON COLUMN queen.partition_status.lag_seconds IS
 COMMENT ON COLUMN queen.partition_status.newest_message_at IS
 'Time when the newest retained message was stored; null if there is none.';
 COMMENT ON COLUMN queen.partition_status.size_bytes IS
-'Size of the retained messages as pushed: payloads, transaction ids and keys.';
+'Size of the retained messages as pushed: payloads, headers, transaction ids and keys.';
 COMMENT ON COLUMN queen.partition_status.last_write_at IS
 'Time of the last push in whole seconds; can lag by up to one second.';
 COMMENT ON COLUMN queen.partition_status.settled IS
@@ -121,7 +121,7 @@ COMMENT ON COLUMN queen.retention_status.dead_letter_retention_seconds IS
 'Age at which dead letters are deleted; 0 keeps them indefinitely.';
 COMMENT ON COLUMN queen.retention_status.messages IS 'Number of retained messages.';
 COMMENT ON COLUMN queen.retention_status.size_bytes IS
-'Size of the retained messages as pushed: payloads, transaction ids and keys.';
+'Size of the retained messages as pushed: payloads, headers, transaction ids and keys.';
 COMMENT ON COLUMN queen.retention_status.oldest_message_at IS
 'Time when the oldest retained segment was stored; null if the queue is empty.';
 COMMENT ON COLUMN queen.retention_status.oldest_age_seconds IS

@@ -52,7 +52,7 @@ BEGIN
     WHERE s.partition_id = v_id AND (cardinality(s.payloads) <> s.frames OR cardinality(s.offsets) <> s.frames
         OR cardinality(s.keys) <> s.frames OR cardinality(s.transaction_ids) <> s.frames
         OR s.offsets <> ARRAY(SELECT DISTINCT o FROM unnest(s.offsets) o WHERE o BETWEEN s.base_offset AND s.end_offset ORDER BY o)
-        OR s.bytes <> octet_length(array_to_string(s.payloads || s.transaction_ids || s.keys, '')));
+        OR s.bytes <> octet_length(array_to_string(s.payloads || s.transaction_ids || s.keys || s.headers, '')));
     ASSERT v_bad IS NULL, 'damaged segments ' || v_bad;
     SELECT concat_ws(' ', h.head_offset, h.log_start, h.removed_frames, h.removed_bytes, x.frames, x.bytes) INTO v_bad
     FROM queen.partition_head h

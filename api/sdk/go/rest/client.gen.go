@@ -121,6 +121,8 @@ func (e ConfigureResponseStorage) Valid() bool {
 const (
 	Dead    ConsumerGroupState = "Dead"
 	Lagging ConsumerGroupState = "Lagging"
+	Limited ConsumerGroupState = "Limited"
+	Paused  ConsumerGroupState = "Paused"
 	Stable  ConsumerGroupState = "Stable"
 )
 
@@ -130,6 +132,10 @@ func (e ConsumerGroupState) Valid() bool {
 	case Dead:
 		return true
 	case Lagging:
+		return true
+	case Limited:
+		return true
+	case Paused:
 		return true
 	case Stable:
 		return true
@@ -771,10 +777,13 @@ type AckResult struct {
 
 // BrowsedMessage defines model for BrowsedMessage.
 type BrowsedMessage struct {
-	BusStatus BusStatus           `json:"busStatus"`
-	CreatedAt time.Time           `json:"createdAt"`
-	Data      json.RawMessage     `json:"data"`
-	ID        *openapi_types.UUID `json:"id"`
+	BusStatus BusStatus       `json:"busStatus"`
+	CreatedAt time.Time       `json:"createdAt"`
+	Data      json.RawMessage `json:"data"`
+
+	// Headers Absent if the message has none. Names that start with regent- are added by Regent.
+	Headers *map[string]string  `json:"headers,omitempty"`
+	ID      *openapi_types.UUID `json:"id"`
 
 	// IsEncrypted Whether it is stored encrypted; absent when not.
 	IsEncrypted    *bool      `json:"isEncrypted,omitempty"`
@@ -1026,6 +1035,9 @@ type ConfigureOptions struct {
 	// Example: 5
 	RetryLimit *int32 `json:"retryLimit,omitempty"`
 
+	// SpreadPartitions Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0, off.
+	SpreadPartitions *int32 `json:"spreadPartitions,omitempty"`
+
 	// Task Second label to find queues by.
 	//
 	// Example: invoice
@@ -1139,9 +1151,10 @@ type ConsumedQueue struct {
 
 // ConsumerGroup defines model for ConsumerGroup.
 type ConsumerGroup struct {
-	Conflation bool `json:"conflation"`
+	Conflation bool           `json:"conflation"`
+	Controls   *GroupControls `json:"controls,omitempty"`
 
-	// GroupState stuck, lagging, behind or up_to_date. Later versions may add states.
+	// GroupState paused, limited, stuck, lagging, behind or up_to_date. Later versions may add states.
 	//
 	// Example: behind
 	GroupState *string `json:"groupState,omitempty"`
@@ -1170,7 +1183,7 @@ type ConsumerGroup struct {
 	// QueueName Example: orders
 	QueueName string `json:"queueName"`
 
-	// State The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
+	// State The state as Queen MQ defines it; prefer groupState. Paused and Limited are as there. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
 	State   ConsumerGroupState   `json:"state"`
 	Storage ConsumerGroupStorage `json:"storage"`
 
@@ -1196,7 +1209,7 @@ type ConsumerGroup struct {
 	TotalLag int64 `json:"totalLag"`
 }
 
-// ConsumerGroupState The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
+// ConsumerGroupState The state as Queen MQ defines it; prefer groupState. Paused and Limited are as there. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
 type ConsumerGroupState string
 
 // ConsumerGroupStorage defines model for ConsumerGroup.Storage.
@@ -1205,8 +1218,9 @@ type ConsumerGroupStorage string
 // ConsumerGroupPartition defines model for ConsumerGroupPartition.
 type ConsumerGroupPartition struct {
 	// LastConsumedAt Always null: it is not kept.
-	LastConsumedAt *time.Time `json:"lastConsumedAt"`
-	LeaseActive    bool       `json:"leaseActive"`
+	LastConsumedAt *time.Time     `json:"lastConsumedAt"`
+	LastError      *DeliveryError `json:"lastError,omitempty"`
+	LeaseActive    bool           `json:"leaseActive"`
 
 	// OffsetLag Messages not finished.
 	//
@@ -1234,7 +1248,8 @@ type ConsumerGroupPartition struct {
 
 // ConsumerGroupQueue defines model for ConsumerGroupQueue.
 type ConsumerGroupQueue struct {
-	Conflation bool `json:"conflation"`
+	Conflation bool           `json:"conflation"`
+	Controls   *GroupControls `json:"controls,omitempty"`
 
 	// Partitions Those that the group has a cursor on, by name.
 	Partitions []ConsumerGroupPartition `json:"partitions"`
@@ -1267,6 +1282,9 @@ type DeadLetter struct {
 
 	// FailedAt Example: 2026-07-30T09:12:44.011Z
 	FailedAt time.Time `json:"failedAt"`
+
+	// Headers Absent if the message has none. Names that start with regent- are added by Regent.
+	Headers *map[string]string `json:"headers,omitempty"`
 
 	// ID Id of the dead letter, not of the message.
 	//
@@ -1326,6 +1344,9 @@ type DeadLetterBatchRequest struct {
 	// Example: 500
 	Limit *int32 `json:"limit,omitempty"`
 
+	// OnlyGroup Redrive only: deliver each message only to the group that failed. By default every group receives it.
+	OnlyGroup *bool `json:"onlyGroup,omitempty"`
+
 	// Partition Only this partition.
 	Partition *string `json:"partition,omitempty"`
 
@@ -1369,6 +1390,34 @@ type DeadLetterList struct {
 	//
 	// Example: 1
 	Total int64 `json:"total"`
+}
+
+// DeadLetterMessageRequest defines model for DeadLetterMessageRequest.
+type DeadLetterMessageRequest struct {
+	// Offset Offset of the group's next message in the partition.
+	//
+	// Example: 1090
+	Offset int64 `json:"offset"`
+
+	// Reason Stored as the dead letter's error, followed by the last error of the message.
+	//
+	// Example: the customer was deleted
+	Reason *string `json:"reason,omitempty"`
+}
+
+// DeadLetterMessageResponse defines model for DeadLetterMessageResponse.
+type DeadLetterMessageResponse struct {
+	// ConsumerGroup Example: billing
+	ConsumerGroup string `json:"consumerGroup"`
+
+	// Offset Example: 1090
+	Offset int64 `json:"offset"`
+
+	// Partition Example: customer-17
+	Partition string `json:"partition"`
+
+	// Queue Example: orders
+	Queue string `json:"queue"`
 }
 
 // DeadLetterPage defines model for DeadLetterPage.
@@ -1489,6 +1538,20 @@ type DeliveredLag struct {
 	MaxLagMs  int64   `json:"maxLagMs"`
 	PopCount  int64   `json:"popCount"`
 	QueueName string  `json:"queueName"`
+}
+
+// DeliveryError defines model for DeliveryError.
+type DeliveryError struct {
+	// Error The first 1000 characters of the consumer's error, or a note that the lease expired.
+	//
+	// Example: card declined
+	Error    string    `json:"error"`
+	FailedAt time.Time `json:"failedAt"`
+
+	// Offset Offset of the message, or of the first one of an expired lease.
+	//
+	// Example: 1090
+	Offset int64 `json:"offset"`
 }
 
 // DoctorFinding defines model for DoctorFinding.
@@ -1676,6 +1739,9 @@ type FetchedEntryError string
 
 // FetchedRecord defines model for FetchedRecord.
 type FetchedRecord struct {
+	// Headers Absent if the message has none. Names that start with regent- are added by Regent.
+	Headers *map[string]string `json:"headers,omitempty"`
+
 	// Key The key that it was pushed with; absent without one.
 	Key *string `json:"key,omitempty"`
 
@@ -1688,6 +1754,45 @@ type FetchedRecord struct {
 
 	// TS When it was stored; microseconds, UTC.
 	TS time.Time `json:"ts"`
+}
+
+// GroupControls defines model for GroupControls.
+type GroupControls struct {
+	// ConsumerGroup Example: billing
+	ConsumerGroup string `json:"consumerGroup"`
+
+	// MaxConcurrency Partitions that may be leased at once; null for no limit.
+	//
+	// Example: 4
+	MaxConcurrency *int32 `json:"maxConcurrency"`
+
+	// Paused Whether the group itself is paused.
+	Paused bool `json:"paused"`
+
+	// PausedAt When the earlier of the two pauses began.
+	PausedAt *time.Time `json:"pausedAt"`
+
+	// Queue Example: orders
+	Queue string `json:"queue"`
+
+	// QueuePaused Whether the whole queue is paused.
+	QueuePaused bool       `json:"queuePaused"`
+	RateLimit   *RateLimit `json:"rateLimit"`
+
+	// Subscribed Whether the group has popped from the queue. Controls can be set before that.
+	Subscribed bool `json:"subscribed"`
+}
+
+// GroupControlsRequest defines model for GroupControlsRequest.
+type GroupControlsRequest struct {
+	// MaxConcurrency Partitions that may be leased at once.
+	//
+	// Example: 4
+	MaxConcurrency *int32 `json:"maxConcurrency,omitempty"`
+
+	// Paused Pops find nothing while the group is paused. Pushes and acks continue.
+	Paused    *bool      `json:"paused,omitempty"`
+	RateLimit *RateLimit `json:"rateLimit,omitempty"`
 }
 
 // GroupCount defines model for GroupCount.
@@ -1735,12 +1840,13 @@ type GroupStats struct {
 	// ConsumerGroup __QUEUE_MODE__ for consumers without a group.
 	//
 	// Example: billing
-	ConsumerGroup string `json:"consumerGroup"`
+	ConsumerGroup string         `json:"consumerGroup"`
+	Controls      *GroupControls `json:"controls,omitempty"`
 
 	// CountedAt Time of the counts. If null, the group has not been counted yet and they are 0.
 	CountedAt *time.Time `json:"countedAt"`
 
-	// GroupState stuck, lagging, behind or up_to_date; null until the group is counted. Later versions may add states.
+	// GroupState paused, limited, stuck, lagging, behind or up_to_date; null until the group is counted. Later versions may add states.
 	//
 	// Example: behind
 	GroupState *string `json:"groupState,omitempty"`
@@ -2161,8 +2267,11 @@ type LatestMessage struct {
 	CreatedAt time.Time `json:"createdAt"`
 
 	// Data The payload, byte for byte as pushed.
-	Data json.RawMessage    `json:"data"`
-	ID   openapi_types.UUID `json:"id"`
+	Data json.RawMessage `json:"data"`
+
+	// Headers Absent if the message has none. Names that start with regent- are added by Regent.
+	Headers *map[string]string `json:"headers,omitempty"`
+	ID      openapi_types.UUID `json:"id"`
 
 	// Key Example: ACME
 	Key string `json:"key"`
@@ -2339,8 +2448,11 @@ type MessageDetail struct {
 	Data      json.RawMessage `json:"data"`
 
 	// ErrorMessage Why it is a dead letter.
-	ErrorMessage *string            `json:"errorMessage"`
-	ID           openapi_types.UUID `json:"id"`
+	ErrorMessage *string `json:"errorMessage"`
+
+	// Headers Absent if the message has none. Names that start with regent- are added by Regent.
+	Headers *map[string]string `json:"headers,omitempty"`
+	ID      openapi_types.UUID `json:"id"`
 
 	// IsEncrypted Whether it is stored encrypted.
 	IsEncrypted    bool        `json:"isEncrypted"`
@@ -2764,8 +2876,9 @@ type PartitionState struct {
 	// LagSeconds Age of the oldest pending message; 0 if there is none.
 	//
 	// Example: 12
-	LagSeconds *int64     `json:"lagSeconds,omitempty"`
-	LastPushAt *time.Time `json:"lastPushAt"`
+	LagSeconds *int64         `json:"lagSeconds,omitempty"`
+	LastError  *DeliveryError `json:"lastError,omitempty"`
+	LastPushAt *time.Time     `json:"lastPushAt"`
 
 	// LeaseExpiresAt Null without an active lease.
 	LeaseExpiresAt *time.Time `json:"leaseExpiresAt"`
@@ -2799,7 +2912,7 @@ type PartitionState struct {
 	// RetryAt End of the current retry back-off.
 	RetryAt *time.Time `json:"retryAt"`
 
-	// SizeBytes Size of the retained messages as pushed: payloads, transaction ids and keys.
+	// SizeBytes Size of the retained messages as pushed: payloads, headers, transaction ids and keys.
 	//
 	// Example: 194883
 	SizeBytes int64 `json:"sizeBytes"`
@@ -2939,6 +3052,9 @@ type PoppedMessage struct {
 	// DeliveryAttempt Number of deliveries of the first message of this partition's batch.
 	DeliveryAttempt int64 `json:"deliveryAttempt"`
 
+	// Headers Absent if the message has none. Names that start with regent- are added by Regent.
+	Headers *map[string]string `json:"headers,omitempty"`
+
 	// ID Ids rise with the order inside a partition.
 	ID openapi_types.UUID `json:"id"`
 
@@ -3029,6 +3145,9 @@ type PurgeResponse struct {
 
 // PushItem defines model for PushItem.
 type PushItem struct {
+	// Headers Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+	Headers *map[string]string `json:"headers,omitempty"`
+
 	// Key Message key. Compacted queues keep the latest message of each key.
 	Key *string `json:"key,omitempty"`
 
@@ -3199,13 +3318,16 @@ type QueueDetail struct {
 	// Partitions By name.
 	Partitions []QueuePartition `json:"partitions"`
 
+	// PausedAt When the queue was paused for all groups; null if it is not paused.
+	PausedAt *time.Time `json:"pausedAt,omitempty"`
+
 	// RetainedBytes Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment.
 	//
 	// Example: 194883
 	RetainedBytes int64         `json:"retainedBytes"`
 	Segments      QueueSegments `json:"segments"`
 
-	// SizeBytes Size of the retained messages as pushed: payloads, transaction ids and keys.
+	// SizeBytes Size of the retained messages as pushed: payloads, headers, transaction ids and keys.
 	//
 	// Example: 410233
 	SizeBytes *int64 `json:"sizeBytes,omitempty"`
@@ -3485,6 +3607,9 @@ type QueueOptions struct {
 	// Example: 3
 	RetryLimit int32 `json:"retryLimit"`
 
+	// SpreadPartitions Number of partitions over which messages for the default partition are spread. Absent: 0, off.
+	SpreadPartitions *int32 `json:"spreadPartitions,omitempty"`
+
 	// Task Second label to find queues by.
 	//
 	// Example: invoice
@@ -3522,6 +3647,18 @@ type QueuePartition struct {
 	// Example: 2026-07-30T09:12:45.1Z
 	OldestMessage *time.Time  `json:"oldestMessage"`
 	Stats         QueueCounts `json:"stats"`
+}
+
+// QueuePause defines model for QueuePause.
+type QueuePause struct {
+	Paused   bool       `json:"paused"`
+	PausedAt *time.Time `json:"pausedAt"`
+
+	// PausedGroups Groups that are paused separately, and stay so when the queue is resumed.
+	PausedGroups []string `json:"pausedGroups"`
+
+	// Queue Example: orders
+	Queue string `json:"queue"`
 }
 
 // QueueSegments defines model for QueueSegments.
@@ -3668,6 +3805,9 @@ type QueueSettings struct {
 	// Example: 3
 	RetryLimit int32 `json:"retryLimit"`
 
+	// SpreadPartitions Number of partitions over which messages for the default partition are spread. Absent: 0, off.
+	SpreadPartitions *int32 `json:"spreadPartitions,omitempty"`
+
 	// TTL Seconds. Stored but not enforced.
 	//
 	// Example: 3600
@@ -3729,6 +3869,9 @@ type QueueStats struct {
 	// Partitions Example: 8
 	Partitions int64 `json:"partitions"`
 
+	// PausedAt When the queue was paused for all groups; null if it is not paused.
+	PausedAt *time.Time `json:"pausedAt,omitempty"`
+
 	// Pending Messages pending for the slowest group, including those being processed.
 	//
 	// Example: 310
@@ -3749,7 +3892,7 @@ type QueueStats struct {
 	// Example: 194883
 	RetainedBytes *int64 `json:"retainedBytes"`
 
-	// SizeBytes Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted.
+	// SizeBytes Size of the retained messages as pushed: payloads, headers, transaction ids and keys. Null until it is counted.
 	//
 	// Example: 410233
 	SizeBytes *int64 `json:"sizeBytes,omitempty"`
@@ -3875,7 +4018,7 @@ type QueueSummary struct {
 	RetainedBytes int64         `json:"retainedBytes"`
 	Segments      QueueSegments `json:"segments"`
 
-	// SizeBytes Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted.
+	// SizeBytes Size of the retained messages as pushed: payloads, headers, transaction ids and keys. Null until it is counted.
 	//
 	// Example: 410233
 	SizeBytes *int64 `json:"sizeBytes,omitempty"`
@@ -3905,6 +4048,19 @@ type QueueTotalsList struct {
 	//
 	// Example: 12904
 	Total int64 `json:"total"`
+}
+
+// RateLimit defines model for RateLimit.
+type RateLimit struct {
+	// Messages Messages that may be delivered at once, and in each period.
+	//
+	// Example: 10
+	Messages int32 `json:"messages"`
+
+	// PerSeconds Length of the period.
+	//
+	// Example: 1
+	PerSeconds int32 `json:"perSeconds"`
 }
 
 // RedriveResponse defines model for RedriveResponse.
@@ -3975,6 +4131,9 @@ type ReplayFailureResult string
 
 // ReplayRequest defines model for ReplayRequest.
 type ReplayRequest struct {
+	// OnlyGroup Deliver the message only to the group that failed. By default every group receives it.
+	OnlyGroup *bool `json:"onlyGroup,omitempty"`
+
 	// Partition Another partition, created when it is missing. Trimmed; blank is rejected.
 	Partition *string `json:"partition,omitempty"`
 
@@ -4361,7 +4520,7 @@ type RetentionStatus struct {
 	// Queue Example: orders
 	Queue string `json:"queue"`
 
-	// SizeBytes Size of the retained messages as pushed: payloads, transaction ids and keys.
+	// SizeBytes Size of the retained messages as pushed: payloads, headers, transaction ids and keys.
 	//
 	// Example: 194883
 	SizeBytes int64 `json:"sizeBytes"`
@@ -4816,8 +4975,11 @@ type StoredMessage struct {
 	CreatedAt time.Time `json:"createdAt"`
 
 	// Data The payload as pushed.
-	Data json.RawMessage    `json:"data"`
-	ID   openapi_types.UUID `json:"id"`
+	Data json.RawMessage `json:"data"`
+
+	// Headers Absent if the message has none. Names that start with regent- are added by Regent.
+	Headers *map[string]string `json:"headers,omitempty"`
+	ID      openapi_types.UUID `json:"id"`
 
 	// IsEncrypted Whether it is stored encrypted.
 	IsEncrypted bool    `json:"isEncrypted"`
@@ -4926,6 +5088,9 @@ type StreamPartitionPage struct {
 type StreamPushItem struct {
 	// Data Used if payload is absent.
 	Data *json.RawMessage `json:"data,omitempty"`
+
+	// Headers Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+	Headers *map[string]string `json:"headers,omitempty"`
 
 	// Key Compaction key.
 	Key *string `json:"key,omitempty"`
@@ -5344,8 +5509,11 @@ type TimerLookup struct {
 	Encrypted *bool `json:"encrypted,omitempty"`
 
 	// Found If false, no other member is present.
-	Found     bool    `json:"found"`
-	LastError *string `json:"lastError,omitempty"`
+	Found bool `json:"found"`
+
+	// Headers Absent if the message has none. Names that start with regent- are added by Regent.
+	Headers   *map[string]string `json:"headers,omitempty"`
+	LastError *string            `json:"lastError,omitempty"`
 
 	// MessageID The id that the message will have.
 	MessageID *openapi_types.UUID `json:"messageId,omitempty"`
@@ -5378,6 +5546,9 @@ type TimerOperation struct {
 
 	// Encrypted Records that the caller encrypted the payload. Not allowed for an encrypted queue.
 	Encrypted *bool `json:"encrypted,omitempty"`
+
+	// Headers Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+	Headers *map[string]string `json:"headers,omitempty"`
 
 	// Op schedule and reschedule both create the timer or replace it.
 	//
@@ -5556,6 +5727,9 @@ type TransactionItem struct {
 	// Data Alternative name for payload.
 	Data *json.RawMessage `json:"data,omitempty"`
 
+	// Headers Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+	Headers *map[string]string `json:"headers,omitempty"`
+
 	// Key Message key. Compacted queues keep the latest message of each key.
 	Key *string `json:"key,omitempty"`
 
@@ -5593,6 +5767,9 @@ type TransactionOperation struct {
 
 	// Error ack: reason, kept with a dead letter.
 	Error *string `json:"error,omitempty"`
+
+	// Headers Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+	Headers *map[string]string `json:"headers,omitempty"`
 
 	// Items push: the messages. If omitted, the operation itself is the message.
 	Items *[]TransactionItem `json:"items,omitempty"`
@@ -6730,6 +6907,12 @@ type AckBatchJSONRequestBody = AckBatchRequest
 // ConfigureQueueJSONRequestBody defines body for ConfigureQueue for application/json ContentType.
 type ConfigureQueueJSONRequestBody = ConfigureRequest
 
+// SetGroupControlsJSONRequestBody defines body for SetGroupControls for application/json ContentType.
+type SetGroupControlsJSONRequestBody = GroupControlsRequest
+
+// DeadLetterMessageJSONRequestBody defines body for DeadLetterMessage for application/json ContentType.
+type DeadLetterMessageJSONRequestBody = DeadLetterMessageRequest
+
 // SeekPartitionJSONRequestBody defines body for SeekPartition for application/json ContentType.
 type SeekPartitionJSONRequestBody = SeekRequest
 
@@ -7345,6 +7528,49 @@ type ClientInterface interface {
 	// Corresponds with DELETE /api/v1/consumer-groups/{group}/queues/{queue} (the `DeleteConsumerGroupOnQueue` operationId).
 	DeleteConsumerGroupOnQueue(ctx context.Context, group string, queue string, params *DeleteConsumerGroupOnQueueParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// GetGroupControls Get the pause and limits of a group
+	//
+	// The queue must exist, but the group need not.
+	//
+	// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `GetGroupControls` operationId).
+	GetGroupControls(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SetGroupControlsWithBody Pause, resume or limit a group
+	//
+	// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with PUT /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `SetGroupControls` operationId).
+	SetGroupControlsWithBody(ctx context.Context, group string, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SetGroupControls Pause, resume or limit a group
+	//
+	// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with PUT /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `SetGroupControls` operationId).
+	SetGroupControls(ctx context.Context, group string, queue string, body SetGroupControlsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// DeadLetterMessageWithBody Make the message that blocks a partition a dead letter
+	//
+	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter (the `DeadLetterMessage` operationId).
+	DeadLetterMessageWithBody(ctx context.Context, group string, queue string, partition string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// DeadLetterMessage Make the message that blocks a partition a dead letter
+	//
+	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter (the `DeadLetterMessage` operationId).
+	DeadLetterMessage(ctx context.Context, group string, queue string, partition string, body DeadLetterMessageJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// SeekPartitionWithBody Move a group on one partition, to the end, a time or an offset
 	//
 	// Without a body, moves the group to the end.
@@ -7433,7 +7659,7 @@ type ClientInterface interface {
 
 	// RedriveDeadLettersWithBody Move matching dead letters back to their queues
 	//
-	// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -7442,7 +7668,7 @@ type ClientInterface interface {
 
 	// RedriveDeadLetters Move matching dead letters back to their queues
 	//
-	// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -7479,7 +7705,7 @@ type ClientInterface interface {
 
 	// ReplayDeadLetterWithBody Move a dead letter back to its queue
 	//
-	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -7488,7 +7714,7 @@ type ClientInterface interface {
 
 	// ReplayDeadLetter Move a dead letter back to its queue
 	//
-	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -7804,12 +8030,26 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/resources/queues/{queue}/partitions (the `ListPartitions` operationId).
 	ListPartitions(ctx context.Context, queue string, params *ListPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// PauseQueue Pause all groups of a queue
+	//
+	// Pops find nothing, and waiting pops keep waiting. Pushes and acks continue.
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/pause (the `PauseQueue` operationId).
+	PauseQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// ListPins List the groups that retention waits for
 	//
 	// completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed every STATS_INTERVAL_MS.
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue}/pins (the `ListPins` operationId).
 	ListPins(ctx context.Context, queue string, params *ListPinsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ResumeQueue Resume a paused queue
+	//
+	// Groups that were paused separately stay paused.
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/resume (the `ResumeQueue` operationId).
+	ResumeQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// GetRetentionStatus Get a queue's size and recent deletions
 	//
@@ -8609,6 +8849,99 @@ func (c *Client) DeleteConsumerGroupOnQueue(ctx context.Context, group string, q
 	return c.Client.Do(req)
 }
 
+// GetGroupControls Get the pause and limits of a group
+//
+// The queue must exist, but the group need not.
+//
+// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `GetGroupControls` operationId).
+func (c *Client) GetGroupControls(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetGroupControlsRequest(c.Server, group, queue)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SetGroupControlsWithBody Pause, resume or limit a group
+//
+// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with PUT /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `SetGroupControls` operationId).
+func (c *Client) SetGroupControlsWithBody(ctx context.Context, group string, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSetGroupControlsRequestWithBody(c.Server, group, queue, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SetGroupControls Pause, resume or limit a group
+//
+// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with PUT /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `SetGroupControls` operationId).
+func (c *Client) SetGroupControls(ctx context.Context, group string, queue string, body SetGroupControlsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSetGroupControlsRequest(c.Server, group, queue, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// DeadLetterMessageWithBody Make the message that blocks a partition a dead letter
+//
+// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter (the `DeadLetterMessage` operationId).
+func (c *Client) DeadLetterMessageWithBody(ctx context.Context, group string, queue string, partition string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewDeadLetterMessageRequestWithBody(c.Server, group, queue, partition, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// DeadLetterMessage Make the message that blocks a partition a dead letter
+//
+// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter (the `DeadLetterMessage` operationId).
+func (c *Client) DeadLetterMessage(ctx context.Context, group string, queue string, partition string, body DeadLetterMessageJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewDeadLetterMessageRequest(c.Server, group, queue, partition, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // SeekPartitionWithBody Move a group on one partition, to the end, a time or an offset
 //
 // Without a body, moves the group to the end.
@@ -8797,7 +9130,7 @@ func (c *Client) PurgeDeadLetters(ctx context.Context, body PurgeDeadLettersJSON
 
 // RedriveDeadLettersWithBody Move matching dead letters back to their queues
 //
-// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes any type of body and a specified content type.
 //
@@ -8816,7 +9149,7 @@ func (c *Client) RedriveDeadLettersWithBody(ctx context.Context, contentType str
 
 // RedriveDeadLetters Move matching dead letters back to their queues
 //
-// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -8903,7 +9236,7 @@ func (c *Client) GetDeadLetter(ctx context.Context, id string, reqEditors ...Req
 
 // ReplayDeadLetterWithBody Move a dead letter back to its queue
 //
-// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 //
 // Takes any type of body and a specified content type.
 //
@@ -8922,7 +9255,7 @@ func (c *Client) ReplayDeadLetterWithBody(ctx context.Context, id string, conten
 
 // ReplayDeadLetter Move a dead letter back to its queue
 //
-// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -9638,6 +9971,23 @@ func (c *Client) ListPartitions(ctx context.Context, queue string, params *ListP
 	return c.Client.Do(req)
 }
 
+// PauseQueue Pause all groups of a queue
+//
+// Pops find nothing, and waiting pops keep waiting. Pushes and acks continue.
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/pause (the `PauseQueue` operationId).
+func (c *Client) PauseQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewPauseQueueRequest(c.Server, queue)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // ListPins List the groups that retention waits for
 //
 // completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed every STATS_INTERVAL_MS.
@@ -9645,6 +9995,23 @@ func (c *Client) ListPartitions(ctx context.Context, queue string, params *ListP
 // Corresponds with GET /api/v1/resources/queues/{queue}/pins (the `ListPins` operationId).
 func (c *Client) ListPins(ctx context.Context, queue string, params *ListPinsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewListPinsRequest(c.Server, queue, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ResumeQueue Resume a paused queue
+//
+// Groups that were paused separately stay paused.
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/resume (the `ResumeQueue` operationId).
+func (c *Client) ResumeQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewResumeQueueRequest(c.Server, queue)
 	if err != nil {
 		return nil, err
 	}
@@ -11816,6 +12183,162 @@ func NewDeleteConsumerGroupOnQueueRequest(server string, group string, queue str
 	if err != nil {
 		return nil, err
 	}
+
+	return req, nil
+}
+
+// NewGetGroupControlsRequest constructs an http.Request for the GetGroupControls method
+func NewGetGroupControlsRequest(server string, group string, queue string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "group", group, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/consumer-groups/%s/queues/%s/controls", pathParam0, pathParam1)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewSetGroupControlsRequest calls the generic SetGroupControls builder with application/json body
+func NewSetGroupControlsRequest(server string, group string, queue string, body SetGroupControlsJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewSetGroupControlsRequestWithBody(server, group, queue, "application/json", bodyReader)
+}
+
+// NewSetGroupControlsRequestWithBody constructs an http.Request for the SetGroupControls method, with any body, and a specified content type
+func NewSetGroupControlsRequestWithBody(server string, group string, queue string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "group", group, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/consumer-groups/%s/queues/%s/controls", pathParam0, pathParam1)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPut, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewDeadLetterMessageRequest calls the generic DeadLetterMessage builder with application/json body
+func NewDeadLetterMessageRequest(server string, group string, queue string, partition string, body DeadLetterMessageJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewDeadLetterMessageRequestWithBody(server, group, queue, partition, "application/json", bodyReader)
+}
+
+// NewDeadLetterMessageRequestWithBody constructs an http.Request for the DeadLetterMessage method, with any body, and a specified content type
+func NewDeadLetterMessageRequestWithBody(server string, group string, queue string, partition string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "group", group, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam2 string
+
+	pathParam2, err = runtime.StyleParamWithOptions("simple", false, "partition", partition, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/consumer-groups/%s/queues/%s/partitions/%s/dead-letter", pathParam0, pathParam1, pathParam2)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
 
 	return req, nil
 }
@@ -14763,6 +15286,40 @@ func NewListPartitionsRequest(server string, queue string, params *ListPartition
 	return req, nil
 }
 
+// NewPauseQueueRequest constructs an http.Request for the PauseQueue method
+func NewPauseQueueRequest(server string, queue string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/queues/%s/pause", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewListPinsRequest constructs an http.Request for the ListPins method
 func NewListPinsRequest(server string, queue string, params *ListPinsParams) (*http.Request, error) {
 	var err error
@@ -14829,6 +15386,40 @@ func NewListPinsRequest(server string, queue string, params *ListPinsParams) (*h
 	}
 
 	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewResumeQueueRequest constructs an http.Request for the ResumeQueue method
+func NewResumeQueueRequest(server string, queue string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/queues/%s/resume", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), nil)
 	if err != nil {
 		return nil, err
 	}
@@ -17227,6 +17818,51 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with DELETE /api/v1/consumer-groups/{group}/queues/{queue} (the `DeleteConsumerGroupOnQueue` operationId).
 	DeleteConsumerGroupOnQueueWithResponse(ctx context.Context, group string, queue string, params *DeleteConsumerGroupOnQueueParams, reqEditors ...RequestEditorFn) (*DeleteConsumerGroupOnQueueReply, error)
 
+	// GetGroupControlsWithResponse Get the pause and limits of a group
+	//
+	// The queue must exist, but the group need not.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `GetGroupControls` operationId).
+	GetGroupControlsWithResponse(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*GetGroupControlsReply, error)
+
+	// SetGroupControlsWithBodyWithResponse Pause, resume or limit a group
+	//
+	// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with PUT /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `SetGroupControls` operationId).
+	SetGroupControlsWithBodyWithResponse(ctx context.Context, group string, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SetGroupControlsReply, error)
+
+	// SetGroupControlsWithResponse Pause, resume or limit a group
+	//
+	// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with PUT /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `SetGroupControls` operationId).
+	SetGroupControlsWithResponse(ctx context.Context, group string, queue string, body SetGroupControlsJSONRequestBody, reqEditors ...RequestEditorFn) (*SetGroupControlsReply, error)
+
+	// DeadLetterMessageWithBodyWithResponse Make the message that blocks a partition a dead letter
+	//
+	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter (the `DeadLetterMessage` operationId).
+	DeadLetterMessageWithBodyWithResponse(ctx context.Context, group string, queue string, partition string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*DeadLetterMessageReply, error)
+
+	// DeadLetterMessageWithResponse Make the message that blocks a partition a dead letter
+	//
+	// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter (the `DeadLetterMessage` operationId).
+	DeadLetterMessageWithResponse(ctx context.Context, group string, queue string, partition string, body DeadLetterMessageJSONRequestBody, reqEditors ...RequestEditorFn) (*DeadLetterMessageReply, error)
+
 	// SeekPartitionWithBodyWithResponse Move a group on one partition, to the end, a time or an offset
 	//
 	// Without a body, moves the group to the end.
@@ -17319,7 +17955,7 @@ type ClientWithResponsesInterface interface {
 
 	// RedriveDeadLettersWithBodyWithResponse Move matching dead letters back to their queues
 	//
-	// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -17328,7 +17964,7 @@ type ClientWithResponsesInterface interface {
 
 	// RedriveDeadLettersWithResponse Move matching dead letters back to their queues
 	//
-	// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -17373,7 +18009,7 @@ type ClientWithResponsesInterface interface {
 
 	// ReplayDeadLetterWithBodyWithResponse Move a dead letter back to its queue
 	//
-	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -17382,7 +18018,7 @@ type ClientWithResponsesInterface interface {
 
 	// ReplayDeadLetterWithResponse Move a dead letter back to its queue
 	//
-	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -17740,6 +18376,15 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/resources/queues/{queue}/partitions (the `ListPartitions` operationId).
 	ListPartitionsWithResponse(ctx context.Context, queue string, params *ListPartitionsParams, reqEditors ...RequestEditorFn) (*ListPartitionsReply, error)
 
+	// PauseQueueWithResponse Pause all groups of a queue
+	//
+	// Pops find nothing, and waiting pops keep waiting. Pushes and acks continue.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/pause (the `PauseQueue` operationId).
+	PauseQueueWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*PauseQueueReply, error)
+
 	// ListPinsWithResponse List the groups that retention waits for
 	//
 	// completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed every STATS_INTERVAL_MS.
@@ -17748,6 +18393,15 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue}/pins (the `ListPins` operationId).
 	ListPinsWithResponse(ctx context.Context, queue string, params *ListPinsParams, reqEditors ...RequestEditorFn) (*ListPinsReply, error)
+
+	// ResumeQueueWithResponse Resume a paused queue
+	//
+	// Groups that were paused separately stay paused.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/resume (the `ResumeQueue` operationId).
+	ResumeQueueWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*ResumeQueueReply, error)
 
 	// GetRetentionStatusWithResponse Get a queue's size and recent deletions
 	//
@@ -20036,6 +20690,353 @@ func (r DeleteConsumerGroupOnQueueReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r DeleteConsumerGroupOnQueueReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// GetGroupControlsReply429Headers the declared response headers of an HTTP 429 response for GetGroupControls
+type GetGroupControlsReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetGroupControlsReply503Headers the declared response headers of an HTTP 503 response for GetGroupControls
+type GetGroupControlsReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetGroupControlsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *GroupControls
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetGroupControlsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetGroupControlsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetGroupControlsReply) GetJSON200() *GroupControls {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetGroupControlsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetGroupControlsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetGroupControlsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r GetGroupControlsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetGroupControlsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetGroupControlsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetGroupControlsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetGroupControlsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetGroupControlsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetGroupControlsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetGroupControlsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// SetGroupControlsReply429Headers the declared response headers of an HTTP 429 response for SetGroupControls
+type SetGroupControlsReply429Headers struct {
+	RetryAfter *int
+}
+
+// SetGroupControlsReply503Headers the declared response headers of an HTTP 503 response for SetGroupControls
+type SetGroupControlsReply503Headers struct {
+	RetryAfter *int
+}
+
+type SetGroupControlsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *GroupControls
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *SetGroupControlsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *SetGroupControlsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r SetGroupControlsReply) GetJSON200() *GroupControls {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r SetGroupControlsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r SetGroupControlsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r SetGroupControlsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r SetGroupControlsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r SetGroupControlsReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r SetGroupControlsReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r SetGroupControlsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r SetGroupControlsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r SetGroupControlsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r SetGroupControlsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r SetGroupControlsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r SetGroupControlsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r SetGroupControlsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// DeadLetterMessageReply429Headers the declared response headers of an HTTP 429 response for DeadLetterMessage
+type DeadLetterMessageReply429Headers struct {
+	RetryAfter *int
+}
+
+// DeadLetterMessageReply503Headers the declared response headers of an HTTP 503 response for DeadLetterMessage
+type DeadLetterMessageReply503Headers struct {
+	RetryAfter *int
+}
+
+type DeadLetterMessageReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *DeadLetterMessageResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *DeadLetterMessageReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *DeadLetterMessageReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r DeadLetterMessageReply) GetJSON200() *DeadLetterMessageResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r DeadLetterMessageReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r DeadLetterMessageReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r DeadLetterMessageReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r DeadLetterMessageReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r DeadLetterMessageReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r DeadLetterMessageReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r DeadLetterMessageReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r DeadLetterMessageReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r DeadLetterMessageReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r DeadLetterMessageReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r DeadLetterMessageReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r DeadLetterMessageReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r DeadLetterMessageReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r DeadLetterMessageReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -24473,6 +25474,124 @@ func (r ListPartitionsReply) ContentType() string {
 	return ""
 }
 
+// PauseQueueReply429Headers the declared response headers of an HTTP 429 response for PauseQueue
+type PauseQueueReply429Headers struct {
+	RetryAfter *int
+}
+
+// PauseQueueReply503Headers the declared response headers of an HTTP 503 response for PauseQueue
+type PauseQueueReply503Headers struct {
+	RetryAfter *int
+}
+
+type PauseQueueReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *QueuePause
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *PauseQueueReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *PauseQueueReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r PauseQueueReply) GetJSON200() *QueuePause {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r PauseQueueReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r PauseQueueReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r PauseQueueReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r PauseQueueReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r PauseQueueReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r PauseQueueReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r PauseQueueReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r PauseQueueReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r PauseQueueReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r PauseQueueReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r PauseQueueReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r PauseQueueReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r PauseQueueReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // ListPinsReply429Headers the declared response headers of an HTTP 429 response for ListPins
 type ListPinsReply429Headers struct {
 	RetryAfter *int
@@ -24571,6 +25690,124 @@ func (r ListPinsReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r ListPinsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ResumeQueueReply429Headers the declared response headers of an HTTP 429 response for ResumeQueue
+type ResumeQueueReply429Headers struct {
+	RetryAfter *int
+}
+
+// ResumeQueueReply503Headers the declared response headers of an HTTP 503 response for ResumeQueue
+type ResumeQueueReply503Headers struct {
+	RetryAfter *int
+}
+
+type ResumeQueueReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *QueuePause
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ResumeQueueReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ResumeQueueReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ResumeQueueReply) GetJSON200() *QueuePause {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ResumeQueueReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ResumeQueueReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ResumeQueueReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ResumeQueueReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r ResumeQueueReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r ResumeQueueReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ResumeQueueReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ResumeQueueReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ResumeQueueReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ResumeQueueReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ResumeQueueReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ResumeQueueReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ResumeQueueReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -29185,6 +30422,81 @@ func (c *ClientWithResponses) DeleteConsumerGroupOnQueueWithResponse(ctx context
 	return ParseDeleteConsumerGroupOnQueueReply(rsp)
 }
 
+// GetGroupControlsWithResponse Get the pause and limits of a group
+//
+// The queue must exist, but the group need not.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `GetGroupControls` operationId).
+func (c *ClientWithResponses) GetGroupControlsWithResponse(ctx context.Context, group string, queue string, reqEditors ...RequestEditorFn) (*GetGroupControlsReply, error) {
+	rsp, err := c.GetGroupControls(ctx, group, queue, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetGroupControlsReply(rsp)
+}
+
+// SetGroupControlsWithBodyWithResponse Pause, resume or limit a group
+//
+// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with PUT /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `SetGroupControls` operationId).
+func (c *ClientWithResponses) SetGroupControlsWithBodyWithResponse(ctx context.Context, group string, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SetGroupControlsReply, error) {
+	rsp, err := c.SetGroupControlsWithBody(ctx, group, queue, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSetGroupControlsReply(rsp)
+}
+
+// SetGroupControlsWithResponse Pause, resume or limit a group
+//
+// The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with PUT /api/v1/consumer-groups/{group}/queues/{queue}/controls (the `SetGroupControls` operationId).
+func (c *ClientWithResponses) SetGroupControlsWithResponse(ctx context.Context, group string, queue string, body SetGroupControlsJSONRequestBody, reqEditors ...RequestEditorFn) (*SetGroupControlsReply, error) {
+	rsp, err := c.SetGroupControls(ctx, group, queue, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSetGroupControlsReply(rsp)
+}
+
+// DeadLetterMessageWithBodyWithResponse Make the message that blocks a partition a dead letter
+//
+// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter (the `DeadLetterMessage` operationId).
+func (c *ClientWithResponses) DeadLetterMessageWithBodyWithResponse(ctx context.Context, group string, queue string, partition string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*DeadLetterMessageReply, error) {
+	rsp, err := c.DeadLetterMessageWithBody(ctx, group, queue, partition, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseDeadLetterMessageReply(rsp)
+}
+
+// DeadLetterMessageWithResponse Make the message that blocks a partition a dead letter
+//
+// Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter (the `DeadLetterMessage` operationId).
+func (c *ClientWithResponses) DeadLetterMessageWithResponse(ctx context.Context, group string, queue string, partition string, body DeadLetterMessageJSONRequestBody, reqEditors ...RequestEditorFn) (*DeadLetterMessageReply, error) {
+	rsp, err := c.DeadLetterMessage(ctx, group, queue, partition, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseDeadLetterMessageReply(rsp)
+}
+
 // SeekPartitionWithBodyWithResponse Move a group on one partition, to the end, a time or an offset
 //
 // Without a body, moves the group to the end.
@@ -29337,7 +30649,7 @@ func (c *ClientWithResponses) PurgeDeadLettersWithResponse(ctx context.Context, 
 
 // RedriveDeadLettersWithBodyWithResponse Move matching dead letters back to their queues
 //
-// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -29352,7 +30664,7 @@ func (c *ClientWithResponses) RedriveDeadLettersWithBodyWithResponse(ctx context
 
 // RedriveDeadLettersWithResponse Move matching dead letters back to their queues
 //
-// Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -29427,7 +30739,7 @@ func (c *ClientWithResponses) GetDeadLetterWithResponse(ctx context.Context, id 
 
 // ReplayDeadLetterWithBodyWithResponse Move a dead letter back to its queue
 //
-// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -29442,7 +30754,7 @@ func (c *ClientWithResponses) ReplayDeadLetterWithBodyWithResponse(ctx context.C
 
 // ReplayDeadLetterWithResponse Move a dead letter back to its queue
 //
-// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -30040,6 +31352,21 @@ func (c *ClientWithResponses) ListPartitionsWithResponse(ctx context.Context, qu
 	return ParseListPartitionsReply(rsp)
 }
 
+// PauseQueueWithResponse Pause all groups of a queue
+//
+// Pops find nothing, and waiting pops keep waiting. Pushes and acks continue.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/pause (the `PauseQueue` operationId).
+func (c *ClientWithResponses) PauseQueueWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*PauseQueueReply, error) {
+	rsp, err := c.PauseQueue(ctx, queue, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParsePauseQueueReply(rsp)
+}
+
 // ListPinsWithResponse List the groups that retention waits for
 //
 // completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed every STATS_INTERVAL_MS.
@@ -30053,6 +31380,21 @@ func (c *ClientWithResponses) ListPinsWithResponse(ctx context.Context, queue st
 		return nil, err
 	}
 	return ParseListPinsReply(rsp)
+}
+
+// ResumeQueueWithResponse Resume a paused queue
+//
+// Groups that were paused separately stay paused.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/resume (the `ResumeQueue` operationId).
+func (c *ClientWithResponses) ResumeQueueWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*ResumeQueueReply, error) {
+	rsp, err := c.ResumeQueue(ctx, queue, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseResumeQueueReply(rsp)
 }
 
 // GetRetentionStatusWithResponse Get a queue's size and recent deletions
@@ -32562,6 +33904,335 @@ func ParseDeleteConsumerGroupOnQueueReply(rsp *http.Response) (*DeleteConsumerGr
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers DeleteConsumerGroupOnQueueReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseGetGroupControlsReply parses an HTTP response from a GetGroupControlsWithResponse call
+func ParseGetGroupControlsReply(rsp *http.Response) (*GetGroupControlsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetGroupControlsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest GroupControls
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetGroupControlsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetGroupControlsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseSetGroupControlsReply parses an HTTP response from a SetGroupControlsWithResponse call
+func ParseSetGroupControlsReply(rsp *http.Response) (*SetGroupControlsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &SetGroupControlsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest GroupControls
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers SetGroupControlsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers SetGroupControlsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseDeadLetterMessageReply parses an HTTP response from a DeadLetterMessageWithResponse call
+func ParseDeadLetterMessageReply(rsp *http.Response) (*DeadLetterMessageReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &DeadLetterMessageReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest DeadLetterMessageResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers DeadLetterMessageReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers DeadLetterMessageReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
@@ -36766,6 +38437,118 @@ func ParseListPartitionsReply(rsp *http.Response) (*ListPartitionsReply, error) 
 	return response, nil
 }
 
+// ParsePauseQueueReply parses an HTTP response from a PauseQueueWithResponse call
+func ParsePauseQueueReply(rsp *http.Response) (*PauseQueueReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &PauseQueueReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest QueuePause
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers PauseQueueReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers PauseQueueReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseListPinsReply parses an HTTP response from a ListPinsWithResponse call
 func ParseListPinsReply(rsp *http.Response) (*ListPinsReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -36851,6 +38634,118 @@ func ParseListPinsReply(rsp *http.Response) (*ListPinsReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers ListPinsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseResumeQueueReply parses an HTTP response from a ResumeQueueWithResponse call
+func ParseResumeQueueReply(rsp *http.Response) (*ResumeQueueReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ResumeQueueReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest QueuePause
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ResumeQueueReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ResumeQueueReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -2,7 +2,7 @@
 
 import { client } from './client.gen.js';
 import type { Client, ClientMeta, Options as Options2, RequestResult, TDataShape } from './client/index.js';
-import type { AckBatchData, AckBatchErrors, AckBatchResponses, AckData, AckErrors, AckResponses, ApplyKvData, ApplyKvErrors, ApplyKvResponses, ApplyTimersData, ApplyTimersErrors, ApplyTimersResponses, CancelTimerData, CancelTimerErrors, CancelTimerResponses, CommitStreamCycleData, CommitStreamCycleErrors, CommitStreamCycleResponses, ConfigureQueueData, ConfigureQueueErrors, ConfigureQueueResponses, DeleteConsumerGroupData, DeleteConsumerGroupErrors, DeleteConsumerGroupOnQueueData, DeleteConsumerGroupOnQueueErrors, DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupResponses, DeleteDeadLetterData, DeleteDeadLetterErrors, DeleteDeadLetterResponses, DeleteDeadLettersData, DeleteDeadLettersErrors, DeleteDeadLettersResponses, DeleteKvData, DeleteKvErrors, DeleteKvResponses, DeleteMessageData, DeleteMessageErrors, DeleteMessageResponses, DeleteQueueData, DeleteQueueErrors, DeleteQueueResponses, DeleteStreamQueryData, DeleteStreamQueryErrors, DeleteStreamQueryResponses, ExtendLeaseData, ExtendLeaseErrors, ExtendLeaseResponses, ExtendLeasesData, ExtendLeasesErrors, ExtendLeasesResponses, FetchData, FetchErrors, FetchResponses, GetBuffersData, GetBuffersErrors, GetBuffersResponses, GetConsumerGroupData, GetConsumerGroupErrors, GetConsumerGroupResponses, GetDeadLetterData, GetDeadLetterErrors, GetDeadLetterResponses, GetDeadLetterSignaturesData, GetDeadLetterSignaturesErrors, GetDeadLetterSignaturesResponses, GetHealthData, GetHealthErrors, GetHealthResponses, GetIdentityData, GetIdentityErrors, GetIdentityResponses, GetKvData, GetKvErrors, GetKvResponses, GetKvSwitchesData, GetKvSwitchesErrors, GetKvSwitchesResponses, GetLatestData, GetLatestErrors, GetLatestResponses, GetLivezData, GetLivezErrors, GetLivezResponses, GetMaintenanceData, GetMaintenanceErrors, GetMaintenanceResponses, GetMeData, GetMeErrors, GetMeResponses, GetMessageData, GetMessageErrors, GetMessageResponses, GetMessageSeriesData, GetMessageSeriesErrors, GetMessageSeriesResponses, GetMessageStateData, GetMessageStateErrors, GetMessageStateResponses, GetMetricsData, GetMetricsErrors, GetMetricsResponses, GetOverviewData, GetOverviewErrors, GetOverviewResponses, GetPartitionLivenessData, GetPartitionLivenessErrors, GetPartitionLivenessResponses, GetPopMaintenanceData, GetPopMaintenanceErrors, GetPopMaintenanceResponses, GetPostgresStatsData, GetPostgresStatsErrors, GetPostgresStatsResponses, GetPrometheusMetricsData, GetPrometheusMetricsErrors, GetPrometheusMetricsResponses, GetQueueData, GetQueueDepthData, GetQueueDepthErrors, GetQueueDepthResponses, GetQueueErrors, GetQueueLagData, GetQueueLagErrors, GetQueueLagResponses, GetQueueOpsData, GetQueueOpsErrors, GetQueueOpsResponses, GetQueueParkedReplicasData, GetQueueParkedReplicasErrors, GetQueueParkedReplicasResponses, GetQueueResponses, GetQueueStatusData, GetQueueStatusErrors, GetQueueStatusResponses, GetReadyzData, GetReadyzErrors, GetReadyzPushData, GetReadyzPushErrors, GetReadyzPushResponses, GetReadyzResponses, GetRetentionPreviewData, GetRetentionPreviewErrors, GetRetentionPreviewResponses, GetRetentionSeriesData, GetRetentionSeriesErrors, GetRetentionSeriesResponses, GetRetentionStatusData, GetRetentionStatusErrors, GetRetentionStatusResponses, GetServerStatusData, GetServerStatusErrors, GetServerStatusResponses, GetSharedStateData, GetSharedStateErrors, GetSharedStateResponses, GetStatsHistoryData, GetStatsHistoryErrors, GetStatsHistoryResponses, GetStatusData, GetStatusErrors, GetStatusResponses, GetStreamStateData, GetStreamStateErrors, GetStreamStateResponses, GetSystemMetricsData, GetSystemMetricsErrors, GetSystemMetricsResponses, GetTimerData, GetTimerErrors, GetTimerResponses, GetWorkerMetricsData, GetWorkerMetricsErrors, GetWorkerMetricsResponses, GetWorkloadData, GetWorkloadErrors, GetWorkloadResponses, ListConsumerGroupsData, ListConsumerGroupsErrors, ListConsumerGroupsResponses, ListDeadLettersData, ListDeadLettersErrors, ListDeadLettersResponses, ListGroupStatsData, ListGroupStatsErrors, ListGroupStatsResponses, ListKvData, ListKvErrors, ListKvNamespacesData, ListKvNamespacesErrors, ListKvNamespacesResponses, ListKvResponses, ListLaggingPartitionsData, ListLaggingPartitionsErrors, ListLaggingPartitionsResponses, ListMaintenanceTasksData, ListMaintenanceTasksErrors, ListMaintenanceTasksResponses, ListMessagesData, ListMessagesErrors, ListMessagesResponses, ListNamespacesData, ListNamespacesErrors, ListNamespacesResponses, ListPartitionsData, ListPartitionsErrors, ListPartitionsResponses, ListPinsData, ListPinsErrors, ListPinsResponses, ListQueueOptionsData, ListQueueOptionsErrors, ListQueueOptionsResponses, ListQueuesData, ListQueuesErrors, ListQueuesResponses, ListQueueStatsData, ListQueueStatsErrors, ListQueueStatsResponses, ListQueueStatusData, ListQueueStatusErrors, ListQueueStatusResponses, ListSinksData, ListSinksErrors, ListSinksResponses, ListStreamPartitionsData, ListStreamPartitionsErrors, ListStreamPartitionsResponses, ListStreamQueriesData, ListStreamQueriesErrors, ListStreamQueriesResponses, ListTasksData, ListTasksErrors, ListTasksResponses, ListTimersData, ListTimersErrors, ListTimersResponses, ListTraceNamesData, ListTraceNamesErrors, ListTraceNamesResponses, ListTracesByNameData, ListTracesByNameErrors, ListTracesByNameResponses, ListTracesData, ListTracesErrors, ListTracesResponses, LoginData, LoginResponses, LogoutData, LogoutResponses, PartitionsChangedData, PartitionsChangedErrors, PartitionsChangedResponses, PopDiscoveryData, PopDiscoveryErrors, PopDiscoveryResponses, PopPartitionData, PopPartitionErrors, PopPartitionResponses, PopQueueData, PopQueueErrors, PopQueueResponses, PurgeDeadLettersData, PurgeDeadLettersErrors, PurgeDeadLettersResponses, PushData, PushErrors, PushResponses, PutKvData, PutKvErrors, PutKvResponses, RecordTraceData, RecordTraceErrors, RecordTraceResponses, RedriveDeadLettersData, RedriveDeadLettersErrors, RedriveDeadLettersResponses, RefreshStatsData, RefreshStatsErrors, RefreshStatsResponses, RegisterStreamQueryData, RegisterStreamQueryErrors, RegisterStreamQueryResponses, ReplayDeadLetterData, ReplayDeadLetterErrors, ReplayDeadLetterResponses, RetryMessageData, RetryMessageErrors, RetryMessageResponses, RunDoctorData, RunDoctorErrors, RunDoctorResponses, SearchDeadLettersData, SearchDeadLettersErrors, SearchDeadLettersResponses, SearchMessagesData, SearchMessagesErrors, SearchMessagesResponses, SeekPartitionData, SeekPartitionErrors, SeekPartitionResponses, SeekQueueData, SeekQueueErrors, SeekQueueResponses, SetKvSwitchesData, SetKvSwitchesErrors, SetKvSwitchesResponses, SetMaintenanceData, SetMaintenanceErrors, SetMaintenanceResponses, SetPopMaintenanceData, SetPopMaintenanceErrors, SetPopMaintenanceResponses, SummarizeDeadLettersData, SummarizeDeadLettersErrors, SummarizeDeadLettersResponses, TransactionData, TransactionErrors, TransactionResponses, UpdateSubscriptionData, UpdateSubscriptionErrors, UpdateSubscriptionResponses } from './types.gen.js';
+import type { AckBatchData, AckBatchErrors, AckBatchResponses, AckData, AckErrors, AckResponses, ApplyKvData, ApplyKvErrors, ApplyKvResponses, ApplyTimersData, ApplyTimersErrors, ApplyTimersResponses, CancelTimerData, CancelTimerErrors, CancelTimerResponses, CommitStreamCycleData, CommitStreamCycleErrors, CommitStreamCycleResponses, ConfigureQueueData, ConfigureQueueErrors, ConfigureQueueResponses, DeadLetterMessageData, DeadLetterMessageErrors, DeadLetterMessageResponses, DeleteConsumerGroupData, DeleteConsumerGroupErrors, DeleteConsumerGroupOnQueueData, DeleteConsumerGroupOnQueueErrors, DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupResponses, DeleteDeadLetterData, DeleteDeadLetterErrors, DeleteDeadLetterResponses, DeleteDeadLettersData, DeleteDeadLettersErrors, DeleteDeadLettersResponses, DeleteKvData, DeleteKvErrors, DeleteKvResponses, DeleteMessageData, DeleteMessageErrors, DeleteMessageResponses, DeleteQueueData, DeleteQueueErrors, DeleteQueueResponses, DeleteStreamQueryData, DeleteStreamQueryErrors, DeleteStreamQueryResponses, ExtendLeaseData, ExtendLeaseErrors, ExtendLeaseResponses, ExtendLeasesData, ExtendLeasesErrors, ExtendLeasesResponses, FetchData, FetchErrors, FetchResponses, GetBuffersData, GetBuffersErrors, GetBuffersResponses, GetConsumerGroupData, GetConsumerGroupErrors, GetConsumerGroupResponses, GetDeadLetterData, GetDeadLetterErrors, GetDeadLetterResponses, GetDeadLetterSignaturesData, GetDeadLetterSignaturesErrors, GetDeadLetterSignaturesResponses, GetGroupControlsData, GetGroupControlsErrors, GetGroupControlsResponses, GetHealthData, GetHealthErrors, GetHealthResponses, GetIdentityData, GetIdentityErrors, GetIdentityResponses, GetKvData, GetKvErrors, GetKvResponses, GetKvSwitchesData, GetKvSwitchesErrors, GetKvSwitchesResponses, GetLatestData, GetLatestErrors, GetLatestResponses, GetLivezData, GetLivezErrors, GetLivezResponses, GetMaintenanceData, GetMaintenanceErrors, GetMaintenanceResponses, GetMeData, GetMeErrors, GetMeResponses, GetMessageData, GetMessageErrors, GetMessageResponses, GetMessageSeriesData, GetMessageSeriesErrors, GetMessageSeriesResponses, GetMessageStateData, GetMessageStateErrors, GetMessageStateResponses, GetMetricsData, GetMetricsErrors, GetMetricsResponses, GetOverviewData, GetOverviewErrors, GetOverviewResponses, GetPartitionLivenessData, GetPartitionLivenessErrors, GetPartitionLivenessResponses, GetPopMaintenanceData, GetPopMaintenanceErrors, GetPopMaintenanceResponses, GetPostgresStatsData, GetPostgresStatsErrors, GetPostgresStatsResponses, GetPrometheusMetricsData, GetPrometheusMetricsErrors, GetPrometheusMetricsResponses, GetQueueData, GetQueueDepthData, GetQueueDepthErrors, GetQueueDepthResponses, GetQueueErrors, GetQueueLagData, GetQueueLagErrors, GetQueueLagResponses, GetQueueOpsData, GetQueueOpsErrors, GetQueueOpsResponses, GetQueueParkedReplicasData, GetQueueParkedReplicasErrors, GetQueueParkedReplicasResponses, GetQueueResponses, GetQueueStatusData, GetQueueStatusErrors, GetQueueStatusResponses, GetReadyzData, GetReadyzErrors, GetReadyzPushData, GetReadyzPushErrors, GetReadyzPushResponses, GetReadyzResponses, GetRetentionPreviewData, GetRetentionPreviewErrors, GetRetentionPreviewResponses, GetRetentionSeriesData, GetRetentionSeriesErrors, GetRetentionSeriesResponses, GetRetentionStatusData, GetRetentionStatusErrors, GetRetentionStatusResponses, GetServerStatusData, GetServerStatusErrors, GetServerStatusResponses, GetSharedStateData, GetSharedStateErrors, GetSharedStateResponses, GetStatsHistoryData, GetStatsHistoryErrors, GetStatsHistoryResponses, GetStatusData, GetStatusErrors, GetStatusResponses, GetStreamStateData, GetStreamStateErrors, GetStreamStateResponses, GetSystemMetricsData, GetSystemMetricsErrors, GetSystemMetricsResponses, GetTimerData, GetTimerErrors, GetTimerResponses, GetWorkerMetricsData, GetWorkerMetricsErrors, GetWorkerMetricsResponses, GetWorkloadData, GetWorkloadErrors, GetWorkloadResponses, ListConsumerGroupsData, ListConsumerGroupsErrors, ListConsumerGroupsResponses, ListDeadLettersData, ListDeadLettersErrors, ListDeadLettersResponses, ListGroupStatsData, ListGroupStatsErrors, ListGroupStatsResponses, ListKvData, ListKvErrors, ListKvNamespacesData, ListKvNamespacesErrors, ListKvNamespacesResponses, ListKvResponses, ListLaggingPartitionsData, ListLaggingPartitionsErrors, ListLaggingPartitionsResponses, ListMaintenanceTasksData, ListMaintenanceTasksErrors, ListMaintenanceTasksResponses, ListMessagesData, ListMessagesErrors, ListMessagesResponses, ListNamespacesData, ListNamespacesErrors, ListNamespacesResponses, ListPartitionsData, ListPartitionsErrors, ListPartitionsResponses, ListPinsData, ListPinsErrors, ListPinsResponses, ListQueueOptionsData, ListQueueOptionsErrors, ListQueueOptionsResponses, ListQueuesData, ListQueuesErrors, ListQueuesResponses, ListQueueStatsData, ListQueueStatsErrors, ListQueueStatsResponses, ListQueueStatusData, ListQueueStatusErrors, ListQueueStatusResponses, ListSinksData, ListSinksErrors, ListSinksResponses, ListStreamPartitionsData, ListStreamPartitionsErrors, ListStreamPartitionsResponses, ListStreamQueriesData, ListStreamQueriesErrors, ListStreamQueriesResponses, ListTasksData, ListTasksErrors, ListTasksResponses, ListTimersData, ListTimersErrors, ListTimersResponses, ListTraceNamesData, ListTraceNamesErrors, ListTraceNamesResponses, ListTracesByNameData, ListTracesByNameErrors, ListTracesByNameResponses, ListTracesData, ListTracesErrors, ListTracesResponses, LoginData, LoginResponses, LogoutData, LogoutResponses, PartitionsChangedData, PartitionsChangedErrors, PartitionsChangedResponses, PauseQueueData, PauseQueueErrors, PauseQueueResponses, PopDiscoveryData, PopDiscoveryErrors, PopDiscoveryResponses, PopPartitionData, PopPartitionErrors, PopPartitionResponses, PopQueueData, PopQueueErrors, PopQueueResponses, PurgeDeadLettersData, PurgeDeadLettersErrors, PurgeDeadLettersResponses, PushData, PushErrors, PushResponses, PutKvData, PutKvErrors, PutKvResponses, RecordTraceData, RecordTraceErrors, RecordTraceResponses, RedriveDeadLettersData, RedriveDeadLettersErrors, RedriveDeadLettersResponses, RefreshStatsData, RefreshStatsErrors, RefreshStatsResponses, RegisterStreamQueryData, RegisterStreamQueryErrors, RegisterStreamQueryResponses, ReplayDeadLetterData, ReplayDeadLetterErrors, ReplayDeadLetterResponses, ResumeQueueData, ResumeQueueErrors, ResumeQueueResponses, RetryMessageData, RetryMessageErrors, RetryMessageResponses, RunDoctorData, RunDoctorErrors, RunDoctorResponses, SearchDeadLettersData, SearchDeadLettersErrors, SearchDeadLettersResponses, SearchMessagesData, SearchMessagesErrors, SearchMessagesResponses, SeekPartitionData, SeekPartitionErrors, SeekPartitionResponses, SeekQueueData, SeekQueueErrors, SeekQueueResponses, SetGroupControlsData, SetGroupControlsErrors, SetGroupControlsResponses, SetKvSwitchesData, SetKvSwitchesErrors, SetKvSwitchesResponses, SetMaintenanceData, SetMaintenanceErrors, SetMaintenanceResponses, SetPopMaintenanceData, SetPopMaintenanceErrors, SetPopMaintenanceResponses, SummarizeDeadLettersData, SummarizeDeadLettersErrors, SummarizeDeadLettersResponses, TransactionData, TransactionErrors, TransactionResponses, UpdateSubscriptionData, UpdateSubscriptionErrors, UpdateSubscriptionResponses } from './types.gen.js';
 
 export type Options<TData extends TDataShape = TDataShape, ThrowOnError extends boolean = boolean, TResponse = unknown> = Options2<TData, ThrowOnError, TResponse> & {
     /**
@@ -229,6 +229,47 @@ export const deleteConsumerGroupOnQueue = <ThrowOnError extends boolean = false>
 });
 
 /**
+ * Get the pause and limits of a group
+ *
+ * The queue must exist, but the group need not.
+ */
+export const getGroupControls = <ThrowOnError extends boolean = false>(options: Options<GetGroupControlsData, ThrowOnError>): RequestResult<GetGroupControlsResponses, GetGroupControlsErrors, ThrowOnError> => (options.client ?? client).get<GetGroupControlsResponses, GetGroupControlsErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/consumer-groups/{group}/queues/{queue}/controls',
+    ...options
+});
+
+/**
+ * Pause, resume or limit a group
+ *
+ * The controls apply to all consumers of the group together, on every server and in SQL. An absent member is kept, and null resets it. The queue must exist, but the group need not.
+ */
+export const setGroupControls = <ThrowOnError extends boolean = false>(options: Options<SetGroupControlsData, ThrowOnError>): RequestResult<SetGroupControlsResponses, SetGroupControlsErrors, ThrowOnError> => (options.client ?? client).put<SetGroupControlsResponses, SetGroupControlsErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/consumer-groups/{group}/queues/{queue}/controls',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Make the message that blocks a partition a dead letter
+ *
+ * Ends the group's lease on the partition, and the group continues with the following message. Returns 409 unless offset is still the group's next message. Other groups are not affected.
+ */
+export const deadLetterMessage = <ThrowOnError extends boolean = false>(options: Options<DeadLetterMessageData, ThrowOnError>): RequestResult<DeadLetterMessageResponses, DeadLetterMessageErrors, ThrowOnError> => (options.client ?? client).post<DeadLetterMessageResponses, DeadLetterMessageErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
  * Move a group on one partition, to the end, a time or an offset
  *
  * Without a body, moves the group to the end.
@@ -313,7 +354,7 @@ export const purgeDeadLetters = <ThrowOnError extends boolean = false>(options: 
 /**
  * Move matching dead letters back to their queues
  *
- * Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+ * Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
  */
 export const redriveDeadLetters = <ThrowOnError extends boolean = false>(options: Options<RedriveDeadLettersData, ThrowOnError>): RequestResult<RedriveDeadLettersResponses, RedriveDeadLettersErrors, ThrowOnError> => (options.client ?? client).post<RedriveDeadLettersResponses, RedriveDeadLettersErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -372,7 +413,7 @@ export const getDeadLetter = <ThrowOnError extends boolean = false>(options: Opt
 /**
  * Move a dead letter back to its queue
  *
- * In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+ * In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
  */
 export const replayDeadLetter = <ThrowOnError extends boolean = false>(options: Options<ReplayDeadLetterData, ThrowOnError>): RequestResult<ReplayDeadLetterResponses, ReplayDeadLetterErrors, ThrowOnError> => (options.client ?? client).post<ReplayDeadLetterResponses, ReplayDeadLetterErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -751,6 +792,17 @@ export const listPartitions = <ThrowOnError extends boolean = false>(options: Op
 });
 
 /**
+ * Pause all groups of a queue
+ *
+ * Pops find nothing, and waiting pops keep waiting. Pushes and acks continue.
+ */
+export const pauseQueue = <ThrowOnError extends boolean = false>(options: Options<PauseQueueData, ThrowOnError>): RequestResult<PauseQueueResponses, PauseQueueErrors, ThrowOnError> => (options.client ?? client).post<PauseQueueResponses, PauseQueueErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/resources/queues/{queue}/pause',
+    ...options
+});
+
+/**
  * List the groups that retention waits for
  *
  * completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed every STATS_INTERVAL_MS.
@@ -758,6 +810,17 @@ export const listPartitions = <ThrowOnError extends boolean = false>(options: Op
 export const listPins = <ThrowOnError extends boolean = false>(options: Options<ListPinsData, ThrowOnError>): RequestResult<ListPinsResponses, ListPinsErrors, ThrowOnError> => (options.client ?? client).get<ListPinsResponses, ListPinsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
     url: '/api/v1/resources/queues/{queue}/pins',
+    ...options
+});
+
+/**
+ * Resume a paused queue
+ *
+ * Groups that were paused separately stay paused.
+ */
+export const resumeQueue = <ThrowOnError extends boolean = false>(options: Options<ResumeQueueData, ThrowOnError>): RequestResult<ResumeQueueResponses, ResumeQueueErrors, ThrowOnError> => (options.client ?? client).post<ResumeQueueResponses, ResumeQueueErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/resources/queues/{queue}/resume',
     ...options
 });
 

@@ -127,6 +127,12 @@ export type BrowsedMessage = {
     busStatus: BusStatus;
     createdAt: string;
     data: unknown;
+    /**
+     * Absent if the message has none. Names that start with regent- are added by Regent.
+     */
+    headers?: {
+        [key: string]: string;
+    };
     id: string | null;
     /**
      * Whether it is stored encrypted; absent when not.
@@ -392,6 +398,10 @@ export type ConfigureOptions = {
      */
     retryLimit?: number | null;
     /**
+     * Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0, off.
+     */
+    spreadPartitions?: number | null;
+    /**
      * Second label to find queues by.
      */
     task?: string | null;
@@ -484,7 +494,11 @@ export type ConsumedQueue = {
 export type ConsumerGroup = {
     conflation: boolean;
     /**
-     * stuck, lagging, behind or up_to_date. Later versions may add states.
+     * Null unless the group is paused or has a limit.
+     */
+    controls?: GroupControls;
+    /**
+     * paused, limited, stuck, lagging, behind or up_to_date. Later versions may add states.
      */
     groupState?: string;
     /**
@@ -503,9 +517,9 @@ export type ConsumerGroup = {
     partitionsWithLag: number;
     queueName: string;
     /**
-     * The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
+     * The state as Queen MQ defines it; prefer groupState. Paused and Limited are as there. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
      */
-    state: 'Stable' | 'Lagging' | 'Dead';
+    state: 'Stable' | 'Lagging' | 'Dead' | 'Paused' | 'Limited';
     storage: 'segments';
     subscriptionCreatedAt: string | null;
     /**
@@ -528,6 +542,10 @@ export type ConsumerGroupPartition = {
      * Always null: it is not kept.
      */
     lastConsumedAt: string | null;
+    /**
+     * Null unless a pending message has failed.
+     */
+    lastError?: DeliveryError;
     leaseActive: boolean;
     /**
      * Messages not finished.
@@ -552,6 +570,10 @@ export type ConsumerGroupPartition = {
 
 export type ConsumerGroupQueue = {
     conflation: boolean;
+    /**
+     * Null unless the group is paused or has a limit.
+     */
+    controls?: GroupControls;
     /**
      * Those that the group has a cursor on, by name.
      */
@@ -578,6 +600,12 @@ export type DeadLetter = {
      */
     errorMessage: string | null;
     failedAt: string;
+    /**
+     * Absent if the message has none. Names that start with regent- are added by Regent.
+     */
+    headers?: {
+        [key: string]: string;
+    };
     /**
      * Id of the dead letter, not of the message.
      */
@@ -630,6 +658,10 @@ export type DeadLetterBatchRequest = {
      */
     limit?: number;
     /**
+     * Redrive only: deliver each message only to the group that failed. By default every group receives it.
+     */
+    onlyGroup?: boolean;
+    /**
      * Only this partition.
      */
     partition?: string;
@@ -672,6 +704,24 @@ export type DeadLetterList = {
      * Length of this page.
      */
     total: number;
+};
+
+export type DeadLetterMessageRequest = {
+    /**
+     * Offset of the group's next message in the partition.
+     */
+    offset: number;
+    /**
+     * Stored as the dead letter's error, followed by the last error of the message.
+     */
+    reason?: string;
+};
+
+export type DeadLetterMessageResponse = {
+    consumerGroup: string;
+    offset: number;
+    partition: string;
+    queue: string;
 };
 
 export type DeadLetterPage = {
@@ -770,6 +820,18 @@ export type DeliveredLag = {
     popCount: number;
     queueName: string;
 };
+
+export type DeliveryError = {
+    /**
+     * The first 1000 characters of the consumer's error, or a note that the lease expired.
+     */
+    error: string;
+    failedAt: string;
+    /**
+     * Offset of the message, or of the first one of an expired lease.
+     */
+    offset: number;
+} | null;
 
 export type DoctorFinding = {
     check: string;
@@ -951,6 +1013,12 @@ export type FetchedEntry = {
 
 export type FetchedRecord = {
     /**
+     * Absent if the message has none. Names that start with regent- are added by Regent.
+     */
+    headers?: {
+        [key: string]: string;
+    };
+    /**
      * The key that it was pushed with; absent without one.
      */
     key?: string;
@@ -967,6 +1035,50 @@ export type FetchedRecord = {
      * When it was stored; microseconds, UTC.
      */
     ts: string;
+};
+
+export type GroupControls = {
+    consumerGroup: string;
+    /**
+     * Partitions that may be leased at once; null for no limit.
+     */
+    maxConcurrency: number | null;
+    /**
+     * Whether the group itself is paused.
+     */
+    paused: boolean;
+    /**
+     * When the earlier of the two pauses began.
+     */
+    pausedAt: string | null;
+    queue: string;
+    /**
+     * Whether the whole queue is paused.
+     */
+    queuePaused: boolean;
+    /**
+     * Null for no limit.
+     */
+    rateLimit: RateLimit;
+    /**
+     * Whether the group has popped from the queue. Controls can be set before that.
+     */
+    subscribed: boolean;
+} | null;
+
+export type GroupControlsRequest = {
+    /**
+     * Partitions that may be leased at once.
+     */
+    maxConcurrency?: number | null;
+    /**
+     * Pops find nothing while the group is paused. Pushes and acks continue.
+     */
+    paused?: boolean | null;
+    /**
+     * Limits deliveries, including repeated ones.
+     */
+    rateLimit?: RateLimit;
 };
 
 export type GroupCount = {
@@ -1009,11 +1121,15 @@ export type GroupStats = {
      */
     consumerGroup: string;
     /**
+     * Null unless the group is paused or has a limit.
+     */
+    controls?: GroupControls;
+    /**
      * Time of the counts. If null, the group has not been counted yet and they are 0.
      */
     countedAt: string | null;
     /**
-     * stuck, lagging, behind or up_to_date; null until the group is counted. Later versions may add states.
+     * paused, limited, stuck, lagging, behind or up_to_date; null until the group is counted. Later versions may add states.
      */
     groupState?: string | null;
     /**
@@ -1442,6 +1558,12 @@ export type LatestMessage = {
      * The payload, byte for byte as pushed.
      */
     data: unknown;
+    /**
+     * Absent if the message has none. Names that start with regent- are added by Regent.
+     */
+    headers?: {
+        [key: string]: string;
+    };
     id: string;
     key: string;
     offset: number;
@@ -1599,6 +1721,12 @@ export type MessageDetail = {
      * Why it is a dead letter.
      */
     errorMessage: string | null;
+    /**
+     * Absent if the message has none. Names that start with regent- are added by Regent.
+     */
+    headers?: {
+        [key: string]: string;
+    };
     id: string;
     /**
      * Whether it is stored encrypted.
@@ -1943,6 +2071,10 @@ export type PartitionState = {
      * Age of the oldest pending message; 0 if there is none.
      */
     lagSeconds?: number;
+    /**
+     * Null unless a pending message has failed.
+     */
+    lastError?: DeliveryError;
     lastPushAt: string | null;
     /**
      * Null without an active lease.
@@ -1974,7 +2106,7 @@ export type PartitionState = {
      */
     retryAt: string | null;
     /**
-     * Size of the retained messages as pushed: payloads, transaction ids and keys.
+     * Size of the retained messages as pushed: payloads, headers, transaction ids and keys.
      */
     sizeBytes: number;
     /**
@@ -2115,6 +2247,12 @@ export type PoppedMessage = {
      */
     deliveryAttempt: number;
     /**
+     * Absent if the message has none. Names that start with regent- are added by Regent.
+     */
+    headers?: {
+        [key: string]: string;
+    };
+    /**
      * Ids rise with the order inside a partition.
      */
     id: string;
@@ -2240,6 +2378,12 @@ export type PurgeResponse = {
 };
 
 export type PushItem = {
+    /**
+     * Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+     */
+    headers?: {
+        [key: string]: string;
+    };
     /**
      * Message key. Compacted queues keep the latest message of each key.
      */
@@ -2391,12 +2535,16 @@ export type QueueDetail = {
      */
     partitions: Array<QueuePartition>;
     /**
+     * When the queue was paused for all groups; null if it is not paused.
+     */
+    pausedAt?: string | null;
+    /**
      * Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment.
      */
     retainedBytes: number;
     segments: QueueSegments;
     /**
-     * Size of the retained messages as pushed: payloads, transaction ids and keys.
+     * Size of the retained messages as pushed: payloads, headers, transaction ids and keys.
      */
     sizeBytes?: number;
     task: string;
@@ -2638,6 +2786,10 @@ export type QueueOptions = {
      */
     retryLimit: number;
     /**
+     * Number of partitions over which messages for the default partition are spread. Absent: 0, off.
+     */
+    spreadPartitions?: number;
+    /**
      * Second label to find queues by.
      */
     task: string;
@@ -2664,6 +2816,16 @@ export type QueuePartition = {
      */
     oldestMessage: string | null;
     stats: QueueCounts;
+};
+
+export type QueuePause = {
+    paused: boolean;
+    pausedAt: string | null;
+    /**
+     * Groups that are paused separately, and stay so when the queue is resumed.
+     */
+    pausedGroups: Array<string>;
+    queue: string;
 };
 
 export type QueueSegments = {
@@ -2787,6 +2949,10 @@ export type QueueSettings = {
      */
     retryLimit: number;
     /**
+     * Number of partitions over which messages for the default partition are spread. Absent: 0, off.
+     */
+    spreadPartitions?: number;
+    /**
      * Seconds. Stored but not enforced.
      */
     ttl: number;
@@ -2833,6 +2999,10 @@ export type QueueStats = {
     oldestPendingAt: string | null;
     partitions: number;
     /**
+     * When the queue was paused for all groups; null if it is not paused.
+     */
+    pausedAt?: string | null;
+    /**
      * Messages pending for the slowest group, including those being processed.
      */
     pending: number;
@@ -2849,7 +3019,7 @@ export type QueueStats = {
      */
     retainedBytes: number | null;
     /**
-     * Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted.
+     * Size of the retained messages as pushed: payloads, headers, transaction ids and keys. Null until it is counted.
      */
     sizeBytes?: number | null;
     /**
@@ -2938,7 +3108,7 @@ export type QueueSummary = {
     retainedBytes: number;
     segments: QueueSegments;
     /**
-     * Size of the retained messages as pushed: payloads, transaction ids and keys. Null until it is counted.
+     * Size of the retained messages as pushed: payloads, headers, transaction ids and keys. Null until it is counted.
      */
     sizeBytes?: number | null;
     /**
@@ -2962,6 +3132,17 @@ export type QueueTotalsList = {
      */
     total: number;
 };
+
+export type RateLimit = {
+    /**
+     * Messages that may be delivered at once, and in each period.
+     */
+    messages: number;
+    /**
+     * Length of the period.
+     */
+    perSeconds: number;
+} | null;
 
 export type RedriveResponse = {
     /**
@@ -3026,6 +3207,10 @@ export type ReplayFailure = {
 };
 
 export type ReplayRequest = {
+    /**
+     * Deliver the message only to the group that failed. By default every group receives it.
+     */
+    onlyGroup?: boolean;
     /**
      * Another partition, created when it is missing. Trimmed; blank is rejected.
      */
@@ -3336,7 +3521,7 @@ export type RetentionStatus = {
     overdueSeconds: number;
     queue: string;
     /**
-     * Size of the retained messages as pushed: payloads, transaction ids and keys.
+     * Size of the retained messages as pushed: payloads, headers, transaction ids and keys.
      */
     sizeBytes: number;
 };
@@ -3711,6 +3896,12 @@ export type StoredMessage = {
      * The payload as pushed.
      */
     data: unknown;
+    /**
+     * Absent if the message has none. Names that start with regent- are added by Regent.
+     */
+    headers?: {
+        [key: string]: string;
+    };
     id: string;
     /**
      * Whether it is stored encrypted.
@@ -3829,6 +4020,12 @@ export type StreamPushItem = {
      * Used if payload is absent.
      */
     data?: unknown;
+    /**
+     * Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+     */
+    headers?: {
+        [key: string]: string;
+    };
     /**
      * Compaction key.
      */
@@ -4223,6 +4420,12 @@ export type TimerLookup = {
      * If false, no other member is present.
      */
     found: boolean;
+    /**
+     * Absent if the message has none. Names that start with regent- are added by Regent.
+     */
+    headers?: {
+        [key: string]: string;
+    };
     lastError?: string | null;
     /**
      * The id that the message will have.
@@ -4262,6 +4465,12 @@ export type TimerOperation = {
      * Records that the caller encrypted the payload. Not allowed for an encrypted queue.
      */
     encrypted?: boolean;
+    /**
+     * Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+     */
+    headers?: {
+        [key: string]: string;
+    };
     /**
      * schedule and reschedule both create the timer or replace it.
      */
@@ -4424,6 +4633,12 @@ export type TransactionItem = {
      */
     data?: unknown;
     /**
+     * Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+     */
+    headers?: {
+        [key: string]: string;
+    };
+    /**
      * Message key. Compacted queues keep the latest message of each key.
      */
     key?: string | null;
@@ -4462,6 +4677,12 @@ export type TransactionOperation = {
      * ack: reason, kept with a dead letter.
      */
     error?: string | null;
+    /**
+     * Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
+     */
+    headers?: {
+        [key: string]: string;
+    };
     /**
      * push: the messages. If omitted, the operation itself is the message.
      */
@@ -5929,6 +6150,210 @@ export type DeleteConsumerGroupOnQueueResponses = {
 };
 
 export type DeleteConsumerGroupOnQueueResponse = DeleteConsumerGroupOnQueueResponses[keyof DeleteConsumerGroupOnQueueResponses];
+
+export type GetGroupControlsData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+         */
+        group: string;
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: never;
+    url: '/api/v1/consumer-groups/{group}/queues/{queue}/controls';
+};
+
+export type GetGroupControlsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetGroupControlsError = GetGroupControlsErrors[keyof GetGroupControlsErrors];
+
+export type GetGroupControlsResponses = {
+    /**
+     * The controls.
+     */
+    200: GroupControls;
+};
+
+export type GetGroupControlsResponse = GetGroupControlsResponses[keyof GetGroupControlsResponses];
+
+export type SetGroupControlsData = {
+    /**
+     * The controls to change.
+     */
+    body: GroupControlsRequest;
+    path: {
+        /**
+         * Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+         */
+        group: string;
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: never;
+    url: '/api/v1/consumer-groups/{group}/queues/{queue}/controls';
+};
+
+export type SetGroupControlsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type SetGroupControlsError = SetGroupControlsErrors[keyof SetGroupControlsErrors];
+
+export type SetGroupControlsResponses = {
+    /**
+     * The controls after the change.
+     */
+    200: GroupControls;
+};
+
+export type SetGroupControlsResponse = SetGroupControlsResponses[keyof SetGroupControlsResponses];
+
+export type DeadLetterMessageData = {
+    /**
+     * The message.
+     */
+    body: DeadLetterMessageRequest;
+    path: {
+        /**
+         * Name of the consumer group, percent-encoded. __QUEUE_MODE__ means consumers without a group.
+         */
+        group: string;
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+        /**
+         * Name of the partition, percent-encoded.
+         */
+        partition: string;
+    };
+    query?: never;
+    url: '/api/v1/consumer-groups/{group}/queues/{queue}/partitions/{partition}/dead-letter';
+};
+
+export type DeadLetterMessageErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type DeadLetterMessageError = DeadLetterMessageErrors[keyof DeadLetterMessageErrors];
+
+export type DeadLetterMessageResponses = {
+    /**
+     * It is a dead letter now.
+     */
+    200: DeadLetterMessageResponse;
+};
+
+export type DeadLetterMessageResponse2 = DeadLetterMessageResponses[keyof DeadLetterMessageResponses];
 
 export type SeekPartitionData = {
     /**
@@ -8636,6 +9061,68 @@ export type ListPartitionsResponses = {
 
 export type ListPartitionsResponse = ListPartitionsResponses[keyof ListPartitionsResponses];
 
+export type PauseQueueData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: never;
+    url: '/api/v1/resources/queues/{queue}/pause';
+};
+
+export type PauseQueueErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type PauseQueueError = PauseQueueErrors[keyof PauseQueueErrors];
+
+export type PauseQueueResponses = {
+    /**
+     * The queue is paused.
+     */
+    200: QueuePause;
+};
+
+export type PauseQueueResponse = PauseQueueResponses[keyof PauseQueueResponses];
+
 export type ListPinsData = {
     body?: never;
     path: {
@@ -8698,6 +9185,68 @@ export type ListPinsResponses = {
 };
 
 export type ListPinsResponse = ListPinsResponses[keyof ListPinsResponses];
+
+export type ResumeQueueData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: never;
+    url: '/api/v1/resources/queues/{queue}/resume';
+};
+
+export type ResumeQueueErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ResumeQueueError = ResumeQueueErrors[keyof ResumeQueueErrors];
+
+export type ResumeQueueResponses = {
+    /**
+     * The queue is not paused.
+     */
+    200: QueuePause;
+};
+
+export type ResumeQueueResponse = ResumeQueueResponses[keyof ResumeQueueResponses];
 
 export type GetRetentionStatusData = {
     body?: never;

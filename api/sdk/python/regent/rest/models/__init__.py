@@ -5,6 +5,7 @@ from .ack_item import AckItem
 from .ack_request import AckRequest
 from .ack_result import AckResult
 from .browsed_message import BrowsedMessage
+from .browsed_message_headers import BrowsedMessageHeaders
 from .browsed_message_queue_status import BrowsedMessageQueueStatus
 from .browsed_message_status import BrowsedMessageStatus
 from .buffer_stats import BufferStats
@@ -32,7 +33,10 @@ from .day_count import DayCount
 from .dead_letter import DeadLetter
 from .dead_letter_batch_request import DeadLetterBatchRequest
 from .dead_letter_cause import DeadLetterCause
+from .dead_letter_headers import DeadLetterHeaders
 from .dead_letter_list import DeadLetterList
+from .dead_letter_message_request import DeadLetterMessageRequest
+from .dead_letter_message_response import DeadLetterMessageResponse
 from .dead_letter_page import DeadLetterPage
 from .dead_letter_signatures import DeadLetterSignatures
 from .dead_letter_summary import DeadLetterSummary
@@ -41,6 +45,7 @@ from .delete_group_response import DeleteGroupResponse
 from .delete_message_response import DeleteMessageResponse
 from .delete_queue_response import DeleteQueueResponse
 from .delivered_lag import DeliveredLag
+from .delivery_error_type_0 import DeliveryErrorType0
 from .doctor_finding import DoctorFinding
 from .doctor_finding_severity import DoctorFindingSeverity
 from .doctor_report import DoctorReport
@@ -57,7 +62,10 @@ from .fetch_response import FetchResponse
 from .fetched_entry import FetchedEntry
 from .fetched_entry_error import FetchedEntryError
 from .fetched_record import FetchedRecord
+from .fetched_record_headers import FetchedRecordHeaders
 from .get_consumer_group_response_200 import GetConsumerGroupResponse200
+from .group_controls_request import GroupControlsRequest
+from .group_controls_type_0 import GroupControlsType0
 from .group_count import GroupCount
 from .group_delivery import GroupDelivery
 from .group_delivery_status import GroupDeliveryStatus
@@ -87,6 +95,7 @@ from .label_messages import LabelMessages
 from .lag_numbers import LagNumbers
 from .lagging_partition import LaggingPartition
 from .latest_message import LatestMessage
+from .latest_message_headers import LatestMessageHeaders
 from .leaf import Leaf
 from .lease_extension import LeaseExtension
 from .letter_error import LetterError
@@ -98,6 +107,7 @@ from .me import Me
 from .memory_metrics import MemoryMetrics
 from .message_consumer import MessageConsumer
 from .message_detail import MessageDetail
+from .message_detail_headers import MessageDetailHeaders
 from .message_detail_status import MessageDetailStatus
 from .message_list import MessageList
 from .message_mode import MessageMode
@@ -134,6 +144,7 @@ from .pop_autopilot import PopAutopilot
 from .pop_response import PopResponse
 from .pop_switch import PopSwitch
 from .popped_message import PoppedMessage
+from .popped_message_headers import PoppedMessageHeaders
 from .postgres_stats import PostgresStats
 from .postgres_stats_active_queries_item import PostgresStatsActiveQueriesItem
 from .postgres_stats_autovacuum_status_item import PostgresStatsAutovacuumStatusItem
@@ -153,6 +164,7 @@ from .process_metrics import ProcessMetrics
 from .processor_shares import ProcessorShares
 from .purge_response import PurgeResponse
 from .push_item import PushItem
+from .push_item_headers import PushItemHeaders
 from .push_request import PushRequest
 from .push_result import PushResult
 from .push_result_status import PushResultStatus
@@ -171,6 +183,7 @@ from .queue_option_list import QueueOptionList
 from .queue_option_type import QueueOptionType
 from .queue_options import QueueOptions
 from .queue_partition import QueuePartition
+from .queue_pause import QueuePause
 from .queue_segments import QueueSegments
 from .queue_settings import QueueSettings
 from .queue_stats import QueueStats
@@ -182,6 +195,7 @@ from .queue_status_list import QueueStatusList
 from .queue_status_totals_doc import QueueStatusTotalsDoc
 from .queue_summary import QueueSummary
 from .queue_totals_list import QueueTotalsList
+from .rate_limit_type_0 import RateLimitType0
 from .redrive_response import RedriveResponse
 from .replay_failure import ReplayFailure
 from .replay_failure_result import ReplayFailureResult
@@ -235,6 +249,7 @@ from .status_messages import StatusMessages
 from .status_worker import StatusWorker
 from .stored_counts import StoredCounts
 from .stored_message import StoredMessage
+from .stored_message_headers import StoredMessageHeaders
 from .stream_ack import StreamAck
 from .stream_ack_result_type_0 import StreamAckResultType0
 from .stream_cycle_request import StreamCycleRequest
@@ -242,6 +257,7 @@ from .stream_cycle_result import StreamCycleResult
 from .stream_partition import StreamPartition
 from .stream_partition_page import StreamPartitionPage
 from .stream_push_item import StreamPushItem
+from .stream_push_item_headers import StreamPushItemHeaders
 from .stream_push_result import StreamPushResult
 from .stream_query import StreamQuery
 from .stream_query_deletion import StreamQueryDeletion
@@ -271,7 +287,9 @@ from .time_range import TimeRange
 from .timer import Timer
 from .timer_list import TimerList
 from .timer_lookup import TimerLookup
+from .timer_lookup_headers import TimerLookupHeaders
 from .timer_operation import TimerOperation
+from .timer_operation_headers import TimerOperationHeaders
 from .timer_operation_op import TimerOperationOp
 from .timer_result import TimerResult
 from .timer_result_status import TimerResultStatus
@@ -285,7 +303,9 @@ from .trace_refusal import TraceRefusal
 from .trace_request import TraceRequest
 from .trace_response import TraceResponse
 from .transaction_item import TransactionItem
+from .transaction_item_headers import TransactionItemHeaders
 from .transaction_operation import TransactionOperation
+from .transaction_operation_headers import TransactionOperationHeaders
 from .transaction_operation_type import TransactionOperationType
 from .transaction_request import TransactionRequest
 from .transaction_response import TransactionResponse
@@ -309,6 +329,7 @@ __all__ = (
     "AckRequest",
     "AckResult",
     "BrowsedMessage",
+    "BrowsedMessageHeaders",
     "BrowsedMessageQueueStatus",
     "BrowsedMessageStatus",
     "Buffers",
@@ -336,7 +357,10 @@ __all__ = (
     "DeadLetter",
     "DeadLetterBatchRequest",
     "DeadLetterCause",
+    "DeadLetterHeaders",
     "DeadLetterList",
+    "DeadLetterMessageRequest",
+    "DeadLetterMessageResponse",
     "DeadLetterPage",
     "DeadLetterSignatures",
     "DeadLetterSummary",
@@ -345,6 +369,7 @@ __all__ = (
     "DeleteMessageResponse",
     "DeleteQueueResponse",
     "DeliveredLag",
+    "DeliveryErrorType0",
     "DoctorFinding",
     "DoctorFindingSeverity",
     "DoctorReport",
@@ -358,10 +383,13 @@ __all__ = (
     "FetchedEntry",
     "FetchedEntryError",
     "FetchedRecord",
+    "FetchedRecordHeaders",
     "FetchEntry",
     "FetchRequest",
     "FetchResponse",
     "GetConsumerGroupResponse200",
+    "GroupControlsRequest",
+    "GroupControlsType0",
     "GroupCount",
     "GroupDelivery",
     "GroupDeliveryStatus",
@@ -391,6 +419,7 @@ __all__ = (
     "LaggingPartition",
     "LagNumbers",
     "LatestMessage",
+    "LatestMessageHeaders",
     "Leaf",
     "LeaseExtension",
     "LetterError",
@@ -402,6 +431,7 @@ __all__ = (
     "MemoryMetrics",
     "MessageConsumer",
     "MessageDetail",
+    "MessageDetailHeaders",
     "MessageDetailStatus",
     "MessageList",
     "MessageMode",
@@ -436,6 +466,7 @@ __all__ = (
     "PoolMetrics",
     "PopAutopilot",
     "PoppedMessage",
+    "PoppedMessageHeaders",
     "PopResponse",
     "PopSwitch",
     "PostgresStats",
@@ -457,6 +488,7 @@ __all__ = (
     "ProcessorShares",
     "PurgeResponse",
     "PushItem",
+    "PushItemHeaders",
     "PushRequest",
     "PushResult",
     "PushResultStatus",
@@ -475,6 +507,7 @@ __all__ = (
     "QueueOptions",
     "QueueOptionType",
     "QueuePartition",
+    "QueuePause",
     "QueueSegments",
     "QueueSettings",
     "QueueStats",
@@ -486,6 +519,7 @@ __all__ = (
     "QueueStatusTotalsDoc",
     "QueueSummary",
     "QueueTotalsList",
+    "RateLimitType0",
     "RedriveResponse",
     "ReplayedAs",
     "ReplayedAsStatus",
@@ -539,6 +573,7 @@ __all__ = (
     "StatusWorker",
     "StoredCounts",
     "StoredMessage",
+    "StoredMessageHeaders",
     "StreamAck",
     "StreamAckResultType0",
     "StreamCycleRequest",
@@ -546,6 +581,7 @@ __all__ = (
     "StreamPartition",
     "StreamPartitionPage",
     "StreamPushItem",
+    "StreamPushItemHeaders",
     "StreamPushResult",
     "StreamQuery",
     "StreamQueryDeletion",
@@ -575,7 +611,9 @@ __all__ = (
     "TimeRange",
     "TimerList",
     "TimerLookup",
+    "TimerLookupHeaders",
     "TimerOperation",
+    "TimerOperationHeaders",
     "TimerOperationOp",
     "TimerResult",
     "TimerResultStatus",
@@ -589,7 +627,9 @@ __all__ = (
     "TraceRequest",
     "TraceResponse",
     "TransactionItem",
+    "TransactionItemHeaders",
     "TransactionOperation",
+    "TransactionOperationHeaders",
     "TransactionOperationType",
     "TransactionRequest",
     "TransactionResponse",

@@ -13,6 +13,7 @@ from ..models.browsed_message_status import BrowsedMessageStatus
 from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
+    from ..models.browsed_message_headers import BrowsedMessageHeaders
     from ..models.bus_status import BusStatus
     from ..models.segment_place import SegmentPlace
 
@@ -48,6 +49,8 @@ class BrowsedMessage:
         is_encrypted (bool | Unset): Whether it is stored encrypted; absent when not.
         state (str | Unset): pending, processing, completed or dead_letter, for the requested group or as the queue's
             counts define them.
+        headers (BrowsedMessageHeaders | Unset): Absent if the message has none. Names that start with regent- are added
+            by Regent.
     """
 
     bus_status: BusStatus
@@ -72,6 +75,7 @@ class BrowsedMessage:
     txn_hash: str
     is_encrypted: bool | Unset = UNSET
     state: str | Unset = UNSET
+    headers: BrowsedMessageHeaders | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -130,6 +134,10 @@ class BrowsedMessage:
 
         state = self.state
 
+        headers: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.headers, Unset):
+            headers = self.headers.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -160,11 +168,16 @@ class BrowsedMessage:
             field_dict["isEncrypted"] = is_encrypted
         if state is not UNSET:
             field_dict["state"] = state
+        if headers is not UNSET:
+            field_dict["headers"] = headers
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.browsed_message_headers import (
+            BrowsedMessageHeaders,  # noqa: PLC0415
+        )
         from ..models.bus_status import BusStatus  # noqa: PLC0415
         from ..models.segment_place import SegmentPlace  # noqa: PLC0415
 
@@ -254,6 +267,13 @@ class BrowsedMessage:
 
         state = d.pop("state", UNSET)
 
+        _headers = d.pop("headers", UNSET)
+        headers: BrowsedMessageHeaders | Unset
+        if isinstance(_headers, Unset):
+            headers = UNSET
+        else:
+            headers = BrowsedMessageHeaders.from_dict(_headers)
+
         browsed_message = cls(
             bus_status=bus_status,
             created_at=created_at,
@@ -277,6 +297,7 @@ class BrowsedMessage:
             txn_hash=txn_hash,
             is_encrypted=is_encrypted,
             state=state,
+            headers=headers,
         )
 
         browsed_message.additional_properties = d

@@ -50,6 +50,8 @@ class ConfigureOptions:
             Default 60000.
         retry_backoff_ms (int | None | Unset): Milliseconds that a partition waits after a failed ack; doubles with each
             failure. Default 0, no back-off.
+        spread_partitions (int | None | Unset): Number of partitions over which messages for the default partition are
+            spread, so that they run in parallel and in no particular order. Default 0, off.
     """
 
     cleanup_policy: None | str | Unset = UNSET
@@ -83,6 +85,7 @@ class ConfigureOptions:
     max_deliveries: int | None | Unset = UNSET
     retry_backoff_max_ms: int | None | Unset = UNSET
     retry_backoff_ms: int | None | Unset = UNSET
+    spread_partitions: int | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -272,6 +275,12 @@ class ConfigureOptions:
         else:
             retry_backoff_ms = self.retry_backoff_ms
 
+        spread_partitions: int | None | Unset
+        if isinstance(self.spread_partitions, Unset):
+            spread_partitions = UNSET
+        else:
+            spread_partitions = self.spread_partitions
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -337,6 +346,8 @@ class ConfigureOptions:
             field_dict["retryBackoffMaxMs"] = retry_backoff_max_ms
         if retry_backoff_ms is not UNSET:
             field_dict["retryBackoffMs"] = retry_backoff_ms
+        if spread_partitions is not UNSET:
+            field_dict["spreadPartitions"] = spread_partitions
 
         return field_dict
 
@@ -649,6 +660,15 @@ class ConfigureOptions:
 
         retry_backoff_ms = _parse_retry_backoff_ms(d.pop("retryBackoffMs", UNSET))
 
+        def _parse_spread_partitions(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        spread_partitions = _parse_spread_partitions(d.pop("spreadPartitions", UNSET))
+
         configure_options = cls(
             cleanup_policy=cleanup_policy,
             completed_retention_seconds=completed_retention_seconds,
@@ -681,6 +701,7 @@ class ConfigureOptions:
             max_deliveries=max_deliveries,
             retry_backoff_max_ms=retry_backoff_max_ms,
             retry_backoff_ms=retry_backoff_ms,
+            spread_partitions=spread_partitions,
         )
 
         configure_options.additional_properties = d

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -10,6 +10,10 @@ from attrs import field as _attrs_field
 from ..models.consumer_group_state import ConsumerGroupState
 from ..models.consumer_group_storage import ConsumerGroupStorage
 from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.group_controls_type_0 import GroupControlsType0
+
 
 T = TypeVar("T", bound="ConsumerGroup")
 
@@ -25,15 +29,17 @@ class ConsumerGroup:
         partition_cursors (int): Partitions that the group has a cursor on.
         partitions_with_lag (int):
         queue_name (str):
-        state (ConsumerGroupState): The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300
-            seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
+        state (ConsumerGroupState): The state as Queen MQ defines it; prefer groupState. Paused and Limited are as
+            there. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and
+            Stable if it has.
         storage (ConsumerGroupStorage):
         subscription_created_at (datetime.datetime | None):
         subscription_mode (None | str): all, new or timestamp; null for a group that never popped from the whole queue.
         subscription_timestamp (datetime.datetime | None):
         topics (list[str]): The queue, as a list of one.
         total_lag (int): Messages that the group has not finished.
-        group_state (str | Unset): stuck, lagging, behind or up_to_date. Later versions may add states.
+        group_state (str | Unset): paused, limited, stuck, lagging, behind or up_to_date. Later versions may add states.
+        controls (GroupControlsType0 | None | Unset):
     """
 
     conflation: bool
@@ -51,9 +57,12 @@ class ConsumerGroup:
     topics: list[str]
     total_lag: int
     group_state: str | Unset = UNSET
+    controls: GroupControlsType0 | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
+        from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
+
         conflation = self.conflation
 
         max_time_lag = self.max_time_lag
@@ -93,6 +102,14 @@ class ConsumerGroup:
 
         group_state = self.group_state
 
+        controls: dict[str, Any] | None | Unset
+        if isinstance(self.controls, Unset):
+            controls = UNSET
+        elif isinstance(self.controls, GroupControlsType0):
+            controls = self.controls.to_dict()
+        else:
+            controls = self.controls
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -115,11 +132,15 @@ class ConsumerGroup:
         )
         if group_state is not UNSET:
             field_dict["groupState"] = group_state
+        if controls is not UNSET:
+            field_dict["controls"] = controls
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
+
         d = dict(src_dict)
         conflation = d.pop("conflation")
 
@@ -186,6 +207,25 @@ class ConsumerGroup:
 
         group_state = d.pop("groupState", UNSET)
 
+        def _parse_controls(data: object) -> GroupControlsType0 | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, dict):
+                    raise TypeError()
+                componentsschemas_group_controls_type_0 = GroupControlsType0.from_dict(
+                    data
+                )
+
+                return componentsschemas_group_controls_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(GroupControlsType0 | None | Unset, data)
+
+        controls = _parse_controls(d.pop("controls", UNSET))
+
         consumer_group = cls(
             conflation=conflation,
             max_time_lag=max_time_lag,
@@ -202,6 +242,7 @@ class ConsumerGroup:
             topics=topics,
             total_lag=total_lag,
             group_state=group_state,
+            controls=controls,
         )
 
         consumer_group.additional_properties = d

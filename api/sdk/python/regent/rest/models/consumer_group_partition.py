@@ -2,12 +2,16 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.delivery_error_type_0 import DeliveryErrorType0
+
 
 T = TypeVar("T", bound="ConsumerGroupPartition")
 
@@ -26,6 +30,7 @@ class ConsumerGroupPartition:
         stuck_deliveries (int | None | Unset): Number of deliveries of the message at stuckOffset.
         stuck_offset (int | None | Unset): Offset of the next message if it has been delivered five times or more,
             otherwise null.
+        last_error (DeliveryErrorType0 | None | Unset):
     """
 
     last_consumed_at: datetime.datetime | None
@@ -37,9 +42,12 @@ class ConsumerGroupPartition:
     worker_id: None | str
     stuck_deliveries: int | None | Unset = UNSET
     stuck_offset: int | None | Unset = UNSET
+    last_error: DeliveryErrorType0 | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
+        from ..models.delivery_error_type_0 import DeliveryErrorType0  # noqa: PLC0415
+
         last_consumed_at: None | str
         if isinstance(self.last_consumed_at, datetime.datetime):
             last_consumed_at = self.last_consumed_at.isoformat()
@@ -71,6 +79,14 @@ class ConsumerGroupPartition:
         else:
             stuck_offset = self.stuck_offset
 
+        last_error: dict[str, Any] | None | Unset
+        if isinstance(self.last_error, Unset):
+            last_error = UNSET
+        elif isinstance(self.last_error, DeliveryErrorType0):
+            last_error = self.last_error.to_dict()
+        else:
+            last_error = self.last_error
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -88,11 +104,15 @@ class ConsumerGroupPartition:
             field_dict["stuckDeliveries"] = stuck_deliveries
         if stuck_offset is not UNSET:
             field_dict["stuckOffset"] = stuck_offset
+        if last_error is not UNSET:
+            field_dict["lastError"] = last_error
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.delivery_error_type_0 import DeliveryErrorType0  # noqa: PLC0415
+
         d = dict(src_dict)
 
         def _parse_last_consumed_at(data: object) -> datetime.datetime | None:
@@ -145,6 +165,25 @@ class ConsumerGroupPartition:
 
         stuck_offset = _parse_stuck_offset(d.pop("stuckOffset", UNSET))
 
+        def _parse_last_error(data: object) -> DeliveryErrorType0 | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, dict):
+                    raise TypeError()
+                componentsschemas_delivery_error_type_0 = DeliveryErrorType0.from_dict(
+                    data
+                )
+
+                return componentsschemas_delivery_error_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(DeliveryErrorType0 | None | Unset, data)
+
+        last_error = _parse_last_error(d.pop("lastError", UNSET))
+
         consumer_group_partition = cls(
             last_consumed_at=last_consumed_at,
             lease_active=lease_active,
@@ -155,6 +194,7 @@ class ConsumerGroupPartition:
             worker_id=worker_id,
             stuck_deliveries=stuck_deliveries,
             stuck_offset=stuck_offset,
+            last_error=last_error,
         )
 
         consumer_group_partition.additional_properties = d

@@ -1,13 +1,16 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 if TYPE_CHECKING:
     from ..models.consumer_group_partition import ConsumerGroupPartition
+    from ..models.group_controls_type_0 import GroupControlsType0
 
 
 T = TypeVar("T", bound="ConsumerGroupQueue")
@@ -19,19 +22,31 @@ class ConsumerGroupQueue:
     Attributes:
         conflation (bool):
         partitions (list[ConsumerGroupPartition]): Those that the group has a cursor on, by name.
+        controls (GroupControlsType0 | None | Unset):
     """
 
     conflation: bool
     partitions: list[ConsumerGroupPartition]
+    controls: GroupControlsType0 | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
+        from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
+
         conflation = self.conflation
 
         partitions = []
         for partitions_item_data in self.partitions:
             partitions_item = partitions_item_data.to_dict()
             partitions.append(partitions_item)
+
+        controls: dict[str, Any] | None | Unset
+        if isinstance(self.controls, Unset):
+            controls = UNSET
+        elif isinstance(self.controls, GroupControlsType0):
+            controls = self.controls.to_dict()
+        else:
+            controls = self.controls
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -41,6 +56,8 @@ class ConsumerGroupQueue:
                 "partitions": partitions,
             }
         )
+        if controls is not UNSET:
+            field_dict["controls"] = controls
 
         return field_dict
 
@@ -49,6 +66,7 @@ class ConsumerGroupQueue:
         from ..models.consumer_group_partition import (
             ConsumerGroupPartition,  # noqa: PLC0415
         )
+        from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
 
         d = dict(src_dict)
         conflation = d.pop("conflation")
@@ -60,9 +78,29 @@ class ConsumerGroupQueue:
 
             partitions.append(partitions_item)
 
+        def _parse_controls(data: object) -> GroupControlsType0 | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, dict):
+                    raise TypeError()
+                componentsschemas_group_controls_type_0 = GroupControlsType0.from_dict(
+                    data
+                )
+
+                return componentsschemas_group_controls_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(GroupControlsType0 | None | Unset, data)
+
+        controls = _parse_controls(d.pop("controls", UNSET))
+
         consumer_group_queue = cls(
             conflation=conflation,
             partitions=partitions,
+            controls=controls,
         )
 
         consumer_group_queue.additional_properties = d

@@ -26,6 +26,8 @@ class DeadLetterBatchRequest:
         signature (str | Unset): Only errors with this signature, as returned by the summary.
         to (str | Unset): Only failures before this time.
         transaction_id (str | Unset): Only this message.
+        only_group (bool | Unset): Redrive only: deliver each message only to the group that failed. By default every
+            group receives it.
     """
 
     after: str | Unset = UNSET
@@ -39,6 +41,7 @@ class DeadLetterBatchRequest:
     signature: str | Unset = UNSET
     to: str | Unset = UNSET
     transaction_id: str | Unset = UNSET
+    only_group: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -63,6 +66,8 @@ class DeadLetterBatchRequest:
         to = self.to
 
         transaction_id = self.transaction_id
+
+        only_group = self.only_group
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -89,6 +94,8 @@ class DeadLetterBatchRequest:
             field_dict["to"] = to
         if transaction_id is not UNSET:
             field_dict["transactionId"] = transaction_id
+        if only_group is not UNSET:
+            field_dict["onlyGroup"] = only_group
 
         return field_dict
 
@@ -117,6 +124,8 @@ class DeadLetterBatchRequest:
 
         transaction_id = d.pop("transactionId", UNSET)
 
+        only_group = d.pop("onlyGroup", UNSET)
+
         dead_letter_batch_request = cls(
             after=after,
             all_=all_,
@@ -129,6 +138,7 @@ class DeadLetterBatchRequest:
             signature=signature,
             to=to,
             transaction_id=transaction_id,
+            only_group=only_group,
         )
 
         dead_letter_batch_request.additional_properties = d

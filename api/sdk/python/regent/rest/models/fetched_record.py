@@ -2,12 +2,16 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.fetched_record_headers import FetchedRecordHeaders
+
 
 T = TypeVar("T", bound="FetchedRecord")
 
@@ -21,6 +25,8 @@ class FetchedRecord:
         transaction_id (str):
         ts (datetime.datetime): When it was stored; microseconds, UTC.
         key (str | Unset): The key that it was pushed with; absent without one.
+        headers (FetchedRecordHeaders | Unset): Absent if the message has none. Names that start with regent- are added
+            by Regent.
     """
 
     offset: int
@@ -28,6 +34,7 @@ class FetchedRecord:
     transaction_id: str
     ts: datetime.datetime
     key: str | Unset = UNSET
+    headers: FetchedRecordHeaders | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -41,6 +48,10 @@ class FetchedRecord:
 
         key = self.key
 
+        headers: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.headers, Unset):
+            headers = self.headers.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -53,11 +64,17 @@ class FetchedRecord:
         )
         if key is not UNSET:
             field_dict["key"] = key
+        if headers is not UNSET:
+            field_dict["headers"] = headers
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.fetched_record_headers import (
+            FetchedRecordHeaders,  # noqa: PLC0415
+        )
+
         d = dict(src_dict)
         offset = d.pop("offset")
 
@@ -69,12 +86,20 @@ class FetchedRecord:
 
         key = d.pop("key", UNSET)
 
+        _headers = d.pop("headers", UNSET)
+        headers: FetchedRecordHeaders | Unset
+        if isinstance(_headers, Unset):
+            headers = UNSET
+        else:
+            headers = FetchedRecordHeaders.from_dict(_headers)
+
         fetched_record = cls(
             offset=offset,
             payload=payload,
             transaction_id=transaction_id,
             ts=ts,
             key=key,
+            headers=headers,
         )
 
         fetched_record.additional_properties = d

@@ -2,12 +2,16 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.group_controls_type_0 import GroupControlsType0
+
 
 T = TypeVar("T", bound="GroupStats")
 
@@ -29,10 +33,11 @@ class GroupStats:
         queue (str):
         stuck_partitions (int): Partitions whose next message has been delivered five times or more.
         subscription_mode (None | str): all, new or timestamp; null for a group that never popped from the whole queue.
-        group_state (None | str | Unset): stuck, lagging, behind or up_to_date; null until the group is counted. Later
-            versions may add states.
+        group_state (None | str | Unset): paused, limited, stuck, lagging, behind or up_to_date; null until the group is
+            counted. Later versions may add states.
         lag_seconds (int | Unset): Age of the oldest pending message at countedAt; 0 if there is none.
         pending (int | Unset): Messages that the group has not completed.
+        controls (GroupControlsType0 | None | Unset):
     """
 
     consumed_per_second: float
@@ -50,9 +55,12 @@ class GroupStats:
     group_state: None | str | Unset = UNSET
     lag_seconds: int | Unset = UNSET
     pending: int | Unset = UNSET
+    controls: GroupControlsType0 | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
+        from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
+
         consumed_per_second = self.consumed_per_second
 
         consumer_group = self.consumer_group
@@ -100,6 +108,14 @@ class GroupStats:
 
         pending = self.pending
 
+        controls: dict[str, Any] | None | Unset
+        if isinstance(self.controls, Unset):
+            controls = UNSET
+        elif isinstance(self.controls, GroupControlsType0):
+            controls = self.controls.to_dict()
+        else:
+            controls = self.controls
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -124,11 +140,15 @@ class GroupStats:
             field_dict["lagSeconds"] = lag_seconds
         if pending is not UNSET:
             field_dict["pending"] = pending
+        if controls is not UNSET:
+            field_dict["controls"] = controls
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
+
         d = dict(src_dict)
         consumed_per_second = d.pop("consumedPerSecond")
 
@@ -211,6 +231,25 @@ class GroupStats:
 
         pending = d.pop("pending", UNSET)
 
+        def _parse_controls(data: object) -> GroupControlsType0 | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, dict):
+                    raise TypeError()
+                componentsschemas_group_controls_type_0 = GroupControlsType0.from_dict(
+                    data
+                )
+
+                return componentsschemas_group_controls_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(GroupControlsType0 | None | Unset, data)
+
+        controls = _parse_controls(d.pop("controls", UNSET))
+
         group_stats = cls(
             consumed_per_second=consumed_per_second,
             consumer_group=consumer_group,
@@ -227,6 +266,7 @@ class GroupStats:
             group_state=group_state,
             lag_seconds=lag_seconds,
             pending=pending,
+            controls=controls,
         )
 
         group_stats.additional_properties = d

@@ -2,11 +2,17 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 from uuid import UUID
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
+
+from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.latest_message_headers import LatestMessageHeaders
+
 
 T = TypeVar("T", bound="LatestMessage")
 
@@ -24,6 +30,8 @@ class LatestMessage:
         partition_id (UUID):
         queue (str):
         transaction_id (str):
+        headers (LatestMessageHeaders | Unset): Absent if the message has none. Names that start with regent- are added
+            by Regent.
     """
 
     created_at: datetime.datetime
@@ -35,6 +43,7 @@ class LatestMessage:
     partition_id: UUID
     queue: str
     transaction_id: str
+    headers: LatestMessageHeaders | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -56,6 +65,10 @@ class LatestMessage:
 
         transaction_id = self.transaction_id
 
+        headers: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.headers, Unset):
+            headers = self.headers.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -71,11 +84,17 @@ class LatestMessage:
                 "transactionId": transaction_id,
             }
         )
+        if headers is not UNSET:
+            field_dict["headers"] = headers
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.latest_message_headers import (
+            LatestMessageHeaders,  # noqa: PLC0415
+        )
+
         d = dict(src_dict)
         created_at = datetime.datetime.fromisoformat(d.pop("createdAt"))
 
@@ -95,6 +114,13 @@ class LatestMessage:
 
         transaction_id = d.pop("transactionId")
 
+        _headers = d.pop("headers", UNSET)
+        headers: LatestMessageHeaders | Unset
+        if isinstance(_headers, Unset):
+            headers = UNSET
+        else:
+            headers = LatestMessageHeaders.from_dict(_headers)
+
         latest_message = cls(
             created_at=created_at,
             data=data,
@@ -105,6 +131,7 @@ class LatestMessage:
             partition_id=partition_id,
             queue=queue,
             transaction_id=transaction_id,
+            headers=headers,
         )
 
         latest_message.additional_properties = d

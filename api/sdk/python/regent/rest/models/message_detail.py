@@ -13,6 +13,7 @@ from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
     from ..models.message_consumer import MessageConsumer
+    from ..models.message_detail_headers import MessageDetailHeaders
     from ..models.message_mode import MessageMode
     from ..models.queue_options import QueueOptions
 
@@ -47,6 +48,8 @@ class MessageDetail:
         trace_id (None | str):
         transaction_id (str):
         state (str | Unset): pending, processing, completed or dead_letter, as the queue's counts define them.
+        headers (MessageDetailHeaders | Unset): Absent if the message has none. Names that start with regent- are added
+            by Regent.
     """
 
     consumer_groups: list[MessageConsumer]
@@ -71,6 +74,7 @@ class MessageDetail:
     trace_id: None | str
     transaction_id: str
     state: str | Unset = UNSET
+    headers: MessageDetailHeaders | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -128,6 +132,10 @@ class MessageDetail:
 
         state = self.state
 
+        headers: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.headers, Unset):
+            headers = self.headers.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -157,12 +165,17 @@ class MessageDetail:
         )
         if state is not UNSET:
             field_dict["state"] = state
+        if headers is not UNSET:
+            field_dict["headers"] = headers
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
         from ..models.message_consumer import MessageConsumer  # noqa: PLC0415
+        from ..models.message_detail_headers import (
+            MessageDetailHeaders,  # noqa: PLC0415
+        )
         from ..models.message_mode import MessageMode  # noqa: PLC0415
         from ..models.queue_options import QueueOptions  # noqa: PLC0415
 
@@ -244,6 +257,13 @@ class MessageDetail:
 
         state = d.pop("state", UNSET)
 
+        _headers = d.pop("headers", UNSET)
+        headers: MessageDetailHeaders | Unset
+        if isinstance(_headers, Unset):
+            headers = UNSET
+        else:
+            headers = MessageDetailHeaders.from_dict(_headers)
+
         message_detail = cls(
             consumer_groups=consumer_groups,
             created_at=created_at,
@@ -267,6 +287,7 @@ class MessageDetail:
             trace_id=trace_id,
             transaction_id=transaction_id,
             state=state,
+            headers=headers,
         )
 
         message_detail.additional_properties = d

@@ -2,13 +2,17 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.delivery_error_type_0 import DeliveryErrorType0
+
 
 T = TypeVar("T", bound="PartitionState")
 
@@ -33,10 +37,11 @@ class PartitionState:
         next_offset (int): Offset of the group's next message; headOffset + 1 if there is none.
         oldest_pending_at (datetime.datetime | None): When the next message was stored.
         retry_at (datetime.datetime | None): End of the current retry back-off.
-        size_bytes (int): Size of the retained messages as pushed: payloads, transaction ids and keys.
+        size_bytes (int): Size of the retained messages as pushed: payloads, headers, transaction ids and keys.
         lag_seconds (int | Unset): Age of the oldest pending message; 0 if there is none.
         pending (int | Unset): Messages that the group has not completed.
         stuck (bool | Unset): Whether the next message has been delivered five times or more.
+        last_error (DeliveryErrorType0 | None | Unset):
     """
 
     consumer_group: None | str
@@ -58,9 +63,12 @@ class PartitionState:
     lag_seconds: int | Unset = UNSET
     pending: int | Unset = UNSET
     stuck: bool | Unset = UNSET
+    last_error: DeliveryErrorType0 | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
+        from ..models.delivery_error_type_0 import DeliveryErrorType0  # noqa: PLC0415
+
         consumer_group: None | str
         consumer_group = self.consumer_group
 
@@ -116,6 +124,14 @@ class PartitionState:
 
         stuck = self.stuck
 
+        last_error: dict[str, Any] | None | Unset
+        if isinstance(self.last_error, Unset):
+            last_error = UNSET
+        elif isinstance(self.last_error, DeliveryErrorType0):
+            last_error = self.last_error.to_dict()
+        else:
+            last_error = self.last_error
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -144,11 +160,15 @@ class PartitionState:
             field_dict["pending"] = pending
         if stuck is not UNSET:
             field_dict["stuck"] = stuck
+        if last_error is not UNSET:
+            field_dict["lastError"] = last_error
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.delivery_error_type_0 import DeliveryErrorType0  # noqa: PLC0415
+
         d = dict(src_dict)
 
         def _parse_consumer_group(data: object) -> None | str:
@@ -246,6 +266,25 @@ class PartitionState:
 
         stuck = d.pop("stuck", UNSET)
 
+        def _parse_last_error(data: object) -> DeliveryErrorType0 | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, dict):
+                    raise TypeError()
+                componentsschemas_delivery_error_type_0 = DeliveryErrorType0.from_dict(
+                    data
+                )
+
+                return componentsschemas_delivery_error_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(DeliveryErrorType0 | None | Unset, data)
+
+        last_error = _parse_last_error(d.pop("lastError", UNSET))
+
         partition_state = cls(
             consumer_group=consumer_group,
             dead_letters=dead_letters,
@@ -266,6 +305,7 @@ class PartitionState:
             lag_seconds=lag_seconds,
             pending=pending,
             stuck=stuck,
+            last_error=last_error,
         )
 
         partition_state.additional_properties = d

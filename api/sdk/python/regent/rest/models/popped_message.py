@@ -2,13 +2,17 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.popped_message_headers import PoppedMessageHeaders
+
 
 T = TypeVar("T", bound="PoppedMessage")
 
@@ -31,6 +35,8 @@ class PoppedMessage:
         key (str | Unset): The key that it was pushed with; absent without one.
         offset (int | Unset): Position in the partition, from 0.
         skipped (int | Unset): On the first message of a partition: that partition's part of the response's skipped.
+        headers (PoppedMessageHeaders | Unset): Absent if the message has none. Names that start with regent- are added
+            by Regent.
     """
 
     consumer_group: str
@@ -47,6 +53,7 @@ class PoppedMessage:
     key: str | Unset = UNSET
     offset: int | Unset = UNSET
     skipped: int | Unset = UNSET
+    headers: PoppedMessageHeaders | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -80,6 +87,10 @@ class PoppedMessage:
 
         skipped = self.skipped
 
+        headers: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.headers, Unset):
+            headers = self.headers.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -103,11 +114,17 @@ class PoppedMessage:
             field_dict["offset"] = offset
         if skipped is not UNSET:
             field_dict["skipped"] = skipped
+        if headers is not UNSET:
+            field_dict["headers"] = headers
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.popped_message_headers import (
+            PoppedMessageHeaders,  # noqa: PLC0415
+        )
+
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")
 
@@ -147,6 +164,13 @@ class PoppedMessage:
 
         skipped = d.pop("skipped", UNSET)
 
+        _headers = d.pop("headers", UNSET)
+        headers: PoppedMessageHeaders | Unset
+        if isinstance(_headers, Unset):
+            headers = UNSET
+        else:
+            headers = PoppedMessageHeaders.from_dict(_headers)
+
         popped_message = cls(
             consumer_group=consumer_group,
             created_at=created_at,
@@ -162,6 +186,7 @@ class PoppedMessage:
             key=key,
             offset=offset,
             skipped=skipped,
+            headers=headers,
         )
 
         popped_message.additional_properties = d

@@ -1,12 +1,16 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.push_item_headers import PushItemHeaders
+
 
 T = TypeVar("T", bound="PushItem")
 
@@ -20,6 +24,8 @@ class PushItem:
         key (None | str | Unset): Message key. Compacted queues keep the latest message of each key.
         partition (None | str | Unset): Defaults to Default. Order is kept inside a partition.
         transaction_id (None | str | Unset): The deduplication key. Defaults to the message id.
+        headers (PushItemHeaders | Unset): Text that travels with the message and is never encrypted. At most 16384
+            bytes of names and values.
     """
 
     payload: Any
@@ -27,6 +33,7 @@ class PushItem:
     key: None | str | Unset = UNSET
     partition: None | str | Unset = UNSET
     transaction_id: None | str | Unset = UNSET
+    headers: PushItemHeaders | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -52,6 +59,10 @@ class PushItem:
         else:
             transaction_id = self.transaction_id
 
+        headers: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.headers, Unset):
+            headers = self.headers.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -66,11 +77,15 @@ class PushItem:
             field_dict["partition"] = partition
         if transaction_id is not UNSET:
             field_dict["transactionId"] = transaction_id
+        if headers is not UNSET:
+            field_dict["headers"] = headers
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.push_item_headers import PushItemHeaders  # noqa: PLC0415
+
         d = dict(src_dict)
         payload = d.pop("payload")
 
@@ -103,12 +118,20 @@ class PushItem:
 
         transaction_id = _parse_transaction_id(d.pop("transactionId", UNSET))
 
+        _headers = d.pop("headers", UNSET)
+        headers: PushItemHeaders | Unset
+        if isinstance(_headers, Unset):
+            headers = UNSET
+        else:
+            headers = PushItemHeaders.from_dict(_headers)
+
         push_item = cls(
             payload=payload,
             queue=queue,
             key=key,
             partition=partition,
             transaction_id=transaction_id,
+            headers=headers,
         )
 
         push_item.additional_properties = d

@@ -39,7 +39,9 @@ class QueueDetail:
             deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
         held_messages (int | Unset): Messages pending for that group.
         lag_seconds (int | Unset): Age of the oldest pending message; 0 if there is none.
-        size_bytes (int | Unset): Size of the retained messages as pushed: payloads, transaction ids and keys.
+        size_bytes (int | Unset): Size of the retained messages as pushed: payloads, headers, transaction ids and keys.
+        paused_at (datetime.datetime | None | Unset): When the queue was paused for all groups; null if it is not
+            paused.
     """
 
     created_at: datetime.datetime
@@ -56,6 +58,7 @@ class QueueDetail:
     held_messages: int | Unset = UNSET
     lag_seconds: int | Unset = UNSET
     size_bytes: int | Unset = UNSET
+    paused_at: datetime.datetime | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -94,6 +97,14 @@ class QueueDetail:
 
         size_bytes = self.size_bytes
 
+        paused_at: None | str | Unset
+        if isinstance(self.paused_at, Unset):
+            paused_at = UNSET
+        elif isinstance(self.paused_at, datetime.datetime):
+            paused_at = self.paused_at.isoformat()
+        else:
+            paused_at = self.paused_at
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -118,6 +129,8 @@ class QueueDetail:
             field_dict["lagSeconds"] = lag_seconds
         if size_bytes is not UNSET:
             field_dict["sizeBytes"] = size_bytes
+        if paused_at is not UNSET:
+            field_dict["pausedAt"] = paused_at
 
         return field_dict
 
@@ -169,6 +182,23 @@ class QueueDetail:
 
         size_bytes = d.pop("sizeBytes", UNSET)
 
+        def _parse_paused_at(data: object) -> datetime.datetime | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                paused_at_type_0 = datetime.datetime.fromisoformat(data)
+
+                return paused_at_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(datetime.datetime | None | Unset, data)
+
+        paused_at = _parse_paused_at(d.pop("pausedAt", UNSET))
+
         queue_detail = cls(
             created_at=created_at,
             id=id,
@@ -184,6 +214,7 @@ class QueueDetail:
             held_messages=held_messages,
             lag_seconds=lag_seconds,
             size_bytes=size_bytes,
+            paused_at=paused_at,
         )
 
         queue_detail.additional_properties = d

@@ -59,6 +59,8 @@ class QueueOptions:
             60000.
         retry_backoff_ms (int | Unset): Milliseconds that a partition waits after a failed ack; doubles with each
             failure. Absent: 0, no back-off.
+        spread_partitions (int | Unset): Number of partitions over which messages for the default partition are spread.
+            Absent: 0, off.
     """
 
     completed_retention_seconds: int
@@ -92,6 +94,7 @@ class QueueOptions:
     max_deliveries: int | Unset = UNSET
     retry_backoff_max_ms: int | Unset = UNSET
     retry_backoff_ms: int | Unset = UNSET
+    spread_partitions: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -157,6 +160,8 @@ class QueueOptions:
 
         retry_backoff_ms = self.retry_backoff_ms
 
+        spread_partitions = self.spread_partitions
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -204,6 +209,8 @@ class QueueOptions:
             field_dict["retryBackoffMaxMs"] = retry_backoff_max_ms
         if retry_backoff_ms is not UNSET:
             field_dict["retryBackoffMs"] = retry_backoff_ms
+        if spread_partitions is not UNSET:
+            field_dict["spreadPartitions"] = spread_partitions
 
         return field_dict
 
@@ -272,6 +279,8 @@ class QueueOptions:
 
         retry_backoff_ms = d.pop("retryBackoffMs", UNSET)
 
+        spread_partitions = d.pop("spreadPartitions", UNSET)
+
         queue_options = cls(
             completed_retention_seconds=completed_retention_seconds,
             dead_letter_queue=dead_letter_queue,
@@ -304,6 +313,7 @@ class QueueOptions:
             max_deliveries=max_deliveries,
             retry_backoff_max_ms=retry_backoff_max_ms,
             retry_backoff_ms=retry_backoff_ms,
+            spread_partitions=spread_partitions,
         )
 
         queue_options.additional_properties = d

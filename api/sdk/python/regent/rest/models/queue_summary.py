@@ -37,8 +37,8 @@ class QueueSummary:
         held_by (None | str | Unset): The group whose oldest pending message keeps completedRetentionSeconds from
             deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
         held_messages (int | Unset): Messages pending for that group.
-        size_bytes (int | None | Unset): Size of the retained messages as pushed: payloads, transaction ids and keys.
-            Null until it is counted.
+        size_bytes (int | None | Unset): Size of the retained messages as pushed: payloads, headers, transaction ids and
+            keys. Null until it is counted.
     """
 
     created_at: datetime.datetime

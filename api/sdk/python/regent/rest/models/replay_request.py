@@ -17,10 +17,13 @@ class ReplayRequest:
     Attributes:
         partition (None | str | Unset): Another partition, created when it is missing. Trimmed; blank is rejected.
         queue (None | str | Unset): Another queue, created when it is missing. Trimmed; blank is rejected.
+        only_group (bool | Unset): Deliver the message only to the group that failed. By default every group receives
+            it.
     """
 
     partition: None | str | Unset = UNSET
     queue: None | str | Unset = UNSET
+    only_group: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -36,6 +39,8 @@ class ReplayRequest:
         else:
             queue = self.queue
 
+        only_group = self.only_group
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -43,6 +48,8 @@ class ReplayRequest:
             field_dict["partition"] = partition
         if queue is not UNSET:
             field_dict["queue"] = queue
+        if only_group is not UNSET:
+            field_dict["onlyGroup"] = only_group
 
         return field_dict
 
@@ -68,9 +75,12 @@ class ReplayRequest:
 
         queue = _parse_queue(d.pop("queue", UNSET))
 
+        only_group = d.pop("onlyGroup", UNSET)
+
         replay_request = cls(
             partition=partition,
             queue=queue,
+            only_group=only_group,
         )
 
         replay_request.additional_properties = d

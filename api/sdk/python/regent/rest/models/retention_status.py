@@ -23,7 +23,7 @@ class RetentionStatus:
         oldest_message_at (datetime.datetime | None):
         overdue_seconds (int): By how much the oldest message exceeds retentionSeconds.
         queue (str):
-        size_bytes (int): Size of the retained messages as pushed: payloads, transaction ids and keys.
+        size_bytes (int): Size of the retained messages as pushed: payloads, headers, transaction ids and keys.
     """
 
     active: bool

@@ -2,11 +2,17 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
+
+from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.stored_message_headers import StoredMessageHeaders
+
 
 T = TypeVar("T", bound="StoredMessage")
 
@@ -27,6 +33,8 @@ class StoredMessage:
         queue (str):
         trace_id (None | str):
         transaction_id (str):
+        headers (StoredMessageHeaders | Unset): Absent if the message has none. Names that start with regent- are added
+            by Regent.
     """
 
     created_at: datetime.datetime
@@ -41,6 +49,7 @@ class StoredMessage:
     queue: str
     trace_id: None | str
     transaction_id: str
+    headers: StoredMessageHeaders | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -71,6 +80,10 @@ class StoredMessage:
 
         transaction_id = self.transaction_id
 
+        headers: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.headers, Unset):
+            headers = self.headers.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -89,11 +102,17 @@ class StoredMessage:
                 "transactionId": transaction_id,
             }
         )
+        if headers is not UNSET:
+            field_dict["headers"] = headers
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.stored_message_headers import (
+            StoredMessageHeaders,  # noqa: PLC0415
+        )
+
         d = dict(src_dict)
         created_at = datetime.datetime.fromisoformat(d.pop("createdAt"))
 
@@ -134,6 +153,13 @@ class StoredMessage:
 
         transaction_id = d.pop("transactionId")
 
+        _headers = d.pop("headers", UNSET)
+        headers: StoredMessageHeaders | Unset
+        if isinstance(_headers, Unset):
+            headers = UNSET
+        else:
+            headers = StoredMessageHeaders.from_dict(_headers)
+
         stored_message = cls(
             created_at=created_at,
             data=data,
@@ -147,6 +173,7 @@ class StoredMessage:
             queue=queue,
             trace_id=trace_id,
             transaction_id=transaction_id,
+            headers=headers,
         )
 
         stored_message.additional_properties = d

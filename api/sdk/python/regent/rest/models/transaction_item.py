@@ -1,12 +1,16 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.transaction_item_headers import TransactionItemHeaders
+
 
 T = TypeVar("T", bound="TransactionItem")
 
@@ -23,6 +27,8 @@ class TransactionItem:
         trace_id (Any | Unset): A UUID that is delivered with the message; anything else is dropped.
         transaction_id (None | str | Unset): push: the deduplication key; the message id if omitted or empty. ack: as
             delivered.
+        headers (TransactionItemHeaders | Unset): Text that travels with the message and is never encrypted. At most
+            16384 bytes of names and values.
     """
 
     data: Any | Unset = UNSET
@@ -32,6 +38,7 @@ class TransactionItem:
     queue: str | Unset = UNSET
     trace_id: Any | Unset = UNSET
     transaction_id: None | str | Unset = UNSET
+    headers: TransactionItemHeaders | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -61,6 +68,10 @@ class TransactionItem:
         else:
             transaction_id = self.transaction_id
 
+        headers: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.headers, Unset):
+            headers = self.headers.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -78,11 +89,17 @@ class TransactionItem:
             field_dict["traceId"] = trace_id
         if transaction_id is not UNSET:
             field_dict["transactionId"] = transaction_id
+        if headers is not UNSET:
+            field_dict["headers"] = headers
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.transaction_item_headers import (
+            TransactionItemHeaders,  # noqa: PLC0415
+        )
+
         d = dict(src_dict)
         data = d.pop("data", UNSET)
 
@@ -119,6 +136,13 @@ class TransactionItem:
 
         transaction_id = _parse_transaction_id(d.pop("transactionId", UNSET))
 
+        _headers = d.pop("headers", UNSET)
+        headers: TransactionItemHeaders | Unset
+        if isinstance(_headers, Unset):
+            headers = UNSET
+        else:
+            headers = TransactionItemHeaders.from_dict(_headers)
+
         transaction_item = cls(
             data=data,
             key=key,
@@ -127,6 +151,7 @@ class TransactionItem:
             queue=queue,
             trace_id=trace_id,
             transaction_id=transaction_id,
+            headers=headers,
         )
 
         transaction_item.additional_properties = d

@@ -11,6 +11,7 @@ from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
     from ..models.transaction_item import TransactionItem
+    from ..models.transaction_operation_headers import TransactionOperationHeaders
 
 
 T = TypeVar("T", bound="TransactionOperation")
@@ -38,6 +39,8 @@ class TransactionOperation:
         trace_id (Any | Unset): A UUID that is delivered with the message; anything else is dropped.
         transaction_id (None | str | Unset): push: the deduplication key; the message id if omitted or empty. ack: as
             delivered.
+        headers (TransactionOperationHeaders | Unset): Text that travels with the message and is never encrypted. At
+            most 16384 bytes of names and values.
     """
 
     type_: TransactionOperationType
@@ -54,6 +57,7 @@ class TransactionOperation:
     status: None | str | Unset = UNSET
     trace_id: Any | Unset = UNSET
     transaction_id: None | str | Unset = UNSET
+    headers: TransactionOperationHeaders | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -123,6 +127,10 @@ class TransactionOperation:
         else:
             transaction_id = self.transaction_id
 
+        headers: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.headers, Unset):
+            headers = self.headers.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -156,12 +164,17 @@ class TransactionOperation:
             field_dict["traceId"] = trace_id
         if transaction_id is not UNSET:
             field_dict["transactionId"] = transaction_id
+        if headers is not UNSET:
+            field_dict["headers"] = headers
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
         from ..models.transaction_item import TransactionItem  # noqa: PLC0415
+        from ..models.transaction_operation_headers import (
+            TransactionOperationHeaders,  # noqa: PLC0415
+        )
 
         d = dict(src_dict)
         type_ = TransactionOperationType(d.pop("type"))
@@ -263,6 +276,13 @@ class TransactionOperation:
 
         transaction_id = _parse_transaction_id(d.pop("transactionId", UNSET))
 
+        _headers = d.pop("headers", UNSET)
+        headers: TransactionOperationHeaders | Unset
+        if isinstance(_headers, Unset):
+            headers = UNSET
+        else:
+            headers = TransactionOperationHeaders.from_dict(_headers)
+
         transaction_operation = cls(
             type_=type_,
             consumer_group=consumer_group,
@@ -278,6 +298,7 @@ class TransactionOperation:
             status=status,
             trace_id=trace_id,
             transaction_id=transaction_id,
+            headers=headers,
         )
 
         transaction_operation.additional_properties = d

@@ -102,9 +102,9 @@ def sync_detailed(
 ) -> Response[Error | RedriveResponse]:
     """Move matching dead letters back to their queues
 
-     Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only
-    once, so it is safe to repeat a step. Repeat the request with after set to next until next is
-    absent. Failures after the first step are left alone.
+     Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
+    that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
+    after set to next until next is absent. Failures after the first step are left alone.
 
     Args:
         body (DeadLetterBatchRequest):
@@ -135,9 +135,9 @@ def sync(
 ) -> Error | RedriveResponse | None:
     """Move matching dead letters back to their queues
 
-     Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only
-    once, so it is safe to repeat a step. Repeat the request with after set to next until next is
-    absent. Failures after the first step are left alone.
+     Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
+    that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
+    after set to next until next is absent. Failures after the first step are left alone.
 
     Args:
         body (DeadLetterBatchRequest):
@@ -163,9 +163,9 @@ async def asyncio_detailed(
 ) -> Response[Error | RedriveResponse]:
     """Move matching dead letters back to their queues
 
-     Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only
-    once, so it is safe to repeat a step. Repeat the request with after set to next until next is
-    absent. Failures after the first step are left alone.
+     Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
+    that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
+    after set to next until next is absent. Failures after the first step are left alone.
 
     Args:
         body (DeadLetterBatchRequest):
@@ -194,9 +194,9 @@ async def asyncio(
 ) -> Error | RedriveResponse | None:
     """Move matching dead letters back to their queues
 
-     Replays one batch, oldest first. Every group receives the new messages. A dead letter moves only
-    once, so it is safe to repeat a step. Repeat the request with after set to next until next is
-    absent. Failures after the first step are left alone.
+     Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
+    that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
+    after set to next until next is absent. Failures after the first step are left alone.
 
     Args:
         body (DeadLetterBatchRequest):

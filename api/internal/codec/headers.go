@@ -1,0 +1,123 @@
+package codec
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"regent.local/regent/api/wire"
+)
+
+// Limits of the headers of one message. The stored functions enforce the same limits.
+const (
+	MaxHeaders     = 128
+	MaxHeaderBytes = 16 << 10 // of names and values
+)
+
+// NotStrings is the reason why headers of another JSON type are invalid.
+const NotStrings = "must be an object of strings"
+
+// headerWriter validates headers one by one and builds the text that is stored.
+type headerWriter struct {
+	text  []byte
+	names []string
+	bytes int
+}
+
+// add returns the reason why a header is invalid, or "".
+func (w *headerWriter) add(name, value string) string {
+	w.bytes += len(name) + len(value)
+	switch {
+	case len(w.names) == MaxHeaders:
+		return "has more than 128 members"
+	case w.bytes > MaxHeaderBytes:
+		return "has more than 16384 bytes of names and values"
+	case name == "" || CheckText(name) != "":
+		return "has a name that is empty or holds a control character"
+	case strings.Contains(value, "\x00") || !utf8.ValidString(value):
+		return "has a value that holds a NUL character or is not valid UTF-8"
+	case slices.Contains(w.names, name):
+		return "has the same name twice"
+	}
+	separator := byte(',')
+	if len(w.names) == 0 {
+		separator = '{'
+	}
+	w.names = append(w.names, name)
+	w.text = AppendText(append(AppendText(append(w.text, separator), name), ':'), value)
+	return ""
+}
+
+// finish returns the JSON text, or nil if there are no headers.
+func (w *headerWriter) finish() *string {
+	if len(w.names) == 0 {
+		return nil
+	}
+	return new(string(append(w.text, '}')))
+}
+
+// EncodeHeaders returns the text that is stored for headers, or nil if there are none. reason tells why they are invalid.
+func EncodeHeaders(headers wire.Headers) (text *string, reason string) {
+	var w headerWriter
+	for _, name := range slices.Sorted(maps.Keys(headers)) {
+		if reason := w.add(name, headers[name]); reason != "" {
+			return nil, reason
+		}
+	}
+	return w.finish(), ""
+}
+
+// OptionalHeaders is the member headers of a message.
+type OptionalHeaders struct {
+	Text *string // as it is stored; nil if the member is absent, null or empty
+	seen bool
+}
+
+// Scan reads the member. Header names are the user's data, so they are taken as they are spelled.
+func (h *OptionalHeaders) Scan(s *Scanner) error {
+	if err := s.Once(&h.seen, "headers"); err != nil {
+		return err
+	}
+	if s.Peek() == 'n' {
+		return s.Skip()
+	}
+	if err := s.open('{', "an object of strings"); err != nil {
+		return err
+	}
+	w := headerWriter{text: make([]byte, 0, 128)}
+	for s.Peek() != '}' {
+		name, _, err := s.TextOrNull()
+		if err != nil {
+			return err
+		}
+		if kind := s.Peek(); kind != '"' && kind != 0 { // 0 is invalid JSON, which the next read reports
+			return s.Bad(NotStrings)
+		}
+		value, _, err := s.TextOrNull()
+		if err != nil {
+			return err
+		}
+		if reason := w.add(name, value); reason != "" {
+			return s.Bad(reason)
+		}
+	}
+	h.Text = w.finish()
+	return s.next()
+}
+
+// AreStrings reports whether JSON text is null or an object of strings. Decoding it as wire.Headers would turn a null
+// value into an empty string.
+func AreStrings(text []byte) bool {
+	var headers map[string]*string
+	return json.Unmarshal(text, &headers) == nil && !slices.Contains(slices.Collect(maps.Values(headers)), nil)
+}
+
+// AppendHeaders appends the member "headers" with a leading comma, or nothing if the stored text is empty.
+func AppendHeaders[T ~string | ~[]byte](out []byte, text T) []byte {
+	if len(text) == 0 || string(text) == "null" {
+		return out
+	}
+	return AppendData(append(out, `,"headers":`...), string(text))
+}

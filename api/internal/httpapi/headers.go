@@ -1,0 +1,63 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/db"
+)
+
+// The functions that look up messages and dead letters do not return headers, so a second query adds them.
+
+// deadLetter is a dead letter with its headers as JSON.
+type deadLetter struct {
+	db.DeadLetterRow
+	headers json.RawMessage
+}
+
+// withLetterHeaders returns a database call that adds the headers to the dead letters that find returns.
+func withLetterHeaders(find func(context.Context, db.Querier) ([]db.DeadLetterRow, error)) func(context.Context, db.Querier) ([]deadLetter, error) {
+	return func(ctx context.Context, q db.Querier) ([]deadLetter, error) {
+		rows, err := find(ctx, q)
+		if err != nil || len(rows) == 0 {
+			return nil, err
+		}
+		ids := make([]uuid.UUID, len(rows))
+		for i := range rows {
+			ids[i] = rows[i].ID
+		}
+		headers, err := q.DeadLetterHeaders(ctx, auth.Tenant(ctx), ids)
+		letters := make([]deadLetter, len(headers))
+		for i := range headers {
+			letters[i] = deadLetter{rows[i], headers[i]}
+		}
+		return letters, err
+	}
+}
+
+// browsedMessage is a message with its headers as JSON.
+type browsedMessage struct {
+	db.MessageRow
+	headers json.RawMessage
+}
+
+// addMessageHeaders adds their headers to messages.
+func addMessageHeaders(ctx context.Context, q db.Querier, rows []db.MessageRow) ([]browsedMessage, error) {
+	if len(rows) == 0 {
+		return nil, nil
+	}
+	args := db.MessageHeadersParams{TenantID: auth.Tenant(ctx)}
+	for i := range rows {
+		args.PartitionIds, args.MessageIds = append(args.PartitionIds, rows[i].PartitionID), append(args.MessageIds, rows[i].ID)
+		args.Offsets = append(args.Offsets, rows[i].Offset)
+	}
+	headers, err := q.MessageHeaders(ctx, args)
+	messages := make([]browsedMessage, len(headers))
+	for i := range headers {
+		messages[i] = browsedMessage{rows[i], headers[i]}
+	}
+	return messages, err
+}

@@ -1,0 +1,85 @@
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, TypeVar
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+T = TypeVar("T", bound="DeadLetterMessageResponse")
+
+
+@_attrs_define
+class DeadLetterMessageResponse:
+    """
+    Attributes:
+        consumer_group (str):
+        offset (int):
+        partition (str):
+        queue (str):
+    """
+
+    consumer_group: str
+    offset: int
+    partition: str
+    queue: str
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        consumer_group = self.consumer_group
+
+        offset = self.offset
+
+        partition = self.partition
+
+        queue = self.queue
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "consumerGroup": consumer_group,
+                "offset": offset,
+                "partition": partition,
+                "queue": queue,
+            }
+        )
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        d = dict(src_dict)
+        consumer_group = d.pop("consumerGroup")
+
+        offset = d.pop("offset")
+
+        partition = d.pop("partition")
+
+        queue = d.pop("queue")
+
+        dead_letter_message_response = cls(
+            consumer_group=consumer_group,
+            offset=offset,
+            partition=partition,
+            queue=queue,
+        )
+
+        dead_letter_message_response.additional_properties = d
+        return dead_letter_message_response
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties

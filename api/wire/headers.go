@@ -1,0 +1,5 @@
+package wire
+
+// Headers are the headers of a message. A struct that was comparable in an earlier release holds them by pointer, so
+// that it stays comparable.
+type Headers map[string]string

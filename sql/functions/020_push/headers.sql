@@ -1,0 +1,43 @@
+/*
+ * Returns the text that is stored for a message's headers, or NULL if there are none.
+ *
+ * Raises:    QN400 unless they are an object of strings with at most 128 members and 16 KiB of names and values.
+ */
+CREATE OR REPLACE FUNCTION queen._headers_text(p_headers jsonb) RETURNS text
+LANGUAGE plpgsql STABLE STRICT AS $$
+DECLARE
+    v_problem text := 'must be an object of strings';
+BEGIN
+    IF p_headers IN ('null', '{}') THEN
+        RETURN NULL;
+    ELSIF jsonb_typeof(p_headers) = 'object' THEN
+        SELECT CASE
+            WHEN count(*) > 128 THEN 'has more than 128 members'
+            WHEN bool_or(jsonb_typeof(h.value) <> 'string') THEN 'must be an object of strings'
+            WHEN bool_or(h.key = '' OR h.key COLLATE "C" ~ E'[\\x01-\\x1f\\x7f]')
+                THEN 'has a name that is empty or holds a control character'
+            WHEN sum(octet_length(h.key) + CASE WHEN jsonb_typeof(h.value) = 'string'
+                THEN octet_length(h.value #>> '{}') END) > 16384 THEN 'has more than 16384 bytes of names and values'
+            END
+        INTO v_problem
+        FROM jsonb_each(p_headers) h;
+    END IF;
+    IF v_problem IS NOT NULL THEN
+        PERFORM queen._raise('QN400', 'headers ' || v_problem, 'headers');
+    END IF;
+    RETURN p_headers::text;
+END $$;
+REVOKE ALL ON FUNCTION queen._headers_text(jsonb) FROM PUBLIC;
+
+-- Applies _headers_text to the headers of p_items messages.
+CREATE OR REPLACE FUNCTION queen._headers_texts(p_headers jsonb[], p_items integer) RETURNS text[]
+LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+    IF NOT queen._is_list(p_headers) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_headers');
+    ELSIF cardinality(p_headers) <> p_items THEN
+        PERFORM queen._raise('QN400', 'every array must have one element a payload', 'p_headers');
+    END IF;
+    RETURN ARRAY(SELECT queen._headers_text(h) FROM unnest(p_headers) h);
+END $$;
+REVOKE ALL ON FUNCTION queen._headers_texts(jsonb[], integer) FROM PUBLIC;

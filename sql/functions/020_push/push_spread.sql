@@ -1,0 +1,74 @@
+/*
+ * Stores the groups of _spread, and returns rows that refer to the groups of the call. A group is stored entirely or
+ * not at all, so with p_skip_locked one unavailable part makes the whole call busy. Locks and errors are those of
+ * log_push_v1.
+ */
+CREATE OR REPLACE FUNCTION queen._push_spread(
+    r_spread queen._spread_groups,
+    p_counts integer[],
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[],
+    p_skip_locked boolean,
+    p_tenant_id uuid,
+    p_trace_ids text[],
+    p_producer_subs text[],
+    p_sealed boolean[],
+    p_headers text[]
+) RETURNS queen.push_row[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_row queen.push_row;
+    v_rows queen.push_row[] := '{}';
+    v_items integer[] := r_spread.items;
+    v_call_starts integer[] := 0 || queen._running_sums(p_counts);
+    v_part_starts integer[] := 0 || queen._running_sums(r_spread.counts);
+    v_part integer;
+    v_failed integer[] := '{}';
+BEGIN
+    IF p_skip_locked AND NOT queen._try_lock_spread(r_spread, p_tenant_id) THEN
+        RETURN ARRAY(SELECT queen._unstored_row(g, 'busy') FROM (SELECT DISTINCT unnest(r_spread.origins)) o (g));
+    END IF;
+    FOREACH r_row IN ARRAY queen._push(r_spread.queues, r_spread.partitions, r_spread.counts,
+        queen._pick(p_payloads, v_items), queen._pick(p_ids, v_items), queen._pick(p_keys, v_items), r_spread.nonces,
+        p_skip_locked, p_tenant_id, queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items),
+        ARRAY(SELECT p_sealed[g + 1] FROM unnest(r_spread.origins) g), queen._pick(p_headers, v_items),
+        p_spread => false)
+    LOOP
+        v_part := r_row.grp + 1;
+        r_row.grp := r_spread.origins[v_part];
+        IF r_row.status = 'failed' THEN
+            CONTINUE WHEN r_row.grp = ANY (v_failed);
+            v_failed := array_append(v_failed, r_row.grp);
+        ELSIF r_spread.is_spread[v_part] THEN
+            r_row.items := ARRAY(
+                SELECT v_items[v_part_starts[v_part] + coalesce(r_row.items[k + 1], r_row.first_item + k) + 1]
+                    - v_call_starts[r_row.grp + 1]
+                FROM generate_series(0, coalesce(cardinality(r_row.items), r_row.frames) - 1) k);
+        END IF;
+        v_rows := array_append(v_rows, r_row);
+    END LOOP;
+    RETURN v_rows;
+END $$;
+REVOKE ALL ON FUNCTION queen._push_spread(queen._spread_groups, integer[], text[], text[], text[], boolean, uuid,
+    text[], text[], boolean[], text[]) FROM PUBLIC;
+
+-- Creates and locks the partitions of the spread groups, unless that would wait. Reports whether it has all of them.
+CREATE OR REPLACE FUNCTION queen._try_lock_spread(r_spread queen._spread_groups, p_tenant_id uuid) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_queues text[];
+    v_partitions text[];
+    v_groups queen._push_group[];
+BEGIN
+    SELECT array_agg(u.queue), array_agg(u.partition) INTO v_queues, v_partitions
+    FROM unnest(r_spread.queues, r_spread.partitions, r_spread.is_spread) u (queue, partition, is_spread)
+    WHERE u.is_spread;
+    v_groups := queen._resolve_groups(v_queues, v_partitions, p_tenant_id);
+    IF v_groups[cardinality(v_groups)].partition_id IS NULL THEN
+        PERFORM queen._provision_unless_busy(v_queues, v_partitions, p_tenant_id);
+        v_groups := queen._resolve_groups(v_queues, v_partitions, p_tenant_id);
+    END IF;
+    RETURN array_position(queen._lock_partitions(v_groups, true), NULL) IS NULL;
+END $$;
+REVOKE ALL ON FUNCTION queen._try_lock_spread(queen._spread_groups, uuid) FROM PUBLIC;

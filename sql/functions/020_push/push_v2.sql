@@ -1,0 +1,22 @@
+-- Works like push_v1, with headers.
+CREATE OR REPLACE FUNCTION queen.push_v2(
+    p_queue text,
+    p_payload json,
+    p_partition text DEFAULT 'Default',
+    p_transaction_id text DEFAULT NULL,
+    p_key text DEFAULT NULL,
+    p_headers jsonb DEFAULT NULL
+) RETURNS SETOF queen.pushed_message
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_sort = off
+SET jit = off
+AS $$
+BEGIN
+    RETURN NEXT queen._push_one(p_queue, p_payload, p_partition, p_transaction_id, p_key, p_headers);
+END $$;
+COMMENT ON FUNCTION queen.push_v2(text, json, text, text, text, jsonb) IS
+'Like push_v1, with headers: an object of strings.';
+REVOKE ALL ON FUNCTION queen.push_v2(text, json, text, text, text, jsonb) FROM PUBLIC;

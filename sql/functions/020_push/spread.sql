@@ -1,0 +1,83 @@
+-- With the queue option spreadPartitions, messages for the partition Default go to Default-0, Default-1 and so on.
+
+CREATE OR REPLACE FUNCTION queen._spread_name(p_number integer) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT 'Default-' || p_number::text
+$$;
+REVOKE ALL ON FUNCTION queen._spread_name(integer) FROM PUBLIC;
+
+-- Returns the partition number for a key or transaction id. Stored data depends on this function never changing.
+CREATE OR REPLACE FUNCTION queen._spread_number(p_text text, p_partitions integer) RETURNS integer
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT ((hashtextextended(p_text COLLATE "C", 0) & 9223372036854775807) % p_partitions)::integer
+$$;
+REVOKE ALL ON FUNCTION queen._spread_number(text, integer) FROM PUBLIC;
+
+-- Returns the partitions of a queue that have a name of _spread_name. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._spread_partitions(p_queue_id uuid) RETURNS TABLE (id uuid, number integer)
+LANGUAGE sql STABLE AS $$
+    SELECT p.id, substr(p.name, 9)::integer FROM queen.log_partitions p
+    WHERE p.queue_id = p_queue_id AND p.name BETWEEN 'Default-0' AND 'Default-9999' AND p.name ~ '^Default-[0-9]{1,4}$'
+    ORDER BY p.name -- an ordered range forces the name index
+$$;
+REVOKE ALL ON FUNCTION queen._spread_partitions(uuid) FROM PUBLIC;
+
+/*
+ * Divides the groups of a push that must be spread. If there are none, origins is NULL and the groups are unchanged.
+ *
+ * A message goes by its key, or else by its transaction id. The others are dealt evenly from a partition that the nonce
+ * chooses, and in ascending order of partitions, so that a server can match them to the rows of log_find_pushes_v2.
+ * Each part adds its number to the nonce, which keeps message ids unique.
+ */
+CREATE OR REPLACE FUNCTION queen._spread(
+    p_tenant_id uuid,
+    p_queues text[],
+    p_partitions text[],
+    p_counts integer[],
+    p_ids text[],
+    p_keys text[],
+    p_nonces bigint[]
+) RETURNS queen._spread_groups
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_out queen._spread_groups := ROW(p_queues, p_partitions, p_counts, p_nonces, NULL, NULL, NULL, p_nonces);
+    v_widths integer[]; -- by group; NULL if it is not spread
+    v_ends integer[];
+BEGIN
+    IF 'Default' = ANY (p_partitions) THEN
+        v_widths := ARRAY(
+            SELECT (SELECT nullif(q.spread_partitions, 0) FROM queen._named_queue(p_tenant_id, g.queue) q
+                    WHERE g.partition = 'Default' AND g.count > 0)
+            FROM (SELECT unnest(p_queues) AS queue, unnest(p_partitions) AS partition, unnest(p_counts) AS count) g);
+    END IF;
+    IF (0 < ANY (v_widths)) IS NOT TRUE THEN
+        RETURN r_out;
+    END IF;
+    v_ends := queen._running_sums(p_counts);
+    r_out.call_nonces := ARRAY(SELECT coalesce(n.nonce, queen._draw_nonce()) & 4398046511103
+        FROM unnest(p_nonces, p_counts) n (nonce, count));
+    WITH item AS (
+        SELECT g AS grp, i, coalesce(p_keys[i], p_ids[i]) AS name
+        FROM generate_series(1, cardinality(p_counts)) g, generate_series(v_ends[g] - p_counts[g] + 1, v_ends[g]) i
+    ), unnamed AS (
+        SELECT x.grp, x.i, row_number() OVER (PARTITION BY x.grp ORDER BY x.i) AS k
+        FROM item x WHERE x.name IS NULL
+    ), dealt AS (
+        SELECT u.grp, array_agg(u.i ORDER BY u.i) AS items, array_agg(n.number ORDER BY n.number) AS numbers
+        FROM unnamed u, LATERAL (SELECT ((r_out.call_nonces[u.grp] + u.k) % v_widths[u.grp])::integer) n (number)
+        GROUP BY u.grp
+    ), placed AS (
+        SELECT x.grp, x.i, queen._spread_number(x.name, v_widths[x.grp]) AS number FROM item x WHERE x.name IS NOT NULL
+        UNION ALL
+        SELECT d.grp, unnest(d.items), unnest(d.numbers) FROM dealt d
+    ), part AS (
+        SELECT p.grp, p.number, count(*)::integer AS size FROM placed p GROUP BY 1, 2 ORDER BY 1, 2
+    )
+    SELECT array_agg(p_queues[t.grp]), array_agg(coalesce(queen._spread_name(t.number), p_partitions[t.grp])),
+           array_agg(t.size), array_agg(r_out.call_nonces[t.grp] + coalesce(t.number, 0)), array_agg(t.grp - 1),
+           array_agg(t.number IS NOT NULL), ARRAY(SELECT p.i - 1 FROM placed p ORDER BY p.grp, p.number, p.i)
+    INTO r_out.queues, r_out.partitions, r_out.counts, r_out.nonces, r_out.origins, r_out.is_spread, r_out.items
+    FROM part t;
+    RETURN r_out;
+END $$;
+REVOKE ALL ON FUNCTION queen._spread(uuid, text[], text[], integer[], text[], text[], bigint[]) FROM PUBLIC;

@@ -1,0 +1,38 @@
+-- Returns the controls of a group, in which paused_at also reflects a pause of the whole queue. The other settings are
+-- NULL if the group has none. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._controls(p_queue_id uuid, p_group text) RETURNS SETOF queen.group_controls
+LANGUAGE sql STABLE AS $$
+    SELECT q.id, p_group, least(q.paused_at, c.paused_at), c.max_concurrency, c.rate_messages, c.rate_seconds
+    FROM queen.queues q
+    LEFT JOIN LATERAL (
+        SELECT * FROM queen.group_controls x WHERE x.queue_id = q.id AND x.consumer_group = p_group OFFSET 0
+    ) c ON true
+    WHERE q.id = p_queue_id
+    OFFSET 0
+$$;
+REVOKE ALL ON FUNCTION queen._controls(uuid, text) FROM PUBLIC;
+
+/*
+ * Returns the seconds until the controls of a group allow a delivery: 0 if they do now, and infinity while it is
+ * paused. It is NULL if that depends on other consumers, because they hold all slots. With p_lock, slots or a bucket
+ * that an open transaction has locked count as held.
+ */
+CREATE OR REPLACE FUNCTION queen._seconds_until_allowed(p_queue_id uuid, p_group text, p_leases boolean, p_lock boolean)
+RETURNS double precision
+LANGUAGE plpgsql VOLATILE COST 1000 AS $$
+DECLARE
+    r_controls queen.group_controls := (SELECT c FROM queen._controls(p_queue_id, p_group) c);
+    v_tokens double precision := queen._tokens(r_controls);
+BEGIN
+    IF r_controls.paused_at IS NOT NULL THEN
+        RETURN 'infinity';
+    ELSIF v_tokens < 1 THEN
+        RETURN (1 - v_tokens) * r_controls.rate_seconds / r_controls.rate_messages;
+    ELSIF p_leases AND r_controls.max_concurrency IS NOT NULL AND queen._free_slots(r_controls, 1, p_lock) = '{}'
+       OR p_lock AND v_tokens IS NOT NULL
+          AND NOT pg_try_advisory_xact_lock(queen._bucket_lock(p_queue_id, p_group)) THEN
+        RETURN NULL;
+    END IF;
+    RETURN 0;
+END $$;
+REVOKE ALL ON FUNCTION queen._seconds_until_allowed(uuid, text, boolean, boolean) FROM PUBLIC;

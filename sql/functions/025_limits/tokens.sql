@@ -1,0 +1,69 @@
+-- A rate limit is a token bucket that holds rate_messages tokens and refills in rate_seconds. Each delivered message
+-- takes one token.
+
+-- Returns the tokens of a bucket at p_now, or NULL without a rate limit. A clock that steps back adds none.
+CREATE OR REPLACE FUNCTION queen._tokens_at(
+    r_controls queen.group_controls,
+    r_bucket queen.group_buckets,
+    p_now timestamptz
+) RETURNS double precision
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN r_controls.rate_messages IS NOT NULL THEN least(r_controls.rate_messages, r_bucket.tokens
+        + greatest(date_part('epoch', p_now - r_bucket.counted_at), 0) * r_controls.rate_messages
+            / r_controls.rate_seconds) END
+$$;
+REVOKE ALL ON FUNCTION queen._tokens_at(queen.group_controls, queen.group_buckets, timestamptz) FROM PUBLIC;
+
+-- Returns the tokens of a group now, or NULL without a rate limit.
+CREATE OR REPLACE FUNCTION queen._tokens(r_controls queen.group_controls) RETURNS double precision
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_bucket queen.group_buckets;
+BEGIN
+    IF r_controls.rate_messages IS NULL THEN
+        RETURN NULL;
+    END IF;
+    SELECT * INTO r_bucket FROM queen.group_buckets b
+    WHERE b.queue_id = r_controls.queue_id AND b.consumer_group = r_controls.consumer_group;
+    -- A bucket from the future would otherwise stay empty until the clock has caught up.
+    IF r_bucket.counted_at > clock_timestamp() + interval '1 second' THEN
+        IF pg_try_advisory_xact_lock(queen._bucket_lock(r_bucket.queue_id, r_bucket.consumer_group)) THEN
+            UPDATE queen.group_buckets b SET counted_at = clock_timestamp()
+            WHERE b.queue_id = r_bucket.queue_id AND b.consumer_group = r_bucket.consumer_group;
+        END IF;
+    END IF;
+    RETURN queen._tokens_at(r_controls, r_bucket, clock_timestamp());
+END $$;
+REVOKE ALL ON FUNCTION queen._tokens(queen.group_controls) FROM PUBLIC;
+
+-- Locks a group's bucket and reports whether it could. It waits long enough for a pop that is committing, but not for
+-- a transaction that stays open, and less than deadlock_timeout.
+CREATE OR REPLACE FUNCTION queen._lock_bucket(p_queue_id uuid, p_group text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_timeout text;
+BEGIN
+    IF pg_try_advisory_xact_lock(queen._bucket_lock(p_queue_id, p_group)) THEN
+        RETURN true;
+    END IF;
+    BEGIN
+        v_timeout := queen._limit_lock_wait('50ms');
+        PERFORM pg_advisory_xact_lock(queen._bucket_lock(p_queue_id, p_group));
+        v_timeout := set_config('lock_timeout', v_timeout, true);
+        RETURN true;
+    EXCEPTION WHEN lock_not_available THEN
+        RETURN false; -- the rollback also restores lock_timeout
+    END;
+END $$;
+REVOKE ALL ON FUNCTION queen._lock_bucket(uuid, text) FROM PUBLIC;
+
+-- Takes tokens from a group's bucket. The caller holds its lock.
+CREATE OR REPLACE FUNCTION queen._take_tokens(r_controls queen.group_controls, p_tokens bigint) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+BEGIN
+    UPDATE queen.group_buckets b SET tokens = queen._tokens_at(r_controls, b, v_now) - p_tokens, counted_at = v_now
+    WHERE b.queue_id = r_controls.queue_id AND b.consumer_group = r_controls.consumer_group;
+END $$;
+REVOKE ALL ON FUNCTION queen._take_tokens(queen.group_controls, bigint) FROM PUBLIC;

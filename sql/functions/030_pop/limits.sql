@@ -1,0 +1,101 @@
+-- On a queue with controls, _load_controls first estimates without locks what a pop may take, so that it does not lock
+-- cursors in vain. _deliver_within_limits then decides exactly.
+
+-- Adds the group's controls to a request, and lowers its limits to what they allow. max_messages is 0 if that is
+-- nothing.
+CREATE OR REPLACE FUNCTION queen._load_controls(r_pop queen._pop_request) RETURNS queen._pop_request
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_controls queen.group_controls := (SELECT c FROM queen._controls(r_pop.queue_id, r_pop.consumer_group) c);
+    v_wanted integer := queen._partition_limit(r_pop.max_partitions, r_pop.conflates, r_pop.batch);
+BEGIN
+    IF r_pop.auto_ack THEN
+        r_controls.max_concurrency := NULL; -- nothing is leased
+    END IF;
+    r_pop.max_messages := CASE WHEN r_controls.paused_at IS NULL THEN floor(queen._tokens(r_controls)) ELSE 0 END;
+    IF r_controls.max_concurrency IS NOT NULL AND r_pop.max_messages IS DISTINCT FROM 0 THEN
+        r_pop.max_partitions := cardinality(queen._free_slots(r_controls,
+            CASE WHEN v_wanted BETWEEN 1 AND 1024 THEN v_wanted ELSE 1024 END, false));
+        r_pop.max_messages := CASE WHEN r_pop.max_partitions > 0 THEN r_pop.max_messages ELSE 0 END;
+    END IF;
+    r_pop.max_concurrency := r_controls.max_concurrency;
+    r_pop.rate_messages := r_controls.rate_messages;
+    r_pop.rate_seconds := r_controls.rate_seconds;
+    RETURN r_pop;
+END $$;
+REVOKE ALL ON FUNCTION queen._load_controls(queen._pop_request) FROM PUBLIC;
+
+/*
+ * Calls _deliver for as much of the batches as the group's limits allow, and counts it against them. Returns an empty
+ * array if other pops have used up the limits since _load_controls.
+ *
+ * Locks:     as _lock_bucket and _lock_slots.
+ */
+CREATE OR REPLACE FUNCTION queen._deliver_within_limits(r_pop queen._pop_request, p_batches queen._batch[])
+RETURNS queen.slice_row[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_controls queen.group_controls := ROW(r_pop.queue_id, r_pop.consumer_group, NULL, r_pop.max_concurrency,
+        r_pop.rate_messages, r_pop.rate_seconds);
+    r_slice queen.slice_row;
+    v_slices queen.slice_row[];
+    v_slots integer[];
+    v_ids uuid[];
+    v_leases text[];
+    v_messages bigint := 0;
+BEGIN
+    IF p_batches IS NULL OR coalesce(r_pop.max_concurrency, r_pop.rate_messages) IS NULL THEN
+        RETURN queen._deliver(r_pop, p_batches);
+    ELSIF r_pop.rate_messages IS NOT NULL THEN
+        IF NOT queen._lock_bucket(r_pop.queue_id, r_pop.consumer_group) THEN
+            RETURN '{}';
+        END IF;
+        p_batches := queen._trim_batches(r_pop, p_batches, floor(queen._tokens(r_controls))::integer);
+    END IF;
+    IF r_pop.max_concurrency IS NOT NULL THEN
+        v_slots := queen._lock_slots(r_controls, cardinality(p_batches));
+        p_batches := p_batches[: cardinality(v_slots)];
+    END IF;
+    IF cardinality(p_batches) = 0 THEN
+        RETURN '{}';
+    END IF;
+    v_slices := queen._deliver(r_pop, p_batches);
+    FOREACH r_slice IN ARRAY coalesce(v_slices, '{}') LOOP
+        v_messages := v_messages + cardinality(r_slice.payloads);
+        CONTINUE WHEN r_slice.partition_id = v_ids[cardinality(v_ids)];
+        v_ids := array_append(v_ids, r_slice.partition_id);
+        v_leases := array_append(v_leases, r_slice.lease_id);
+    END LOOP;
+    IF v_messages > 0 AND r_pop.rate_messages IS NOT NULL THEN
+        PERFORM queen._take_tokens(r_controls, v_messages);
+    END IF;
+    IF v_messages > 0 AND r_pop.max_concurrency IS NOT NULL THEN
+        PERFORM queen._fill_slots(r_controls, v_slots, v_ids, v_leases);
+    END IF;
+    RETURN v_slices;
+END $$;
+REVOKE ALL ON FUNCTION queen._deliver_within_limits(queen._pop_request, queen._batch[]) FROM PUBLIC;
+
+-- Returns the leading part of the batches that has at most p_messages.
+CREATE OR REPLACE FUNCTION queen._trim_batches(r_pop queen._pop_request, p_batches queen._batch[], p_messages integer)
+RETURNS queen._batch[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_batch queen._batch;
+    v_batches queen._batch[] := '{}';
+BEGIN
+    FOREACH r_batch IN ARRAY p_batches LOOP
+        EXIT WHEN p_messages <= 0;
+        IF r_batch.messages > p_messages THEN
+            r_batch.messages := p_messages;
+            r_batch.last_offset := (
+                SELECT least(max(m.at), r_batch.last_offset)
+                FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset,
+                    p_messages) m);
+        END IF;
+        v_batches := array_append(v_batches, r_batch);
+        p_messages := p_messages - r_batch.messages;
+    END LOOP;
+    RETURN v_batches;
+END $$;
+REVOKE ALL ON FUNCTION queen._trim_batches(queen._pop_request, queen._batch[], integer) FROM PUBLIC;

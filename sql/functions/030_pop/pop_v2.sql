@@ -1,0 +1,37 @@
+-- Works like pop_v1, and also returns the headers.
+CREATE OR REPLACE FUNCTION queen.pop_v2(
+    p_queue text,
+    p_batch integer DEFAULT 1,
+    p_group text DEFAULT NULL,
+    p_partition text DEFAULT NULL,
+    p_lease_seconds integer DEFAULT NULL,
+    p_auto_ack boolean DEFAULT false,
+    p_max_partitions integer DEFAULT NULL,
+    p_subscription_mode text DEFAULT 'all',
+    p_subscription_from text DEFAULT NULL,
+    p_conflation boolean DEFAULT false,
+    p_waited_ms integer DEFAULT NULL
+) RETURNS SETOF queen.popped_message_v2
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
+SET jit = off
+AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    r_pop queen._pop_request := queen._subscribe(
+        queen._new_pop(NULL, p_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack, p_subscription_mode,
+            p_subscription_from),
+        p_queue, p_partition IS NOT NULL, p_conflation, p_waited_ms);
+    v_slices queen.slice_row[] := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
+BEGIN
+    RETURN QUERY SELECT * FROM queen._popped_messages(v_slices);
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+END $$;
+COMMENT ON FUNCTION queen.pop_v2(text, integer, text, text, integer, boolean, integer, text, text, boolean, integer) IS
+'Like pop_v1, with the headers of each message.';
+REVOKE ALL ON FUNCTION queen.pop_v2(text, integer, text, text, integer, boolean, integer, text, text, boolean, integer)
+    FROM PUBLIC;

@@ -1,0 +1,66 @@
+/*
+ * Serializes the changes to the controls of a queue and its groups, and returns the queue's id.
+ *
+ * Locks:     the queue row FOR NO KEY UPDATE, which does not block pushes or pops.
+ * Raises:    QN400 for an invalid name or an isolation level other than READ COMMITTED; QN404 for an unknown queue.
+ */
+CREATE OR REPLACE FUNCTION queen._lock_queue_controls(p_queue text, p_tenant_id uuid) RETURNS uuid
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._require_read_committed(), queen._check_name(p_queue, 'queue');
+    PERFORM FROM queen.queues q
+    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
+    FOR NO KEY UPDATE;
+    RETURN (queen._find_queue(p_queue, p_tenant_id)).id;
+END $$;
+REVOKE ALL ON FUNCTION queen._lock_queue_controls(text, uuid) FROM PUBLIC;
+
+-- Tells pops and servers that the controls of a group have changed, or those of the whole queue if p_group is NULL. The
+-- groups count as active from now on, so that groupIdleSeconds does not count the time of a pause.
+CREATE OR REPLACE FUNCTION queen._controls_changed(p_queue_id uuid, p_group text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    UPDATE queen.queues q
+    SET has_controls = q.paused_at IS NOT NULL OR EXISTS (SELECT FROM queen.group_controls c WHERE c.queue_id = q.id)
+    WHERE q.id = p_queue_id;
+    PERFORM queen._record_queue_changes(ARRAY[p_queue_id]);
+    PERFORM queen._touch_group(p_queue_id, g.consumer_group)
+    FROM (
+        SELECT DISTINCT a.consumer_group FROM queen.group_activity a
+        WHERE a.queue_id = p_queue_id AND a.consumer_group = coalesce(p_group, a.consumer_group)
+    ) g;
+END $$;
+REVOKE ALL ON FUNCTION queen._controls_changed(uuid, text) FROM PUBLIC;
+
+-- Pauses or resumes all groups of a queue, and returns the result of pause_queue_v1.
+CREATE OR REPLACE FUNCTION queen._set_queue_paused(p_queue text, p_tenant_id uuid, p_paused boolean) RETURNS json
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    v_queue_id uuid := queen._lock_queue_controls(p_queue, p_tenant_id);
+BEGIN
+    UPDATE queen.queues q SET paused_at = CASE WHEN p_paused THEN clock_timestamp() END
+    WHERE q.id = v_queue_id AND (q.paused_at IS NOT NULL) <> p_paused;
+    IF FOUND THEN
+        PERFORM queen._controls_changed(v_queue_id, NULL);
+    END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN (
+        SELECT json_build_object('queue', q.name, 'paused', p_paused, 'pausedAt', queen._utc_ms(q.paused_at),
+            'pausedGroups', ARRAY(
+                SELECT c.consumer_group FROM queen.group_controls c
+                WHERE c.queue_id = q.id AND c.paused_at IS NOT NULL ORDER BY 1))
+        FROM queen.queues q WHERE q.id = v_queue_id);
+END $$;
+REVOKE ALL ON FUNCTION queen._set_queue_paused(text, uuid, boolean) FROM PUBLIC;
+
+-- Deletes the controls of a group on the given queues.
+CREATE OR REPLACE FUNCTION queen._delete_controls(p_queue_ids uuid[], p_group text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._store_controls(c, ROW(c.queue_id, p_group, NULL, NULL, NULL, NULL)),
+        queen._record_queue_changes(ARRAY[c.queue_id])
+    FROM queen.group_controls c
+    WHERE c.queue_id = ANY (p_queue_ids) AND c.consumer_group = p_group;
+END $$;
+REVOKE ALL ON FUNCTION queen._delete_controls(uuid[], text) FROM PUBLIC;

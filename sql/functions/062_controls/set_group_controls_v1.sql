@@ -1,0 +1,72 @@
+/*
+ * Changes the controls of a group. The group need not exist yet, so that a limit can precede its first pop.
+ *
+ * Locks:     the queue row FOR NO KEY UPDATE; the group's bucket if the rate limit changes, and its slots if
+ *            maxConcurrency is added or removed. Waits up to 5 s for each.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    adding maxConcurrency reads the group's cursor in every partition.
+ * Raises:    QN400 with the member as detail; QN404 for an unknown queue; 55P03.
+ */
+CREATE OR REPLACE FUNCTION queen.set_group_controls_v1(
+    p_queue text,
+    p_group text,
+    p_controls jsonb,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET jit = off AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    v_group text := coalesce(p_group, '__QUEUE_MODE__');
+    v_queue_id uuid := queen._lock_queue_controls(p_queue, queen._tenant(p_tenant_id));
+    r_old queen.group_controls;
+    r_new queen.group_controls;
+BEGIN
+    PERFORM queen._check_name(v_group, 'consumerGroup');
+    SELECT * INTO r_old FROM queen.group_controls c WHERE c.queue_id = v_queue_id AND c.consumer_group = v_group;
+    r_old.queue_id := v_queue_id;
+    r_old.consumer_group := v_group;
+    r_new := queen._merge_controls(r_old, p_controls);
+    IF r_new IS DISTINCT FROM r_old THEN
+        PERFORM queen._store_controls(r_old, r_new);
+        PERFORM queen._controls_changed(v_queue_id, v_group);
+    END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN queen.get_group_controls_v1(p_queue, v_group, p_tenant_id);
+END $$;
+COMMENT ON FUNCTION queen.set_group_controls_v1(text, text, jsonb, uuid) IS
+'Pauses, resumes or limits a consumer group on a queue, or queue mode if p_group is NULL. p_controls has any of '
+'paused, maxConcurrency and rateLimit, such as {"messages": 10, "perSeconds": 1}. Omitted members are kept, and null '
+'resets one.';
+REVOKE ALL ON FUNCTION queen.set_group_controls_v1(text, text, jsonb, uuid) FROM PUBLIC;
+
+-- Writes the controls of a group, and adapts its bucket and slots to them.
+CREATE OR REPLACE FUNCTION queen._store_controls(r_old queen.group_controls, r_new queen.group_controls) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_tokens double precision;
+BEGIN
+    IF (r_old.rate_messages, r_old.rate_seconds) IS DISTINCT FROM (r_new.rate_messages, r_new.rate_seconds) THEN
+        PERFORM pg_advisory_xact_lock(queen._bucket_lock(r_new.queue_id, r_new.consumer_group));
+        -- A new bucket is full. A changed one keeps its tokens, so that changing a limit cannot bypass it.
+        v_tokens := least(queen._tokens(r_old), r_new.rate_messages);
+        DELETE FROM queen.group_buckets b WHERE b.queue_id = r_new.queue_id AND b.consumer_group = r_new.consumer_group;
+        INSERT INTO queen.group_buckets (queue_id, consumer_group, tokens, counted_at)
+        SELECT r_new.queue_id, r_new.consumer_group, v_tokens, clock_timestamp() WHERE r_new.rate_messages IS NOT NULL;
+    END IF;
+    IF (r_old.max_concurrency IS NULL) <> (r_new.max_concurrency IS NULL) THEN
+        DELETE FROM queen.group_slots s WHERE s.queue_id = r_new.queue_id AND s.consumer_group = r_new.consumer_group;
+        -- Leases that are already running count against a new limit.
+        INSERT INTO queen.group_slots (queue_id, consumer_group, slot, partition_id, lease_id, leased_at)
+        SELECT p.queue_id, c.consumer_group, row_number() OVER (), p.id, c.worker_id, clock_timestamp()
+        FROM queen.log_partitions p
+        JOIN queen.log_consumers c ON c.partition_id = p.id AND c.consumer_group = r_new.consumer_group
+        WHERE r_new.max_concurrency IS NOT NULL AND p.queue_id = r_new.queue_id
+          AND c.worker_id IS NOT NULL AND c.lease_expires_at > clock_timestamp();
+    END IF;
+    DELETE FROM queen.group_controls c WHERE c.queue_id = r_new.queue_id AND c.consumer_group = r_new.consumer_group;
+    INSERT INTO queen.group_controls
+    SELECT r_new.* WHERE num_nonnulls(r_new.paused_at, r_new.max_concurrency, r_new.rate_messages) > 0;
+END $$;
+REVOKE ALL ON FUNCTION queen._store_controls(queen.group_controls, queen.group_controls) FROM PUBLIC;

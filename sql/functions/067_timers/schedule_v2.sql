@@ -1,0 +1,45 @@
+/*
+ * Schedules one message in the caller's transaction. The timer key defaults to a random UUID, and the transaction id to
+ * the message id.
+ *
+ * Locks:     the timer row; waits at most 5 s, or the caller's lock_timeout if that is shorter.
+ * Isolation: any; above READ COMMITTED, a concurrent change of the timer causes 40001.
+ * Raises:    QN400; QN409 for an encrypted queue; 55P03.
+ */
+CREATE OR REPLACE FUNCTION queen.schedule_v2(
+    p_queue text,
+    p_payload json,
+    p_deliver_at timestamptz,
+    p_timer_key text DEFAULT NULL,
+    p_partition text DEFAULT 'Default',
+    p_transaction_id text DEFAULT NULL,
+    p_headers jsonb DEFAULT NULL
+) RETURNS SETOF queen.timer_result_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET jit = off
+AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    r queen.log_timers;
+BEGIN
+    r.tenant_id := queen._current_tenant();
+    IF (SELECT q.encryption_enabled FROM queen._named_queue(r.tenant_id, p_queue) q) THEN
+        PERFORM queen._raise('QN409', 'the queue is encrypted: schedule its messages over HTTP');
+    END IF;
+    r.queue := p_queue;
+    r.timer_key := coalesce(p_timer_key, gen_random_uuid()::text);
+    r.partition := p_partition;
+    r.transaction_id := p_transaction_id;
+    r.payload := p_payload::text;
+    r.headers := queen._headers_text(p_headers);
+    r.deliver_at := p_deliver_at;
+    RETURN NEXT queen._store_timer(r, nextval('queen.log_timers_id_seq'));
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+END $$;
+COMMENT ON FUNCTION queen.schedule_v2(text, json, timestamptz, text, text, text, jsonb) IS
+'Like schedule_v1, with headers: an object of strings.';
+REVOKE ALL ON FUNCTION queen.schedule_v2(text, json, timestamptz, text, text, text, jsonb) FROM PUBLIC;

@@ -1,0 +1,53 @@
+-- A redrive to one group appends the message like any other, in a segment that names the group. The pops of other
+-- groups pass over such segments.
+
+/*
+ * Restricts the segments that a redrive has just written to one group. Other groups that had nothing pending move past
+ * them now, so that they show no backlog even if they do not pop.
+ *
+ * Locks:     the caller holds the partition row. Then its cursors, SKIP LOCKED.
+ */
+CREATE OR REPLACE FUNCTION queen._restrict_to_group(p_partition_id uuid, p_group text, p_from bigint, p_to bigint)
+RETURNS void
+LANGUAGE plpgsql VOLATILE STRICT AS $$
+BEGIN
+    UPDATE queen.log_segments s SET only_group = p_group
+    WHERE s.partition_id = p_partition_id AND s.base_offset BETWEEN p_from AND p_to;
+    UPDATE queen.log_partitions p SET restricted_to = p_to WHERE p.id = p_partition_id;
+    UPDATE queen.log_consumers c SET committed = p_to
+    WHERE c.ctid = ANY (ARRAY(
+        SELECT x.ctid FROM queen.log_consumers x
+        WHERE x.partition_id = p_partition_id AND x.consumer_group <> p_group AND x.committed = p_from - 1
+        FOR UPDATE SKIP LOCKED));
+END $$;
+REVOKE ALL ON FUNCTION queen._restrict_to_group(uuid, text, bigint, bigint) FROM PUBLIC;
+
+-- Returns the group that alone receives a redriven dead letter, or NULL for all groups. No group has seen the message
+-- of a timer that failed to fire.
+CREATE OR REPLACE FUNCTION queen._only_group(r_letter queen.log_dlq, p_only_group boolean) RETURNS text
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN p_only_group AND r_letter."offset" >= 0 THEN r_letter.consumer_group END
+$$;
+REVOKE ALL ON FUNCTION queen._only_group(queen.log_dlq, boolean) FROM PUBLIC;
+
+-- Returns the reason why a message for one group would never be delivered, or NULL.
+CREATE OR REPLACE FUNCTION queen._only_group_error(p_partition_id uuid, p_group text) RETURNS text
+LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+    RETURN CASE WHEN NOT EXISTS (
+        SELECT FROM queen._owner(p_partition_id) o
+        CROSS JOIN LATERAL queen._group_positions(p_partition_id, o.queue_id) g
+        WHERE g.consumer_group = p_group
+    ) THEN 'onlyGroup is set, but the group that failed does not consume the destination, so nobody would receive it' END;
+END $$;
+REVOKE ALL ON FUNCTION queen._only_group_error(uuid, text) FROM PUBLIC;
+
+-- Returns the headers of a redriven message. One that has been redriven before keeps its first transaction id.
+CREATE OR REPLACE FUNCTION queen._redrive_headers(r_letter queen.log_dlq, p_group text) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT (h.headers || jsonb_strip_nulls(jsonb_build_object('regent-only-group', p_group,
+        'regent-original-transaction-id', coalesce(CASE WHEN starts_with(r_letter.transaction_id, 'dlq:')
+            THEN h.headers ->> 'regent-original-transaction-id' END, r_letter.transaction_id))))::text
+    FROM (SELECT coalesce(r_letter.headers::jsonb, '{}') - 'regent-only-group' AS headers) h
+$$;
+REVOKE ALL ON FUNCTION queen._redrive_headers(queen.log_dlq, text) FROM PUBLIC;
