@@ -97,6 +97,8 @@ sql:
           queen_timer_result_row: TimerResultRow
           queen_timer_fire_row: TimerFireRow
           queen_timer_backlog_row: TimerBacklogRow
+          queen_schedule_row: ScheduleRow
+          queen_schedule_backlog_row: ScheduleBacklogRow
           queen_stream_partition_row: StreamPartitionRow
           queen_stream_query_row: StreamQueryRow
           queen_stream_registration_row: StreamRegistrationRow

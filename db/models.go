@@ -585,6 +585,37 @@ type RetentionStepRow struct {
 	Done      bool
 }
 
+// The number of schedules in each state, and how long the most overdue active one has been waiting.
+type ScheduleBacklogRow struct {
+	Active      int32
+	Paused      int32
+	Failing     int32
+	LateSeconds float64
+}
+
+// A schedule with its next five times, or none while it is paused. After a change, status is created, updated or unchanged. Lists omit the payload, and set next_page in their last row if more schedules follow.
+type ScheduleRow struct {
+	Status       *string
+	Queue        string
+	Name         string
+	Cron         string
+	Timezone     string
+	Payload      []byte
+	Partition    string
+	Headers      json.RawMessage
+	CatchUp      string
+	Paused       bool
+	Next         []time.Time
+	LastFiredAt  *time.Time
+	LastMissedAt *time.Time
+	LastError    *string
+	Encrypted    bool
+	ProducerSub  *string
+	CreatedAt    time.Time
+	UpdatedAt    time.Time
+	NextPage     *string
+}
+
 // An inclusive range of offsets that was deleted before a sink had archived it, with the timestamps at its ends.
 type SinkLossRow struct {
 	Partition   string

@@ -61,6 +61,8 @@ type Querier interface {
 	CountTimers(ctx context.Context, arg CountTimersParams) (int64, error)
 	// CreateAPIKey creates an API key from the SHA-256 hash of the key as clients send it.
 	CreateAPIKey(ctx context.Context, arg CreateAPIKeyParams) (APIKeyRow, error)
+	// CronTimes returns the next five times of an expression.
+	CronTimes(ctx context.Context, cron string, timezone *string) ([]time.Time, error)
 	// DatabaseClock returns the current time on the database server.
 	DatabaseClock(ctx context.Context) (time.Time, error)
 	// DeadLetterHeaders returns the headers of each dead letter as JSON, or nil for one that has none.
@@ -79,6 +81,8 @@ type Querier interface {
 	DeleteMessage(ctx context.Context, arg DeleteMessageParams) (int32, error)
 	// DeleteQueue deletes a queue with its messages, cursors and dead letters.
 	DeleteQueue(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
+	// DeleteSchedule deletes a schedule and reports whether it existed.
+	DeleteSchedule(ctx context.Context, arg DeleteScheduleParams) (bool, error)
 	// DeleteStreamQuery deletes a stream query and its state, and reports whether it existed.
 	DeleteStreamQuery(ctx context.Context, name string, tenantID uuid.UUID) (bool, error)
 	// Doctor checks the installation and returns one row per finding, most severe first, with statements that fix
@@ -106,6 +110,8 @@ type Querier interface {
 	FindPushes(ctx context.Context, arg FindPushesParams) ([]FoundPushRow, error)
 	// FindPushesV2 is FindPushes with what identifies the messages of a spread push.
 	FindPushesV2(ctx context.Context, arg FindPushesV2Params) ([]FoundPushRowV2, error)
+	// FireSchedule creates a timer with the message of a schedule, due now.
+	FireSchedule(ctx context.Context, arg FireScheduleParams) (TimerResultRow, error)
 	// FireTimersStep fires due timers and returns one row per partition.
 	FireTimersStep(ctx context.Context, arg FireTimersStepParams) ([]TimerFireRow, error)
 	// FlushMetrics stores the metrics that a server has collected since its last flush, once per flush id.
@@ -175,6 +181,8 @@ type Querier interface {
 	GetRetentionSeries(ctx context.Context, arg GetRetentionSeriesParams) ([]byte, error)
 	// GetRetentionStatus returns a queue's row of retention_status, or no row for an unknown queue.
 	GetRetentionStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]RetentionStatusRow, error)
+	// GetSchedule returns a schedule with its payload, or no row.
+	GetSchedule(ctx context.Context, arg GetScheduleParams) ([]ScheduleRow, error)
 	// GetStatsHistory returns the recent traffic and backlog of a queue or tenant.
 	GetStatsHistory(ctx context.Context, arg GetStatsHistoryParams) ([]byte, error)
 	// GetStatus returns server throughput over a time range and the state of queues, leases and dead letters, for
@@ -241,6 +249,8 @@ type Querier interface {
 	ListQueues(ctx context.Context, tenantID uuid.UUID, cached bool) ([]byte, error)
 	// ListRetainedBytes returns the largest queues by stored payload size as last measured, up to the given number.
 	ListRetainedBytes(ctx context.Context, maxRows int32) ([]RetainedBytesRow, error)
+	// ListSchedules returns a page of schedules by queue and name, without payloads.
+	ListSchedules(ctx context.Context, arg ListSchedulesParams) ([]ScheduleRow, error)
 	// ListSinkStatus returns the progress of each sink on each queue.
 	ListSinkStatus(ctx context.Context, tenantID *uuid.UUID) ([]SinkStatusRow, error)
 	// ListSinks returns ListSinkStatus as the document of the API.
@@ -286,6 +296,8 @@ type Querier interface {
 	PartitionsChanged(ctx context.Context, arg PartitionsChangedParams) ([]ChangedRow, error)
 	// PauseQueue stops deliveries from a queue to all groups.
 	PauseQueue(ctx context.Context, queue string, tenantID *uuid.UUID) ([]byte, error)
+	// PauseSchedule pauses or resumes a schedule.
+	PauseSchedule(ctx context.Context, arg PauseScheduleParams) (ScheduleRow, error)
 	// Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.
 	Pending(ctx context.Context, arg PendingParams) ([]int32, error)
 	// PendingDiscovery returns the positions of the (namespace, task, group) entries that may have messages to
@@ -385,6 +397,8 @@ type Querier interface {
 	// Schedule creates or replaces a timer of the session's tenant. It is due DelayMs after DeliverAt, which defaults to
 	// the database's time.
 	Schedule(ctx context.Context, arg ScheduleParams) (TimerResultRow, error)
+	// ScheduleBacklog counts the schedules of all tenants.
+	ScheduleBacklog(ctx context.Context) (ScheduleBacklogRow, error)
 	// SearchDeadLetters returns matching dead letters, newest first.
 	SearchDeadLetters(ctx context.Context, arg SearchDeadLettersParams) ([]DeadLetterRow, error)
 	// SearchMessages performs one step of a search through the log.
@@ -400,6 +414,8 @@ type Querier interface {
 	SetKVSwitches(ctx context.Context, arg SetKVSwitchesParams) (KVSwitchesRow, error)
 	// SetMaintenance pauses or resumes pushes and pops on all servers; a null argument leaves its flag unchanged.
 	SetMaintenance(ctx context.Context, pushPaused *bool, popPaused *bool) (MaintenanceRow, error)
+	// SetSchedule creates or replaces a schedule of the session's tenant. A nil argument selects the default.
+	SetSchedule(ctx context.Context, arg SetScheduleParams) (ScheduleRow, error)
 	// SettleHeadsStep copies the head of idle partitions to their partition rows, which saves readers a segment
 	// lookup.
 	SettleHeadsStep(ctx context.Context, maxRows int32, quietSeconds int32) (StepRow, error)
@@ -424,6 +440,8 @@ type Querier interface {
 	SinkReadV2(ctx context.Context, arg SinkReadV2Params) ([]SinkSegmentRowV2, error)
 	// SinkRelease releases a sink's task and records the outcome.
 	SinkRelease(ctx context.Context, arg SinkReleaseParams) error
+	// StoreSchedule is SetSchedule for a server, which names the tenant and may have encrypted the payload.
+	StoreSchedule(ctx context.Context, arg StoreScheduleParams) (ScheduleRow, error)
 	// StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,
 	// and a nil LeaseID means no ack.
 	StreamCycle(ctx context.Context, arg StreamCycleParams) ([]byte, error)

@@ -17,8 +17,8 @@ type TimerConfig struct {
 	BackoffMin, BackoffMax time.Duration // the delay between attempts doubles from the first to the second
 }
 
-// Timers returns the loop that fires due timers. Any number of servers may run it. observe, if not nil, receives the
-// results of each step after its commit; a server passes its TimersFired method.
+// Timers returns the loop that fires due timers and schedules. Any number of servers may run it. observe, if not nil,
+// receives the results of each step after its commit; a server passes its TimersFired method.
 func Timers(q db.Querier, cfg TimerConfig, observe func([]db.TimerFireRow), log *slog.Logger) *Loop {
 	args := db.FireTimersStepParams{
 		MaxRows: int32(cmp.Or(cfg.BatchSize, 1000)), MaxAttempts: int32(cmp.Or(cfg.MaxAttempts, 5)),

@@ -3,7 +3,7 @@
  *
  * Locks:     rows of kv_usage, by tenant.
  * Isolation: READ COMMITTED only.
- * Bounds:    two index lookups per tenant; starts no measurement after one second.
+ * Bounds:    three index lookups per tenant; starts no measurement after one second.
  * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_refresh_kv_usage_step_v1(
@@ -34,9 +34,15 @@ BEGIN
             UNION ALL
             SELECT (SELECT t.tenant_id FROM queen.log_timers t WHERE t.tenant_id > w.id ORDER BY 1 LIMIT 1)
             FROM with_timers w WHERE w.id IS NOT NULL
+        ), with_schedules (id) AS (
+            (SELECT s.tenant_id FROM queen.schedules s ORDER BY 1 LIMIT 1)
+            UNION ALL
+            SELECT (SELECT s.tenant_id FROM queen.schedules s WHERE s.tenant_id > w.id ORDER BY 1 LIMIT 1)
+            FROM with_schedules w WHERE w.id IS NOT NULL
         )
         SELECT t.id
-        FROM (TABLE with_keys UNION TABLE with_timers UNION SELECT m.tenant_id FROM queen.kv_usage m) t
+        FROM (TABLE with_keys UNION TABLE with_timers UNION TABLE with_schedules
+              UNION SELECT m.tenant_id FROM queen.kv_usage m) t
         LEFT JOIN queen.kv_usage u ON u.tenant_id = t.id
         LEFT JOIN queen.kv_quota q ON q.tenant_id = t.id
         CROSS JOIN LATERAL (

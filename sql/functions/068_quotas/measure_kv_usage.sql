@@ -48,6 +48,12 @@ BEGIN
         WHERE t.tenant_id = p_tenant;
     END IF;
 
+    -- A schedule counts as one timer.
+    SELECT r_usage.timer_rows + count(*), r_usage.timer_bytes + coalesce(sum(octet_length(s.payload)), 0)
+    INTO r_usage.timer_rows, r_usage.timer_bytes
+    FROM queen.schedules s
+    WHERE s.tenant_id = p_tenant;
+
     INSERT INTO queen.kv_usage AS u VALUES (r_usage.*)
     ON CONFLICT (tenant_id) DO UPDATE
     SET computed_at = EXCLUDED.computed_at, kv_rows = EXCLUDED.kv_rows, kv_bytes = EXCLUDED.kv_bytes,

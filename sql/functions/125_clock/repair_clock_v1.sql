@@ -35,7 +35,8 @@ BEGIN
     WHERE queen._sink_time((queen._sink_value(a.sink, a.queue, 'intent')).value -> 'tEnd') > v_now AND a.has_intent;
     IF v_waiting IS NULL THEN
         v_segments := queen._repair_message_times(v_now);
-        PERFORM queen._repair_group_times(v_now), queen._repair_other_times(v_now);
+        PERFORM queen._repair_group_times(v_now), queen._repair_other_times(v_now),
+            queen._repair_schedule_times(v_now);
         DELETE FROM queen.clock_marks m WHERE m.marked_at > v_now;
         -- Unlike setval, this is undone by a rollback.
         ALTER SEQUENCE queen.clock_floor RESTART;

@@ -1,0 +1,135 @@
+-- Returns the timer that delivers the message of a schedule for one time. p_sequence makes its key unique, so that it
+-- replaces no other timer and waits for no lock.
+CREATE OR REPLACE FUNCTION queen._schedule_timer(r queen.schedules, p_at timestamptz, p_sequence bigint)
+RETURNS queen.log_timers
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_time text := replace(queen._utc(p_at), '.000000', '');
+    r_timer queen.log_timers;
+BEGIN
+    r_timer.tenant_id := r.tenant_id;
+    r_timer.queue := r.queue;
+    r_timer.timer_key := 'regent-schedule/' || left(r.name, 200) || '/' || p_sequence::text;
+    r_timer.partition := r.partition;
+    r_timer.message_id := queen._id_base(p_at, p_sequence);
+    r_timer.transaction_id := r.name || '@' || v_time;
+    r_timer.payload := r.payload;
+    r_timer.headers := (coalesce(r.headers, '{}')
+        || jsonb_build_object('regent-schedule', r.name, 'regent-scheduled-at', v_time))::text;
+    r_timer.encrypted := r.encrypted;
+    r_timer.producer_sub := r.producer_sub;
+    r_timer.deliver_at := p_at;
+    RETURN r_timer;
+END $$;
+REVOKE ALL ON FUNCTION queen._schedule_timer(queen.schedules, timestamptz, bigint) FROM PUBLIC;
+
+/*
+ * Decides which times of a due schedule fire, and returns them with the first time that is not yet due. Normally all
+ * due times fire. They count as missed, and p_catch_up decides, if the oldest is over a minute late, or over five
+ * seconds late with another one due.
+ *
+ * Bounds:    1,000 times.
+ * Raises:    as _next_time.
+ */
+CREATE OR REPLACE FUNCTION queen._due_times(
+    r queen.schedule_rule,
+    p_oldest timestamptz,
+    p_catch_up text,
+    p_now timestamptz,
+    OUT times timestamptz[],
+    OUT next_at timestamptz
+)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_count integer;
+BEGIN
+    next_at := queen._next_time(r, p_oldest);
+    IF next_at > p_now THEN
+        times := CASE WHEN p_catch_up = 'none' AND p_now - p_oldest > interval '1 minute' THEN '{}'
+                      ELSE ARRAY[p_oldest] END;
+        RETURN;
+    END IF;
+    v_count := CASE WHEN p_catch_up = 'all' OR p_now - p_oldest <= interval '5 seconds' THEN 1000
+                    WHEN p_catch_up = 'latest' THEN 1 ELSE 0 END;
+    times := queen._last_times(r, p_oldest - interval '1 second', v_count, p_now);
+    next_at := queen._next_time(r, p_now);
+END $$;
+REVOKE ALL ON FUNCTION queen._due_times(queen.schedule_rule, timestamptz, text, timestamptz) FROM PUBLIC;
+
+/*
+ * Creates timers for the due times of a tenant's schedules, and advances the schedules. One whose times cannot be
+ * computed keeps the error and is tried again a minute later. Returns whether it stopped at a limit.
+ *
+ * Locks:     schedule rows FOR UPDATE SKIP LOCKED.
+ * Bounds:    p_limit schedules, and about p_limit timers and 8 MiB of payloads.
+ */
+CREATE OR REPLACE FUNCTION queen._advance_schedules(p_tenant_id uuid, p_limit integer, p_now timestamptz)
+RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_rows_left integer := p_limit;
+    v_bytes_left bigint := 8388608;
+    v_at timestamptz;
+    v_ids tid[];
+    v_advanced queen.schedules[];
+    v_timers queen.log_timers[];
+    r queen.schedules;
+    r_timer queen.log_timers;
+    r_locked record;
+    r_due record;
+BEGIN
+    -- A loop, because each schedule has its own times and can fail alone. It writes nothing, so the subtransactions
+    -- need no transaction ids.
+    FOR r_locked IN
+        SELECT s.ctid AS id, s AS schedule FROM queen.schedules s
+        WHERE s.tenant_id = p_tenant_id AND s.fire_at <= p_now
+        ORDER BY s.tenant_id, s.fire_at
+        LIMIT p_limit
+        FOR UPDATE SKIP LOCKED
+    LOOP
+        r := r_locked.schedule;
+        BEGIN
+            r_due := queen._due_times(r.rule, r.next_at, r.catch_up, p_now);
+            r.last_error := NULL;
+        EXCEPTION WHEN data_exception THEN
+            r.last_error := sqlerrm;
+        END;
+        IF r.last_error IS NULL THEN
+            IF r_due.times[1] IS DISTINCT FROM r.next_at THEN
+                r.last_missed_at := p_now;
+            END IF;
+            r.next_at := r_due.next_at;
+            FOREACH v_at IN ARRAY r_due.times
+            LOOP
+                -- Only this policy can leave times to the next step, where they might otherwise count as missed.
+                IF r.catch_up = 'all' AND least(v_rows_left, v_bytes_left) <= 0 THEN
+                    r.next_at := v_at;
+                    EXIT;
+                END IF;
+                r_timer := queen._schedule_timer(r, v_at, nextval('queen.log_timers_id_seq'));
+                v_timers := array_append(v_timers, r_timer);
+                v_rows_left := v_rows_left - 1;
+                v_bytes_left := v_bytes_left - octet_length(r.payload) - octet_length(r_timer.headers);
+                r.last_fired_at := v_at;
+            END LOOP;
+        END IF;
+        r.payload := NULL;
+        v_ids := array_append(v_ids, r_locked.id);
+        v_advanced := array_append(v_advanced, r);
+        EXIT WHEN least(v_rows_left, v_bytes_left) <= 0;
+    END LOOP;
+    -- The definitions were validated when they were set.
+    INSERT INTO queen.log_timers (tenant_id, queue, timer_key, partition, message_id, transaction_id, payload, headers,
+        encrypted, producer_sub, deliver_at, fire_at, created_at, updated_at)
+    SELECT t.tenant_id, t.queue, t.timer_key, t.partition, t.message_id, t.transaction_id, t.payload, t.headers,
+           t.encrypted, t.producer_sub, t.deliver_at, t.deliver_at, p_now, p_now
+    FROM unnest(v_timers) t;
+    UPDATE queen.schedules s
+    SET next_at = a.next_at, last_fired_at = a.last_fired_at, last_missed_at = a.last_missed_at,
+        last_error = a.last_error,
+        fire_at = CASE WHEN a.last_error IS NULL THEN a.next_at ELSE p_now + interval '1 minute' END
+    FROM unnest(v_advanced) WITH ORDINALITY a
+    WHERE s.ctid = v_ids[a.ordinality];
+    RETURN least(v_rows_left, v_bytes_left) <= 0;
+END $$;
+REVOKE ALL ON FUNCTION queen._advance_schedules(uuid, integer, timestamptz) FROM PUBLIC;

@@ -1,0 +1,53 @@
+/*
+ * Creates or replaces a schedule for a server. p_sealed tells whether the server encrypted the payload, and must match
+ * the queue's setting. Locks and isolation are those of set_schedule_v1.
+ *
+ * Raises:    QN400; QN409 with detail p_sealed[0] for an encryption mismatch, as in log_apply_timers_v1; 55P03.
+ */
+CREATE OR REPLACE FUNCTION queen.log_set_schedule_v1(
+    p_queue text,
+    p_name text,
+    p_cron text,
+    p_payload json,
+    p_timezone text DEFAULT NULL,
+    p_partition text DEFAULT NULL,
+    p_headers jsonb DEFAULT NULL,
+    p_catch_up text DEFAULT NULL,
+    p_paused boolean DEFAULT NULL,
+    p_sealed boolean DEFAULT false,
+    p_producer_sub text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS SETOF queen.schedule_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET jit = off
+AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    r queen.schedules;
+BEGIN
+    r.tenant_id := queen._tenant(p_tenant_id);
+    r.encrypted := p_sealed IS TRUE;
+    IF r.encrypted <> ((SELECT q.encryption_enabled FROM queen._named_queue(r.tenant_id, p_queue) q) IS TRUE) THEN
+        PERFORM queen._raise('QN409', 'the encryption of the payload does not match the queue', 'p_sealed[0]');
+    END IF;
+    r.queue := p_queue;
+    r.name := p_name;
+    r.cron := p_cron;
+    r.payload := p_payload::text;
+    r.timezone := p_timezone;
+    r.partition := p_partition;
+    r.headers := p_headers;
+    r.catch_up := p_catch_up;
+    r.producer_sub := p_producer_sub;
+    RETURN NEXT queen._store_schedule(r, p_paused);
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+END $$;
+COMMENT ON FUNCTION queen.log_set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean, boolean, text,
+    uuid) IS
+'Creates or replaces a schedule for a server, which may have encrypted its payload.';
+REVOKE ALL ON FUNCTION queen.log_set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean, boolean,
+    text, uuid) FROM PUBLIC;

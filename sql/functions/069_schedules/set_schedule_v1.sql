@@ -1,0 +1,33 @@
+/*
+ * Creates or replaces a schedule in the caller's transaction.
+ *
+ * Locks:     the schedule row if it changes; waits at most 5 s, or the caller's lock_timeout if that is shorter.
+ * Isolation: any; above READ COMMITTED, a change of a schedule that has fired meanwhile causes 40001.
+ * Raises:    QN400; QN409 for an encrypted queue; 55P03.
+ */
+CREATE OR REPLACE FUNCTION queen.set_schedule_v1(
+    p_queue text,
+    p_name text,
+    p_cron text,
+    p_payload json,
+    p_timezone text DEFAULT 'UTC',
+    p_partition text DEFAULT 'Default',
+    p_headers jsonb DEFAULT NULL,
+    p_catch_up text DEFAULT 'latest',
+    p_paused boolean DEFAULT NULL
+) RETURNS SETOF queen.schedule_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+AS $$
+BEGIN
+    IF (SELECT q.encryption_enabled FROM queen._named_queue(queen._current_tenant(), p_queue) q) THEN
+        PERFORM queen._raise('QN409', 'the queue is encrypted: set its schedules over HTTP');
+    END IF;
+    RETURN QUERY
+    SELECT * FROM queen.log_set_schedule_v1(p_queue, p_name, p_cron, p_payload, p_timezone, p_partition, p_headers,
+        p_catch_up, p_paused);
+END $$;
+COMMENT ON FUNCTION queen.set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean) IS
+'Creates or replaces a schedule that pushes p_payload at the times of a cron expression. Setting the same definition '
+'again changes nothing. p_catch_up is latest, all or none. If p_paused is NULL, a paused schedule stays paused.';
+REVOKE ALL ON FUNCTION queen.set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean) FROM PUBLIC;

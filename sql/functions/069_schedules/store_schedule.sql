@@ -1,0 +1,127 @@
+-- Raises QN400 for an invalid queue or schedule name.
+CREATE OR REPLACE FUNCTION queen._check_schedule_name(p_queue text, p_name text) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    PERFORM queen._check_name(p_queue, 'queue'), queen._check_name(p_name, 'name');
+    IF p_queue = '' THEN
+        PERFORM queen._raise('QN400', 'queue must not be empty', 'queue');
+    ELSIF p_name IN ('', '.', '..') THEN
+        PERFORM queen._raise('QN400', 'name must not be empty, "." or ".."', 'name');
+    END IF;
+END $$;
+REVOKE ALL ON FUNCTION queen._check_schedule_name(text, text) FROM PUBLIC;
+
+-- Returns a schedule as the public functions show it. One whose times cannot be computed has none, and an error.
+CREATE OR REPLACE FUNCTION queen._schedule_row(r queen.schedules, p_status text DEFAULT NULL)
+RETURNS queen.schedule_row
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_next timestamptz[] := '{}';
+    r_out queen.schedule_row;
+BEGIN
+    IF r.fire_at IS NOT NULL THEN
+        BEGIN
+            v_next := r.next_at || queen._first_times(r.rule, r.next_at, 4);
+        EXCEPTION WHEN data_exception THEN
+            r.last_error := sqlerrm;
+        END;
+    END IF;
+    SELECT p_status, r.queue, r.name, r.cron, r.timezone, queen._as_json(r.payload), r.partition, r.headers, r.catch_up,
+           r.fire_at IS NULL AS paused, v_next, r.last_fired_at, r.last_missed_at, r.last_error, r.encrypted,
+           r.producer_sub, r.created_at, r.updated_at, NULL AS next_page
+    INTO r_out;
+    RETURN r_out;
+END $$;
+REVOKE ALL ON FUNCTION queen._schedule_row(queen.schedules, text) FROM PUBLIC;
+
+-- Reports whether storing the definition r would leave the schedule r_old as it is.
+CREATE OR REPLACE FUNCTION queen._is_same_schedule(r_old queen.schedules, r queen.schedules, p_paused boolean)
+RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT (r_old.cron, r_old.timezone, r_old.catch_up, r_old.partition, r_old.payload, r_old.encrypted, r_old.headers)
+            IS NOT DISTINCT FROM (r.cron, r.timezone, r.catch_up, r.partition, r.payload, r.encrypted, r.headers)
+        AND (p_paused IS NULL OR p_paused = (r_old.fire_at IS NULL))
+$$;
+REVOKE ALL ON FUNCTION queen._is_same_schedule(queen.schedules, queen.schedules, boolean) FROM PUBLIC;
+
+/*
+ * Replaces the schedule r_old with the definition r. The next time stays, unless the times themselves change or the
+ * schedule is resumed.
+ *
+ * Locks:     the caller holds the schedule row.
+ */
+CREATE OR REPLACE FUNCTION queen._update_schedule(r_old queen.schedules, r queen.schedules, p_paused boolean)
+RETURNS queen.schedule_row
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+    v_paused boolean := coalesce(p_paused, r_old.fire_at IS NULL);
+    r_rule queen.schedule_rule := r.rule;
+BEGIN
+    IF queen._is_same_schedule(r_old, r, p_paused) THEN
+        RETURN queen._schedule_row(r_old, 'unchanged');
+    ELSIF r_rule.every_seconds = (r_old.rule).every_seconds THEN
+        r_rule := r_old.rule;
+    END IF;
+    r.next_at := r_old.next_at;
+    IF r_rule IS DISTINCT FROM r_old.rule OR (r_old.fire_at IS NULL AND NOT v_paused) THEN
+        -- The last time can be ahead of a clock that has stepped back, and must not fire again.
+        r.next_at := queen._next_time(r_rule, greatest(v_now, r_old.last_fired_at));
+    END IF;
+    UPDATE queen.schedules s
+    SET cron = r.cron, timezone = r.timezone, rule = r_rule, catch_up = r.catch_up, partition = r.partition,
+        payload = r.payload, encrypted = r.encrypted, headers = r.headers, producer_sub = r.producer_sub,
+        next_at = r.next_at, fire_at = CASE WHEN NOT v_paused THEN r.next_at END, last_error = NULL, updated_at = v_now
+    WHERE s.tenant_id = r.tenant_id AND s.queue = r.queue AND s.name = r.name
+    RETURNING s.* INTO r;
+    RETURN queen._schedule_row(r, 'updated');
+END $$;
+REVOKE ALL ON FUNCTION queen._update_schedule(queen.schedules, queen.schedules, boolean) FROM PUBLIC;
+
+/*
+ * Creates or replaces a schedule. r holds its definition, with NULL for a default. A NULL p_paused keeps the state of
+ * an existing schedule, so that a worker that declares it at start-up does not undo an operator's pause.
+ *
+ * Locks:     the schedule row, unless nothing changes: an open transaction would keep it from firing.
+ * Raises:    QN400.
+ */
+CREATE OR REPLACE FUNCTION queen._store_schedule(r queen.schedules, p_paused boolean) RETURNS queen.schedule_row
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+    r_old queen.schedules;
+BEGIN
+    PERFORM queen._check_schedule_name(r.queue, r.name);
+    r.timezone := coalesce(r.timezone, 'UTC');
+    r.partition := coalesce(r.partition, 'Default');
+    r.catch_up := coalesce(r.catch_up, 'latest');
+    r.rule := queen._parse_rule(r.cron, r.timezone, v_now);
+    r.headers := queen._headers_text(r.headers)::jsonb;
+    IF r.catch_up NOT IN ('latest', 'all', 'none') THEN
+        PERFORM queen._raise('QN400', 'catch_up must be latest, all or none', 'catch_up');
+    END IF;
+    PERFORM queen._check_timer(queen._schedule_timer(r, v_now, 0));
+
+    SELECT * INTO r_old FROM queen.schedules s WHERE s.tenant_id = r.tenant_id AND s.queue = r.queue AND s.name = r.name;
+    IF FOUND AND queen._is_same_schedule(r_old, r, p_paused) THEN
+        RETURN queen._schedule_row(r_old, 'unchanged');
+    END IF;
+    r.next_at := queen._next_time(r.rule, v_now);
+    r.fire_at := CASE WHEN p_paused IS NOT TRUE THEN r.next_at END;
+    r.created_at := v_now;
+    r.updated_at := v_now;
+    -- Repeats only if another transaction deletes the schedule between the two statements.
+    LOOP
+        INSERT INTO queen.schedules VALUES (r.*) ON CONFLICT (tenant_id, queue, name) DO NOTHING;
+        IF FOUND THEN
+            RETURN queen._schedule_row(r, 'created');
+        END IF;
+        SELECT * INTO r_old FROM queen.schedules s
+        WHERE s.tenant_id = r.tenant_id AND s.queue = r.queue AND s.name = r.name
+        FOR UPDATE;
+        IF FOUND THEN
+            RETURN queen._update_schedule(r_old, r, p_paused);
+        END IF;
+    END LOOP;
+END $$;
+REVOKE ALL ON FUNCTION queen._store_schedule(queen.schedules, boolean) FROM PUBLIC;

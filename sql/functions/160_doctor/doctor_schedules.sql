@@ -1,0 +1,37 @@
+/*
+ * Reports the queues of a tenant, or of all tenants for NULL, whose schedules are overdue or cannot be delivered.
+ *
+ * Bounds:    all schedules, without their payloads.
+ */
+CREATE OR REPLACE FUNCTION queen._doctor_schedules(p_tenant_id uuid, p_late interval) RETURNS SETOF queen.doctor_row
+LANGUAGE sql VOLATILE AS $$
+    WITH active AS (
+        SELECT s.tenant_id, s.queue, s.name, s.next_at, s.last_error, s.encrypted,
+               concat('queue ', s.queue, ' of tenant ' || nullif(s.tenant_id, queen._current_tenant())::text) AS object
+        FROM queen.schedules s
+        WHERE s.fire_at IS NOT NULL AND s.tenant_id = coalesce(p_tenant_id, s.tenant_id)
+    )
+    SELECT
+        'schedules', 'warning', a.object,
+        format('%s overdue, such as %s, the oldest since %s: %s', queen._pluralize(count(*), 'schedule'),
+            to_json(min(a.name)), queen._utc(min(a.next_at)),
+            CASE WHEN a.last_error IS NOT NULL THEN a.last_error || '; set the schedule again with valid values'
+                 WHEN NOT queen._timers_fire() THEN 'firing is switched off'
+                 ELSE 'no server is firing timers, or an open transaction is changing the schedule' END),
+        CASE WHEN a.last_error IS NOT NULL THEN NULL
+             WHEN NOT queen._timers_fire() THEN 'DELETE FROM queen.system_state WHERE key = ''timers_fire_enabled'';'
+             ELSE 'CALL queen.run_maintenance_v1();' END
+    FROM active a
+    WHERE a.last_error IS NOT NULL OR a.next_at < (SELECT clock_timestamp() - p_late)
+    GROUP BY a.object, a.last_error
+    UNION ALL
+    SELECT
+        'schedules', 'warning', a.object,
+        format('%s set before the queue was encrypted, such as %s: the messages become dead letters until you set '
+            'each schedule again over HTTP', queen._pluralize(count(*), 'schedule'), to_json(min(a.name))),
+        NULL
+    FROM active a
+    WHERE NOT a.encrypted AND (SELECT q.encryption_enabled FROM queen._named_queue(a.tenant_id, a.queue) q)
+    GROUP BY a.object
+$$;
+REVOKE ALL ON FUNCTION queen._doctor_schedules(uuid, interval) FROM PUBLIC;
