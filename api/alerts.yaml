@@ -129,6 +129,13 @@ groups:
         annotations:
           summary: Timers are more than a minute overdue.
           action: regent doctor names the queues. Check the timersFire switch and long transactions.
+      - alert: RegentSchedulesLate
+        expr: max(queen_schedules_oldest_late_seconds) > 60 or max(queen_schedules{state="failing"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Schedules are more than a minute overdue, or their times cannot be computed.
+          action: regent doctor names the queues and the cause.
       - alert: RegentTaskLate
         expr: max by (task) (queen_task_overdue_seconds) > 300
         for: 5m

@@ -1050,6 +1050,17 @@ components:
         - conflation
         - partitions
       type: object
+    CronTimes:
+      properties:
+        next:
+          description: The next five times in UTC.
+          items:
+            format: date-time
+            type: string
+          type: array
+      required:
+        - next
+      type: object
     DayCount:
       properties:
         day:
@@ -3839,6 +3850,93 @@ components:
         - oldestMessage
         - newestMessage
       type: object
+    PeriodicSchedule:
+      properties:
+        catchUp:
+          enum:
+            - latest
+            - all
+            - none
+          type: string
+        createdAt:
+          format: date-time
+          type: string
+        cron:
+          type: string
+        encrypted:
+          description: The payload is stored encrypted.
+          type: boolean
+        headers:
+          additionalProperties:
+            type: string
+          type: object
+        lastError:
+          description: Why its times cannot be computed.
+          type:
+            - string
+            - "null"
+        lastFiredAt:
+          description: The latest of its times that has fired.
+          format: date-time
+          type:
+            - string
+            - "null"
+        lastMissedAt:
+          description: When it last skipped times that it had missed.
+          format: date-time
+          type:
+            - string
+            - "null"
+        name:
+          type: string
+        next:
+          description: The next five times in UTC; none while the schedule is paused or has an error.
+          items:
+            format: date-time
+            type: string
+          type: array
+        partition:
+          type: string
+        paused:
+          type: boolean
+        payload:
+          description: The payload, byte for byte as it was set. Lists omit it.
+        producerSub:
+          description: The authenticated subject that last changed the definition.
+          type:
+            - string
+            - "null"
+        queue:
+          type: string
+        status:
+          description: Only in the response to a change.
+          enum:
+            - created
+            - updated
+            - unchanged
+          type: string
+        timezone:
+          type: string
+        updatedAt:
+          format: date-time
+          type: string
+      required:
+        - queue
+        - name
+        - cron
+        - timezone
+        - partition
+        - catchUp
+        - paused
+        - next
+        - lastFiredAt
+        - lastMissedAt
+        - lastError
+        - encrypted
+        - producerSub
+        - createdAt
+        - updatedAt
+      type: object
     Pin:
       properties:
         consumerGroup:
@@ -6487,6 +6585,82 @@ components:
       required:
         - retryCount
         - "n"
+      type: object
+    ScheduleDeletion:
+      properties:
+        deleted:
+          description: False if the schedule did not exist.
+          type: boolean
+      required:
+        - deleted
+      type: object
+    ScheduleFiring:
+      properties:
+        messageId:
+          format: uuid
+          type: string
+        scheduledAt:
+          description: The time in its header regent-scheduled-at.
+          format: date-time
+          type: string
+        transactionId:
+          type: string
+      required:
+        - messageId
+        - transactionId
+        - scheduledAt
+      type: object
+    SchedulePage:
+      properties:
+        next:
+          description: The value of after for the next page; absent on the last.
+          type: string
+        schedules:
+          items:
+            $ref: "#/components/schemas/PeriodicSchedule"
+          type: array
+      required:
+        - schedules
+      type: object
+    ScheduleRequest:
+      properties:
+        catchUp:
+          description: "Which missed times fire after an outage: the latest (the default), all of the last 1000, or none."
+          enum:
+            - latest
+            - all
+            - none
+          type: string
+        cron:
+          description: Five fields, or six with leading seconds; @hourly, @daily, @weekly, @monthly or @yearly; or @every with a duration such as 90s.
+          examples:
+            - 0 6 * * mon-fri
+          maxLength: 1000
+          minLength: 1
+          type: string
+        headers:
+          additionalProperties:
+            type: string
+          description: The headers of each message, which also has regent-schedule and regent-scheduled-at.
+          type: object
+        partition:
+          description: Defaults to Default.
+          maxLength: 255
+          minLength: 1
+          type: string
+        paused:
+          description: If omitted, a new schedule is active and an existing one keeps its state.
+          type: boolean
+        payload:
+          description: Any JSON value. Each message has it byte for byte.
+        timezone:
+          description: An IANA name. Defaults to UTC.
+          examples:
+            - Europe/Berlin
+          type: string
+      required:
+        - cron
+        - payload
       type: object
     SeekPartitionResponse:
       properties:
@@ -12605,6 +12779,114 @@ paths:
       tags:
         - groups
       x-access-level: read-write
+  /api/v1/cron-times:
+    get:
+      description: Returns the next times at which a schedule with this expression would fire, and stores nothing.
+      operationId: get-cron-times
+      parameters:
+        - description: The expression.
+          explode: false
+          in: query
+          name: cron
+          required: true
+          schema:
+            description: The expression.
+            examples:
+              - 0 6 * * mon-fri
+            type: string
+        - description: An IANA name. Defaults to UTC.
+          explode: false
+          in: query
+          name: timezone
+          schema:
+            description: An IANA name. Defaults to UTC.
+            examples:
+              - Europe/Berlin
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                next:
+                  - "2026-07-31T04:00:00Z"
+                  - "2026-08-01T04:00:00Z"
+                  - "2026-08-02T04:00:00Z"
+                  - "2026-08-03T04:00:00Z"
+                  - "2026-08-04T04:00:00Z"
+              schema:
+                $ref: "#/components/schemas/CronTimes"
+          description: The times.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Check a cron expression
+      tags:
+        - schedules
+      x-access-level: read-only
   /api/v1/dlq:
     delete:
       description: Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.
@@ -18533,6 +18815,953 @@ paths:
       tags:
         - numbers
       x-access-level: read-only
+  /api/v1/schedules:
+    get:
+      description: Lists schedules in byte order of queue and name, without payloads.
+      operationId: list-schedules
+      parameters:
+        - description: Only the schedules of this queue.
+          explode: false
+          in: query
+          name: queue
+          schema:
+            description: Only the schedules of this queue.
+            examples:
+              - reports
+            type: string
+        - description: Page size.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Page size.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            maxLength: 4096
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                schedules:
+                  - queue: reports
+                    name: daily
+                    cron: 0 6 * * *
+                    timezone: Europe/Berlin
+                    partition: Default
+                    catchUp: latest
+                    paused: false
+                    next:
+                      - "2026-07-31T04:00:00Z"
+                      - "2026-08-01T04:00:00Z"
+                      - "2026-08-02T04:00:00Z"
+                      - "2026-08-03T04:00:00Z"
+                      - "2026-08-04T04:00:00Z"
+                    lastFiredAt: null
+                    lastMissedAt: null
+                    lastError: null
+                    encrypted: false
+                    producerSub: null
+                    createdAt: "2026-07-30T09:00:00Z"
+                    updatedAt: "2026-07-30T09:00:00Z"
+              schema:
+                $ref: "#/components/schemas/SchedulePage"
+          description: A page of schedules.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List schedules
+      tags:
+        - schedules
+      x-access-level: read-only
+  /api/v1/schedules/{queue}/{name}:
+    delete:
+      description: Messages for times that have already fired are still delivered.
+      operationId: delete-schedule
+      parameters:
+        - description: Name of the queue, which need not exist.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, which need not exist.
+            examples:
+              - reports
+            type: string
+        - description: Name of the schedule within its queue, percent-encoded.
+          in: path
+          name: name
+          required: true
+          schema:
+            description: Name of the schedule within its queue, percent-encoded.
+            examples:
+              - daily
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                deleted: true
+              schema:
+                $ref: "#/components/schemas/ScheduleDeletion"
+          description: Whether the schedule existed.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Delete a schedule
+      tags:
+        - schedules
+      x-access-level: read-write
+    get:
+      description: Returns the schedule with its next times and its payload, which is decrypted.
+      operationId: get-schedule
+      parameters:
+        - description: Name of the queue, which need not exist.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, which need not exist.
+            examples:
+              - reports
+            type: string
+        - description: Name of the schedule within its queue, percent-encoded.
+          in: path
+          name: name
+          required: true
+          schema:
+            description: Name of the schedule within its queue, percent-encoded.
+            examples:
+              - daily
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queue: reports
+                name: daily
+                cron: 0 6 * * *
+                timezone: Europe/Berlin
+                partition: Default
+                catchUp: latest
+                paused: false
+                next:
+                  - "2026-07-31T04:00:00Z"
+                  - "2026-08-01T04:00:00Z"
+                  - "2026-08-02T04:00:00Z"
+                  - "2026-08-03T04:00:00Z"
+                  - "2026-08-04T04:00:00Z"
+                lastFiredAt: null
+                lastMissedAt: null
+                lastError: null
+                encrypted: false
+                producerSub: null
+                createdAt: "2026-07-30T09:00:00Z"
+                updatedAt: "2026-07-30T09:00:00Z"
+                payload:
+                  report: sales
+              schema:
+                $ref: "#/components/schemas/PeriodicSchedule"
+          description: The schedule.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get a schedule
+      tags:
+        - schedules
+      x-access-level: read-only
+    put:
+      description: A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.
+      operationId: set-schedule
+      parameters:
+        - description: Name of the queue, which need not exist.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, which need not exist.
+            examples:
+              - reports
+            type: string
+        - description: Name of the schedule within its queue, percent-encoded.
+          in: path
+          name: name
+          required: true
+          schema:
+            description: Name of the schedule within its queue, percent-encoded.
+            examples:
+              - daily
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              cron: 0 6 * * *
+              timezone: Europe/Berlin
+              payload:
+                report: sales
+            schema:
+              $ref: "#/components/schemas/ScheduleRequest"
+        description: The definition. An unknown member is an error.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                status: created
+                queue: reports
+                name: daily
+                cron: 0 6 * * *
+                timezone: Europe/Berlin
+                partition: Default
+                catchUp: latest
+                paused: false
+                next:
+                  - "2026-07-31T04:00:00Z"
+                  - "2026-08-01T04:00:00Z"
+                  - "2026-08-02T04:00:00Z"
+                  - "2026-08-03T04:00:00Z"
+                  - "2026-08-04T04:00:00Z"
+                lastFiredAt: null
+                lastMissedAt: null
+                lastError: null
+                encrypted: false
+                producerSub: null
+                createdAt: "2026-07-30T09:00:00Z"
+                updatedAt: "2026-07-30T09:00:00Z"
+                payload:
+                  report: sales
+              schema:
+                $ref: "#/components/schemas/PeriodicSchedule"
+          description: The schedule.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Create or replace a schedule
+      tags:
+        - schedules
+      x-access-level: write-only
+  /api/v1/schedules/{queue}/{name}/fire:
+    post:
+      description: Sends the message once more, even if the schedule is paused, as a timer that is due now. Its regular times stay the same.
+      operationId: fire-schedule
+      parameters:
+        - description: Name of the queue, which need not exist.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, which need not exist.
+            examples:
+              - reports
+            type: string
+        - description: Name of the schedule within its queue, percent-encoded.
+          in: path
+          name: name
+          required: true
+          schema:
+            description: Name of the schedule within its queue, percent-encoded.
+            examples:
+              - daily
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                messageId: 019fb23f-6c60-7000-8a51-3c07d2100000
+                transactionId: daily@2026-07-30T09:00:00Z
+                scheduledAt: "2026-07-30T09:00:00Z"
+              schema:
+                $ref: "#/components/schemas/ScheduleFiring"
+          description: The ids that the message will have.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Fire a schedule now
+      tags:
+        - schedules
+      x-access-level: read-write
+  /api/v1/schedules/{queue}/{name}/pause:
+    post:
+      description: The times that pass during the pause never fire. Setting the schedule again does not resume it, unless paused is false.
+      operationId: pause-schedule
+      parameters:
+        - description: Name of the queue, which need not exist.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, which need not exist.
+            examples:
+              - reports
+            type: string
+        - description: Name of the schedule within its queue, percent-encoded.
+          in: path
+          name: name
+          required: true
+          schema:
+            description: Name of the schedule within its queue, percent-encoded.
+            examples:
+              - daily
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                status: updated
+                queue: reports
+                name: daily
+                cron: 0 6 * * *
+                timezone: Europe/Berlin
+                partition: Default
+                catchUp: latest
+                paused: true
+                next: []
+                lastFiredAt: null
+                lastMissedAt: null
+                lastError: null
+                encrypted: false
+                producerSub: null
+                createdAt: "2026-07-30T09:00:00Z"
+                updatedAt: "2026-07-30T09:00:00Z"
+                payload:
+                  report: sales
+              schema:
+                $ref: "#/components/schemas/PeriodicSchedule"
+          description: The schedule.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Pause a schedule
+      tags:
+        - schedules
+      x-access-level: read-write
+  /api/v1/schedules/{queue}/{name}/resume:
+    post:
+      description: The schedule continues with its next time in the future.
+      operationId: resume-schedule
+      parameters:
+        - description: Name of the queue, which need not exist.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, which need not exist.
+            examples:
+              - reports
+            type: string
+        - description: Name of the schedule within its queue, percent-encoded.
+          in: path
+          name: name
+          required: true
+          schema:
+            description: Name of the schedule within its queue, percent-encoded.
+            examples:
+              - daily
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                status: updated
+                queue: reports
+                name: daily
+                cron: 0 6 * * *
+                timezone: Europe/Berlin
+                partition: Default
+                catchUp: latest
+                paused: false
+                next:
+                  - "2026-07-31T04:00:00Z"
+                  - "2026-08-01T04:00:00Z"
+                  - "2026-08-02T04:00:00Z"
+                  - "2026-08-03T04:00:00Z"
+                  - "2026-08-04T04:00:00Z"
+                lastFiredAt: null
+                lastMissedAt: null
+                lastError: null
+                encrypted: false
+                producerSub: null
+                createdAt: "2026-07-30T09:00:00Z"
+                updatedAt: "2026-07-30T09:00:00Z"
+                payload:
+                  report: sales
+              schema:
+                $ref: "#/components/schemas/PeriodicSchedule"
+          description: The schedule.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Resume a schedule
+      tags:
+        - schedules
+      x-access-level: read-write
   /api/v1/sinks:
     get:
       description: Covers the sinks of all servers. Only queues of the default tenant are archived.
@@ -22943,6 +24172,8 @@ tags:
     name: messages
   - description: Schedule messages for later.
     name: timers
+  - description: Push messages at the times of a cron expression.
+    name: schedules
   - description: Configure, list and delete queues.
     name: queues
   - description: Keep state that commits together with acks and pushes.

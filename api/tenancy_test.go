@@ -83,6 +83,7 @@ func populate(ts *testServer, tenant string) things {
 	require.Equal(ts.t, 201, ts.post("/api/v1/traces", `{"partitionId":"`+dead.PartitionID+`","transactionId":"kka4","data":{"a":1},"traceNames":["kka5"]}`).Status)
 	leased := ts.pop("kka1.nn", "consumerGroup=kka2&batch=1")
 	ts.sql(`SELECT queen.log_apply_timers_v1('[{"queue":"kka1.nn","timer_key":"kka8","partition":"p","payload":"1","delay_ms":1e9}]', p_tenant_id => $1)`, tenant)
+	ts.sql(`SELECT queen.log_set_schedule_v1('kka1.nn', 'kka6', '@yearly', '1', p_tenant_id => $1)`, tenant)
 	ts.sql("SELECT queen.create_api_key_v1('kka6', 'admin', sha256('a'), $1)", tenant)
 	return things{"ns": "kka1", "key": "kk7", "queue": "kka1.nn", "namespace": "kka1", "partition": "kka3", "group": "kka2", "partitionId": dead.PartitionID, "transactionId": "kka4",
 		"leaseId": leased.LeaseID, "id": letter.ID, "traceName": "kka5", "timerKey": "kka8", "queryId": stream.query, "name": "kka6"}
@@ -100,6 +101,7 @@ func state(t *testing.T, on *dbtest.Database, tenant string) string {
 		`SELECT to_jsonb(c)::text FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(d)::text FROM queen.log_dlq d JOIN queen.log_partitions p ON p.id = d.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(t)::text FROM queen.log_timers t WHERE tenant_id = $1 ORDER BY 1`,
+		`SELECT to_jsonb(s)::text FROM queen.schedules s WHERE tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(k)::text FROM queen.kv k WHERE tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(m)::text FROM queen.message_traces m WHERE tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(k)::text FROM queen.api_keys k WHERE tenant_id = $1 ORDER BY 1`,
@@ -132,6 +134,7 @@ var walkBodies = map[string]string{
 	"delete-kv":           `{}`,
 	"list-kv":             `{"namespace":"{ns}"}`,
 	"apply-timers":        `[{"op":"cancel","queue":"{queue}","timerKey":"{timerKey}"},{"op":"schedule","queue":"{queue}","timerKey":"k","delayMs":1,"payload":"MQ=="}]`,
+	"set-schedule":        `{"cron":"@yearly","payload":2}`,
 	"extend-lease":        `{}`,
 	"extend-leases":       `{"leaseIds":["{leaseId}"],"seconds":900}`,
 	"configure-queue":     `{"queue":"{queue}","options":{"retryLimit":7}}`,
@@ -267,7 +270,7 @@ var walkArguments = map[string]string{
 
 	"p_queue": `'{queue}'`, "p_partition": `'{partition}'`, "p_group": `'{group}'`, "p_consumer_group": `'{group}'`, "p_partition_id": `'{partitionId}'`,
 	"p_transaction_id": `'{transactionId}'`, "p_transaction_ids": `ARRAY['{transactionId}']`, "p_lease_id": `'{leaseId}'`, "p_id": `'{id}'`,
-	"p_timer_key": `'{timerKey}'`, "p_deliver_at": `'2100-01-01'`,
+	"p_timer_key": `'{timerKey}'`, "p_deliver_at": `'2100-01-01'`, "p_cron": `'@yearly'`,
 	"p_query_id": `'{queryId}'`, "p_source_queue": `'{queue}'`, "p_config_hash": `'v2'`, "p_reset": `true`, "p_state_idle_seconds": `1`,
 	"p_sink": `'default'`, "p_source": `'s'`, "p_sources": `'{s}'`, "p_counts": `'{1}'`, "p_keys": `NULL`, "p_trace_ids": `NULL`, "p_producer_subs": `NULL`,
 	"log_restore_v1.p_from": `0`, "log_restore_v1.p_to": `1`, "log_restore_v1.p_partitions": `ARRAY['{partition}']`,
@@ -281,7 +284,7 @@ var walkArguments = map[string]string{
 // wholeServer are functions that no session of a tenant may call: they work for
 // all at once, with clocks and cut-offs as arguments.
 var wholeServer = []string{"log_retention_step_v1", "log_evict_max_wait_step_v1", "log_purge_hashes_step_v1",
-	"log_fire_timers_step_v1", "get_timer_backlog_v1", "delete_sink_v1",
+	"log_fire_timers_step_v1", "get_timer_backlog_v1", "get_schedule_backlog_v1", "delete_sink_v1",
 	"log_compact_step_v1", "log_purge_dead_letters_step_v1", "get_maintenance_v1", "set_maintenance_v1", "log_expire_stream_state_step_v1",
 	"set_kv_quota_v1", "get_kv_switches_v1", "set_kv_switches_v1", "get_kv_backlog_v1", "log_expire_kv_step_v1", "log_refresh_kv_usage_step_v1",
 	"log_refresh_all_stats_v1", "log_refresh_retained_bytes_v1", "log_register_task_v1", "log_claim_task_v1", "log_renew_task_v1", "log_release_task_v1",

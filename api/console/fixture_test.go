@@ -203,6 +203,8 @@ func (s site) populate(name string) {
 	s.call("traces", object{"transactionId": "first" + name, "partitionId": partition, "eventType": name, "data": name})
 	s.call("kv", []object{{"op": "put", "ns": "settings", "key": name, "value": name, "forever": true}})
 	s.call("timers", object{"operations": []object{{"op": "schedule", "queue": name, "timerKey": name, "delayMs": 3_600_000, "payload": []byte(strconv.Quote(name))}}})
+	_, err := s.db.Pool.Exec(s.t.Context(), `SELECT queen.set_schedule_v1($1, 'yearly' || $1, '@yearly', to_json($1::text), 'UTC', $1, jsonb_build_object($1, $1))`, name)
+	require.NoError(s.t, err)
 	s.call("stats/refresh", object{})
 }
 

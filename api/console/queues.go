@@ -88,6 +88,7 @@ func queueHeading(r *request) ui.Heading {
 		{Label: "Messages", URL: "messages"},
 		{Label: "Dead letters", URL: "dead-letters"},
 		{Label: "Timers", URL: "timers"},
+		{Label: "Schedules", URL: "schedules"},
 		{Label: "Retention", URL: "retention"},
 		{Label: "Options", URL: "options"},
 	}

@@ -11,6 +11,7 @@ func sections() []ui.NavLink {
 		{Label: "Messages", URL: "messages"},
 		{Label: "Dead letters", URL: "dead-letters"},
 		{Label: "Timers", URL: "timers"},
+		{Label: "Schedules", URL: "schedules"},
 		{Label: "Key-value", URL: "kv"},
 		{Label: "System", URL: "system"},
 	}
@@ -34,6 +35,8 @@ func pages() map[string]page {
 		"dead-letter":  {"Dead letters", []string{"id"}, deadLetterPage},
 		"timers":       {"Timers", nil, timersPage},
 		"timer":        {"Timers", []string{"queue", "key"}, timerPage},
+		"schedules":    {"Schedules", nil, schedulesPage},
+		"schedule":     {"Schedules", []string{"queue", "name"}, schedulePage},
 		"kv":           {"Key-value", nil, kvPage},
 		"key":          {"Key-value", []string{"namespace", "key"}, keyPage},
 		"system":       {"System", nil, systemPage},
@@ -46,12 +49,13 @@ func downloads() map[string]handler {
 		"message-payload":     downloadMessage,
 		"dead-letter-payload": downloadDeadLetter,
 		"timer-payload":       downloadTimer,
+		"schedule-payload":    downloadSchedule,
 		"key-payload":         downloadKey,
 	}
 }
 
 func actions() map[string]action {
-	queue, group := []string{"queue"}, []string{"queue", "group"}
+	queue, group, schedule := []string{"queue"}, []string{"queue", "group"}, []string{"queue", "name"}
 	return map[string]action{
 		"create-queue":        {needs: readWrite, dialog: createQueueDialog, apply: createQueue},
 		"delete-queue":        {needs: admin, required: queue, confirm: confirmQueue, dialog: deleteQueueDialog, apply: deleteQueue},
@@ -65,6 +69,10 @@ func actions() map[string]action {
 		"redrive":             {needs: readWrite, dialog: redriveDialog, apply: redriveStep},
 		"purge":               {needs: admin, confirm: confirmPurge, dialog: purgeDialog, apply: purgeStep},
 		"cancel-timer":        {needs: readWrite, required: []string{"queue", "key"}, dialog: cancelTimerDialog, apply: cancelTimer},
+		"create-schedule":     {needs: readWrite, dialog: createScheduleDialog, apply: createSchedule},
+		"pause-schedule":      {needs: readWrite, required: schedule, dialog: pauseScheduleDialog, apply: pauseSchedule},
+		"fire-schedule":       {needs: readWrite, required: schedule, dialog: fireScheduleDialog, apply: fireSchedule},
+		"delete-schedule":     {needs: readWrite, required: schedule, confirm: confirmSchedule, dialog: deleteScheduleDialog, apply: deleteSchedule},
 		"delete-key":          {needs: readWrite, required: []string{"namespace", "key"}, confirm: confirmKey, dialog: deleteKeyDialog, apply: deleteKey},
 		"pause":               {needs: serverAdmin, required: []string{"traffic", "paused"}, dialog: pauseDialog, apply: setPaused},
 	}

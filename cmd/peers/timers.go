@@ -14,7 +14,8 @@ import (
 )
 
 // timers measures how fast --size timers fire when all are due at once. Firing steps alternate with push_many_v1
-// calls of the same size. --ids client gives both random transaction ids.
+// calls of the same size. --ids client gives both random transaction ids. --op schedules has periodic schedules
+// in place of the timers.
 type timers struct {
 	benchkit.Target // it has no producers or consumers
 	tree, dsn       string
@@ -23,7 +24,8 @@ type timers struct {
 
 func newTimersCmd() *cobra.Command {
 	t := &timers{}
-	m := newMeasurement("timers", "Measure how fast timers fire", t.start, map[string]benchkit.Kind{"drain": benchkit.Comparison})
+	m := newMeasurement("timers", "Measure how fast timers and schedules fire", t.start,
+		map[string]benchkit.Kind{"drain": benchkit.Comparison, "schedules": benchkit.Comparison})
 	m.setDefault("size", "100000")
 	m.setDefault("batch", "1000")
 	m.addTreeFlag(&t.tree)
@@ -39,7 +41,11 @@ func (t *timers) start(ctx context.Context, dsn string, o benchkit.Options) (ben
 	if err != nil {
 		return nil, err
 	}
-	err = insertTimers(ctx, conn, o, "0", payloads(o, o.Batch))
+	if o.Op == "schedules" {
+		err = insertSchedules(ctx, conn, o, payloads(o, o.Batch))
+	} else {
+		err = insertTimers(ctx, conn, o, "0", payloads(o, o.Batch))
+	}
 	return t, errors.Join(err, conn.Close(ctx))
 }
 

@@ -19,6 +19,9 @@ var timerWorkloads = []workload{
 		"application --op e2e --via timer --size 1000000 --partitions 1 --rate 200 --producers 2 --handlers 2 --seconds 4").
 		inRounds(1).guardedRow(p99, comparison{absolute, 250}),
 	newWorkload("timers-drain", "Timers: 100,000 due at once", "timers --seconds 600").inRounds(1).guardedRow(rate, comparison{baseline, 0.25}),
+	// At 2,000 a second, all have fired within five seconds.
+	newWorkload("schedules-drain", "Schedules: 10,000 due at once", "timers --op schedules --size 10000 --seconds 600").
+		inRounds(1).guardedRow(rate, comparison{absolute, 2000}),
 }
 
 var archiveWorkloads = []workload{

@@ -40,9 +40,10 @@ export async function abandonedGroup(server: Server): Promise<void> {
   await server.api('configure', { queue: 'events', options: { retentionEnabled: true, completedRetentionSeconds: 3600 } });
 }
 
-/** Key cart-17 in namespace carts, and timer reminder-17 on queue orders. */
+/** Key cart-17 in namespace carts, and timer reminder-17 and schedule new-year on queue orders. */
 export async function keyAndTimer(server: Server): Promise<void> {
   await server.api('kv', [{ op: 'put', ns: 'carts', key: 'cart-17', value: { items: 3 }, ttlSeconds: 86400 }]);
   const timer = { op: 'schedule', queue: 'orders', timerKey: 'reminder-17', delayMs: 86_400_000, payload: btoa('{"cart": 17}') };
   await server.api('timers', { operations: [timer] });
+  server.shell(`regent schedule set orders new-year @yearly '{"report": 1}' --timezone Europe/Berlin --header team=sales`);
 }

@@ -101,3 +101,9 @@ func (c Cipher) CanDecrypt(payload string) bool {
 	_, key := c.open(payload)
 	return key != nil
 }
+
+// IsCurrentEnvelope reports whether stored is an envelope of payload under the current key.
+func (c Cipher) IsCurrentEnvelope(stored, payload string) bool {
+	text, key := c.open(stored)
+	return key != nil && c.ring.current != nil && key.id == c.ring.current.id && text == payload
+}

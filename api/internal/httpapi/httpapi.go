@@ -102,6 +102,7 @@ func resources(b *base, d Deps) []resource {
 		&leaseHandler{b, d.Consumer},
 		&transactionHandler{b, d.Producer},
 		&timerHandler{b, d.Producer, d.Counters},
+		&scheduleHandler{b, d.Producer, d.Keyring},
 		&healthHandler{b, d.Producer, d.Stopping},
 		&metricsHandler{d.Collector, d.Exporter},
 		&analyticsHandler{b},
@@ -142,6 +143,7 @@ func newAPI(cfg Config, mux *http.ServeMux) huma.API {
 	config.Tags = []*huma.Tag{
 		{Name: "messages", Description: "Push, pop, acknowledge."},
 		{Name: "timers", Description: "Schedule messages for later."},
+		{Name: "schedules", Description: "Push messages at the times of a cron expression."},
 		{Name: "queues", Description: "Configure, list and delete queues."},
 		{Name: "streams", Description: "Keep state that commits together with acks and pushes."},
 		{Name: "kv", Description: "Read and write the key-value store."},

@@ -130,6 +130,7 @@ func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
 	var totals db.ClusterMetricsRow
 	var sinks []db.SinkStatusRow
 	var timers db.TimerBacklogRow
+	var schedules db.ScheduleBacklogRow
 	var tasks []db.MaintenanceStatusRow
 	var expired db.KVBacklogRow
 	err := x.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
@@ -146,6 +147,9 @@ func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
 			return err
 		}
 		if timers, err = q.TimerBacklog(ctx); err != nil {
+			return err
+		}
+		if schedules, err = q.ScheduleBacklog(ctx); err != nil {
 			return err
 		}
 		totals, err = q.ClusterMetrics(ctx)
@@ -168,6 +172,7 @@ func (x *Exporter) readDatabase(ctx context.Context) ([]byte, error) {
 	writeCluster(e, &totals)
 	writeTasks(e, tasks)
 	writeTimerBacklog(e, timers)
+	writeScheduleBacklog(e, schedules)
 	writeKVBacklog(e, expired)
 	e.out = append(e.out, recent.text...)
 	recent.writeAges(e)

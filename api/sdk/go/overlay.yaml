@@ -13,3 +13,10 @@ actions:
     update: {x-go-type: string}
   - target: $.components.schemas['KVOperation','KVPutRequest','KVResponse','KVResult','KVEntry','StreamStateOp','StreamStateRow'].properties.value
     update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}
+  # The generator would rename the released constants of another enum that shares a value with these.
+  - target: $.components.schemas.ScheduleRequest.properties.catchUp
+    update: {x-enum-varnames: [CatchUpLatest, CatchUpAll, CatchUpNone]}
+  - target: $.components.schemas.PeriodicSchedule.properties.catchUp
+    update: {x-enum-varnames: [ScheduleCatchUpLatest, ScheduleCatchUpAll, ScheduleCatchUpNone]}
+  - target: $.components.schemas.PeriodicSchedule.properties.status
+    update: {x-enum-varnames: [ScheduleCreated, ScheduleUpdated, ScheduleUnchanged]}

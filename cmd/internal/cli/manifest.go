@@ -18,8 +18,9 @@ import (
 
 // manifestQueue is one queue of a manifest and its line number.
 type manifestQueue struct {
-	line int
-	req  client.ConfigureRequest
+	line      int
+	req       client.ConfigureRequest
+	schedules map[string]manifestSchedule // nil: the manifest leaves them as they are
 }
 
 // manifestReader collects a manifest's queues and errors.
@@ -86,9 +87,11 @@ func (r *manifestReader) queue(n *yaml.Node) {
 			}
 		case "namespace", "task":
 			r.option(name, name, &value, q.req.Options)
+		case "schedules":
+			q.schedules = r.schedules(&value)
 		case "options":
 		default:
-			r.addError(value.Line, "%s: unknown field; expected one of queue, namespace, task, options and mode", name)
+			r.addError(value.Line, "%s: unknown field; expected one of queue, namespace, task, options, schedules and mode", name)
 		}
 	}
 	if _, ok := fields["queue"]; !ok {

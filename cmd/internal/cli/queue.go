@@ -19,7 +19,7 @@ const queryRetryFor = 2 * time.Second
 
 func newQueueCmd() *cobra.Command {
 	return parentCmd("queue", "List, show, configure, apply and delete queues",
-		newQueueListCmd(), newQueueShowCmd(), newQueueConfigureCmd(), newQueueApplyCmd(), newQueueDeleteCmd(), newQueuePreviewCmd())
+		newQueueListCmd(), newQueueShowCmd(), newQueueConfigureCmd(), newQueueApplyCmd(), newQueueExportCmd(), newQueueDeleteCmd(), newQueuePreviewCmd())
 }
 
 // queueCounts are the message counts of a queue or partition. Nil means unknown.

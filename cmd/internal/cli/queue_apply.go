@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -24,10 +25,11 @@ const noQueueID = "00000000-0000-0000-0000-000000000000"
 
 // applied is the planned or actual result for one queue of a manifest.
 type applied struct {
-	Queue   string         `json:"queue"`
-	Result  string         `json:"result"` // created, changed or unchanged
-	DryRun  bool           `json:"dryRun"`
-	Changes []optionChange `json:"changes"`
+	Queue     string           `json:"queue"`
+	Result    string           `json:"result"` // created, changed or unchanged
+	DryRun    bool             `json:"dryRun"`
+	Changes   []optionChange   `json:"changes"`
+	Schedules []scheduleChange `json:"schedules,omitempty"`
 	// What the next sweep would delete under the manifest's options; in a dry run only.
 	Retention *api.RetentionPreview `json:"retention,omitempty"`
 	more      int64                 // additional messages that the change would delete
@@ -66,12 +68,16 @@ names and units:
     ---
     queue: prices
     options: {cleanupPolicy: compact}
+    schedules:
+      refresh: {cron: "*/5 * * * *", payload: {source: exchange}}
 
-Use several documents or a list for several queues.
+Use several documents or a list for several queues. If a queue has the field
+schedules, those that it does not name are deleted, which requires --yes.
 
 The whole manifest is validated, also by the server, before anything changes.
-Each queue is then updated atomically. If one fails, earlier updates remain and
-the error lists them; run the command again to continue.
+The options of each queue are then updated atomically, and its schedules one by
+one. If an update fails, earlier ones remain and the error lists their queues;
+run the command again to continue.
 
 A change that makes retention delete more messages requires --yes; --dry-run
 previews it. Exits with code 4 if every queue already matches the manifest.`,
@@ -84,7 +90,7 @@ previews it. Exits with code 4 if every queue already matches the manifest.`,
 	f.format.AddFlag(cmd)
 	cmd.Flags().VarP((*onceFlag)(&f.file), "file", "f", "the manifest; - is standard input")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what would change and change nothing")
-	cmd.Flags().BoolVar(&f.yes, "yes", false, "confirm changes that make retention delete messages")
+	cmd.Flags().BoolVar(&f.yes, "yes", false, "confirm changes that delete schedules or make retention delete messages")
 	if err := cmd.MarkFlagRequired("file"); err != nil {
 		panic(err)
 	}
@@ -190,7 +196,8 @@ func planQueue(cmd *cobra.Command, c client.Client, q manifestQueue, dryRun bool
 	case len(a.Changes) > 0:
 		a.Result = "changed"
 	}
-	return a, nil
+	err = a.planSchedules(cmd.Context(), c, string(after.Options["encryptionEnabled"]) == "true")
+	return a, err
 }
 
 // checkDataLoss returns an error if the change makes the next sweep delete more messages.
@@ -234,13 +241,17 @@ func (f *applyFlags) apply(cmd *cobra.Command, c client.Client, name string, pla
 			continue
 		}
 		work = append(work, i)
-		if err := a.checkDataLoss(); err != nil && !f.dryRun && !f.yes {
+		if err := cmp.Or(a.checkDataLoss(), a.checkScheduleLoss()); err != nil && !f.dryRun && !f.yes {
 			return err
 		}
 	}
 	if !f.dryRun {
 		for n, i := range work {
-			if _, err := c.Configure(cmd.Context(), plan[i].from.req); err != nil {
+			_, err := c.Configure(cmd.Context(), plan[i].from.req)
+			if err == nil {
+				err = plan[i].applySchedules(cmd.Context(), c)
+			}
+			if err != nil {
 				return fmt.Errorf("%s:%d: %w%s", name, plan[i].from.line, err, partialApplyNote(plan, work, n))
 			}
 		}
@@ -290,7 +301,11 @@ func appliedTable(plan []applied) term.Table {
 			t.Rows = append(t.Rows, append(first, c.Option, string(c.From), string(c.To)))
 			first = []string{"", ""}
 		}
-		if len(a.Changes) == 0 {
+		for _, c := range a.Schedules {
+			t.Rows = append(t.Rows, append(first, "schedule "+c.Name, cmp.Or(c.From, "-"), cmp.Or(c.To, "-")))
+			first = []string{"", ""}
+		}
+		if len(a.Changes)+len(a.Schedules) == 0 {
 			t.Rows = append(t.Rows, append(first, "", "", ""))
 		}
 		if a.Retention != nil && a.Retention.Totals.Messages > 0 {

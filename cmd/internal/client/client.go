@@ -24,6 +24,7 @@ import (
 type Client interface {
 	KVStore
 	TimerClient
+	ScheduleClient
 	// Push stores items in order and returns one result per item.
 	Push(ctx context.Context, items []PushItem) ([]PushResult, error)
 	// Pop claims messages; none is not an error.

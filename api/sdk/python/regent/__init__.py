@@ -18,6 +18,7 @@ from ._http import check
 from ._kv import KV, AsyncKV, Entry, WriteResult
 from ._options import Options
 from ._outbox import Pushed, push_in_transaction, push_in_transaction_async
+from ._periodic import AsyncSchedules, Schedules
 from ._streams import AsyncStream, Cycle, Stream
 from ._threads import BlockingWorker
 from ._timers import AsyncTimers, Timers
@@ -32,7 +33,7 @@ __all__ = [
     "AsyncRegent", "Batcher", "DeadLetter", "Item", "LeaseLost", "Message", "PoppedMessage", "Pushed", "Regent",
     "RegentError", "canceled", "check", "push_in_transaction", "push_in_transaction_async",
     "KV", "AsyncKV", "Entry", "WriteResult", "Timers", "AsyncTimers", "Stream", "AsyncStream", "Cycle", "Transaction",
-    "RolledBack",
+    "RolledBack", "Schedules", "AsyncSchedules",
 ]
 
 
@@ -92,6 +93,10 @@ class Regent:
     def timers(self, queue: str) -> Timers:
         """Return the timers of one queue."""
         return Timers(self, queue)
+
+    def schedules(self, queue: str) -> Schedules:
+        """Return the periodic schedules of one queue."""
+        return Schedules(self, queue)
 
     def stream(
         self, name: str, source: str, *, version: str = "1", reset: bool = False, state_ttl: int | None = None

@@ -8,6 +8,7 @@ import httpx
 from . import _http, _steps, _transaction
 from ._kv import AsyncKV
 from ._options import Options
+from ._periodic import AsyncSchedules
 from ._streams import AsyncStream
 from ._timers import AsyncTimers
 from ._types import ErrorHook, Handler, Item, RegentError
@@ -100,6 +101,10 @@ class AsyncRegent:
     def timers(self, queue: str) -> AsyncTimers:
         """Return the timers of one queue."""
         return AsyncTimers(self, queue)
+
+    def schedules(self, queue: str) -> AsyncSchedules:
+        """Return the periodic schedules of one queue."""
+        return AsyncSchedules(self, queue)
 
     def stream(
         self, name: str, source: str, *, version: str = "1", reset: bool = False, state_ttl: int | None = None

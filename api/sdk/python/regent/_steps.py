@@ -20,15 +20,18 @@ from .rest.client import AuthenticatedClient
 
 @dataclass
 class Request:
-    """A POST if it has a body, otherwise a GET. Unless it is repeatable, it is retried only after a 429."""
+    """By default a POST if it has a body, otherwise a GET. Unless repeatable, it is retried only after a 429."""
 
     path: str
     body: object = None
     params: dict[str, Any] | None = None
     repeatable: bool = False
+    method: str | None = None
+    missing_ok: bool = False  # a 404 gives None
 
     def build(self, http: httpx.Client | httpx.AsyncClient) -> httpx.Request:
-        return http.build_request("GET" if self.body is None else "POST", self.path, json=self.body, params=self.params)
+        method = self.method or ("GET" if self.body is None else "POST")
+        return http.build_request(method, self.path, json=self.body, params=self.params)
 
 
 class Caller(Protocol):
@@ -95,7 +98,7 @@ def _send(caller: Caller, request: Request) -> Any:
     http, attempt = caller.rest.get_httpx_client(), 1
     while True:
         try:
-            return _decode(http.send(request.build(http)))
+            return _decode(request, http.send(request.build(http)))
         except (RegentError, httpx.TransportError) as error:
             time.sleep(_delay_or_raise(caller, request, attempt, error))
             attempt += 1
@@ -105,13 +108,15 @@ async def _send_async(caller: Caller, request: Request) -> Any:
     http, attempt = caller.rest.get_async_httpx_client(), 1
     while True:
         try:
-            return _decode(await http.send(request.build(http)))
+            return _decode(request, await http.send(request.build(http)))
         except (RegentError, httpx.TransportError) as error:
             await asyncio.sleep(_delay_or_raise(caller, request, attempt, error))
             attempt += 1
 
 
-def _decode(response: httpx.Response) -> Any:
+def _decode(request: Request, response: httpx.Response) -> Any:
+    if request.missing_ok and response.status_code == 404:
+        return None
     if not response.is_success:
         raise _http.response_error(response.status_code, response.headers, response.content)
     return response.json() if response.content else None

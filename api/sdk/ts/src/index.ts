@@ -12,6 +12,7 @@ import { check, RegentError, RolledBack } from './errors.js';
 import { Caller } from './caller.js';
 import { pushItems } from './items.js';
 import { KV } from './kv.js';
+import { Schedules } from './periodic.js';
 import { Stream, type StreamOptions } from './stream.js';
 import { Timers } from './timers.js';
 import type { Transaction } from './transaction.js';
@@ -24,6 +25,7 @@ export type { ConsumeHandler, ConsumeOptions, Handler } from './consumer.js';
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './errors.js';
 export { pushInTransaction, type Pushed, type Queryable } from './outbox.js';
 export type { DeleteOptions, Entry, IncrementOptions, KV, PutOptions, WriteResult } from './kv.js';
+export type { Schedules, SetScheduleOptions } from './periodic.js';
 export type { Cycle, Stream, StreamOptions } from './stream.js';
 export type { ScheduleOptions, Timers } from './timers.js';
 export { Transaction } from './transaction.js';
@@ -103,6 +105,11 @@ export class Regent {
   /** Returns the timers of one queue. */
   timers<T = unknown>(queue: string): Timers<T> {
     return new Timers(this.caller, queue);
+  }
+
+  /** Returns the periodic schedules of one queue. */
+  schedules<T = unknown>(queue: string): Schedules<T> {
+    return new Schedules(this.caller, queue);
   }
 
   /** Returns a stream query that consumes source from its start. It is registered on its first use. */

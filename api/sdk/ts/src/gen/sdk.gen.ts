@@ -2,7 +2,7 @@
 
 import { client } from './client.gen.js';
 import type { Client, ClientMeta, Options as Options2, RequestResult, TDataShape } from './client/index.js';
-import type { AckBatchData, AckBatchErrors, AckBatchResponses, AckData, AckErrors, AckResponses, ApplyKvData, ApplyKvErrors, ApplyKvResponses, ApplyTimersData, ApplyTimersErrors, ApplyTimersResponses, CancelTimerData, CancelTimerErrors, CancelTimerResponses, CommitStreamCycleData, CommitStreamCycleErrors, CommitStreamCycleResponses, ConfigureQueueData, ConfigureQueueErrors, ConfigureQueueResponses, DeadLetterMessageData, DeadLetterMessageErrors, DeadLetterMessageResponses, DeleteConsumerGroupData, DeleteConsumerGroupErrors, DeleteConsumerGroupOnQueueData, DeleteConsumerGroupOnQueueErrors, DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupResponses, DeleteDeadLetterData, DeleteDeadLetterErrors, DeleteDeadLetterResponses, DeleteDeadLettersData, DeleteDeadLettersErrors, DeleteDeadLettersResponses, DeleteKvData, DeleteKvErrors, DeleteKvResponses, DeleteMessageData, DeleteMessageErrors, DeleteMessageResponses, DeleteQueueData, DeleteQueueErrors, DeleteQueueResponses, DeleteStreamQueryData, DeleteStreamQueryErrors, DeleteStreamQueryResponses, ExtendLeaseData, ExtendLeaseErrors, ExtendLeaseResponses, ExtendLeasesData, ExtendLeasesErrors, ExtendLeasesResponses, FetchData, FetchErrors, FetchResponses, GetBuffersData, GetBuffersErrors, GetBuffersResponses, GetConsumerGroupData, GetConsumerGroupErrors, GetConsumerGroupResponses, GetDeadLetterData, GetDeadLetterErrors, GetDeadLetterResponses, GetDeadLetterSignaturesData, GetDeadLetterSignaturesErrors, GetDeadLetterSignaturesResponses, GetGroupControlsData, GetGroupControlsErrors, GetGroupControlsResponses, GetHealthData, GetHealthErrors, GetHealthResponses, GetIdentityData, GetIdentityErrors, GetIdentityResponses, GetKvData, GetKvErrors, GetKvResponses, GetKvSwitchesData, GetKvSwitchesErrors, GetKvSwitchesResponses, GetLatestData, GetLatestErrors, GetLatestResponses, GetLivezData, GetLivezErrors, GetLivezResponses, GetMaintenanceData, GetMaintenanceErrors, GetMaintenanceResponses, GetMeData, GetMeErrors, GetMeResponses, GetMessageData, GetMessageErrors, GetMessageResponses, GetMessageSeriesData, GetMessageSeriesErrors, GetMessageSeriesResponses, GetMessageStateData, GetMessageStateErrors, GetMessageStateResponses, GetMetricsData, GetMetricsErrors, GetMetricsResponses, GetOverviewData, GetOverviewErrors, GetOverviewResponses, GetPartitionLivenessData, GetPartitionLivenessErrors, GetPartitionLivenessResponses, GetPopMaintenanceData, GetPopMaintenanceErrors, GetPopMaintenanceResponses, GetPostgresStatsData, GetPostgresStatsErrors, GetPostgresStatsResponses, GetPrometheusMetricsData, GetPrometheusMetricsErrors, GetPrometheusMetricsResponses, GetQueueData, GetQueueDepthData, GetQueueDepthErrors, GetQueueDepthResponses, GetQueueErrors, GetQueueLagData, GetQueueLagErrors, GetQueueLagResponses, GetQueueOpsData, GetQueueOpsErrors, GetQueueOpsResponses, GetQueueParkedReplicasData, GetQueueParkedReplicasErrors, GetQueueParkedReplicasResponses, GetQueueResponses, GetQueueStatusData, GetQueueStatusErrors, GetQueueStatusResponses, GetReadyzData, GetReadyzErrors, GetReadyzPushData, GetReadyzPushErrors, GetReadyzPushResponses, GetReadyzResponses, GetRetentionPreviewData, GetRetentionPreviewErrors, GetRetentionPreviewResponses, GetRetentionSeriesData, GetRetentionSeriesErrors, GetRetentionSeriesResponses, GetRetentionStatusData, GetRetentionStatusErrors, GetRetentionStatusResponses, GetServerStatusData, GetServerStatusErrors, GetServerStatusResponses, GetSharedStateData, GetSharedStateErrors, GetSharedStateResponses, GetStatsHistoryData, GetStatsHistoryErrors, GetStatsHistoryResponses, GetStatusData, GetStatusErrors, GetStatusResponses, GetStreamStateData, GetStreamStateErrors, GetStreamStateResponses, GetSystemMetricsData, GetSystemMetricsErrors, GetSystemMetricsResponses, GetTimerData, GetTimerErrors, GetTimerResponses, GetWorkerMetricsData, GetWorkerMetricsErrors, GetWorkerMetricsResponses, GetWorkloadData, GetWorkloadErrors, GetWorkloadResponses, ListConsumerGroupsData, ListConsumerGroupsErrors, ListConsumerGroupsResponses, ListDeadLettersData, ListDeadLettersErrors, ListDeadLettersResponses, ListGroupStatsData, ListGroupStatsErrors, ListGroupStatsResponses, ListKvData, ListKvErrors, ListKvNamespacesData, ListKvNamespacesErrors, ListKvNamespacesResponses, ListKvResponses, ListLaggingPartitionsData, ListLaggingPartitionsErrors, ListLaggingPartitionsResponses, ListMaintenanceTasksData, ListMaintenanceTasksErrors, ListMaintenanceTasksResponses, ListMessagesData, ListMessagesErrors, ListMessagesResponses, ListNamespacesData, ListNamespacesErrors, ListNamespacesResponses, ListPartitionsData, ListPartitionsErrors, ListPartitionsResponses, ListPinsData, ListPinsErrors, ListPinsResponses, ListQueueOptionsData, ListQueueOptionsErrors, ListQueueOptionsResponses, ListQueuesData, ListQueuesErrors, ListQueuesResponses, ListQueueStatsData, ListQueueStatsErrors, ListQueueStatsResponses, ListQueueStatusData, ListQueueStatusErrors, ListQueueStatusResponses, ListSinksData, ListSinksErrors, ListSinksResponses, ListStreamPartitionsData, ListStreamPartitionsErrors, ListStreamPartitionsResponses, ListStreamQueriesData, ListStreamQueriesErrors, ListStreamQueriesResponses, ListTasksData, ListTasksErrors, ListTasksResponses, ListTimersData, ListTimersErrors, ListTimersResponses, ListTraceNamesData, ListTraceNamesErrors, ListTraceNamesResponses, ListTracesByNameData, ListTracesByNameErrors, ListTracesByNameResponses, ListTracesData, ListTracesErrors, ListTracesResponses, LoginData, LoginResponses, LogoutData, LogoutResponses, PartitionsChangedData, PartitionsChangedErrors, PartitionsChangedResponses, PauseQueueData, PauseQueueErrors, PauseQueueResponses, PopDiscoveryData, PopDiscoveryErrors, PopDiscoveryResponses, PopPartitionData, PopPartitionErrors, PopPartitionResponses, PopQueueData, PopQueueErrors, PopQueueResponses, PurgeDeadLettersData, PurgeDeadLettersErrors, PurgeDeadLettersResponses, PushData, PushErrors, PushResponses, PutKvData, PutKvErrors, PutKvResponses, RecordTraceData, RecordTraceErrors, RecordTraceResponses, RedriveDeadLettersData, RedriveDeadLettersErrors, RedriveDeadLettersResponses, RefreshStatsData, RefreshStatsErrors, RefreshStatsResponses, RegisterStreamQueryData, RegisterStreamQueryErrors, RegisterStreamQueryResponses, ReplayDeadLetterData, ReplayDeadLetterErrors, ReplayDeadLetterResponses, ResumeQueueData, ResumeQueueErrors, ResumeQueueResponses, RetryMessageData, RetryMessageErrors, RetryMessageResponses, RunDoctorData, RunDoctorErrors, RunDoctorResponses, SearchDeadLettersData, SearchDeadLettersErrors, SearchDeadLettersResponses, SearchMessagesData, SearchMessagesErrors, SearchMessagesResponses, SeekPartitionData, SeekPartitionErrors, SeekPartitionResponses, SeekQueueData, SeekQueueErrors, SeekQueueResponses, SetGroupControlsData, SetGroupControlsErrors, SetGroupControlsResponses, SetKvSwitchesData, SetKvSwitchesErrors, SetKvSwitchesResponses, SetMaintenanceData, SetMaintenanceErrors, SetMaintenanceResponses, SetPopMaintenanceData, SetPopMaintenanceErrors, SetPopMaintenanceResponses, SummarizeDeadLettersData, SummarizeDeadLettersErrors, SummarizeDeadLettersResponses, TransactionData, TransactionErrors, TransactionResponses, UpdateSubscriptionData, UpdateSubscriptionErrors, UpdateSubscriptionResponses } from './types.gen.js';
+import type { AckBatchData, AckBatchErrors, AckBatchResponses, AckData, AckErrors, AckResponses, ApplyKvData, ApplyKvErrors, ApplyKvResponses, ApplyTimersData, ApplyTimersErrors, ApplyTimersResponses, CancelTimerData, CancelTimerErrors, CancelTimerResponses, CommitStreamCycleData, CommitStreamCycleErrors, CommitStreamCycleResponses, ConfigureQueueData, ConfigureQueueErrors, ConfigureQueueResponses, DeadLetterMessageData, DeadLetterMessageErrors, DeadLetterMessageResponses, DeleteConsumerGroupData, DeleteConsumerGroupErrors, DeleteConsumerGroupOnQueueData, DeleteConsumerGroupOnQueueErrors, DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupResponses, DeleteDeadLetterData, DeleteDeadLetterErrors, DeleteDeadLetterResponses, DeleteDeadLettersData, DeleteDeadLettersErrors, DeleteDeadLettersResponses, DeleteKvData, DeleteKvErrors, DeleteKvResponses, DeleteMessageData, DeleteMessageErrors, DeleteMessageResponses, DeleteQueueData, DeleteQueueErrors, DeleteQueueResponses, DeleteScheduleData, DeleteScheduleErrors, DeleteScheduleResponses, DeleteStreamQueryData, DeleteStreamQueryErrors, DeleteStreamQueryResponses, ExtendLeaseData, ExtendLeaseErrors, ExtendLeaseResponses, ExtendLeasesData, ExtendLeasesErrors, ExtendLeasesResponses, FetchData, FetchErrors, FetchResponses, FireScheduleData, FireScheduleErrors, FireScheduleResponses, GetBuffersData, GetBuffersErrors, GetBuffersResponses, GetConsumerGroupData, GetConsumerGroupErrors, GetConsumerGroupResponses, GetCronTimesData, GetCronTimesErrors, GetCronTimesResponses, GetDeadLetterData, GetDeadLetterErrors, GetDeadLetterResponses, GetDeadLetterSignaturesData, GetDeadLetterSignaturesErrors, GetDeadLetterSignaturesResponses, GetGroupControlsData, GetGroupControlsErrors, GetGroupControlsResponses, GetHealthData, GetHealthErrors, GetHealthResponses, GetIdentityData, GetIdentityErrors, GetIdentityResponses, GetKvData, GetKvErrors, GetKvResponses, GetKvSwitchesData, GetKvSwitchesErrors, GetKvSwitchesResponses, GetLatestData, GetLatestErrors, GetLatestResponses, GetLivezData, GetLivezErrors, GetLivezResponses, GetMaintenanceData, GetMaintenanceErrors, GetMaintenanceResponses, GetMeData, GetMeErrors, GetMeResponses, GetMessageData, GetMessageErrors, GetMessageResponses, GetMessageSeriesData, GetMessageSeriesErrors, GetMessageSeriesResponses, GetMessageStateData, GetMessageStateErrors, GetMessageStateResponses, GetMetricsData, GetMetricsErrors, GetMetricsResponses, GetOverviewData, GetOverviewErrors, GetOverviewResponses, GetPartitionLivenessData, GetPartitionLivenessErrors, GetPartitionLivenessResponses, GetPopMaintenanceData, GetPopMaintenanceErrors, GetPopMaintenanceResponses, GetPostgresStatsData, GetPostgresStatsErrors, GetPostgresStatsResponses, GetPrometheusMetricsData, GetPrometheusMetricsErrors, GetPrometheusMetricsResponses, GetQueueData, GetQueueDepthData, GetQueueDepthErrors, GetQueueDepthResponses, GetQueueErrors, GetQueueLagData, GetQueueLagErrors, GetQueueLagResponses, GetQueueOpsData, GetQueueOpsErrors, GetQueueOpsResponses, GetQueueParkedReplicasData, GetQueueParkedReplicasErrors, GetQueueParkedReplicasResponses, GetQueueResponses, GetQueueStatusData, GetQueueStatusErrors, GetQueueStatusResponses, GetReadyzData, GetReadyzErrors, GetReadyzPushData, GetReadyzPushErrors, GetReadyzPushResponses, GetReadyzResponses, GetRetentionPreviewData, GetRetentionPreviewErrors, GetRetentionPreviewResponses, GetRetentionSeriesData, GetRetentionSeriesErrors, GetRetentionSeriesResponses, GetRetentionStatusData, GetRetentionStatusErrors, GetRetentionStatusResponses, GetScheduleData, GetScheduleErrors, GetScheduleResponses, GetServerStatusData, GetServerStatusErrors, GetServerStatusResponses, GetSharedStateData, GetSharedStateErrors, GetSharedStateResponses, GetStatsHistoryData, GetStatsHistoryErrors, GetStatsHistoryResponses, GetStatusData, GetStatusErrors, GetStatusResponses, GetStreamStateData, GetStreamStateErrors, GetStreamStateResponses, GetSystemMetricsData, GetSystemMetricsErrors, GetSystemMetricsResponses, GetTimerData, GetTimerErrors, GetTimerResponses, GetWorkerMetricsData, GetWorkerMetricsErrors, GetWorkerMetricsResponses, GetWorkloadData, GetWorkloadErrors, GetWorkloadResponses, ListConsumerGroupsData, ListConsumerGroupsErrors, ListConsumerGroupsResponses, ListDeadLettersData, ListDeadLettersErrors, ListDeadLettersResponses, ListGroupStatsData, ListGroupStatsErrors, ListGroupStatsResponses, ListKvData, ListKvErrors, ListKvNamespacesData, ListKvNamespacesErrors, ListKvNamespacesResponses, ListKvResponses, ListLaggingPartitionsData, ListLaggingPartitionsErrors, ListLaggingPartitionsResponses, ListMaintenanceTasksData, ListMaintenanceTasksErrors, ListMaintenanceTasksResponses, ListMessagesData, ListMessagesErrors, ListMessagesResponses, ListNamespacesData, ListNamespacesErrors, ListNamespacesResponses, ListPartitionsData, ListPartitionsErrors, ListPartitionsResponses, ListPinsData, ListPinsErrors, ListPinsResponses, ListQueueOptionsData, ListQueueOptionsErrors, ListQueueOptionsResponses, ListQueuesData, ListQueuesErrors, ListQueuesResponses, ListQueueStatsData, ListQueueStatsErrors, ListQueueStatsResponses, ListQueueStatusData, ListQueueStatusErrors, ListQueueStatusResponses, ListSchedulesData, ListSchedulesErrors, ListSchedulesResponses, ListSinksData, ListSinksErrors, ListSinksResponses, ListStreamPartitionsData, ListStreamPartitionsErrors, ListStreamPartitionsResponses, ListStreamQueriesData, ListStreamQueriesErrors, ListStreamQueriesResponses, ListTasksData, ListTasksErrors, ListTasksResponses, ListTimersData, ListTimersErrors, ListTimersResponses, ListTraceNamesData, ListTraceNamesErrors, ListTraceNamesResponses, ListTracesByNameData, ListTracesByNameErrors, ListTracesByNameResponses, ListTracesData, ListTracesErrors, ListTracesResponses, LoginData, LoginResponses, LogoutData, LogoutResponses, PartitionsChangedData, PartitionsChangedErrors, PartitionsChangedResponses, PauseQueueData, PauseQueueErrors, PauseQueueResponses, PauseScheduleData, PauseScheduleErrors, PauseScheduleResponses, PopDiscoveryData, PopDiscoveryErrors, PopDiscoveryResponses, PopPartitionData, PopPartitionErrors, PopPartitionResponses, PopQueueData, PopQueueErrors, PopQueueResponses, PurgeDeadLettersData, PurgeDeadLettersErrors, PurgeDeadLettersResponses, PushData, PushErrors, PushResponses, PutKvData, PutKvErrors, PutKvResponses, RecordTraceData, RecordTraceErrors, RecordTraceResponses, RedriveDeadLettersData, RedriveDeadLettersErrors, RedriveDeadLettersResponses, RefreshStatsData, RefreshStatsErrors, RefreshStatsResponses, RegisterStreamQueryData, RegisterStreamQueryErrors, RegisterStreamQueryResponses, ReplayDeadLetterData, ReplayDeadLetterErrors, ReplayDeadLetterResponses, ResumeQueueData, ResumeQueueErrors, ResumeQueueResponses, ResumeScheduleData, ResumeScheduleErrors, ResumeScheduleResponses, RetryMessageData, RetryMessageErrors, RetryMessageResponses, RunDoctorData, RunDoctorErrors, RunDoctorResponses, SearchDeadLettersData, SearchDeadLettersErrors, SearchDeadLettersResponses, SearchMessagesData, SearchMessagesErrors, SearchMessagesResponses, SeekPartitionData, SeekPartitionErrors, SeekPartitionResponses, SeekQueueData, SeekQueueErrors, SeekQueueResponses, SetGroupControlsData, SetGroupControlsErrors, SetGroupControlsResponses, SetKvSwitchesData, SetKvSwitchesErrors, SetKvSwitchesResponses, SetMaintenanceData, SetMaintenanceErrors, SetMaintenanceResponses, SetPopMaintenanceData, SetPopMaintenanceErrors, SetPopMaintenanceResponses, SetScheduleData, SetScheduleErrors, SetScheduleResponses, SummarizeDeadLettersData, SummarizeDeadLettersErrors, SummarizeDeadLettersResponses, TransactionData, TransactionErrors, TransactionResponses, UpdateSubscriptionData, UpdateSubscriptionErrors, UpdateSubscriptionResponses } from './types.gen.js';
 
 export type Options<TData extends TDataShape = TDataShape, ThrowOnError extends boolean = boolean, TResponse = unknown> = Options2<TData, ThrowOnError, TResponse> & {
     /**
@@ -312,6 +312,17 @@ export const updateSubscription = <ThrowOnError extends boolean = false>(options
         'Content-Type': 'application/json',
         ...options.headers
     }
+});
+
+/**
+ * Check a cron expression
+ *
+ * Returns the next times at which a schedule with this expression would fire, and stores nothing.
+ */
+export const getCronTimes = <ThrowOnError extends boolean = false>(options: Options<GetCronTimesData, ThrowOnError>): RequestResult<GetCronTimesResponses, GetCronTimesErrors, ThrowOnError> => (options.client ?? client).get<GetCronTimesResponses, GetCronTimesErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/cron-times',
+    ...options
 });
 
 /**
@@ -854,6 +865,87 @@ export const getRetentionPreview = <ThrowOnError extends boolean = false>(option
 export const listTasks = <ThrowOnError extends boolean = false>(options?: Options<ListTasksData, ThrowOnError>): RequestResult<ListTasksResponses, ListTasksErrors, ThrowOnError> => (options?.client ?? client).get<ListTasksResponses, ListTasksErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
     url: '/api/v1/resources/tasks',
+    ...options
+});
+
+/**
+ * List schedules
+ *
+ * Lists schedules in byte order of queue and name, without payloads.
+ */
+export const listSchedules = <ThrowOnError extends boolean = false>(options?: Options<ListSchedulesData, ThrowOnError>): RequestResult<ListSchedulesResponses, ListSchedulesErrors, ThrowOnError> => (options?.client ?? client).get<ListSchedulesResponses, ListSchedulesErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/schedules',
+    ...options
+});
+
+/**
+ * Delete a schedule
+ *
+ * Messages for times that have already fired are still delivered.
+ */
+export const deleteSchedule = <ThrowOnError extends boolean = false>(options: Options<DeleteScheduleData, ThrowOnError>): RequestResult<DeleteScheduleResponses, DeleteScheduleErrors, ThrowOnError> => (options.client ?? client).delete<DeleteScheduleResponses, DeleteScheduleErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/schedules/{queue}/{name}',
+    ...options
+});
+
+/**
+ * Get a schedule
+ *
+ * Returns the schedule with its next times and its payload, which is decrypted.
+ */
+export const getSchedule = <ThrowOnError extends boolean = false>(options: Options<GetScheduleData, ThrowOnError>): RequestResult<GetScheduleResponses, GetScheduleErrors, ThrowOnError> => (options.client ?? client).get<GetScheduleResponses, GetScheduleErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/schedules/{queue}/{name}',
+    ...options
+});
+
+/**
+ * Create or replace a schedule
+ *
+ * A schedule pushes its payload once at each time of a cron expression. Setting the same definition again changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.
+ */
+export const setSchedule = <ThrowOnError extends boolean = false>(options: Options<SetScheduleData, ThrowOnError>): RequestResult<SetScheduleResponses, SetScheduleErrors, ThrowOnError> => (options.client ?? client).put<SetScheduleResponses, SetScheduleErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/schedules/{queue}/{name}',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Fire a schedule now
+ *
+ * Sends the message once more, even if the schedule is paused, as a timer that is due now. Its regular times stay the same.
+ */
+export const fireSchedule = <ThrowOnError extends boolean = false>(options: Options<FireScheduleData, ThrowOnError>): RequestResult<FireScheduleResponses, FireScheduleErrors, ThrowOnError> => (options.client ?? client).post<FireScheduleResponses, FireScheduleErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/schedules/{queue}/{name}/fire',
+    ...options
+});
+
+/**
+ * Pause a schedule
+ *
+ * The times that pass during the pause never fire. Setting the schedule again does not resume it, unless paused is false.
+ */
+export const pauseSchedule = <ThrowOnError extends boolean = false>(options: Options<PauseScheduleData, ThrowOnError>): RequestResult<PauseScheduleResponses, PauseScheduleErrors, ThrowOnError> => (options.client ?? client).post<PauseScheduleResponses, PauseScheduleErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/schedules/{queue}/{name}/pause',
+    ...options
+});
+
+/**
+ * Resume a schedule
+ *
+ * The schedule continues with its next time in the future.
+ */
+export const resumeSchedule = <ThrowOnError extends boolean = false>(options: Options<ResumeScheduleData, ThrowOnError>): RequestResult<ResumeScheduleResponses, ResumeScheduleErrors, ThrowOnError> => (options.client ?? client).post<ResumeScheduleResponses, ResumeScheduleErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/schedules/{queue}/{name}/resume',
     ...options
 });
 

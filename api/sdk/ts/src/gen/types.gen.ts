@@ -580,6 +580,13 @@ export type ConsumerGroupQueue = {
     partitions: Array<ConsumerGroupPartition>;
 };
 
+export type CronTimes = {
+    /**
+     * The next five times in UTC.
+     */
+    next: Array<string>;
+};
+
 export type DayCount = {
     day: string;
     n: number;
@@ -2139,6 +2146,53 @@ export type PartitionStatus = {
     stats: QueueCounts;
 };
 
+export type PeriodicSchedule = {
+    catchUp: 'latest' | 'all' | 'none';
+    createdAt: string;
+    cron: string;
+    /**
+     * The payload is stored encrypted.
+     */
+    encrypted: boolean;
+    headers?: {
+        [key: string]: string;
+    };
+    /**
+     * Why its times cannot be computed.
+     */
+    lastError: string | null;
+    /**
+     * The latest of its times that has fired.
+     */
+    lastFiredAt: string | null;
+    /**
+     * When it last skipped times that it had missed.
+     */
+    lastMissedAt: string | null;
+    name: string;
+    /**
+     * The next five times in UTC; none while the schedule is paused or has an error.
+     */
+    next: Array<string>;
+    partition: string;
+    paused: boolean;
+    /**
+     * The payload, byte for byte as it was set. Lists omit it.
+     */
+    payload?: unknown;
+    /**
+     * The authenticated subject that last changed the definition.
+     */
+    producerSub: string | null;
+    queue: string;
+    /**
+     * Only in the response to a change.
+     */
+    status?: 'created' | 'updated' | 'unchanged';
+    timezone: string;
+    updatedAt: string;
+};
+
 export type Pin = {
     consumerGroup: string;
     countedAt: string;
@@ -3543,6 +3597,63 @@ export type RetentionSums = {
 export type RetryCount = {
     n: number;
     retryCount: number;
+};
+
+export type ScheduleDeletion = {
+    /**
+     * False if the schedule did not exist.
+     */
+    deleted: boolean;
+};
+
+export type ScheduleFiring = {
+    messageId: string;
+    /**
+     * The time in its header regent-scheduled-at.
+     */
+    scheduledAt: string;
+    transactionId: string;
+};
+
+export type SchedulePage = {
+    /**
+     * The value of after for the next page; absent on the last.
+     */
+    next?: string;
+    schedules: Array<PeriodicSchedule>;
+};
+
+export type ScheduleRequest = {
+    /**
+     * Which missed times fire after an outage: the latest (the default), all of the last 1000, or none.
+     */
+    catchUp?: 'latest' | 'all' | 'none';
+    /**
+     * Five fields, or six with leading seconds; @hourly, @daily, @weekly, @monthly or @yearly; or @every with a duration such as 90s.
+     */
+    cron: string;
+    /**
+     * The headers of each message, which also has regent-schedule and regent-scheduled-at.
+     */
+    headers?: {
+        [key: string]: string;
+    };
+    /**
+     * Defaults to Default.
+     */
+    partition?: string;
+    /**
+     * If omitted, a new schedule is active and an existing one keeps its state.
+     */
+    paused?: boolean;
+    /**
+     * Any JSON value. Each message has it byte for byte.
+     */
+    payload: unknown;
+    /**
+     * An IANA name. Defaults to UTC.
+     */
+    timezone?: string;
 };
 
 export type SeekPartitionResponse = {
@@ -6562,6 +6673,60 @@ export type UpdateSubscriptionResponses = {
 
 export type UpdateSubscriptionResponse = UpdateSubscriptionResponses[keyof UpdateSubscriptionResponses];
 
+export type GetCronTimesData = {
+    body?: never;
+    path?: never;
+    query: {
+        /**
+         * The expression.
+         */
+        cron: string;
+        /**
+         * An IANA name. Defaults to UTC.
+         */
+        timezone?: string;
+    };
+    url: '/api/v1/cron-times';
+};
+
+export type GetCronTimesErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetCronTimesError = GetCronTimesErrors[keyof GetCronTimesErrors];
+
+export type GetCronTimesResponses = {
+    /**
+     * The times.
+     */
+    200: CronTimes;
+};
+
+export type GetCronTimesResponse = GetCronTimesResponses[keyof GetCronTimesResponses];
+
 export type DeleteDeadLettersData = {
     body?: never;
     path?: never;
@@ -9400,6 +9565,439 @@ export type ListTasksResponses = {
 };
 
 export type ListTasksResponse = ListTasksResponses[keyof ListTasksResponses];
+
+export type ListSchedulesData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Only the schedules of this queue.
+         */
+        queue?: string;
+        /**
+         * Page size.
+         */
+        limit?: number;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/schedules';
+};
+
+export type ListSchedulesErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListSchedulesError = ListSchedulesErrors[keyof ListSchedulesErrors];
+
+export type ListSchedulesResponses = {
+    /**
+     * A page of schedules.
+     */
+    200: SchedulePage;
+};
+
+export type ListSchedulesResponse = ListSchedulesResponses[keyof ListSchedulesResponses];
+
+export type DeleteScheduleData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue, which need not exist.
+         */
+        queue: string;
+        /**
+         * Name of the schedule within its queue, percent-encoded.
+         */
+        name: string;
+    };
+    query?: never;
+    url: '/api/v1/schedules/{queue}/{name}';
+};
+
+export type DeleteScheduleErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type DeleteScheduleError = DeleteScheduleErrors[keyof DeleteScheduleErrors];
+
+export type DeleteScheduleResponses = {
+    /**
+     * Whether the schedule existed.
+     */
+    200: ScheduleDeletion;
+};
+
+export type DeleteScheduleResponse = DeleteScheduleResponses[keyof DeleteScheduleResponses];
+
+export type GetScheduleData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue, which need not exist.
+         */
+        queue: string;
+        /**
+         * Name of the schedule within its queue, percent-encoded.
+         */
+        name: string;
+    };
+    query?: never;
+    url: '/api/v1/schedules/{queue}/{name}';
+};
+
+export type GetScheduleErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetScheduleError = GetScheduleErrors[keyof GetScheduleErrors];
+
+export type GetScheduleResponses = {
+    /**
+     * The schedule.
+     */
+    200: PeriodicSchedule;
+};
+
+export type GetScheduleResponse = GetScheduleResponses[keyof GetScheduleResponses];
+
+export type SetScheduleData = {
+    /**
+     * The definition. An unknown member is an error.
+     */
+    body: ScheduleRequest;
+    path: {
+        /**
+         * Name of the queue, which need not exist.
+         */
+        queue: string;
+        /**
+         * Name of the schedule within its queue, percent-encoded.
+         */
+        name: string;
+    };
+    query?: never;
+    url: '/api/v1/schedules/{queue}/{name}';
+};
+
+export type SetScheduleErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type SetScheduleError = SetScheduleErrors[keyof SetScheduleErrors];
+
+export type SetScheduleResponses = {
+    /**
+     * The schedule.
+     */
+    200: PeriodicSchedule;
+};
+
+export type SetScheduleResponse = SetScheduleResponses[keyof SetScheduleResponses];
+
+export type FireScheduleData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue, which need not exist.
+         */
+        queue: string;
+        /**
+         * Name of the schedule within its queue, percent-encoded.
+         */
+        name: string;
+    };
+    query?: never;
+    url: '/api/v1/schedules/{queue}/{name}/fire';
+};
+
+export type FireScheduleErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type FireScheduleError = FireScheduleErrors[keyof FireScheduleErrors];
+
+export type FireScheduleResponses = {
+    /**
+     * The ids that the message will have.
+     */
+    200: ScheduleFiring;
+};
+
+export type FireScheduleResponse = FireScheduleResponses[keyof FireScheduleResponses];
+
+export type PauseScheduleData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue, which need not exist.
+         */
+        queue: string;
+        /**
+         * Name of the schedule within its queue, percent-encoded.
+         */
+        name: string;
+    };
+    query?: never;
+    url: '/api/v1/schedules/{queue}/{name}/pause';
+};
+
+export type PauseScheduleErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type PauseScheduleError = PauseScheduleErrors[keyof PauseScheduleErrors];
+
+export type PauseScheduleResponses = {
+    /**
+     * The schedule.
+     */
+    200: PeriodicSchedule;
+};
+
+export type PauseScheduleResponse = PauseScheduleResponses[keyof PauseScheduleResponses];
+
+export type ResumeScheduleData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue, which need not exist.
+         */
+        queue: string;
+        /**
+         * Name of the schedule within its queue, percent-encoded.
+         */
+        name: string;
+    };
+    query?: never;
+    url: '/api/v1/schedules/{queue}/{name}/resume';
+};
+
+export type ResumeScheduleErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ResumeScheduleError = ResumeScheduleErrors[keyof ResumeScheduleErrors];
+
+export type ResumeScheduleResponses = {
+    /**
+     * The schedule.
+     */
+    200: PeriodicSchedule;
+};
+
+export type ResumeScheduleResponse = ResumeScheduleResponses[keyof ResumeScheduleResponses];
 
 export type ListSinksData = {
     body?: never;

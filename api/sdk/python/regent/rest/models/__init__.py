@@ -29,6 +29,7 @@ from .consumer_group_partition import ConsumerGroupPartition
 from .consumer_group_queue import ConsumerGroupQueue
 from .consumer_group_state import ConsumerGroupState
 from .consumer_group_storage import ConsumerGroupStorage
+from .cron_times import CronTimes
 from .day_count import DayCount
 from .dead_letter import DeadLetter
 from .dead_letter_batch_request import DeadLetterBatchRequest
@@ -137,6 +138,10 @@ from .partition_liveness import PartitionLiveness
 from .partition_page import PartitionPage
 from .partition_state import PartitionState
 from .partition_status import PartitionStatus
+from .periodic_schedule import PeriodicSchedule
+from .periodic_schedule_catch_up import PeriodicScheduleCatchUp
+from .periodic_schedule_headers import PeriodicScheduleHeaders
+from .periodic_schedule_status import PeriodicScheduleStatus
 from .pin import Pin
 from .pin_page import PinPage
 from .pool_metrics import PoolMetrics
@@ -224,6 +229,12 @@ from .retention_series import RetentionSeries
 from .retention_status import RetentionStatus
 from .retention_sums import RetentionSums
 from .retry_count import RetryCount
+from .schedule_deletion import ScheduleDeletion
+from .schedule_firing import ScheduleFiring
+from .schedule_page import SchedulePage
+from .schedule_request import ScheduleRequest
+from .schedule_request_catch_up import ScheduleRequestCatchUp
+from .schedule_request_headers import ScheduleRequestHeaders
 from .seek_partition_response import SeekPartitionResponse
 from .seek_preview import SeekPreview
 from .seek_request import SeekRequest
@@ -353,6 +364,7 @@ __all__ = (
     "ConsumerGroupQueue",
     "ConsumerGroupState",
     "ConsumerGroupStorage",
+    "CronTimes",
     "DayCount",
     "DeadLetter",
     "DeadLetterBatchRequest",
@@ -461,6 +473,10 @@ __all__ = (
     "PartitionPage",
     "PartitionState",
     "PartitionStatus",
+    "PeriodicSchedule",
+    "PeriodicScheduleCatchUp",
+    "PeriodicScheduleHeaders",
+    "PeriodicScheduleStatus",
     "Pin",
     "PinPage",
     "PoolMetrics",
@@ -548,6 +564,12 @@ __all__ = (
     "RetentionStatus",
     "RetentionSums",
     "RetryCount",
+    "ScheduleDeletion",
+    "ScheduleFiring",
+    "SchedulePage",
+    "ScheduleRequest",
+    "ScheduleRequestCatchUp",
+    "ScheduleRequestHeaders",
     "SeekPartitionResponse",
     "SeekPreview",
     "SeekRequest",

@@ -1,0 +1,30 @@
+package console_test
+
+import (
+	"net/http"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestScheduleFromCreationToDeletion(t *testing.T) {
+	s := newSite(t)
+	const scope = "?queue=reports&name=new-year"
+	require.Contains(t, s.get("create-schedule"+scope+"&cron=0+0+30+2+*").text(), "never fires")
+	form := s.get("create-schedule" + scope + "&cron=@yearly&timezone=Asia/Tokyo")
+	require.Contains(t, form.text(), "-12-31 15:00:00 UTC")
+	require.Contains(t, s.submit(form, "payload", "text").text(), "not valid JSON")
+	s.ok(s.submit(form, "payload", `{"n":  1.50}`))
+	require.Equal(t, http.StatusConflict, s.submit(form, "payload", "2").Code)
+	require.Equal(t, `{"n":  1.50}`, s.get("schedule-payload"+scope).Body.String())
+	require.Contains(t, s.text("schedule"+scope), "-12-31 15:00:00 UTC")
+
+	s.ok(s.submit(s.follow(s.get("schedules"), "Pause")))
+	require.Contains(t, s.text("schedules?queue=reports"), "Paused")
+	s.ok(s.submit(s.get("fire-schedule" + scope)))
+	require.Contains(t, s.text("timers?queue=reports"), "regent-schedule/new-year/")
+	s.ok(s.submit(s.follow(s.get("schedules"), "Resume")))
+	require.Contains(t, s.text("schedules"), "Active")
+	s.ok(s.submit(s.get("delete-schedule"+scope), "confirm", "new-year"))
+	require.Contains(t, s.text("schedules"), "No schedules")
+}

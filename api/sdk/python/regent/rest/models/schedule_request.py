@@ -1,0 +1,142 @@
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+from ..models.schedule_request_catch_up import ScheduleRequestCatchUp
+from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.schedule_request_headers import ScheduleRequestHeaders
+
+
+T = TypeVar("T", bound="ScheduleRequest")
+
+
+@_attrs_define
+class ScheduleRequest:
+    """
+    Attributes:
+        cron (str): Five fields, or six with leading seconds; @hourly, @daily, @weekly, @monthly or @yearly; or @every
+            with a duration such as 90s.
+        payload (Any): Any JSON value. Each message has it byte for byte.
+        catch_up (ScheduleRequestCatchUp | Unset): Which missed times fire after an outage: the latest (the default),
+            all of the last 1000, or none.
+        headers (ScheduleRequestHeaders | Unset): The headers of each message, which also has regent-schedule and
+            regent-scheduled-at.
+        partition (str | Unset): Defaults to Default.
+        paused (bool | Unset): If omitted, a new schedule is active and an existing one keeps its state.
+        timezone (str | Unset): An IANA name. Defaults to UTC.
+    """
+
+    cron: str
+    payload: Any
+    catch_up: ScheduleRequestCatchUp | Unset = UNSET
+    headers: ScheduleRequestHeaders | Unset = UNSET
+    partition: str | Unset = UNSET
+    paused: bool | Unset = UNSET
+    timezone: str | Unset = UNSET
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        cron = self.cron
+
+        payload = self.payload
+
+        catch_up: str | Unset = UNSET
+        if not isinstance(self.catch_up, Unset):
+            catch_up = self.catch_up.value
+
+        headers: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.headers, Unset):
+            headers = self.headers.to_dict()
+
+        partition = self.partition
+
+        paused = self.paused
+
+        timezone = self.timezone
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "cron": cron,
+                "payload": payload,
+            }
+        )
+        if catch_up is not UNSET:
+            field_dict["catchUp"] = catch_up
+        if headers is not UNSET:
+            field_dict["headers"] = headers
+        if partition is not UNSET:
+            field_dict["partition"] = partition
+        if paused is not UNSET:
+            field_dict["paused"] = paused
+        if timezone is not UNSET:
+            field_dict["timezone"] = timezone
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.schedule_request_headers import (
+            ScheduleRequestHeaders,  # noqa: PLC0415
+        )
+
+        d = dict(src_dict)
+        cron = d.pop("cron")
+
+        payload = d.pop("payload")
+
+        _catch_up = d.pop("catchUp", UNSET)
+        catch_up: ScheduleRequestCatchUp | Unset
+        if isinstance(_catch_up, Unset):
+            catch_up = UNSET
+        else:
+            catch_up = ScheduleRequestCatchUp(_catch_up)
+
+        _headers = d.pop("headers", UNSET)
+        headers: ScheduleRequestHeaders | Unset
+        if isinstance(_headers, Unset):
+            headers = UNSET
+        else:
+            headers = ScheduleRequestHeaders.from_dict(_headers)
+
+        partition = d.pop("partition", UNSET)
+
+        paused = d.pop("paused", UNSET)
+
+        timezone = d.pop("timezone", UNSET)
+
+        schedule_request = cls(
+            cron=cron,
+            payload=payload,
+            catch_up=catch_up,
+            headers=headers,
+            partition=partition,
+            paused=paused,
+            timezone=timezone,
+        )
+
+        schedule_request.additional_properties = d
+        return schedule_request
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties

@@ -1,0 +1,145 @@
+package cli
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"go.yaml.in/yaml/v3"
+
+	"regent.local/regent/api/wire"
+)
+
+// manifestSchedule is one schedule of a manifest, with its defaults filled in.
+type manifestSchedule struct {
+	line       int
+	definition wire.ScheduleRequest
+}
+
+// schedules reads the schedules of a queue by name. The result is not nil, even if there are none.
+func (r *manifestReader) schedules(n *yaml.Node) map[string]manifestSchedule {
+	schedules := map[string]manifestSchedule{}
+	if n.Tag == "!!null" {
+		return schedules
+	}
+	fields, _ := r.fields(n, "schedules")
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		value := fields[name]
+		if name == "." || name == ".." {
+			r.addError(value.Line, "schedules: %q cannot be a name", name)
+		} else if r.queueName(&value, "schedules", name) {
+			schedules[name] = manifestSchedule{value.Line, r.schedule(&value, "schedules."+name+".")}
+		}
+	}
+	return schedules
+}
+
+func (r *manifestReader) schedule(n *yaml.Node, prefix string) wire.ScheduleRequest {
+	d := wire.ScheduleRequest{Timezone: new("UTC"), Partition: new("Default"), CatchUp: new("latest")}
+	fields, ok := r.fields(n, "a schedule")
+	for _, required := range []string{"cron", "payload"} {
+		if _, present := fields[required]; ok && !present {
+			r.addError(n.Line, "%s%s: missing", prefix, required)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		value, field := fields[name], prefix+name
+		var err error
+		switch name {
+		case "cron":
+			r.text(&value, field, &d.Cron)
+		case "timezone":
+			r.text(&value, field, d.Timezone)
+		case "partition":
+			_ = r.text(&value, field, d.Partition) && r.queueName(&value, field, *d.Partition)
+		case "catchUp":
+			if r.text(&value, field, d.CatchUp) {
+				d.CatchUp, err = catchUpPolicy(*d.CatchUp)
+			}
+		case "paused":
+			if value.Decode(&d.Paused) != nil {
+				err = fmt.Errorf("want true or false, not %s", kindOf(&value))
+			}
+		case "headers":
+			d.Headers = r.headers(&value, field)
+		case "payload":
+			d.Payload, err = appendNodeJSON(nil, &value, 0)
+		default:
+			err = errors.New("unknown field; expected one of cron, payload, timezone, partition, headers, catchUp and paused")
+		}
+		if err != nil {
+			r.addError(value.Line, "%s: %w", field, err)
+		}
+	}
+	return d
+}
+
+func (r *manifestReader) headers(n *yaml.Node, field string) map[string]string {
+	headers := map[string]string{}
+	fields, _ := r.fields(n, field)
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		var text string
+		r.text(new(fields[name]), field+"."+name, &text)
+		headers[name] = text
+	}
+	return headers
+}
+
+// These limits stop aliases that refer to themselves or multiply.
+const (
+	maxManifestPayload = 64 << 20
+	maxManifestDepth   = 1000
+)
+
+// appendNodeJSON appends a YAML value as compact JSON. It keeps the order of members and the digits of numbers.
+func appendNodeJSON(out []byte, n *yaml.Node, depth int) (_ []byte, err error) {
+	switch {
+	case depth > maxManifestDepth || len(out) > maxManifestPayload:
+		return nil, errors.New("too large or nested too deeply")
+	case n.Kind == yaml.AliasNode:
+		return appendNodeJSON(out, n.Alias, depth+1)
+	case n.Kind == yaml.ScalarNode:
+		return appendScalarJSON(out, n)
+	}
+	brackets, separators := "[]", ",,"
+	if n.Kind == yaml.MappingNode {
+		brackets, separators = "{}", ",:"
+	}
+	out = append(out, brackets[0])
+	for i, item := range n.Content {
+		if i > 0 {
+			out = append(out, separators[i%2])
+		}
+		switch isName := n.Kind == yaml.MappingNode && i%2 == 0; {
+		case !isName:
+			out, err = appendNodeJSON(out, item, depth+1)
+		case item.Kind != yaml.ScalarNode || item.ShortTag() == "!!merge":
+			err = fmt.Errorf("want text as the name of a member, not %s", kindOf(item))
+		default:
+			out, err = jsontext.AppendQuote(out, item.Value)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return append(out, brackets[1]), nil
+}
+
+func appendScalarJSON(out []byte, n *yaml.Node) ([]byte, error) {
+	switch n.ShortTag() {
+	case "!!null":
+		return append(out, "null"...), nil
+	case "!!bool":
+		return append(out, strings.ToLower(n.Value)...), nil
+	case "!!int", "!!float":
+		if !json.Valid([]byte(n.Value)) {
+			return nil, fmt.Errorf("%s is not written as in JSON; rewrite it, or quote it to make it text", kindOf(n))
+		}
+		return append(out, n.Value...), nil
+	}
+	return jsontext.AppendQuote(out, n.Value)
+}

@@ -1,0 +1,88 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"regent.local/regent/api/wire"
+	"regent.local/regent/cmd/internal/client"
+	"regent.local/regent/cmd/internal/term"
+)
+
+// exportedQueue is one queue as a manifest describes it.
+type exportedQueue struct {
+	Queue     string                          `json:"queue"`
+	Options   map[string]json.RawMessage      `json:"options"`
+	Schedules map[string]wire.ScheduleRequest `json:"schedules,omitempty"`
+}
+
+func newQueueExportCmd() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "export QUEUE...",
+		Short: "Print the options and schedules of queues as a manifest",
+		Long: `Export prints a manifest that "regent queue apply" reads: the options that differ
+from their defaults, and the schedules. The payloads of an encrypted queue's
+schedules are decrypted, so such a queue can be exported only over HTTP. The
+output is YAML on a terminal or with -o yaml, and otherwise JSON.`,
+		Example: `  regent queue export orders reports -o yaml > queues.yaml`,
+		Args:    cobra.MinimumNArgs(1),
+	}
+	return timerCmd(cmd, func(c client.Client, format term.Format, names []string) (err error) {
+		queues, items := make([]exportedQueue, len(names)), make([]any, len(names))
+		for i, name := range names {
+			if queues[i], err = exportQueue(cmd, c, name); err != nil {
+				return err
+			}
+			items[i] = queues[i]
+		}
+		if format.Resolve(cmd.OutOrStdout(), "yaml") == "table" {
+			format = "yaml"
+		}
+		return format.PrintList(cmd, queues, items, nil)
+	})
+}
+
+func exportQueue(cmd *cobra.Command, c client.Client, name string) (exportedQueue, error) {
+	q := exportedQueue{Queue: name, Options: map[string]json.RawMessage{}}
+	// What an empty manifest would reset is what differs from the defaults.
+	reset, err := planQueue(cmd, c, manifestQueue{req: client.ConfigureRequest{Queue: name, Mode: "replace", Options: q.Options}}, true)
+	if err != nil {
+		return q, err
+	} else if reset.Result == "created" {
+		return q, fmt.Errorf("queue %q does not exist", name)
+	}
+	for _, change := range reset.Changes {
+		q.Options[change.Option] = change.From
+	}
+	q.Schedules, err = exportSchedules(cmd.Context(), c, name)
+	return q, err
+}
+
+func exportSchedules(ctx context.Context, c client.Client, queue string) (map[string]wire.ScheduleRequest, error) {
+	listed, err := client.AllSchedules(ctx, c, queue)
+	if err != nil {
+		return nil, err
+	}
+	definitions := map[string]wire.ScheduleRequest{}
+	_, overSQL := c.(*client.SQL)
+	for _, entry := range listed {
+		switch s, err := c.Schedule(ctx, queue, entry.Name); {
+		case err != nil:
+			return nil, err
+		case s == nil: // deleted since it was listed
+		case s.Encrypted && overSQL:
+			return nil, fmt.Errorf("the payload of schedule %q is encrypted: export queue %q over HTTP", s.Name, queue)
+		default:
+			d := wire.ScheduleRequest{Cron: s.Cron, Timezone: &s.Timezone, Payload: s.Payload, Partition: &s.Partition,
+				Headers: s.Headers, CatchUp: &s.CatchUp}
+			if s.Paused { // false would make the manifest undo a later pause
+				d.Paused = &s.Paused
+			}
+			definitions[s.Name] = d
+		}
+	}
+	return definitions, nil
+}
