@@ -2,6 +2,7 @@ package migrate
 
 import (
 	"maps"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -193,4 +194,20 @@ func TestStatementInProgressSurvivesANewParameter(t *testing.T) {
 	require.NoError(t, <-called)
 	require.NoError(t, <-migrated)
 	require.Equal(t, "queen.f(integer,integer)", routines(t, b))
+}
+
+func TestGrantsSurviveANewParameter(t *testing.T) {
+	t.Parallel()
+	b := setup(t)
+	function := func(parameters string) source {
+		return with(map[string]string{"010/f.sql": "CREATE OR REPLACE FUNCTION queen.f(" + parameters +
+			") RETURNS int LANGUAGE sql AS 'SELECT 1'; REVOKE ALL ON FUNCTION queen.f(" + strings.TrimSuffix(parameters, " DEFAULT 2") + ") FROM PUBLIC;"})
+	}
+	require.NoError(t, up(t.Context(), b.dsn, nil, function("a int")))
+	execSQL(t, b.conn, `GRANT EXECUTE ON FUNCTION queen.f(int) TO pg_signal_backend`)
+
+	require.NoError(t, up(t.Context(), b.dsn, nil, function("a int, b int DEFAULT 2")))
+
+	require.True(t, scalar[bool](t, b.conn, `SELECT has_function_privilege('pg_signal_backend', 'queen.f(int, int)', 'EXECUTE')`))
+	require.False(t, scalar[bool](t, b.conn, `SELECT has_function_privilege('pg_monitor', 'queen.f(int, int)', 'EXECUTE')`))
 }

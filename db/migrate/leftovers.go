@@ -73,7 +73,7 @@ const (
 
 // The extension's update script is one transaction, so it drops everything at once.
 var (
-	sqlDropLeftovers = sqlDrop(sqlLeftovers)
+	sqlDropLeftovers = sqlCopyGrants + "\n" + sqlDrop(sqlLeftovers)
 	sqlDropPrivate   = sqlDrop(sqlSelectDrop + sqlOwnRoutines + ` AND p.proname LIKE '\_%'`)
 )
 
@@ -120,10 +120,10 @@ func dropWith(ctx context.Context, tx pgx.Tx, query string, list []string) error
 
 const sqlList = `pg_catalog.current_setting('regent.list')::text[]`
 
-// checkLeftovers renames the ambiguous leftovers, and returns the statements that drop all leftovers. It tries those,
-// so that a leftover which is in use stops the migration before anything is committed.
+// checkLeftovers passes on the grants of the leftovers, renames the ambiguous ones, and returns the statements that drop
+// them all. It tries those, so that a leftover which is in use stops the migration before anything is committed.
 func checkLeftovers(ctx context.Context, tx pgx.Tx) ([]string, error) {
-	if _, err := tx.Exec(ctx, sqlDrop(sqlAmbiguousLeftovers)); err != nil {
+	if _, err := tx.Exec(ctx, sqlCopyGrants+sqlDrop(sqlAmbiguousLeftovers)); err != nil {
 		return nil, err
 	}
 	if _, err := tx.Exec(ctx, "SAVEPOINT trial; "+sqlDropLeftovers+" ROLLBACK TO trial; RELEASE trial"); err != nil {
