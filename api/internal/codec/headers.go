@@ -1,11 +1,12 @@
 package codec
 
 import (
-	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	jsonv2 "github.com/go-json-experiment/json"
 
 	"regent.local/regent/api/wire"
 )
@@ -17,7 +18,7 @@ const (
 )
 
 // NotStrings is the reason why headers of another JSON type are invalid.
-const NotStrings = "must be an object of strings"
+const NotStrings = "must be an object of strings with distinct names"
 
 // headerWriter validates headers one by one and builds the text that is stored.
 type headerWriter struct {
@@ -107,11 +108,11 @@ func (h *OptionalHeaders) Scan(s *Scanner) error {
 	return s.next()
 }
 
-// AreStrings reports whether JSON text is null or an object of strings. Decoding it as wire.Headers would turn a null
-// value into an empty string.
+// AreStrings reports whether JSON text is null or an object of strings with distinct names. Decoding it as wire.Headers
+// would turn a null value into an empty string, and would keep only one value of a repeated name.
 func AreStrings(text []byte) bool {
 	var headers map[string]*string
-	return json.Unmarshal(text, &headers) == nil && !slices.Contains(slices.Collect(maps.Values(headers)), nil)
+	return jsonv2.Unmarshal(text, &headers) == nil && !slices.Contains(slices.Collect(maps.Values(headers)), nil)
 }
 
 // AppendHeaders appends the member "headers" with a leading comma, or nothing if the stored text is empty.

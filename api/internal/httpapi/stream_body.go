@@ -42,6 +42,9 @@ type memberCheck struct {
 
 // value reads the value of the named member, or one of its elements.
 func (c *memberCheck) value(member string) error {
+	if member == "headers" {
+		return c.headers()
+	}
 	if !slices.Contains([]string{"", "state_ops", "push_items", "ack"}, member) {
 		return c.decoder.SkipValue()
 	}
@@ -58,6 +61,15 @@ func (c *memberCheck) value(member string) error {
 	}
 	if err == nil {
 		_, err = c.decoder.ReadToken()
+	}
+	return err
+}
+
+func (c *memberCheck) headers() error {
+	at := c.decoder.StackPointer()
+	text, err := c.decoder.ReadValue()
+	if err == nil && !codec.AreStrings(text) {
+		return wire.BadField(fieldAt(at), codec.NotStrings)
 	}
 	return err
 }
