@@ -123,7 +123,7 @@ func (f *fixture) status(queue string) db.SinkStatusRow {
 func (f *fixture) stored(queue string) []record {
 	rows, _ := f.db.Pool.Query(f.t.Context(), `
 		SELECT p.name, o, coalesce(s.transaction_ids[i], m::text), (extract(epoch FROM s.created_at) * 1e6)::bigint,
-			s.payloads[i], m::text, s.keys[i], s.trace_ids[i]::text, s.producer_subs[i]`+partitionsOf+`
+			s.payloads[i], m::text, s.keys[i], s.trace_ids[i]::text, s.producer_subs[i], s.headers[i]`+partitionsOf+`
 		JOIN queen.log_segments s ON s.partition_id = p.id AND s.base_offset >= p.log_start,
 			generate_series(1, s.frames) i, coalesce(s.offsets[i], s.base_offset + i - 1) o,
 			queen._message_id(s.id_base, s.message_ids, o - s.base_offset) m

@@ -64,8 +64,20 @@ func (e *jsonlEncoder) write(r *record) error {
 	b = appendField(b, `,"key":`, r.Key)
 	b = appendField(b, `,"traceId":`, r.TraceID)
 	b = appendField(b, `,"producerSub":`, r.ProducerSub)
-	_, err := e.out.Write(append(b, "}\n"...))
+	b, err := appendHeaders(b, r.Headers)
+	if err == nil {
+		_, err = e.out.Write(append(b, "}\n"...))
+	}
 	return err
+}
+
+// appendHeaders adds nothing for a message without headers, so that its line is the one that release 2 wrote. The space
+// after each comma keeps a header named id from being mistaken for afterPayload, by that release too.
+func appendHeaders(b []byte, headers *string) ([]byte, error) {
+	if headers == nil {
+		return b, nil
+	}
+	return jsontext.AppendFormat(append(b, `,"headers":`...), []byte(*headers), jsontext.SpaceAfterComma(true), jsontext.SpaceAfterColon(true))
 }
 
 func appendField(b []byte, name string, value *string) []byte {
@@ -120,17 +132,22 @@ func parseLine(line []byte) (*record, error) {
 		return nil, errors.New("payload or id is missing")
 	}
 	var f struct {
-		Partition     string    `json:"partition"`
-		Offset        int64     `json:"offset"`
-		TransactionID string    `json:"transactionId"`
-		Time          time.Time `json:"ts"`
-		ID            string    `json:"id"`
-		Key           *string   `json:"key"`
-		TraceID       *string   `json:"traceId"`
-		ProducerSub   *string   `json:"producerSub"`
+		Partition     string          `json:"partition"`
+		Offset        int64           `json:"offset"`
+		TransactionID string          `json:"transactionId"`
+		Time          time.Time       `json:"ts"`
+		ID            string          `json:"id"`
+		Key           *string         `json:"key"`
+		TraceID       *string         `json:"traceId"`
+		ProducerSub   *string         `json:"producerSub"`
+		Headers       *jsontext.Value `json:"headers"`
 	}
 	if err := jsonv2.Unmarshal(slices.Concat(head, rest[end:]), &f); err != nil {
 		return nil, err
 	}
-	return &record{f.Partition, f.Offset, f.TransactionID, f.Time.UnixMicro(), string(rest[:end]), f.ID, f.Key, f.TraceID, f.ProducerSub}, nil
+	r := &record{f.Partition, f.Offset, f.TransactionID, f.Time.UnixMicro(), string(rest[:end]), f.ID, f.Key, f.TraceID, f.ProducerSub, nil}
+	if f.Headers != nil {
+		r.Headers = new(string(*f.Headers))
+	}
+	return r, nil
 }

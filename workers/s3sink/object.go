@@ -39,7 +39,7 @@ func (w *window) writeObject(ctx context.Context, m, stored *manifest) error {
 	err := w.upload(ctx, m, stored, func(file io.Writer) (encoder, error) { return m.newEncoder(file, w.queue) })
 	if errors.Is(err, errDiffers) && m.Format == "parquet" {
 		err = w.upload(ctx, m, stored, func(file io.Writer) (encoder, error) {
-			return newParquetEncoder(file, m.Compression, w.queue, deltaParquet...), nil
+			return newRelease2ParquetEncoder(file, m.Compression, w.queue), nil
 		})
 	}
 	if errors.Is(err, errDiffers) {
@@ -80,7 +80,7 @@ func (w *window) upload(ctx context.Context, m, stored *manifest, newEncoder fun
 		return err
 	}
 	var sum summary
-	pages := make(chan []db.SinkSegmentRow)
+	pages := make(chan []db.SinkSegmentRowV2)
 	group, readCtx := errgroup.WithContext(ctx)
 	group.Go(func() error { return w.readPages(readCtx, pages) })
 	group.Go(func() error { return w.encodePages(pages, out, &sum) })
@@ -94,11 +94,11 @@ func (w *window) upload(ctx context.Context, m, stored *manifest, newEncoder fun
 	return w.store.put(ctx, w.plan.Key, file.content())
 }
 
-func (w *window) readPages(ctx context.Context, pages chan<- []db.SinkSegmentRow) error {
+func (w *window) readPages(ctx context.Context, pages chan<- []db.SinkSegmentRowV2) error {
 	defer close(pages)
-	args := db.SinkReadParams{Queue: w.queue, Since: w.plan.TStart, Until: w.plan.TEnd}
+	args := db.SinkReadV2Params{Queue: w.queue, Since: w.plan.TStart, Until: w.plan.TEnd}
 	for {
-		page, err := w.queries.SinkRead(ctx, args)
+		page, err := w.queries.SinkReadV2(ctx, args)
 		if err != nil || len(page) == 0 {
 			return databaseError(err)
 		}
@@ -115,7 +115,7 @@ func (w *window) readPages(ctx context.Context, pages chan<- []db.SinkSegmentRow
 	}
 }
 
-func (w *window) encodePages(pages <-chan []db.SinkSegmentRow, out encoder, sum *summary) (err error) {
+func (w *window) encodePages(pages <-chan []db.SinkSegmentRowV2, out encoder, sum *summary) (err error) {
 	var r record
 	for page := range pages {
 		for _, segment := range page {

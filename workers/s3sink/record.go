@@ -21,12 +21,13 @@ type record struct {
 	Key           *string `parquet:"key"`
 	TraceID       *string `parquet:"trace_id"`
 	ProducerSub   *string `parquet:"producer_sub"`
+	Headers       *string `parquet:"headers"` // a JSON object
 }
 
 // size estimates the memory that a record needs.
 func (r *record) size() int {
 	n := 200 + len(r.Payload) + len(r.TransactionID)
-	for _, text := range []*string{r.Key, r.ProducerSub} {
+	for _, text := range []*string{r.Key, r.ProducerSub, r.Headers} {
 		if text != nil {
 			n += len(*text)
 		}
@@ -35,10 +36,11 @@ func (r *record) size() int {
 }
 
 // recordAt returns message i of a segment.
-func recordAt(s *db.SinkSegmentRow, i int) record {
+func recordAt(s *db.SinkSegmentRowV2, i int) record {
 	r := record{
 		Partition: s.Partition, Offset: s.BaseOffset + int64(i), Time: s.CreatedAt.UnixMicro(), Payload: s.Payloads[i],
 		Key: element(s.Keys, i), TraceID: element(s.TraceIds, i), ProducerSub: element(s.ProducerSubs, i),
+		Headers: element(s.Headers, i),
 	}
 	if s.Offsets != nil {
 		r.Offset = s.Offsets[i]
@@ -52,7 +54,7 @@ func recordAt(s *db.SinkSegmentRow, i int) record {
 }
 
 // messageID returns the id of the message k offsets into a segment, as queen._message_id does.
-func messageID(s *db.SinkSegmentRow, k int) uuid.UUID {
+func messageID(s *db.SinkSegmentRowV2, k int) uuid.UUID {
 	if k < len(s.MessageIds) {
 		return s.MessageIds[k]
 	}
@@ -90,7 +92,7 @@ func (e Encoding) newEncoder(w io.Writer, queue string) (encoder, error) {
 	case extensions[e] == "":
 		return nil, fmt.Errorf("unknown format %q with compression %q", e.Format, e.Compression)
 	case e.Format == "parquet":
-		return newParquetEncoder(w, e.Compression, queue, portableParquet...), nil
+		return newParquetEncoder(w, e.Compression, queue), nil
 	}
 	return newJSONLEncoder(w, e.Compression)
 }

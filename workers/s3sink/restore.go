@@ -2,8 +2,11 @@ package s3sink
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -154,7 +157,9 @@ func (r *restore) restoreObject(ctx context.Context, o indexedObject, position i
 	err := r.archive.readObject(ctx, o, func(m *record) error {
 		row++
 		if f := r.options.Filter; row > r.batch.FromPosition && f.hasPartition(m.Partition) && f.overlaps(m.Time, m.Time+1) {
-			r.add(m)
+			if err := r.add(m); err != nil {
+				return err
+			}
 		}
 		if r.bytes < batchBytes && len(r.batch.Partitions) < batchPartitions {
 			return nil
@@ -174,8 +179,13 @@ func (r *restore) startBatch(source string, position int64) {
 	}
 }
 
-func (r *restore) add(m *record) {
+func (r *restore) add(m *record) error {
+	headers, err := restoredHeaders(m.Headers)
+	if err != nil {
+		return fmt.Errorf("%w: headers at offset %d of partition %q: %v", errDamaged, m.Offset, m.Partition, err)
+	}
 	b := &r.batch
+	b.Headers = append(b.Headers, headers)
 	if n := len(b.Partitions); n == 0 || b.Partitions[n-1] != m.Partition {
 		b.Partitions, b.Counts = append(b.Partitions, m.Partition), append(b.Counts, 0)
 	}
@@ -183,6 +193,25 @@ func (r *restore) add(m *record) {
 	b.Payloads, b.TransactionIds = append(b.Payloads, m.Payload), append(b.TransactionIds, m.TransactionID)
 	b.Keys, b.TraceIds, b.ProducerSubs = append(b.Keys, m.Key), append(b.TraceIds, m.TraceID), append(b.ProducerSubs, m.ProducerSub)
 	r.bytes += m.size()
+	return nil
+}
+
+// restoredHeaders removes the header that names the only group to receive a message, because every group receives a
+// restored one.
+func restoredHeaders(archived *string) (*string, error) {
+	const onlyGroup = "regent-only-group"
+	if archived == nil || !strings.Contains(*archived, onlyGroup) {
+		return archived, nil
+	}
+	var headers map[string]string
+	if err := json.Unmarshal([]byte(*archived), &headers); err != nil {
+		return nil, err
+	}
+	if delete(headers, onlyGroup); len(headers) == 0 {
+		return nil, nil
+	}
+	text, err := json.Marshal(headers)
+	return new(string(text)), err
 }
 
 // flush stores the batch, which ends at row. The database's position is further on if another run is ahead.

@@ -1,6 +1,7 @@
 package s3sink
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"os"
@@ -34,6 +35,8 @@ func TestRoundTripKeepsEveryField(t *testing.T) {
 			p_trace_ids => ARRAY[NULL, gen_random_uuid()::text, NULL], p_producer_subs => '{NULL,shop,""}') FROM generate_series(1, 2)`, queue)
 		f.exec(`SELECT queen._push_groups(ARRAY[$1], '{timer}', '{1}', '{1}', '{t}', NULL, NULL, false, queen._sink_tenant(), NULL, NULL, NULL,
 			ARRAY[queen._draw_id_base(now())])`, queue)
+		f.exec(`SELECT queen.push_many_v2($1, '{1,2}', '{h,h}', p_headers => ARRAY[$2::jsonb, NULL])`, queue,
+			`{"a": "", "id": ",\"id\":\n", "payload": "é😀<"}`)
 		f.backdate(0)
 		f.compact(queue)
 		s := f.sink()
@@ -43,7 +46,7 @@ func TestRoundTripKeepsEveryField(t *testing.T) {
 
 		result, err := f.restore(RestoreOptions{Queue: queue, To: queue + "-copy"})
 		require.NoError(t, err)
-		require.EqualValues(t, 14, result.Restored)
+		require.EqualValues(t, 16, result.Restored)
 		require.Equal(t, restorable(f.stored(queue)), restorable(f.stored(queue+"-copy")))
 		require.Empty(t, f.column(`SELECT p.name`+partitionsOf+` JOIN queen.log_segments s ON s.partition_id = p.id AND s.message_ids IS NOT NULL`, queue+"-copy"))
 		f.backdate(0)
@@ -55,14 +58,42 @@ func TestRoundTripKeepsEveryField(t *testing.T) {
 			require.NoError(t, err)
 			require.NoError(t, out.close())
 			require.NoError(t, empty.Close())
-			source := `read_json('queen/queue=%s/*/*/*', columns = {id: 'UUID', ts: 'TIMESTAMP', payload: 'JSON'})`
+			source := `read_json('queen/queue=%s/*/*/*', columns = {id: 'UUID', ts: 'TIMESTAMP', payload: 'JSON', headers: 'JSON'})`
 			if encoding.Format == "parquet" {
 				source = `read_parquet('queen/queue=%s/*/*/*')`
 			}
-			require.JSONEq(t, fmt.Sprintf(`[[%q, 14, 13, %d]]`, queue, past.UnixMicro()), s3test.DuckDB(t, f.Dir,
-				`SELECT queue, count(DISTINCT id), count(payload), min(epoch_us(ts)) FROM `+fmt.Sprintf(source, queue)+` GROUP BY queue`))
+			require.JSONEq(t, fmt.Sprintf(`[[%q, 16, 15, %d, "é😀<"]]`, queue, past.UnixMicro()), s3test.DuckDB(t, f.Dir,
+				`SELECT queue, count(DISTINCT id), count(payload), min(epoch_us(ts)), max(headers ->> 'payload') FROM `+fmt.Sprintf(source, queue)+` GROUP BY queue`))
 		})
 	}
+}
+
+func TestLineWithCompactHeadersKeepsItsPayload(t *testing.T) {
+	var line bytes.Buffer
+	out, err := newJSONLEncoder(&line, "none")
+	require.NoError(t, err)
+	require.NoError(t, out.write(&record{Payload: "1", Headers: new("{\"a\":\"b\",\n\"payload\":\"c\",\"id\":\"d\"}")}))
+	require.NoError(t, out.close())
+	require.Equal(t, 1, strings.Count(line.String(), "\n"))
+	r, err := parseLine(line.Bytes())
+	require.NoError(t, err)
+	require.Equal(t, "1", r.Payload)
+	require.JSONEq(t, `{"a": "b", "payload": "c", "id": "d"}`, *r.Headers)
+}
+
+func TestEveryGroupReceivesARestoredRedrive(t *testing.T) {
+	f := setup(t)
+	f.exec(`SELECT queen.push_v2('q', '1', p_transaction_id => 'first', p_headers => '{"a": "b"}')`)
+	f.exec(`SELECT queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'billing', 'dlq') FROM queen.pop_v2('q', p_group => 'billing') m`)
+	f.exec(`SELECT queen.redrive_dead_letters_step_v1('q', p_only_group => true)`)
+	f.backdate(0)
+	f.drain(f.sink(), "q")
+	require.Contains(t, *f.archived("q")[1].Headers, `"regent-only-group": "billing"`)
+
+	_, err := f.restore(RestoreOptions{Queue: "q", To: "copy"})
+	require.NoError(t, err)
+	require.Equal(t, []string{`{"a": "b"}`, `{"a": "b", "regent-original-transaction-id": "first"}`},
+		f.column(`SELECT headers::text FROM queen.pop_v2('copy', 10, 'shipping')`))
 }
 
 // lossyTarget stores each batch twice, as a retry would, and then fails.

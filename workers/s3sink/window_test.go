@@ -189,10 +189,10 @@ func TestPagesOfAnySizeCoverTheWindow(t *testing.T) {
 	require.Len(t, want, 40)
 	for _, size := range []int{1, 203, 500, 1000, 5000, 1 << 20} {
 		var got []record
-		for next := (db.SinkSegmentRow{}); next.Payloads == nil; {
-			rows, _ := f.db.Pool.Query(t.Context(), `SELECT * FROM queen.log_sink_read_v1('q', $1, $2, $3, $4, $5)`,
+		for next := (db.SinkSegmentRowV2{}); next.Payloads == nil; {
+			rows, _ := f.db.Pool.Query(t.Context(), `SELECT * FROM queen.log_sink_read_v2('q', $1, $2, $3, $4, $5)`,
 				start, end, next.Partition, next.BaseOffset, size)
-			page, err := pgx.CollectRows(rows, pgx.RowToStructByPos[db.SinkSegmentRow])
+			page, err := pgx.CollectRows(rows, pgx.RowToStructByPos[db.SinkSegmentRowV2])
 			require.NoError(t, err)
 			require.LessOrEqual(t, len(page), size/200+2)
 			if len(page) == 0 {
