@@ -129,8 +129,9 @@ func testCurrentExtension(t *testing.T, o *extensionServer) {
 	execSQL(t, b.conn, `CREATE EXTENSION regent`)
 	require.Empty(t, lines(t, b.conn, `SELECT pg_describe_object(d.classid, d.objid, 0)
 		FROM (SELECT 'pg_proc'::regclass AS classid, oid AS objid FROM pg_proc WHERE pronamespace = 'queen'::regnamespace
+			UNION ALL SELECT 'pg_type'::regclass, reltype FROM pg_class WHERE relnamespace = 'queen'::regnamespace AND relkind = 'c'
 			UNION ALL SELECT 'pg_class'::regclass, oid FROM pg_class
-			WHERE relnamespace::regnamespace::text IN ('queen', 'queen_streams') AND relkind NOT IN ('i', 'I')) d
+			WHERE relnamespace::regnamespace::text IN ('queen', 'queen_streams') AND relkind NOT IN ('i', 'I', 'c')) d
 		WHERE NOT EXISTS (SELECT FROM pg_depend e WHERE e.classid = d.classid AND e.objid = d.objid AND e.deptype = 'e')`))
 	require.Equal(t, []string{"schema_functions", "schema_migrations"}, unmarked(t, b))
 	require.Empty(t, strings.TrimSpace(contents(t, b)), "what a script inserts, a restore would insert twice")

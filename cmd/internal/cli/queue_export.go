@@ -51,13 +51,15 @@ func exportQueue(cmd *cobra.Command, c client.Client, name string) (exportedQueu
 	reset, err := planQueue(cmd, c, manifestQueue{req: client.ConfigureRequest{Queue: name, Mode: "replace", Options: q.Options}}, true)
 	if err != nil {
 		return q, err
-	} else if reset.Result == "created" {
-		return q, fmt.Errorf("queue %q does not exist", name)
 	}
 	for _, change := range reset.Changes {
 		q.Options[change.Option] = change.From
 	}
 	q.Schedules, err = exportSchedules(cmd.Context(), c, name)
+	// A schedule creates its queue only when it first fires.
+	if err == nil && reset.Result == "created" && len(q.Schedules) == 0 {
+		err = fmt.Errorf("queue %q does not exist", name)
+	}
 	return q, err
 }
 

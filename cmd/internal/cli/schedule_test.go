@@ -35,6 +35,8 @@ func TestScheduleCommands(t *testing.T) {
 			require.Equal(t, run(0, "show").Out, clitest.Call(t, "", clitest.With(other, "schedule", "show", queue, name)...).Out)
 		}
 		require.Regexp(t, `(?s)"a": "b=c".*"catchUp": "all"`, run(0, "show").Out)
+		require.Contains(t, runner(t, backend)(0, "", "queue", "export", queue).Out, "@yearly", "before the queue exists")
+		require.Contains(t, runner(t, backend)(term.ExitUser, "", "queue", "export", queue+"-none").Err, "does not exist")
 		run(0, "pause")
 		require.Contains(t, run(0, "set", append(definition, "-o", "table")...).Out, "unchanged; it is paused")
 		require.Contains(t, runner(t, backend)(0, "", "schedule", "list", queue, "-o", "table").Out, "Asia/Tokyo  paused")

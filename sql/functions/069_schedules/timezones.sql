@@ -17,7 +17,8 @@ BEGIN
             NULL; -- reported below
         END;
     END IF;
-    PERFORM queen._raise('QN400', format('timezone %s is unknown: use UTC or an IANA name such as Europe/Berlin',
+    PERFORM queen._raise('QN400', format(
+        'timezone %s is unknown or has no area: use UTC or an IANA name such as Europe/Berlin',
         to_json(left(p_timezone, 64))), 'timezone');
 END $$;
 REVOKE ALL ON FUNCTION queen._check_timezone(text) FROM PUBLIC;

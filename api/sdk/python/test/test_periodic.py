@@ -22,7 +22,7 @@ class Periodic(unittest.IsolatedAsyncioTestCase):
         sent = schedules.fire("a/1")
         cycle = regent.stream("reported", "reports").next(wait=60)
         assert cycle
-        self.assertEqual([m.transaction_id for m in cycle.messages], [sent.transaction_id])
+        self.assertEqual([m.info.transaction_id for m in cycle.messages], [sent.transaction_id])
 
         for n in range(100):
             schedules.set(f"b{n}", "@yearly", n)
