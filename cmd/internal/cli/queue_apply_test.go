@@ -63,7 +63,7 @@ func TestManifestErrors(t *testing.T) {
 		"queue: a\noptions:\n\tttl: 1":                         "line 3 is indented with a tab",
 		"queue:\u00a0a\ntask: b":                               "line 1 contains a no-break space",
 		"queue: ~":                                             "m:1: queue: want text, not nothing",
-		"queue: a\nnamspace: x":                                "m:2: namspace: unknown field; expected one of queue, namespace, task, options and mode",
+		"queue: a\nnamspace: x":                                "m:2: namspace: unknown field; expected one of queue, namespace, task, options, schedules and mode",
 		"queue: a\nmode: merge":                                "m:2: mode: a manifest is the whole configuration of its queues: want replace, not \"merge\"",
 		"queue: a\ntask: 1\noptions: {task: b}":                "m:2: task: also set in options",
 		"queue: a\noptions: []":                                "m:2: want the fields of options, not a list",
@@ -77,7 +77,7 @@ func TestManifestErrors(t *testing.T) {
 		"queue: a\noptions:\n  ttl: 99999999999999999999":      "m:3: options.ttl: \"99999999999999999999\" is not a duration",
 		"queue: a\noptions:\n  ttl: 1\n  ttl: 2":               `m:4: mapping key "ttl" already defined at line 3`,
 		"queue: a\n---\nqueue: b\n---\nqueue: a":               `m:5: queue: "a" is already defined at line 1`,
-		"queue: a\noptions: {ttl: x}\nbogus: 1\n---\nqueue: 1": "m:2: options.ttl: \"x\" is not a duration like 30s, 15m or 7d; m:3: bogus: unknown field; expected one of queue, namespace, task, options and mode; m:5: queue: want text, not the number 1",
+		"queue: a\noptions: {ttl: x}\nbogus: 1\n---\nqueue: 1": "m:2: options.ttl: \"x\" is not a duration like 30s, 15m or 7d; m:3: bogus: unknown field; expected one of queue, namespace, task, options, schedules and mode; m:5: queue: want text, not the number 1",
 	} {
 		_, err := readManifest("m", []byte(text))
 		require.Error(t, err, text)
