@@ -164,8 +164,10 @@ func checkReads(t *testing.T, dsn string, partitions int, statistics string) {
 	t.Helper()
 	const rowsPerPartition = 200
 	measure := rowMeter(t, dsn)
+	// The doctor also reads the system catalog, whose size does not depend on the partitions.
+	fixed := map[string]int{"doctor_v1()": rowMeter(t, dbtest.New(t).DSN)("SELECT * FROM queen.doctor_v1()")}
 	for _, read := range administrativeReads {
-		if rows := measure("SELECT * FROM queen." + read); rows > rowsPerPartition*partitions {
+		if rows := measure("SELECT * FROM queen."+read) - fixed[read]; rows > rowsPerPartition*partitions {
 			t.Errorf("%s processed %d rows per partition with %s statistics", read, rows/partitions, statistics)
 		}
 	}

@@ -22,9 +22,9 @@ WITH part AS (
     FROM queen.log_partitions p JOIN queen.partition_head h USING (id) JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
 ), frame AS (
     SELECT p.id, s.created_at, coalesce(f."offset", s.base_offset + f.ord - 1) AS at,
-           octet_length(f.payload) + coalesce(octet_length(f.txn), 0) + coalesce(octet_length(f.key), 0) AS bytes
+           octet_length(f.payload) + coalesce(octet_length(f.txn), 0) + coalesce(octet_length(f.key), 0) + coalesce(octet_length(f.headers), 0) AS bytes
     FROM part p JOIN queen.log_segments s ON s.partition_id = p.id AND s.base_offset >= p.log_start
-    CROSS JOIN unnest(s.payloads, s.transaction_ids, s.keys, s.offsets) WITH ORDINALITY f (payload, txn, key, "offset", ord)
+    CROSS JOIN unnest(s.payloads, s.transaction_ids, s.keys, s.headers, s.offsets) WITH ORDINALITY f (payload, txn, key, headers, "offset", ord)
 ), owed AS (
     SELECT p.*, f.*
     FROM part p CROSS JOIN LATERAL (

@@ -5,7 +5,8 @@
  * Bounds:    a few index lookups per queue.
  */
 CREATE OR REPLACE FUNCTION queen._doctor_spread(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
-LANGUAGE sql VOLATILE AS $$
+LANGUAGE sql VOLATILE
+SET enable_seqscan = off AS $$
     SELECT
         'single partition', 'note', queen._queue_label(q),
         format('%s wait behind one consumer of group %s. The queue has only the default partition, so other consumers '
@@ -15,17 +16,17 @@ LANGUAGE sql VOLATILE AS $$
     FROM queen.queues q
     CROSS JOIN LATERAL (
         SELECT c.consumer_group, h.head_offset - greatest(c.committed, c.batch_end, h.log_start - 1) AS messages
-        FROM queen.partition_head h
-        JOIN queen.log_consumers c ON c.partition_id = h.id
-        WHERE h.queue_id = q.id AND h.name = 'Default'
-          AND NOT queen._is_free(c.worker_id, c.lease_expires_at, c.retry_at, clock_timestamp())
+        -- OFFSET 0 keeps these as key lookups when the statistics are out of date.
+        FROM (SELECT * FROM queen.partition_head x WHERE x.queue_id = q.id AND x.name = 'Default' OFFSET 0) h
+        CROSS JOIN LATERAL (SELECT * FROM queen.log_consumers x WHERE x.partition_id = h.id OFFSET 0) c
+        WHERE NOT queen._is_free(c.worker_id, c.lease_expires_at, c.retry_at, clock_timestamp())
           AND NOT c.lease_conflated AND queen._restriction(q.id, c.consumer_group) IS NULL
         ORDER BY 2 DESC, 1
         LIMIT 1
     ) w
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id) AND q.spread_partitions = 0
-      AND w.messages >= 10
-      AND (SELECT true FROM queen.log_partitions p WHERE p.queue_id = q.id OFFSET 1 LIMIT 1) IS NULL
+      AND CASE WHEN w.messages >= 10 THEN
+          (SELECT true FROM queen.log_partitions p WHERE p.queue_id = q.id OFFSET 1 LIMIT 1) IS NULL END
     LIMIT 100
 $$;
 REVOKE ALL ON FUNCTION queen._doctor_spread(uuid) FROM PUBLIC;
