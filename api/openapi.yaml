@@ -5694,6 +5694,12 @@ components:
             - 8
           format: int64
           type: integer
+        pausedAt:
+          description: When the queue was paused for all groups; null if it is not paused.
+          format: date-time
+          type:
+            - string
+            - "null"
         retainedBytes:
           description: "Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment. As last measured; 0 before that."
           examples:
@@ -17405,6 +17411,7 @@ paths:
                     sizeBytes: null
                     heldBy: null
                     heldMessages: 0
+                    pausedAt: null
               schema:
                 $ref: "#/components/schemas/QueueList"
           description: All queues.

@@ -7,6 +7,7 @@ package db
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/google/uuid"
@@ -228,13 +229,87 @@ func (q *Queries) PopMessages(ctx context.Context, arg PopMessagesParams) ([]Pop
 	return items, nil
 }
 
+const popMessagesV2 = `-- name: PopMessagesV2 :many
+SELECT id, transaction_id, partition, partition_id, "offset", payload, key, created_at, lease_id, lease_expires_at, delivery_attempt, headers FROM queen.pop_v2(
+    p_queue => $1::text,
+    p_batch => $2::integer,
+    p_group => $3::text,
+    p_partition => $4::text,
+    p_lease_seconds => $5::integer,
+    p_auto_ack => $6::boolean,
+    p_max_partitions => $7::integer,
+    p_subscription_mode => $8::text,
+    p_subscription_from => $9::text,
+    p_waited_ms => $10::integer
+)
+`
+
+type PopMessagesV2Params struct {
+	Queue            string
+	Batch            int32
+	ConsumerGroup    *string
+	Partition        *string
+	LeaseSeconds     *int32
+	AutoAck          bool
+	MaxPartitions    int32
+	SubscriptionMode string
+	SubscriptionFrom *string
+	WaitedMs         *int32
+}
+
+// PopMessagesV2 is PopMessages with the headers of each message.
+func (q *Queries) PopMessagesV2(ctx context.Context, arg PopMessagesV2Params) ([]PoppedMessageV2, error) {
+	rows, err := q.db.Query(ctx, popMessagesV2,
+		arg.Queue,
+		arg.Batch,
+		arg.ConsumerGroup,
+		arg.Partition,
+		arg.LeaseSeconds,
+		arg.AutoAck,
+		arg.MaxPartitions,
+		arg.SubscriptionMode,
+		arg.SubscriptionFrom,
+		arg.WaitedMs,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []PoppedMessageV2
+	for rows.Next() {
+		var i PoppedMessageV2
+		if err := rows.Scan(
+			&i.ID,
+			&i.TransactionID,
+			&i.Partition,
+			&i.PartitionID,
+			&i.Offset,
+			&i.Payload,
+			&i.Key,
+			&i.CreatedAt,
+			&i.LeaseID,
+			&i.LeaseExpiresAt,
+			&i.DeliveryAttempt,
+			&i.Headers,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const pushMany = `-- name: PushMany :many
-SELECT item, status, message_id, transaction_id, "offset", partition FROM queen.push_many_v1(
+SELECT item, status, message_id, transaction_id, "offset", partition FROM queen.push_many_v2(
     p_queue => $1::text,
     p_payloads => $2::json[],
     p_partitions => $3::text[],
     p_transaction_ids => $4::text[],
-    p_keys => ($5::queen.opt_text[])::text[]
+    p_keys => ($5::queen.opt_text[])::text[],
+    p_headers => $6::jsonb[]
 )
 `
 
@@ -244,6 +319,7 @@ type PushManyParams struct {
 	Partitions     []string
 	TransactionIds []string
 	Keys           []*string
+	Headers        []json.RawMessage
 }
 
 // PushMany pushes messages to one queue and returns a result for each.
@@ -254,6 +330,7 @@ func (q *Queries) PushMany(ctx context.Context, arg PushManyParams) ([]PushedMes
 		arg.Partitions,
 		arg.TransactionIds,
 		arg.Keys,
+		arg.Headers,
 	)
 	if err != nil {
 		return nil, err
@@ -351,6 +428,64 @@ func (q *Queries) ReadPartition(ctx context.Context, arg ReadPartitionParams) ([
 			&i.LeaseID,
 			&i.LeaseExpiresAt,
 			&i.DeliveryAttempt,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const readPartitionV2 = `-- name: ReadPartitionV2 :many
+SELECT id, transaction_id, partition, partition_id, "offset", payload, key, created_at, lease_id, lease_expires_at, delivery_attempt, headers FROM queen.read_v2(
+    p_queue => $1::text,
+    p_partition => $2::text,
+    p_from_offset => $3::bigint,
+    p_max_rows => $4::integer,
+    p_since => $5::timestamptz
+)
+`
+
+type ReadPartitionV2Params struct {
+	Queue      string
+	Partition  string
+	FromOffset *int64
+	MaxRows    int32
+	Since      *time.Time
+}
+
+// ReadPartitionV2 is ReadPartition with the headers of each message.
+func (q *Queries) ReadPartitionV2(ctx context.Context, arg ReadPartitionV2Params) ([]PoppedMessageV2, error) {
+	rows, err := q.db.Query(ctx, readPartitionV2,
+		arg.Queue,
+		arg.Partition,
+		arg.FromOffset,
+		arg.MaxRows,
+		arg.Since,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []PoppedMessageV2
+	for rows.Next() {
+		var i PoppedMessageV2
+		if err := rows.Scan(
+			&i.ID,
+			&i.TransactionID,
+			&i.Partition,
+			&i.PartitionID,
+			&i.Offset,
+			&i.Payload,
+			&i.Key,
+			&i.CreatedAt,
+			&i.LeaseID,
+			&i.LeaseExpiresAt,
+			&i.DeliveryAttempt,
+			&i.Headers,
 		); err != nil {
 			return nil, err
 		}

@@ -416,6 +416,39 @@ func (q *Queries) ListQueueMetrics(ctx context.Context) ([]QueueMetricsRow, erro
 	return items, nil
 }
 
+const listRestrictions = `-- name: ListRestrictions :many
+SELECT queue, consumer_group, paused, limited, unpaused_lag_seconds, series FROM queen.list_restrictions_v1(p_max_rows => $1::integer)
+`
+
+// ListRestrictions returns the queues and consumer groups that a pause or a limit holds back, up to the given number
+// of each.
+func (q *Queries) ListRestrictions(ctx context.Context, maxRows int32) ([]RestrictionRow, error) {
+	rows, err := q.db.Query(ctx, listRestrictions, maxRows)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []RestrictionRow
+	for rows.Next() {
+		var i RestrictionRow
+		if err := rows.Scan(
+			&i.Queue,
+			&i.ConsumerGroup,
+			&i.Paused,
+			&i.Limited,
+			&i.UnpausedLagSeconds,
+			&i.Series,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const listRetainedBytes = `-- name: ListRetainedBytes :many
 SELECT queue, retained_bytes, segments, series FROM queen.list_retained_bytes_v1(p_max_rows => $1::integer)
 `

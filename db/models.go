@@ -385,6 +385,22 @@ type PoppedMessage struct {
 	DeliveryAttempt int32
 }
 
+// One delivered message with its headers, which are null if it has none.
+type PoppedMessageV2 struct {
+	ID              uuid.UUID
+	TransactionID   string
+	Partition       string
+	PartitionID     uuid.UUID
+	Offset          int64
+	Payload         []byte
+	Key             *string
+	CreatedAt       time.Time
+	LeaseID         string
+	LeaseExpiresAt  *time.Time
+	DeliveryAttempt int32
+	Headers         json.RawMessage
+}
+
 // The result of one step of a purge, and the position from which to continue; null if the purge is complete.
 type PurgeRow struct {
 	Deleted       int32
@@ -523,6 +539,16 @@ type ReplicationRow struct {
 	LagBytes            *int64
 	WaitingCommits      int32
 	CommitsBlocked      bool
+}
+
+// A group that is paused or limited, or a queue (consumer_group is null) with the highest lag of its groups that are not paused. series is the number of rows of that kind before the limit is applied.
+type RestrictionRow struct {
+	Queue              string
+	ConsumerGroup      *string
+	Paused             bool
+	Limited            bool
+	UnpausedLagSeconds int64
+	Series             int64
 }
 
 // The stored size of a queue as last measured. series is the number of non-empty queues before the limit is applied.

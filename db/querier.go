@@ -247,6 +247,9 @@ type Querier interface {
 	ListQueueStatus(ctx context.Context) ([]QueueStatusRow, error)
 	// ListQueues returns all queues with their counts as JSON, newest first.
 	ListQueues(ctx context.Context, tenantID uuid.UUID, cached bool) ([]byte, error)
+	// ListRestrictions returns the queues and consumer groups that a pause or a limit holds back, up to the given number
+	// of each.
+	ListRestrictions(ctx context.Context, maxRows int32) ([]RestrictionRow, error)
 	// ListRetainedBytes returns the largest queues by stored payload size as last measured, up to the given number.
 	ListRetainedBytes(ctx context.Context, maxRows int32) ([]RetainedBytesRow, error)
 	// ListSchedules returns a page of schedules by queue and name, without payloads.
@@ -316,6 +319,8 @@ type Querier interface {
 	PopLanes(ctx context.Context, arg PopLanesParams) ([]PopRow, error)
 	// PopMessages pops messages and returns one row for each.
 	PopMessages(ctx context.Context, arg PopMessagesParams) ([]PoppedMessage, error)
+	// PopMessagesV2 is PopMessages with the headers of each message.
+	PopMessagesV2(ctx context.Context, arg PopMessagesV2Params) ([]PoppedMessageV2, error)
 	// PopV2 is Pop with the headers of each message.
 	PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error)
 	// PurgeDeadLettersStep deletes dead letters older than their queue's deadLetterRetentionSeconds.
@@ -339,6 +344,8 @@ type Querier interface {
 	QueueStats(ctx context.Context, tenantID uuid.UUID) ([]QueenQueueStatsRow, error)
 	// ReadPartition reads messages from a partition without consuming them.
 	ReadPartition(ctx context.Context, arg ReadPartitionParams) ([]PoppedMessage, error)
+	// ReadPartitionV2 is ReadPartition with the headers of each message.
+	ReadPartitionV2(ctx context.Context, arg ReadPartitionV2Params) ([]PoppedMessageV2, error)
 	// ReclaimStep removes the rows of deleted queues.
 	ReclaimStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// RecordTrace records a trace event for a message and returns the trace id.

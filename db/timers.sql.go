@@ -259,14 +259,15 @@ func (q *Queries) ListTimers(ctx context.Context, arg ListTimersParams) ([]Timer
 }
 
 const schedule = `-- name: Schedule :one
-SELECT status, queue, timer_key, transaction_id, message_id, deliver_at FROM queen.schedule_v1(
+SELECT status, queue, timer_key, transaction_id, message_id, deliver_at FROM queen.schedule_v2(
     p_queue => $1::text,
     p_payload => $2::json,
     p_deliver_at => coalesce($3::timestamptz, clock_timestamp())
         + $4::bigint * interval '1 ms',
     p_timer_key => $5::text,
     p_partition => coalesce($6::text, 'Default'),
-    p_transaction_id => $7::text)
+    p_transaction_id => $7::text,
+    p_headers => $8::jsonb)
 `
 
 type ScheduleParams struct {
@@ -277,6 +278,7 @@ type ScheduleParams struct {
 	TimerKey      *string
 	Partition     *string
 	TransactionID *string
+	Headers       json.RawMessage
 }
 
 // Schedule creates or replaces a timer of the session's tenant. It is due DelayMs after DeliverAt, which defaults to
@@ -290,6 +292,7 @@ func (q *Queries) Schedule(ctx context.Context, arg ScheduleParams) (TimerResult
 		arg.TimerKey,
 		arg.Partition,
 		arg.TransactionID,
+		arg.Headers,
 	)
 	var i TimerResultRow
 	err := row.Scan(

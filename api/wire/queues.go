@@ -127,6 +127,7 @@ type QueueSummary struct {
 	SizeBytes     *int64          `json:"sizeBytes" required:"false" nullable:"true" doc:"Size of the retained messages as pushed: payloads, headers, transaction ids and keys. Null until it is counted." example:"410233"`
 	HeldBy        *string         `json:"heldBy" required:"false" nullable:"true" doc:"The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups."`
 	HeldMessages  int64           `json:"heldMessages" required:"false" doc:"Messages pending for that group." example:"0"`
+	PausedAt      *time.Time      `json:"pausedAt" required:"false" nullable:"true" doc:"When the queue was paused for all groups; null if it is not paused."`
 }
 
 // QueueSegments counts what is stored.

@@ -28,6 +28,11 @@ SELECT * FROM queen.list_queue_metrics_v1();
 -- number of each.
 SELECT * FROM queen.list_lag_v1(p_max_rows => @max_rows::integer, p_stored => true);
 
+-- name: ListRestrictions :many
+-- ListRestrictions returns the queues and consumer groups that a pause or a limit holds back, up to the given number
+-- of each.
+SELECT * FROM queen.list_restrictions_v1(p_max_rows => @max_rows::integer);
+
 -- name: ListRetainedBytes :many
 -- ListRetainedBytes returns the largest queues by stored payload size as last measured, up to the given number.
 SELECT * FROM queen.list_retained_bytes_v1(p_max_rows => @max_rows::integer);

@@ -1,14 +1,15 @@
 -- name: Schedule :one
 -- Schedule creates or replaces a timer of the session's tenant. It is due DelayMs after DeliverAt, which defaults to
 -- the database's time.
-SELECT * FROM queen.schedule_v1(
+SELECT * FROM queen.schedule_v2(
     p_queue => @queue::text,
     p_payload => @payload::json,
     p_deliver_at => coalesce(sqlc.narg('deliver_at')::timestamptz, clock_timestamp())
         + sqlc.arg('delay_ms')::bigint * interval '1 ms',
     p_timer_key => sqlc.narg('timer_key')::text,
     p_partition => coalesce(sqlc.narg('partition')::text, 'Default'),
-    p_transaction_id => sqlc.narg('transaction_id')::text);
+    p_transaction_id => sqlc.narg('transaction_id')::text,
+    p_headers => sqlc.narg('headers')::jsonb);
 
 -- name: CancelTimer :one
 -- CancelTimer deletes a timer of the session's tenant.

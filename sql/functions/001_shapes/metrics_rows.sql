@@ -56,6 +56,19 @@ COMMENT ON VIEW queen.lag_row IS
 'The lag of a queue as of the last statistics refresh (consumer_group is null), or the current lag of a group '
 '(lag_seconds and dead_letters are 0). series is the number of rows of that kind before the limit is applied.';
 
+CREATE OR REPLACE VIEW queen.restriction_row AS
+SELECT
+    ''::text AS queue,
+    NULL::text AS consumer_group,
+    false AS paused,
+    false AS limited,
+    0::bigint AS unpaused_lag_seconds,
+    0::bigint AS series
+WHERE false;
+COMMENT ON VIEW queen.restriction_row IS
+'A group that is paused or limited, or a queue (consumer_group is null) with the highest lag of its groups that are '
+'not paused. series is the number of rows of that kind before the limit is applied.';
+
 CREATE OR REPLACE VIEW queen.retained_bytes_row AS
 SELECT
     ''::text AS queue,

@@ -30,11 +30,13 @@ SET jit = off AS $$
                 'processing', s.processing),
             'statsAge', queen._stats_age(c.last_computed_at),
             'sizeBytes', c.size_bytes,
+            'pausedAt', queen._utc_ms(p.paused_at),
             'heldBy', h.consumer_group,
             'heldMessages', coalesce(h.messages, 0))
         ORDER BY s.created_at DESC, s.name), '[]'))
     FROM queen.log_queue_stats_all_v1(p_tenant_id, p_cached) s
     LEFT JOIN queen.stats c ON c.stat_type = 'queue' AND c.queue_id = s.id
+    LEFT JOIN queen.queues p ON p.id = s.id AND p.paused_at IS NOT NULL
     LEFT JOIN queen._held_by(ARRAY(
         SELECT q FROM queen.queues q WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL),
         false) h ON h.queue_id = s.id

@@ -4125,6 +4125,9 @@ type QueueSummary struct {
 	// Partitions Example: 8
 	Partitions int64 `json:"partitions"`
 
+	// PausedAt When the queue was paused for all groups; null if it is not paused.
+	PausedAt *time.Time `json:"pausedAt,omitempty"`
+
 	// RetainedBytes Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment. As last measured; 0 before that.
 	//
 	// Example: 194883

@@ -3157,6 +3157,10 @@ export type QueueSummary = {
     namespace: string;
     partitions: number;
     /**
+     * When the queue was paused for all groups; null if it is not paused.
+     */
+    pausedAt?: string | null;
+    /**
      * Stored size: the space that the payloads take in PostgreSQL, after compression and with a header per segment. As last measured; 0 before that.
      */
     retainedBytes: number;

@@ -39,6 +39,8 @@ class QueueSummary:
         held_messages (int | Unset): Messages pending for that group.
         size_bytes (int | None | Unset): Size of the retained messages as pushed: payloads, headers, transaction ids and
             keys. Null until it is counted.
+        paused_at (datetime.datetime | None | Unset): When the queue was paused for all groups; null if it is not
+            paused.
     """
 
     created_at: datetime.datetime
@@ -54,6 +56,7 @@ class QueueSummary:
     held_by: None | str | Unset = UNSET
     held_messages: int | Unset = UNSET
     size_bytes: int | None | Unset = UNSET
+    paused_at: datetime.datetime | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -91,6 +94,14 @@ class QueueSummary:
         else:
             size_bytes = self.size_bytes
 
+        paused_at: None | str | Unset
+        if isinstance(self.paused_at, Unset):
+            paused_at = UNSET
+        elif isinstance(self.paused_at, datetime.datetime):
+            paused_at = self.paused_at.isoformat()
+        else:
+            paused_at = self.paused_at
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -114,6 +125,8 @@ class QueueSummary:
             field_dict["heldMessages"] = held_messages
         if size_bytes is not UNSET:
             field_dict["sizeBytes"] = size_bytes
+        if paused_at is not UNSET:
+            field_dict["pausedAt"] = paused_at
 
         return field_dict
 
@@ -163,6 +176,23 @@ class QueueSummary:
 
         size_bytes = _parse_size_bytes(d.pop("sizeBytes", UNSET))
 
+        def _parse_paused_at(data: object) -> datetime.datetime | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                paused_at_type_0 = datetime.datetime.fromisoformat(data)
+
+                return paused_at_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(datetime.datetime | None | Unset, data)
+
+        paused_at = _parse_paused_at(d.pop("pausedAt", UNSET))
+
         queue_summary = cls(
             created_at=created_at,
             id=id,
@@ -177,6 +207,7 @@ class QueueSummary:
             held_by=held_by,
             held_messages=held_messages,
             size_bytes=size_bytes,
+            paused_at=paused_at,
         )
 
         queue_summary.additional_properties = d
