@@ -46,19 +46,26 @@ groups:
           summary: Push maintenance has been on for half an hour.
           action: Turn it off with POST /api/v1/system/maintenance when the work is done.
       - alert: RegentConsumerLag
-        expr: max by (queue) (queen_queue_lag_seconds) > 900
+        expr: max by (queue) (queen_queue_lag_seconds) > 900 unless on (queue) max by (queue) (queen_queue_unpaused_lag_seconds) <= 900
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: The oldest message that a group of {{ $labels.queue }} has not completed is older than 15 minutes.
-          action: GET /api/v1/consumer-groups/lagging names the groups and partitions. Check that their consumers are running and succeeding.
+          action: GET /api/v1/consumer-groups/lagging names the groups and partitions. Check that their consumers are running and succeeding, and that no limit is too low.
       - alert: RegentNobodyConsumes
-        expr: max by (queue, group) (queen_group_lag_messages) > 0 and on (queue) max by (queue) (queen_queue_pop_messages_per_minute) == 0 and on (queue) max by (queue) (queen_queue_push_messages_per_minute) > 0
+        expr: (max by (queue, group) (queen_group_lag_messages) > 0 unless on (queue, group) (queen_group_paused or queen_group_limited)) and on (queue) max by (queue) (queen_queue_pop_messages_per_minute) == 0 and on (queue) max by (queue) (queen_queue_push_messages_per_minute) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: Messages arrive in {{ $labels.queue }}, group {{ $labels.group }} has pending messages, and none are delivered.
           action: Start its consumer, or delete the group if it is not needed any more; a group that never reads can hold retention back.
+      - alert: RegentLongPause
+        expr: max by (queue, group) (queen_group_paused) == 1
+        for: 12h
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} of {{ $labels.queue }} has been paused for twelve hours.
+          action: Run regent group resume or regent queue resume when the work is done; a paused group can hold retention back.
       - alert: RegentDeadLetters
         expr: max by (queue) (queen_dlq_depth_by_queue) > 0
         for: 5m

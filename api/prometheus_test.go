@@ -84,6 +84,7 @@ func TestSeriesOfPrometheus(t *testing.T) {
 	ts.sql(`INSERT INTO queen.maintenance_leases (task, period_ms, next_due_at, runs, last_duration_ms, enabled) VALUES ('late', 1000, now() - interval '1 hour', 7, 1500, true), ('paused', 1000, now() - interval '1 hour', 0, NULL, false)
 		ON CONFLICT DO NOTHING`)
 	ts.sql(`UPDATE queen.stats SET retained_bytes = 4096 WHERE stat_type = 'queue' AND queue_id = (SELECT id FROM queen.queues WHERE name LIKE 'a%')`)
+	ts.restrictGroups()
 	families := ts.scraped()
 	ts.pushOne("q", "p", `1`)
 	<-waiting

@@ -7,16 +7,20 @@ import (
 	"regent.local/regent/db"
 )
 
-// lagSnapshot holds the queues and groups with the most lag and the most retained bytes.
+// lagSnapshot holds the queues and groups with the most lag and the most retained bytes, and those that are held back.
 type lagSnapshot struct {
-	lags  []db.LagRow
-	bytes []db.RetainedBytesRow
+	lags         []db.LagRow
+	bytes        []db.RetainedBytesRow
+	restrictions []db.RestrictionRow
 }
 
 func (x *Exporter) readLag(ctx context.Context) (lag lagSnapshot, err error) {
 	limit := int32(min(x.cfg.MaxLagSeries, math.MaxInt32))
 	err = x.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		if lag.bytes, err = q.ListRetainedBytes(ctx, limit); err != nil {
+			return err
+		}
+		if lag.restrictions, err = q.ListRestrictions(ctx, limit); err != nil {
 			return err
 		}
 		lag.lags, err = q.ListLag(ctx, limit)
@@ -49,6 +53,7 @@ func writeLag(e *exposition, lag lagSnapshot) {
 		func(r *db.RetainedBytesRow) (string, float64, bool) {
 			return label("queue", r.Queue), float64(r.RetainedBytes), true
 		})
+	omitted := writeRestrictions(e, lag.restrictions)
 	var total int64
 	if len(lag.bytes) > 0 {
 		total = lag.bytes[0].Series
@@ -57,6 +62,7 @@ func writeLag(e *exposition, lag lagSnapshot) {
 	e.sample("queen_lag_series_hidden", label("of", "queue"), hidden(queues))
 	e.sample("queen_lag_series_hidden", label("of", "group"), hidden(groups))
 	e.sample("queen_lag_series_hidden", label("of", "retained_bytes"), float64(total-int64(len(lag.bytes))))
+	e.sample("queen_lag_series_hidden", label("of", "restriction"), float64(omitted))
 }
 
 // hidden returns the number of rows that the limit left out.
