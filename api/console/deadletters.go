@@ -129,12 +129,12 @@ func deadLetterPage(r *request) (ui.Heading, []panel) {
 
 func deadLetterDetails(_ *request, letter wire.DeadLetter) (ui.Node, error) {
 	original := func(offset int64) ui.Node { return ui.Link(messageURL(letter.PartitionID, offset), offsetText(offset)) }
-	return ui.Facts(
+	return ui.Join(ui.Facts(
 		ui.Labeled("Transaction id", ui.Code(letter.TransactionID)), ui.Labeled("Dead letter id", ui.Code(letter.ID)),
 		ui.Labeled("Queue", queueLink(letter.Queue)), ui.Labeled("Group", groupLink(letter.Queue, letter.ConsumerGroup)),
 		ui.Labeled("Partition", partitionLink(letter.Queue, letter.Partition)), ui.Labeled("Failed", ui.Time(letter.FailedAt)),
 		ui.Labeled("Offset", ui.Optional(letter.Offset, original)), ui.Labeled("Retries", ui.Count(letter.RetryCount)),
-	), nil
+	), headerTable(letter.Headers)), nil
 }
 
 func deadLetterError(_ *request, letter wire.DeadLetter) (ui.Node, error) {

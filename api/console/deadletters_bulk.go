@@ -22,7 +22,7 @@ const (
 )
 
 func redriveDialog(r *request) (ui.Dialog, error) {
-	return bulkDialog(r, "Redrive", "dlq redrive", ui.Notice(ui.Warning, redeliveryWarning))
+	return bulkDialog(r, "Redrive", "dlq redrive", recipientsField(), "--only-group")
 }
 
 func purgeDialog(r *request) (ui.Dialog, error) {
@@ -34,7 +34,7 @@ func purgeDialog(r *request) (ui.Dialog, error) {
 func confirmPurge(r *request) string { return ui.DisplayName(cmp.Or(r.queue(), "all queues")) }
 
 // bulkDialog counts the matches and fixes the end of the time range, so later failures are left alone.
-func bulkDialog(r *request, verb, cliVerb string, warning ui.Node) (ui.Dialog, error) {
+func bulkDialog(r *request, verb, cliVerb string, extra ui.Node, flags ...string) (ui.Dialog, error) {
 	query, summary, err := summarizeDeadLetters(r)
 	if err != nil || summary.Total == 0 {
 		return ui.Dialog{Title: verb, Body: ui.Paragraph("No dead letter matches this filter any more.")}, err
@@ -43,7 +43,6 @@ func bulkDialog(r *request, verb, cliVerb string, warning ui.Node) (ui.Dialog, e
 		query.Set("to", summary.At)
 	}
 	facts := []ui.Fact{ui.Labeled("Queue", ui.Name(cmp.Or(r.queue(), "All queues")))}
-	var flags []string
 	if !query.Has("queue") {
 		flags = append(flags, "--all")
 	}
@@ -59,7 +58,7 @@ func bulkDialog(r *request, verb, cliVerb string, warning ui.Node) (ui.Dialog, e
 	return ui.Dialog{
 		Title: verb + " " + ui.Plural(summary.Total, "dead letter"), Submit: verb, URL: withQuery(r.name, query),
 		Command: command(cliVerb, query["queue"], append(flags, "--yes")...),
-		Body: ui.Join(ui.Facts(facts...), warning, ui.Hidden("total", fmt.Sprint(summary.Total)),
+		Body: ui.Join(ui.Facts(facts...), extra, ui.Hidden("total", fmt.Sprint(summary.Total)),
 			ui.Field{Name: "rate", Label: "Rate limit", Value: "1000", Required: true, Hint: "Dead letters per second; 0 for no limit."}),
 	}, nil
 }
@@ -78,6 +77,7 @@ type resultCount struct {
 
 func redriveStep(r *request) (outcome, error) {
 	return bulkStep(r, "Redrive", func(body wire.DeadLetterBatchRequest) (stepResult, error) {
+		body.OnlyGroup = onlyGroup(r)
 		step, err := post[wire.RedriveResponse](r, "dlq/redrive", body)
 		result := stepResult{next: step.Next, counts: []resultCount{
 			{"Moved", step.Moved}, {"Duplicate", step.Duplicate}, {"Failed", step.Failed}, {"Busy", step.Busy}, {"Gone", step.Gone},

@@ -11,10 +11,18 @@ import (
 )
 
 const (
-	redeliveryWarning = "Each message is appended to its partition again, so every group receives it, including groups that already processed it."
-	deletionWarning   = "Deleted dead letters cannot be replayed or restored."
-	maxSelected       = 100
+	deletionWarning = "Deleted dead letters cannot be replayed or restored."
+	maxSelected     = 100
 )
+
+// recipientsField asks which groups receive replayed dead letters.
+func recipientsField() ui.Node {
+	return ui.Field{Name: "recipients", Label: "Deliver to", Choices: []ui.Choice{{Label: "Only the group that failed"}, {Value: "all", Label: "Every group"}},
+		Hint: "Each message is appended to its partition again. With every group, those that already processed it do so a second time; " +
+			"the command for that omits --only-group."}
+}
+
+func onlyGroup(r *request) bool { return r.PostForm.Get("recipients") != "all" }
 
 // selection returns the ids of the selected dead letters, oldest first. The list shows the newest first.
 func selection(r *request) ([]string, error) {
@@ -30,17 +38,17 @@ func replayDialog(r *request) (ui.Dialog, error) {
 	ids, err := selection(r)
 	var commands []string
 	for _, id := range ids {
-		commands = append(commands, command("dlq replay", []string{id}))
+		commands = append(commands, command("dlq replay", []string{id}, "--only-group"))
 	}
 	return ui.Dialog{
 		Title: "Replay " + ui.Plural(len(ids), "dead letter"), Submit: "Replay",
-		Body: ui.Notice(ui.Warning, redeliveryWarning), Command: strings.Join(commands, "\n"),
+		Body: recipientsField(), Command: strings.Join(commands, "\n"),
 	}, err
 }
 
 func replaySelected(r *request) (outcome, error) {
 	return applyToSelection(r, "Replayed", func(id string) error {
-		result, err := post[wire.ReplayResponse](r, apiPath("dlq/%s/replay", id), wire.ReplayRequest{})
+		result, err := post[wire.ReplayResponse](r, apiPath("dlq/%s/replay", id), wire.ReplayRequest{OnlyGroup: onlyGroup(r)})
 		if result.Result == "duplicate" {
 			return wire.NewError(http.StatusConflict, "", "the partition already has this message")
 		}

@@ -197,12 +197,12 @@ func (s site) consume(queue, group, status, reason string) string {
 // populate creates one of everything, with name as every name, error and payload.
 func (s site) populate(name string) {
 	for _, id := range []string{"first", "second"} {
-		s.push(object{"queue": name, "partition": name, "transactionId": id + name, "key": name, "payload": name})
+		s.push(object{"queue": name, "partition": name, "transactionId": id + name, "key": name, "payload": name, "headers": object{name: name}})
 	}
 	partition := s.consume(name, name, "dlq", name)
 	s.call("traces", object{"transactionId": "first" + name, "partitionId": partition, "eventType": name, "data": name})
 	s.call("kv", []object{{"op": "put", "ns": "settings", "key": name, "value": name, "forever": true}})
-	s.call("timers", object{"operations": []object{{"op": "schedule", "queue": name, "timerKey": name, "delayMs": 3_600_000, "payload": []byte(strconv.Quote(name))}}})
+	s.call("timers", object{"operations": []object{{"op": "schedule", "queue": name, "timerKey": name, "delayMs": 3_600_000, "headers": object{name: name}, "payload": []byte(strconv.Quote(name))}}})
 	_, err := s.db.Pool.Exec(s.t.Context(), `SELECT queen.set_schedule_v1($1, 'yearly' || $1, '@yearly', to_json($1::text), 'UTC', $1, jsonb_build_object($1, $1))`, name)
 	require.NoError(s.t, err)
 	s.call("stats/refresh", object{})

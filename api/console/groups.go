@@ -14,9 +14,14 @@ import (
 // groupState returns the tone and the label of a group's state. SQL defines the states.
 func groupState(g wire.GroupStats) (ui.Tone, string) {
 	state, tone := cmp.Or(orZero(g.GroupState), "not_counted"), ui.Warning
+	if c := orZero(g.Controls); c.Paused || c.QueuePaused { // known before the first count
+		state = "paused"
+	}
 	switch state {
 	case "not_counted", "up_to_date", "behind":
 		tone = ui.Neutral
+	case "limited":
+		tone = ui.Accent
 	case "stuck":
 		tone = ui.Danger
 	}
@@ -60,20 +65,20 @@ func groupStats(r *request) (wire.GroupStats, error) {
 }
 
 func groupPage(r *request) (ui.Heading, []panel) {
-	scope := r.scope("queue", "group")
+	show, scope := shared(r, groupStats), r.scope("queue", "group")
 	heading := ui.Heading{
 		Title:   groupName(r.group()),
 		Parents: []ui.NavLink{{Label: "Groups", URL: "groups"}, {Label: ui.DisplayName(r.queue()), URL: link("queue", "queue", r.queue())}},
 		Buttons: []ui.Node{r.button(ui.Danger, "Delete group", "delete-group", scope), r.button(ui.Neutral, "Seek all partitions", "seek", scope)},
 	}
 	return heading, []panel{
-		{id: "counts", load: loadGroupCounts, live: true},
+		{id: "counts", load: show(groupCounts), live: true},
+		{id: "controls", title: "Pause and limits", load: show(groupControls), live: true},
 		{id: "partitions", title: "Partitions", controls: r.quickFilter("prefix", "Partition prefix"), load: loadGroupPartitions, deferred: true},
 	}
 }
 
-func loadGroupCounts(r *request) (ui.Node, error) {
-	g, err := groupStats(r)
+func groupCounts(_ *request, g wire.GroupStats) (ui.Node, error) {
 	return ui.Join(ui.Figures(
 		ui.Labeled("State", ui.Badge(groupState(g))),
 		ui.Labeled("Pending", counted(g.CountedAt, ui.Count(g.Pending))),
@@ -82,7 +87,7 @@ func loadGroupCounts(r *request) (ui.Node, error) {
 		ui.Labeled("Partitions behind", counted(g.CountedAt, ui.Count(g.LaggingPartitions))),
 		ui.Labeled("Partitions stuck", counted(g.CountedAt, ui.Count(g.StuckPartitions))),
 		ui.Labeled("Active leases", counted(g.CountedAt, ui.Count(g.Leases))),
-	), ui.Footer(countedAt(g.CountedAt))), err
+	), ui.Footer(countedAt(g.CountedAt))), nil
 }
 
 func confirmGroup(r *request) string { return groupName(r.group()) }

@@ -28,12 +28,12 @@ func messagePage(r *request) (ui.Heading, []panel) {
 
 func messageDetails(_ *request, state wire.MessageState) (ui.Node, error) {
 	m := state.Message
-	return ui.Facts(
+	return ui.Join(ui.Facts(
 		ui.Labeled("Transaction id", ui.Code(m.TransactionID)), ui.Labeled("Message id", ui.Code(m.ID)),
 		ui.Labeled("Queue", queueLink(m.Queue)), ui.Labeled("Stored", ui.Time(m.CreatedAt)),
 		ui.Labeled("Partition", partitionLink(m.Queue, m.Partition)), ui.Labeled("Key", ui.Optional(m.Key, ui.Code)),
 		ui.Labeled("Offset", offsetText(m.Offset)), ui.Labeled("Producer", ui.Optional(m.ProducerSub, ui.Name)),
-	), nil
+	), headerTable(m.Headers)), nil
 }
 
 func messageGroups(r *request, state wire.MessageState) (ui.Node, error) {
@@ -41,8 +41,9 @@ func messageGroups(r *request, state wire.MessageState) (ui.Node, error) {
 	table := ui.NewTable("Consumer groups", ui.Col("Group"), ui.Col("State"), ui.Col("Detail"), ui.Num("Next offset"), ui.Actions())
 	for _, g := range state.Groups {
 		badge, detail := deliveryState(m, g)
-		skip := skipButton(r, params("queue", m.Queue, "group", g.ConsumerGroup, "partition", m.Partition), m.Offset)
-		table.Add(g.ConsumerGroup, groupLink(m.Queue, g.ConsumerGroup), badge, detail, offsetText(g.NextOffset), ui.If(g.NextOffset == m.Offset, skip))
+		scope := params("queue", m.Queue, "group", g.ConsumerGroup, "partition", m.Partition)
+		buttons := ui.Inline(deadLetterButton(r, scope, m.Offset), skipButton(r, scope, m.Offset))
+		table.Add(g.ConsumerGroup, groupLink(m.Queue, g.ConsumerGroup), badge, detail, offsetText(g.NextOffset), ui.If(g.NextOffset == m.Offset, buttons))
 	}
 	return table.Or(ui.Paragraph("No group reads this partition.")), nil
 }

@@ -52,10 +52,14 @@ func loadGroupPartitions(r *request) (ui.Node, error) {
 		if p.Pending > 0 {
 			next = ui.Link(messageURL(p.ID, p.NextOffset), ui.Text(fmt.Sprint("Offset ", p.NextOffset)))
 		}
-		scope := with(r.scope("queue", "group"), "partition", p.Name)
+		scope, blocking := with(r.scope("queue", "group"), "partition", p.Name), p.NextOffset
+		if p.LastError != nil {
+			blocking = p.LastError.Offset // differs for a conflating group, which receives only the newest message
+			next = ui.Described(ui.Link(messageURL(p.ID, blocking), ui.Text(fmt.Sprint("Offset ", blocking))), "Last error: "+wire.Clip(p.LastError.Error, excerptBytes))
+		}
 		table.Add(p.ID, partitionLink(r.queue(), p.Name), partitionState(p), ui.Count(p.Pending), ui.Seconds(p.LagSeconds), next,
 			ui.Count(p.Deliveries), ui.Count(p.Failures),
-			ui.Inline(ui.If(p.Pending > 0, skipButton(r, scope, p.NextOffset)), r.button(ui.Neutral, "Seek", "seek", scope)))
+			ui.Inline(ui.If(p.Pending > 0, ui.Join(deadLetterButton(r, scope, blocking), skipButton(r, scope, p.NextOffset))), r.button(ui.Neutral, "Seek", "seek", scope)))
 	}
 	return ui.Join(table.Or(r.emptyList(ui.Empty("The group is up to date", ""), "prefix")), footer), err
 }

@@ -52,7 +52,7 @@ func worst(problems []ui.Problem, more, url string) []ui.Problem {
 func groupProblems(r *request) (problems []ui.Problem, err error) {
 	list, err := get[wire.GroupStatsPage](r, "stats/groups", params("sort", "state", "limit", strconv.Itoa(problemsPerKind+1)))
 	for _, g := range list.Groups {
-		if tone, state := groupState(g); tone != ui.Neutral {
+		if tone, state := groupState(g); tone == ui.Warning || tone == ui.Danger {
 			problems = append(problems, ui.Problem{
 				Tone: tone, Kind: state, URL: link("group", "queue", g.Queue, "group", g.ConsumerGroup),
 				Title: groupName(g.ConsumerGroup) + " on " + ui.DisplayName(g.Queue),

@@ -15,15 +15,16 @@ import (
 func pushDialog(r *request) (ui.Dialog, error) {
 	return ui.Dialog{Title: "Push a message to " + ui.DisplayName(r.queue()), Submit: "Push", Body: ui.Join(
 		ui.Field{Name: "payload", Label: "Payload", Hint: "Any JSON value.", Multiline: true, Required: true},
-		pushFields(r.query.Get("partition"), ""),
+		pushFields(r.query.Get("partition"), "", nil),
 	)}, nil
 }
 
 // pushFields proposes a transaction id, so that submitting a form twice stores one message.
-func pushFields(partition, key string) ui.Node {
+func pushFields(partition, key string, headers wire.Headers) ui.Node {
 	return ui.Join(
 		ui.Field{Name: "partition", Label: "Partition", Value: partition, Placeholder: "Default"},
 		ui.Field{Name: "key", Label: "Key", Value: key, Hint: "Optional. A compacted queue keeps the newest message of each key."},
+		headersField(headers),
 		ui.Field{Name: "transactionId", Label: "Transaction id", Value: uuid.NewString(), Hint: "A repeated id is stored once."})
 }
 
@@ -41,7 +42,7 @@ func pushCopyDialog(r *request) (ui.Dialog, error) {
 		ui.Paragraph("Every group of the queue receives a new message with the same payload."),
 		ui.If(state.Message.IsEncrypted, ui.Notice(ui.Warning, "The copy is encrypted only if its queue has encryption enabled.")),
 		ui.Field{Name: "queue", Label: "Queue", Value: state.Message.Queue, Required: true},
-		pushFields(state.Message.Partition, orZero(state.Message.Key)),
+		pushFields(state.Message.Partition, orZero(state.Message.Key), state.Message.Headers),
 	)}, err
 }
 
@@ -59,13 +60,17 @@ func pushCopy(r *request) (outcome, error) {
 
 // pushPayload inserts the payload into the request as it is, because an encoder would reformat it.
 func pushPayload(r *request, queue string, payload json.RawMessage) (outcome, error) {
-	item := map[string]string{"queue": queue}
+	headers, err := readHeadersField(r)
+	if err != nil {
+		return outcome{}, err
+	}
+	item := map[string]any{"queue": queue, "headers": headers}
 	for _, name := range []string{"partition", "key", "transactionId"} {
 		if value := r.PostForm.Get(name); value != "" {
 			item[name] = value
 		}
 	}
-	fields, _ := json.Marshal(item) // strings always encode
+	fields, _ := json.Marshal(item) // strings and valid JSON always encode
 	results, err := call[[1]wire.PushResult](r, http.MethodPost, "push", fmt.Appendf(nil, `{"items":[{"payload":%s,%s]}`, payload, fields[1:]))
 	if err != nil {
 		return outcome{}, err

@@ -38,7 +38,8 @@ func queueTable(queues []wire.QueueStats, by func(key string, column ui.Column) 
 		ui.Num("Messages"), by("size", ui.Num("Size")), ui.Col("Held by"))
 	for _, q := range queues {
 		table.Add(q.Name,
-			ui.Inline(queueLink(q.Name), ui.If(strings.Contains(q.CleanupPolicy, "compact"), ui.Badge(ui.Neutral, "Compacted"))),
+			ui.Inline(queueLink(q.Name), ui.If(q.PausedAt != nil, ui.Badge(ui.Warning, "Paused")),
+				ui.If(strings.Contains(q.CleanupPolicy, "compact"), ui.Badge(ui.Neutral, "Compacted"))),
 			counted(q.CountedAt, ui.Count(q.Pending)),
 			counted(q.CountedAt, ui.Seconds(q.LagSeconds)),
 			ui.Optional(q.SlowestGroup, func(group string) ui.Node { return groupLink(q.Name, group) }),
@@ -126,7 +127,8 @@ func loadQueueCounts(r *request) (ui.Node, error) {
 		return nil, err
 	}
 	recent, err := get[wire.StatsHistory](r, "stats/history", params("queue", q.Name, "seconds", "60"))
-	return ui.Join(ui.Figures(
+	paused := ui.Notice(ui.Warning, "The queue has been paused since "+ui.UTC(orZero(q.PausedAt))+". No group receives messages.")
+	return ui.Join(ui.If(q.PausedAt != nil, paused), ui.Figures(
 		ui.Labeled("Pending", counted(q.CountedAt, ui.Count(q.Pending))),
 		ui.Labeled("Lag", counted(q.CountedAt, ui.Seconds(q.LagSeconds))),
 		ui.Labeled("Time to drain", ui.Text(timeToDrain(recent.Points))),
@@ -134,5 +136,6 @@ func loadQueueCounts(r *request) (ui.Node, error) {
 		ui.Labeled("Messages", counted(q.CountedAt, ui.Count(q.Messages))),
 		ui.Labeled("Size", queueSize(q)),
 		ui.Labeled("Held by", heldBy(q)),
-	), ui.Footer(countedAt(q.CountedAt)+" Time to drain follows the trend of the last minute.")), err
+	), ui.Footer(countedAt(q.CountedAt)+" Time to drain follows the trend of the last minute.",
+		pauseButton(r, "queue", r.scope("queue"), q.PausedAt != nil))), err
 }

@@ -30,7 +30,9 @@ func loadSchedules(r *request) (ui.Node, error) {
 	return ui.Join(table.Or(r.emptyList(empty)), r.pager("", page.Next)), err
 }
 
-func scheduleLink(s wire.PeriodicSchedule) string { return link("schedule", "queue", s.Queue, "name", s.Name) }
+func scheduleLink(s wire.PeriodicSchedule) string {
+	return link("schedule", "queue", s.Queue, "name", s.Name)
+}
 
 func scheduleState(s wire.PeriodicSchedule) ui.Node {
 	switch {

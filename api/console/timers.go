@@ -59,6 +59,7 @@ type pendingTimer struct {
 	wire.Timer
 	Found   bool
 	Payload []byte
+	Headers wire.Headers
 }
 
 const timerGone = "The timer has fired or was canceled."
@@ -84,11 +85,11 @@ func timerPage(r *request) (ui.Heading, []panel) {
 }
 
 func timerDetails(_ *request, t pendingTimer) (ui.Node, error) {
-	return ui.Facts(
+	return ui.Join(ui.Facts(
 		ui.Labeled("Due", timeText(t.DeliverAt)), ui.Labeled("State", timerState(t.Timer)),
 		ui.Labeled("Scheduled", timeText(t.UpdatedAt)), ui.Labeled("Producer", ui.Optional(t.ProducerSub, ui.Name)),
 		ui.Labeled("Partition", ui.Name(t.Partition)), ui.Labeled("Transaction id", ui.Code(t.Txn)),
-	), nil
+	), headerTable(t.Headers)), nil
 }
 
 func timerPayload(r *request, t pendingTimer) (ui.Node, error) {

@@ -37,7 +37,7 @@ const pages: { name: string; url: string; follow?: string; dialogs?: string[] }[
   { name: 'options', url: 'options?queue=orders' },
   { name: 'retention', url: 'retention?queue=events' },
   { name: 'groups', url: 'groups' },
-  { name: 'group', url: 'group?queue=orders&group=billing', dialogs: ['Seek', 'Skip', 'Delete group'] },
+  { name: 'group', url: 'group?queue=orders&group=billing', dialogs: ['Seek', 'Skip', 'Dead-letter', 'Set limits', 'Delete group'] },
   { name: 'messages', url: 'messages?queue=payments' },
   { name: 'message', url: 'search?q=order-7', follow: 'order-7', dialogs: ['Push a copy'] },
   { name: 'dead-letters', url: 'dead-letters', dialogs: ['Redrive', 'Purge'] },

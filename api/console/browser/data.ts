@@ -9,7 +9,8 @@ export function items(count: number, item: (i: number) => Item): Item[] {
 export async function stuckGroup(server: Server): Promise<void> {
   await server.api('configure', { queue: 'orders', options: { retryLimit: 100 } });
   await server.push('orders', items(200, (i) => ({
-    partition: `customer-${i % 10}`, transactionId: `order-${i}`, payload: { order: i, currency: i === 7 ? 'XTS' : 'EUR' },
+    partition: `customer-${i % 10}`, transactionId: `order-${i}`, headers: { source: 'checkout' },
+    payload: i === 7 ? { order: i, currency: 'XTS', error: 'unknown currency XTS' } : { order: i, currency: 'EUR' },
   })));
   await server.drain('orders', 'shipping');
   for (let attempt = 0; attempt < 6; attempt++) {

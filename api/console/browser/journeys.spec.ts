@@ -8,7 +8,7 @@ test('find the message that blocks a lagging group and seek past it', async ({ p
   await server.refreshCounts();
   await page.goto('/');
   await link(page, 'billing on orders').click();
-  await expect(page.locator('tbody td')).toHaveText(['customer-7', 'Stuck', '20', /\d/, 'Offset 0', '6', '6', /Skip/]);
+  await expect(page.locator('tbody td')).toHaveText(['customer-7', 'Stuck', '20', /\d/, /Offset 0/, '6', '6', /Skip/]);
   await link(page, 'Offset 0').click();
   await expect(page.locator('pre')).toContainText('"currency": "XTS"');
   await expect(row(page, 'billing')).toContainText('Delivered 6 times');
@@ -23,6 +23,53 @@ test('find the message that blocks a lagging group and seek past it', async ({ p
   expect(await server.pop('orders', 'billing', 'batch=1')).toMatchObject([{ transactionId: 'order-17' }]);
 });
 
+test('read why a message fails, dead-letter it and redrive it to its group alone', async ({ page, server }) => {
+  await stuckGroup(server);
+  await server.refreshCounts();
+  await page.goto('/');
+  await link(page, 'billing on orders').click();
+  await expect(row(page, 'customer-7')).toContainText('Last error: unknown currency XTS');
+  await button(row(page, 'customer-7'), 'Dead-letter').click();
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Reason').fill('waiting for the exchange rate');
+  await button(dialog, 'Dead-letter').click();
+  await expect(page.getByRole('status')).toContainText('is a dead letter of billing');
+  await server.drain('orders', 'billing');
+
+  await link(page, 'Dead letters').click();
+  await link(page, 'order-7').click();
+  await expect(page.locator('#error')).toContainText('waiting for the exchange rate; last error: unknown currency XTS');
+  await expect(row(page, 'source')).toContainText('checkout');
+  await page.goBack();
+  await button(page, 'Redrive').click();
+  await button(dialog, 'Redrive').click();
+  await expect(dialog).toContainText('Redrive finished');
+  expect(await server.pop('orders', 'shipping')).toEqual([]);
+  expect(await server.pop('orders', 'billing')).toMatchObject([{ headers: { source: 'checkout', 'regent-original-transaction-id': 'order-7' } }]);
+});
+
+test('pause a group and resume it with a rate limit', async ({ page, server }) => {
+  await abandonedGroup(server);
+  await server.refreshCounts();
+  await page.goto('/');
+  await link(page, 'Groups').click();
+  await link(page, 'audit').click();
+  await button(page, 'Pause group').click();
+  const dialog = page.getByRole('dialog');
+  await button(dialog, 'Pause').click();
+  await expect(figure(page, 'State')).toHaveText('Paused');
+  expect(await server.pop('events', 'audit', 'batch=100')).toEqual([]);
+
+  await button(page, 'Resume group').click();
+  await dialog.getByLabel('Messages per period').fill('5');
+  await dialog.getByLabel(/^Period/).fill('1h');
+  await button(dialog, 'Resume').click();
+  await expect(figure(page, 'Rate')).toHaveText('5 messages per 1h');
+  expect(await server.pop('events', 'audit', 'batch=100')).toHaveLength(5);
+  await page.reload();
+  await expect(figure(page, 'State')).toHaveText('Limited');
+});
+
 test('group 5,000 dead letters by cause and redrive one cause', async ({ page, server }) => {
   await failedPayments(server, 5000);
   await server.refreshCounts();
@@ -34,7 +81,7 @@ test('group 5,000 dead letters by cause and redrive one cause', async ({ page, s
   await button(row(causes, 'gateway timeout'), 'Redrive').click();
   const dialog = page.getByRole('dialog');
   await expect(dialog).toContainText('Redrive 3,000 dead letters');
-  await expect(dialog).toContainText('every group receives it');
+  await expect(dialog.getByLabel('Deliver to').locator(':checked')).toHaveText('Only the group that failed');
   await button(dialog, 'Redrive').click();
   await expect(dialog.getByRole('progressbar')).toHaveAttribute('max', '3000');
   await expect(dialog).toContainText('Redrive finished', { timeout: 300_000 });

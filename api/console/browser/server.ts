@@ -13,6 +13,7 @@ export interface Item {
   payload: unknown;
   partition?: string;
   transactionId?: string;
+  headers?: Record<string, string>;
 }
 
 export interface Message {
@@ -20,6 +21,7 @@ export interface Message {
   partitionId: string;
   leaseId: string;
   data: { error?: string };
+  headers?: Record<string, string>;
 }
 
 export class Server {

@@ -1,0 +1,174 @@
+package console
+
+import (
+	"encoding/json"
+	"fmt"
+	"math"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+const pauseEffect = "Pops find nothing and waiting pops keep waiting, on every server and in SQL. Pushes and acks continue."
+
+// pauseButton offers to pause a queue or group, or to resume one that is paused.
+func pauseButton(r *request, kind string, scope url.Values, paused bool) ui.Node {
+	if paused {
+		return r.button(ui.Accent, "Resume "+kind, "pause-"+kind, with(scope, "paused", "false"))
+	}
+	return r.button(ui.Neutral, "Pause "+kind, "pause-"+kind, with(scope, "paused", "true"))
+}
+
+// pauseWanted reads the state that a pauseButton asks for.
+func pauseWanted(r *request) (paused bool, err error) {
+	if paused, err = strconv.ParseBool(r.query.Get("paused")); err != nil {
+		return false, wire.BadField("paused", "must be true or false")
+	}
+	return paused, nil
+}
+
+func pauseQueueDialog(r *request) (ui.Dialog, error) {
+	paused, err := pauseWanted(r)
+	name, names := ui.DisplayName(r.queue()), []string{r.queue()}
+	if paused {
+		return ui.Dialog{Title: "Pause queue " + name, Submit: "Pause", Danger: true, Command: command("queue pause", names),
+			Body: ui.Paragraph("No group receives messages. " + pauseEffect)}, nil
+	}
+	return ui.Dialog{Title: "Resume queue " + name, Submit: "Resume", Command: command("queue resume", names),
+		Body: ui.Paragraph("Groups that were paused separately stay paused.")}, err
+}
+
+func pauseQueue(r *request) (outcome, error) {
+	paused, err := pauseWanted(r)
+	if err != nil {
+		return outcome{}, err
+	}
+	route, summary := "resources/queues/%s/resume", "Resumed queue "
+	if paused {
+		route, summary = "resources/queues/%s/pause", "Paused queue "
+	}
+	result, err := call[wire.QueuePause](r, http.MethodPost, apiPath(route, r.queue()), nil)
+	summary += ui.DisplayName(r.queue()) + "."
+	if n := len(result.PausedGroups); n > 0 && !paused {
+		summary += " Still paused separately: " + ui.Plural(n, "group") + "."
+	}
+	return outcome{summary: summary}, err
+}
+
+func groupControls(r *request, g wire.GroupStats) (ui.Node, error) {
+	c, scope := orZero(g.Controls), r.scope("queue", "group")
+	paused, concurrency, rate := ui.Text("No"), "No limit", "No limit"
+	if c.PausedAt != nil {
+		paused = ui.Inline(ui.If(c.Paused, ui.Badge(ui.Warning, "Group")),
+			ui.If(c.QueuePaused, ui.Link(link("queue", "queue", g.Queue), ui.Badge(ui.Warning, "Whole queue"))), ui.Time(*c.PausedAt))
+	}
+	if c.MaxConcurrency != nil {
+		concurrency = ui.Plural(*c.MaxConcurrency, "partition") + " at once"
+	}
+	if c.RateLimit != nil {
+		rate = ui.Plural(c.RateLimit.Messages, "message") + " per " + inSeconds.format(int64(c.RateLimit.PerSeconds))
+	}
+	return ui.Join(
+		ui.Facts(ui.Labeled("Paused", paused), ui.Labeled("Concurrency", ui.Text(concurrency)), ui.Labeled("Rate", ui.Text(rate))),
+		ui.Footer("These apply to all consumers of the group together.",
+			r.button(ui.Neutral, "Set limits", "limit-group", scope), pauseButton(r, "group", scope, c.Paused)),
+	), nil
+}
+
+func controlsRoute(r *request) string {
+	return apiPath("consumer-groups/%s/queues/%s/controls", r.group(), r.queue())
+}
+
+func groupTitle(r *request) string { return groupName(r.group()) + " on " + ui.DisplayName(r.queue()) }
+
+// pauseGroupDialog offers the limits on resuming, so that a backlog need not be delivered at full speed.
+func pauseGroupDialog(r *request) (ui.Dialog, error) {
+	paused, err := pauseWanted(r)
+	if names := []string{r.group(), r.queue()}; paused || err != nil {
+		return ui.Dialog{Title: "Pause " + groupTitle(r), Submit: "Pause", Danger: true, Command: command("group pause", names),
+			Body: ui.Paragraph(pauseEffect + " Other groups are not affected.")}, err
+	}
+	c, err := get[wire.GroupControls](r, controlsRoute(r), nil)
+	return ui.Dialog{Title: "Resume " + groupTitle(r), Submit: "Resume", Body: ui.Join(
+		ui.If(c.QueuePaused, ui.Notice(ui.Warning, "The whole queue is paused too, so the group receives nothing until that is resumed.")),
+		limitFields(c))}, err
+}
+
+func pauseGroup(r *request) (outcome, error) {
+	paused, err := pauseWanted(r)
+	switch {
+	case err != nil:
+		return outcome{}, err
+	case paused:
+		return outcome{summary: "Paused " + groupTitle(r) + "."}, putControls(r, map[string]any{"paused": true})
+	}
+	return outcome{summary: "Resumed " + groupTitle(r) + "."}, putLimits(r, map[string]any{"paused": false})
+}
+
+func limitGroupDialog(r *request) (ui.Dialog, error) {
+	c, err := get[wire.GroupControls](r, controlsRoute(r), nil)
+	return ui.Dialog{Title: "Limit " + groupTitle(r), Submit: "Apply", Body: limitFields(c)}, err
+}
+
+func limitGroup(r *request) (outcome, error) {
+	return outcome{summary: "Set the limits of " + groupTitle(r) + "."}, putLimits(r, map[string]any{})
+}
+
+func limitFields(c wire.GroupControls) ui.Node {
+	concurrency := ui.Field{Name: "concurrency", Label: "Concurrency", Placeholder: "No limit", Hint: "Partitions that may be leased at once."}
+	messages := ui.Field{Name: "messages", Label: "Messages per period", Placeholder: "No limit", Hint: "Repeated deliveries count too."}
+	period := ui.Field{Name: "period", Label: "Period", Value: "1s", Hint: "Such as 1s, 15m or 1h."}
+	if c.MaxConcurrency != nil {
+		concurrency.Value = fmt.Sprint(*c.MaxConcurrency)
+	}
+	if c.RateLimit != nil {
+		messages.Value, period.Value = fmt.Sprint(c.RateLimit.Messages), inSeconds.format(int64(c.RateLimit.PerSeconds))
+	}
+	return ui.Join(concurrency, messages, period)
+}
+
+// putLimits applies a change together with the limits in the form. An empty field removes its limit.
+func putLimits(r *request, change map[string]any) (err error) {
+	change["maxConcurrency"], change["rateLimit"] = nil, nil
+	if text := r.PostForm.Get("concurrency"); strings.TrimSpace(text) != "" {
+		if change["maxConcurrency"], err = parseLimit(nil, "Concurrency", text); err != nil {
+			return err
+		}
+	}
+	if text := r.PostForm.Get("messages"); strings.TrimSpace(text) != "" {
+		var rate wire.RateLimit
+		if rate.Messages, err = parseLimit(nil, "Messages per period", text); err != nil {
+			return err
+		}
+		if rate.PerSeconds, err = parseLimit(inSeconds, "Period", r.PostForm.Get("period")); err != nil {
+			return err
+		}
+		change["rateLimit"] = rate
+	}
+	return putControls(r, change)
+}
+
+func parseLimit(in units, field, text string) (int32, error) {
+	n, err := in.parse(field, text)
+	switch {
+	case err != nil:
+		return 0, err
+	case n < 1:
+		return 0, wire.BadField(field, "must be at least 1")
+	case n > math.MaxInt32:
+		return 0, wire.BadField(field, "is too large")
+	}
+	return int32(n), nil
+}
+
+func putControls(r *request, change map[string]any) error {
+	body, err := json.Marshal(change)
+	if err == nil {
+		_, err = call[wire.GroupControls](r, http.MethodPut, controlsRoute(r), body)
+	}
+	return err
+}
