@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -53,4 +54,30 @@ func (h hold) heldByCell() string {
 		return unknown
 	}
 	return fmt.Sprintf("%s (%s)", term.OneLine(*h.HeldBy, 40), humanize.Comma(h.HeldMessages))
+}
+
+// wholeLine is a width at which a value is in effect not shortened.
+const wholeLine = 1 << 20
+
+// addColumn appends a column, unless it is empty in every row.
+func addColumn(t *term.Table, title string, cell func(row int) string) {
+	cells := make([]string, len(t.Rows))
+	for i := range cells {
+		cells[i] = cell(i)
+	}
+	if cmp.Or(cells...) == "" {
+		return
+	}
+	t.Header = append(t.Header, title)
+	for i := range cells {
+		t.Rows[i] = append(t.Rows[i], cmp.Or(cells[i], unknown))
+	}
+}
+
+// queueCell names a queue and says whether it is paused.
+func queueCell(name string, pausedAt *time.Time) string {
+	if pausedAt != nil {
+		return name + " (paused)"
+	}
+	return name
 }

@@ -74,21 +74,25 @@ func printLetters(cmd *cobra.Command, format term.Format, letters []client.DeadL
 			t.Rows = append(t.Rows, []string{l.ID, l.FailedAt.Format(client.TimestampLayout), l.Queue, l.Partition, l.ConsumerGroup,
 				term.OneLine(l.TransactionID, 40), humanize.Comma(int64(l.RetryCount)), term.OneLine(client.Deref(l.ErrorMessage), 60)})
 		}
+		addColumn(&t, "HEADERS", func(i int) string { return headersCell(letters[i].Headers, 60) })
 		return t
 	})
 }
 
+const onlyGroupUsage = "deliver only to the group that failed (default: to every group)"
+
 func newDLQReplayCmd() *cobra.Command {
 	var remote target.Flags
 	var format term.Format
-	var queue, partition string
+	var to client.ReplayOptions
 	cmd := &cobra.Command{
 		Use:   "replay ID",
 		Short: "Move one dead letter back to its queue",
 		Long: `Replay atomically appends the message to its partition, with transactionId
-dlq:ID, and deletes the dead letter. Every group receives the new message.
---to-queue and --to-partition select another destination, which is created if
-needed.`,
+dlq:ID, and deletes the dead letter. Every group receives the new message, or
+with --only-group the one that failed. Its header regent-original-transaction-id
+has the earlier id. --to-queue and --to-partition select another destination,
+which is created if needed.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -96,7 +100,7 @@ needed.`,
 				return err
 			}
 			defer c.Close()
-			o, err := c.Replay(cmd.Context(), args[0], queue, partition)
+			o, err := c.Replay(cmd.Context(), args[0], to)
 			if err != nil {
 				return err
 			}
@@ -111,8 +115,9 @@ needed.`,
 	}
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
-	cmd.Flags().StringVar(&queue, "to-queue", "", "destination queue (default: the original)")
-	cmd.Flags().StringVar(&partition, "to-partition", "", "destination partition (default: the original)")
+	cmd.Flags().StringVar(&to.Queue, "to-queue", "", "destination queue (default: the original)")
+	cmd.Flags().BoolVar(&to.OnlyGroup, "only-group", false, onlyGroupUsage)
+	cmd.Flags().StringVar(&to.Partition, "to-partition", "", "destination partition (default: the original)")
 	return cmd
 }
 

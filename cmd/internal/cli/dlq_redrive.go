@@ -23,9 +23,9 @@ type redriveFlags struct {
 	target target.Flags
 	format term.Format
 	letterFlags
-	dryRun, yes       bool
-	rate, step        int
-	began, lastReport time.Time // end of the first step; time of the last progress line
+	dryRun, yes, onlyGroup bool
+	rate, step             int
+	began, lastReport      time.Time // end of the first step; time of the last progress line
 }
 
 func newDLQRedriveCmd() *cobra.Command {
@@ -35,7 +35,8 @@ func newDLQRedriveCmd() *cobra.Command {
 		Short: "Move many dead letters back to their queues",
 		Long: `Redrive replays the matching dead letters of a queue, or of all queues with
 --all, oldest first, each to the end of its original partition. It moves only
-messages that failed before it started.
+messages that failed before it started. Every group receives them again, unless
+you give --only-group.
 
 It prints one result per dead letter: moved, gone (already moved or deleted), or
 failed, duplicate or busy, in which case the dead letter is kept. Progress is
@@ -52,7 +53,7 @@ it also cannot detect lost or damaged payloads or a missing encryption key, and
 reports them as movable. With --dsn they are reported as failed, as is plaintext
 for an encrypted queue, which only a server can encrypt.`,
 		Example: `  regent dlq redrive orders --group billing --error 'timeout' --dry-run
-  regent dlq redrive orders --group billing --error 'timeout' --rate 50 --yes
+  regent dlq redrive orders --group billing --error 'timeout' --only-group --rate 50 --yes
   regent dlq redrive --all --since '2h ago' --yes -o ndjson`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return runRedrive(cmd, &f, args) },
@@ -63,6 +64,7 @@ for an encrypted queue, which only a server can encrypt.`,
 	fl.BoolVar(&f.filter.All, "all", false, "include every queue")
 	f.addFilterFlags(cmd)
 	fl.IntVar(&f.rate, "rate", 0, "maximum dead letters per second (0: unlimited)")
+	fl.BoolVar(&f.onlyGroup, "only-group", false, onlyGroupUsage)
 	fl.BoolVar(&f.dryRun, "dry-run", false, "show what would be moved and change nothing")
 	fl.BoolVar(&f.yes, "yes", false, "confirm the redrive")
 	return cmd
@@ -95,7 +97,8 @@ func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {
 	lines := f.format.Resolve(cmd.OutOrStdout(), "json") == "ndjson"
 	var sum tally
 	var all []client.ReplayResult
-	err = c.Redrive(cmd.Context(), f.filter, f.step, f.dryRun || !f.yes, func(done []client.ReplayResult, of int) error {
+	options := client.RedriveOptions{Step: f.step, DryRun: f.dryRun || !f.yes, OnlyGroup: f.onlyGroup}
+	err = c.Redrive(cmd.Context(), f.filter, options, func(done []client.ReplayResult, of int) error {
 		sum.add(done).of = of
 		switch {
 		case !f.dryRun && !f.yes:

@@ -127,9 +127,9 @@ type fakeRedriver struct {
 	steps   []int
 }
 
-func (p *fakeRedriver) Redrive(_ context.Context, _ client.DeadLetterFilter, step int, _ bool, each func(done []client.ReplayResult, of int) error) error {
+func (p *fakeRedriver) Redrive(_ context.Context, _ client.DeadLetterFilter, o client.RedriveOptions, each func(done []client.ReplayResult, of int) error) error {
 	for len(p.pending) > 0 {
-		n := min(step, len(p.pending))
+		n := min(o.Step, len(p.pending))
 		p.steps = append(p.steps, n)
 		part := p.pending[:n]
 		p.pending = p.pending[n:]
@@ -150,7 +150,7 @@ func TestRedriveRateLimit(t *testing.T) {
 		cmd.SetContext(t.Context())
 		p := &fakeRedriver{pending: make([]client.ReplayResult, 150)}
 		done, began := 0, time.Now()
-		require.NoError(t, p.Redrive(t.Context(), f.filter, f.step, false, func(o []client.ReplayResult, _ int) error {
+		require.NoError(t, p.Redrive(t.Context(), f.filter, client.RedriveOptions{Step: f.step}, func(o []client.ReplayResult, _ int) error {
 			done += len(o)
 			return f.pace(cmd, done)
 		}))
@@ -252,7 +252,7 @@ func (p *dlqServer) redrive(ctx context.Context, t *testing.T) (reported []strin
 	c, err := client.NewHTTP(stubServer(t, p.ServeHTTP).URL, "", client.Retrier{})
 	require.NoError(t, err)
 	defer c.Close()
-	err = c.Redrive(ctx, client.DeadLetterFilter{}, redriveStep, false, func(done []client.ReplayResult, of int) error {
+	err = c.Redrive(ctx, client.DeadLetterFilter{}, client.RedriveOptions{Step: redriveStep}, func(done []client.ReplayResult, of int) error {
 		require.Equal(t, len(p.letters), of)
 		for _, o := range done {
 			require.Equal(t, "moved", o.Result)

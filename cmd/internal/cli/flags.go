@@ -62,7 +62,7 @@ func useSharedParsers(cmd *cobra.Command) {
 func checkEmptyFlags(cmd *cobra.Command) error {
 	destructive := cmd.Flags().Lookup("dry-run") != nil
 	for _, name := range []string{"group", "partition", "error", "since", "until", "from", "to", "status", "tenant",
-		"to-queue", "to-partition", "partition-key", "id-key", "key"} {
+		"to-queue", "to-partition", "partition-key", "id-key", "key", "headers-key", "payload-key"} {
 		switch f := cmd.Flags().Lookup(name); {
 		case f == nil || !f.Changed || f.Value.String() != "":
 		case destructive, name == "tenant", name == "from" && cmd.Name() == "pop":

@@ -20,21 +20,23 @@ import (
 )
 
 func newGroupCmd() *cobra.Command {
-	return parentCmd("group", "List, show, move and delete consumer groups",
-		newGroupListCmd(), newGroupShowCmd(), newGroupSeekCmd(), newGroupDeleteCmd())
+	return parentCmd("group", "List, show, pause, limit, move and delete consumer groups",
+		newGroupListCmd(), newGroupShowCmd(), newGroupSeekCmd(), newGroupDeleteCmd(),
+		newGroupPauseCmd(), newGroupResumeCmd(), newGroupLimitCmd(), newGroupDeadLetterCmd())
 }
 
 // groupInfo is a group on a queue, as tables show it.
 type groupInfo struct {
-	Name              string  `json:"name"`
-	QueueName         string  `json:"queueName"`
-	PartitionCursors  int64   `json:"partitionCursors"`
-	PartitionsWithLag int64   `json:"partitionsWithLag"`
-	TotalLag          int64   `json:"totalLag"`
-	MaxTimeLag        int64   `json:"maxTimeLag"`
-	State             string  `json:"state"` // as Queen MQ defines it
-	GroupState        string  `json:"groupState"`
-	SubscriptionMode  *string `json:"subscriptionMode"`
+	Name              string              `json:"name"`
+	QueueName         string              `json:"queueName"`
+	PartitionCursors  int64               `json:"partitionCursors"`
+	PartitionsWithLag int64               `json:"partitionsWithLag"`
+	TotalLag          int64               `json:"totalLag"`
+	MaxTimeLag        int64               `json:"maxTimeLag"`
+	State             string              `json:"state"` // as Queen MQ defines it
+	GroupState        string              `json:"groupState"`
+	SubscriptionMode  *string             `json:"subscriptionMode"`
+	Controls          *wire.GroupControls `json:"controls"`
 }
 
 func newGroupListCmd() *cobra.Command {
@@ -72,6 +74,7 @@ func newGroupListCmd() *cobra.Command {
 
 func groupTable(groups []json.RawMessage) term.Table {
 	t := term.Table{Header: []string{"GROUP", "QUEUE", "STATE", "PENDING", "LAG", "PARTITIONS", "PARTITIONS BEHIND", "BEGAN AT"}}
+	var controls []string
 	for _, text := range groups {
 		var g groupInfo
 		if json.Unmarshal(text, &g) != nil {
@@ -83,7 +86,9 @@ func groupTable(groups []json.RawMessage) term.Table {
 		}
 		t.Rows = append(t.Rows, []string{g.Name, g.QueueName, groupStateCell(g.GroupState), humanize.Comma(g.TotalLag), durationCell(&g.MaxTimeLag),
 			humanize.Comma(g.PartitionCursors), humanize.Comma(g.PartitionsWithLag), began})
+		controls = append(controls, controlsCell(g.Controls))
 	}
+	addColumn(&t, "CONTROLS", func(i int) string { return controls[i] })
 	return t
 }
 
@@ -91,19 +96,22 @@ func groupTable(groups []json.RawMessage) term.Table {
 type groupDetail map[string]groupOnQueue
 
 type groupOnQueue struct {
-	Partitions []partitionLag `json:"partitions"`
+	Partitions []partitionLag      `json:"partitions"`
+	Conflation bool                `json:"conflation"`
+	Controls   *wire.GroupControls `json:"controls"`
 }
 
 // partitionLag is a group's position on one partition.
 type partitionLag struct {
-	Partition       string `json:"partition"`
-	TotalConsumed   int64  `json:"totalConsumed"`
-	OffsetLag       int64  `json:"offsetLag"`
-	TimeLagSeconds  int64  `json:"timeLagSeconds"`
-	LeaseActive     bool   `json:"leaseActive"`
-	StuckOffset     int64  `json:"stuckOffset"`
-	StuckDeliveries int64  `json:"stuckDeliveries"`
-	notStarted      bool   // the group has no cursor on it yet
+	Partition       string              `json:"partition"`
+	TotalConsumed   int64               `json:"totalConsumed"`
+	OffsetLag       int64               `json:"offsetLag"`
+	TimeLagSeconds  int64               `json:"timeLagSeconds"`
+	LeaseActive     bool                `json:"leaseActive"`
+	StuckOffset     int64               `json:"stuckOffset"`
+	StuckDeliveries int64               `json:"stuckDeliveries"`
+	LastError       *wire.DeliveryError `json:"lastError"`
+	notStarted      bool                // the group has no cursor on it yet
 }
 
 // stuck describes the message that keeps being redelivered, if there is one.
@@ -143,12 +151,27 @@ func (d groupDetail) addUnstarted(text json.RawMessage, group string) error {
 	return nil
 }
 
+// addControls reads the controls for the queues that addUnstarted has added.
+func (d groupDetail) addControls(cmd *cobra.Command, c client.Client, group string) (err error) {
+	for queue, on := range d {
+		if slices.ContainsFunc(on.Partitions, func(p partitionLag) bool { return !p.notStarted }) {
+			continue
+		}
+		on.Controls, err = readControls(cmd, c, client.GroupOnQueue{Group: group, Queue: queue})
+		if err != nil && !errors.Is(err, client.ErrOldServer) {
+			return err
+		}
+		d[queue] = on
+	}
+	return nil
+}
+
 func newGroupShowCmd() *cobra.Command {
 	var remote target.Flags
 	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "show GROUP",
-		Short: "Show a group's pending messages and lag in each partition",
+		Short: "Show a group's controls, and its lag and last error in each partition",
 		Long: `Show prints a group's progress in each partition where it has a cursor. The
 table also lists partitions that the group has not started; other formats print
 the API response, which omits them.`,
@@ -175,6 +198,9 @@ the API response, which omits them.`,
 				if err := detail.addUnstarted(lagging, args[0]); err != nil {
 					return err
 				}
+				if err := detail.addControls(cmd, c, args[0]); err != nil {
+					return err
+				}
 			}
 			if len(detail) == 0 {
 				return term.NothingToDo("group %q has no cursor", args[0])
@@ -189,8 +215,14 @@ the API response, which omits them.`,
 
 func groupDetailTable(detail groupDetail) term.Table {
 	t := term.Table{Header: []string{"QUEUE", "PARTITION", "PENDING", "LAG", "CONSUMED", "LEASED", "STUCK"}}
+	var lastErrors []string
+	var controls [][]string
 	for _, queue := range slices.Sorted(maps.Keys(detail)) {
+		if text := controlsCell(detail[queue].Controls); text != "" {
+			controls = append(controls, []string{queue, text})
+		}
 		for _, p := range detail[queue].Partitions {
+			lastErrors = append(lastErrors, lastErrorCell(p.LastError))
 			leased, consumed := "no", humanize.Comma(p.TotalConsumed)
 			switch {
 			case p.LeaseActive:
@@ -200,6 +232,10 @@ func groupDetailTable(detail groupDetail) term.Table {
 			}
 			t.Rows = append(t.Rows, []string{queue, p.Partition, humanize.Comma(p.OffsetLag), durationCell(&p.TimeLagSeconds), consumed, leased, p.stuck()})
 		}
+	}
+	addColumn(&t, "LAST ERROR", func(i int) string { return lastErrors[i] })
+	if len(controls) > 0 {
+		t.Rows = slices.Concat(t.Rows, [][]string{{""}, {"QUEUE", "CONTROLS"}}, controls)
 	}
 	return t
 }

@@ -49,7 +49,7 @@ message is no longer in the log.
 }
 
 func messageDetailTable(m client.BrowsedMessage) term.Table {
-	t := browsedTable([]client.BrowsedMessage{m}, client.BrowseRequest{})
+	t := withHeaderRows(browsedTable([]client.BrowsedMessage{m}, client.BrowseRequest{}), m.Headers)
 	var groups []wire.MessageConsumer
 	if json.Unmarshal(m.ConsumerGroups, &groups) != nil || len(groups) == 0 {
 		return t
@@ -68,6 +68,7 @@ func newMessageRetryCmd() *cobra.Command {
 		Use:   "retry PARTITION-ID TRANSACTION-ID",
 		Short: "Move the newest dead letter of a message back to its queue",
 		Long: `Retry replays the newest dead letter of a message, like "regent dlq replay".
+Every group receives it.
 ` + messageAddressText,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {

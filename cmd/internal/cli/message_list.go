@@ -87,6 +87,7 @@ func listMessages(cmd *cobra.Command, c client.Client, format term.Format, r cli
 	}
 	return format.PrintList(cmd, messages, items, func() term.Table {
 		t := browsedTable(messages, r)
+		addColumn(&t, "HEADERS", func(i int) string { return headersCell(messages[i].Headers, 60) })
 		if r.From == nil && len(messages) < r.Limit {
 			t.Rows = append(t.Rows, []string{"messages of the last hour; --from earliest lists older ones"})
 		}

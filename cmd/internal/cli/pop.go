@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -114,9 +115,18 @@ func runPop(cmd *cobra.Command, f *popFlags, queue string) error {
 		return err
 	}
 	if len(messages) == 0 {
-		return term.NothingToDo("queue %q has no available messages", queue)
+		return term.NothingToDo("queue %q has no available messages%s", queue, whyHeldBack(cmd, c, req))
 	}
 	return printMessages(cmd, f.format, messages)
+}
+
+// whyHeldBack explains an empty pop by the controls of its group. It returns "" if there are none or they cannot be read.
+func whyHeldBack(cmd *cobra.Command, c client.Client, req client.PopRequest) string {
+	controls, err := readControls(cmd, c, client.GroupOnQueue{Group: cmp.Or(req.Group, "__QUEUE_MODE__"), Queue: req.Queue})
+	if text := controlsCell(controls); err == nil && text != "" {
+		return " (" + text + ")"
+	}
+	return ""
 }
 
 // printMessages prints messages, as NDJSON in a pipe.
@@ -135,6 +145,7 @@ func messageTable(messages []client.Message) term.Table {
 		t.Rows = append(t.Rows, []string{m.Partition, term.OneLine(m.TransactionID, 40), m.CreatedAt,
 			fmt.Sprint(m.DeliveryAttempt), term.OneLine(string(m.Data), 80)})
 	}
+	addColumn(&t, "HEADERS", func(i int) string { return headersCell(messages[i].Headers, 60) })
 	leases := leaseIDs(messages)
 	for i, id := range leases {
 		if i == 0 {

@@ -13,7 +13,8 @@ func newPushCmd() *cobra.Command {
 		Use:   "push QUEUE [FILE]",
 		Short: "Push messages from a file or standard input",
 		Long: `Push sends each record of FILE as one message. Without FILE, or with -, it reads
-standard input. Messages of one partition keep their order.
+standard input. Messages of one partition keep their order. A queue with
+spreadPartitions distributes those for the default partition, without an order.
 
 The input may be gzipped, and UTF-8 or UTF-16. Its format is detected, or set
 with --format:
@@ -33,7 +34,8 @@ paths follow RFC 9535; a.b is short for $.a.b.
 
 With --dsn, an encrypted queue rejects plaintext: only a server has the key.`,
 		Example: `  regent push orders events.ndjson --partition-key customer.id --id-key event_id
-  tail -F app.log | regent push logs`,
+  tail -F app.log | regent push logs --header source=web-1
+  regent tail orders --from earliest | regent push copy --payload-key data --headers-key headers`,
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file := "-"
@@ -52,6 +54,9 @@ With --dsn, an encrypted queue rejects plaintext: only a server has the key.`,
 	fl.StringVar(&f.PartitionKey, "partition-key", "", "JSON path of the partition name (default: --partition)")
 	fl.StringVar(&f.IDKey, "id-key", "", "JSON path of the transactionId (default: derived from the file's content and the position)")
 	fl.StringVar(&f.Key, "key", "", "JSON path of the message key, for compacted queues")
+	fl.StringVar(&f.HeadersKey, "headers-key", "", "JSON path of the message's headers, an object of strings that a record may lack")
+	fl.StringVar(&f.PayloadKey, "payload-key", "", "JSON path of the payload (default: the whole record)")
+	addHeaderFlag(cmd, &f.Headers)
 	fl.IntVar(&f.Batch, "batch", 500, "maximum messages per request")
 	f.BatchBytes = ingest.DefaultBatchBytes
 	fl.Var(&f.BatchBytes, "batch-bytes", "maximum payload bytes per request, unless one message is larger")

@@ -18,8 +18,9 @@ import (
 const queryRetryFor = 2 * time.Second
 
 func newQueueCmd() *cobra.Command {
-	return parentCmd("queue", "List, show, configure, apply and delete queues",
-		newQueueListCmd(), newQueueShowCmd(), newQueueConfigureCmd(), newQueueApplyCmd(), newQueueExportCmd(), newQueueDeleteCmd(), newQueuePreviewCmd())
+	return parentCmd("queue", "List, show, configure, apply, pause and delete queues",
+		newQueueListCmd(), newQueueShowCmd(), newQueueConfigureCmd(), newQueueApplyCmd(), newQueueExportCmd(), newQueueDeleteCmd(), newQueuePreviewCmd(),
+		newQueuePauseCmd(), newQueueResumeCmd())
 }
 
 // queueCounts are the message counts of a queue or partition. Nil means unknown.
@@ -43,6 +44,7 @@ type queueInfo struct {
 	Messages      queueCounts                `json:"messages"`
 	Totals        queueCounts                `json:"totals"`
 	Options       map[string]json.RawMessage `json:"options"`
+	PausedAt      *time.Time                 `json:"pausedAt"`
 	hold
 }
 
@@ -104,7 +106,7 @@ func queueTable(queues []json.RawMessage) term.Table {
 		} else if q.StatsAge != nil {
 			age = durationCell(q.StatsAge) + " ago"
 		}
-		t.Rows = append(t.Rows, []string{q.Name, string(q.Partitions), number(q.Messages.Total), number(q.Messages.Pending),
+		t.Rows = append(t.Rows, []string{queueCell(q.Name, q.PausedAt), string(q.Partitions), number(q.Messages.Total), number(q.Messages.Pending),
 			number(q.Messages.Processing), sizeCell(q.SizeBytes), q.heldByCell(), q.CreatedAt, age})
 	}
 	return t
@@ -150,7 +152,11 @@ func readQueue(text json.RawMessage) (q queueInfo, parts []partitionInfo, err er
 }
 
 func detailTable(q queueInfo, parts []partitionInfo) term.Table {
-	t := term.Lines("queue "+q.Name+"  id "+q.ID+"  created "+q.CreatedAt, "")
+	title := "queue " + q.Name + "  id " + q.ID + "  created " + q.CreatedAt
+	if q.PausedAt != nil {
+		title += "  paused since " + q.PausedAt.UTC().Format(time.RFC3339)
+	}
+	t := term.Lines(title, "")
 	t.Rows = append(t.Rows,
 		[]string{"PARTITIONS", "MESSAGES", "PENDING", "PROCESSING", "DEAD LETTERS", "LAG", "SIZE", "STORED SIZE", "SEGMENTS", "HELD BY"},
 		[]string{humanize.Comma(int64(len(parts))), number(q.Totals.Total), number(q.Totals.Pending), number(q.Totals.Processing),

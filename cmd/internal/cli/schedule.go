@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -40,19 +39,17 @@ nothing, and a paused schedule stays paused unless you give --paused=false.`,
 	fl := cmd.Flags()
 	timezone := fl.String("timezone", "UTC", "IANA name of the zone in which CRON is read")
 	partition := fl.String("partition", "Default", "partition of the messages")
-	headers := fl.StringArray("header", nil, "header of the messages, as NAME=VALUE; can be repeated")
+	var headers wire.Headers
+	addHeaderFlag(cmd, &headers)
 	catchUp := fl.String("catch-up", "latest", "which missed times fire after an outage: latest, all or none")
 	paused := fl.Bool("paused", false, "whether the schedule is paused (default: as it is, or active if it is new)")
 	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
-		d := wire.ScheduleRequest{Cron: args[2], Timezone: timezone, Partition: partition}
+		d := wire.ScheduleRequest{Cron: args[2], Timezone: timezone, Partition: partition, Headers: headers}
 		if err := json.Unmarshal([]byte(args[3]), &d.Payload); err != nil {
 			return fmt.Errorf("PAYLOAD is not JSON (a string needs double quotes): %w", err)
 		}
 		if d.CatchUp, err = catchUpPolicy(*catchUp); err != nil {
 			return fmt.Errorf("--catch-up: %w", err)
-		}
-		if d.Headers, err = scheduleHeaders(*headers); err != nil {
-			return err
 		}
 		if fl.Changed("paused") {
 			d.Paused = paused
@@ -68,18 +65,6 @@ func catchUpPolicy(text string) (*string, error) {
 		return nil, fmt.Errorf("want latest, all or none, not %q", text)
 	}
 	return &policy, nil
-}
-
-func scheduleHeaders(pairs []string) (map[string]string, error) {
-	headers := map[string]string{}
-	for _, pair := range pairs {
-		name, value, found := strings.Cut(pair, "=")
-		if _, twice := headers[name]; !found || twice {
-			return nil, fmt.Errorf("--header: want NAME=VALUE with each name once, not %q", pair)
-		}
-		headers[name] = value
-	}
-	return headers, nil
 }
 
 func printScheduleChange(cmd *cobra.Command, format term.Format, s wire.PeriodicSchedule, err error) error {

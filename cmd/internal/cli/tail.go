@@ -277,10 +277,14 @@ func (t *tailer) show(messages []client.Message) error {
 	}
 	var lines []string
 	for _, m := range messages {
-		lines = append(lines, fmt.Sprintf("%s  %s@%d  %s  %s", m.CreatedAt, m.Partition, *m.Offset, m.TransactionID, compact(m.Data)))
+		line := fmt.Sprintf("%s  %s@%d  %s  %s", m.CreatedAt, m.Partition, *m.Offset, m.TransactionID, compact(m.Data))
+		if len(m.Headers) > 0 {
+			line += "  " + headersCell(m.Headers, wholeLine)
+		}
+		lines = append(lines, line)
 	}
 	return term.Lines(lines...).Write(t.cmd.OutOrStdout())
 }
 
 // compact is a payload without its line breaks and control characters.
-func compact(data json.RawMessage) string { return term.OneLine(string(data), 1<<20) }
+func compact(data json.RawMessage) string { return term.OneLine(string(data), wholeLine) }

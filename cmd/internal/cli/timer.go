@@ -56,6 +56,7 @@ delay using this machine's clock.`,
 	fl.StringVar(&t.Key, "key", "", "key by which to replace or cancel the timer (default: a random UUID)")
 	fl.StringVar(&t.Partition, "partition", "", "partition of the message (default: Default)")
 	fl.StringVar(&t.TransactionID, "id", "", "transactionId of the message (default: its message id)")
+	addHeaderFlag(cmd, &t.Headers)
 	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
 		if fl.Changed("in") == fl.Changed("at") {
 			return errors.New("give either --in or --at")
@@ -121,7 +122,7 @@ const noTimer = "queue %q has no pending timer %q; it may have fired"
 func newTimerShowCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "show QUEUE KEY",
-		Short: "Show a pending timer with its payload",
+		Short: "Show a pending timer with its payload and headers",
 		Long:  "Show prints a pending timer. An encrypted payload is shown as stored.",
 		Args:  cobra.ExactArgs(2),
 	}
@@ -133,7 +134,7 @@ func newTimerShowCmd() *cobra.Command {
 		return format.Print(cmd, t, func() term.Table {
 			table := timerTable(*t)
 			table.Header, table.Rows[0] = append(table.Header, "DATA"), append(table.Rows[0], term.OneLine(string(t.Data), 60))
-			return table
+			return withHeaderRows(table, t.Headers)
 		})
 	})
 }

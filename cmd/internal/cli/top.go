@@ -38,14 +38,15 @@ type snapshot struct {
 }
 
 type topQueue struct {
-	Queue      string `json:"queue"`
-	Partitions int64  `json:"partitions"`
-	Messages   int64  `json:"messages"`
-	Pending    int64  `json:"pending"` // processing included
-	Processing int64  `json:"processing"`
-	Bytes      int64  `json:"retainedBytes"`
-	SizeBytes  *int64 `json:"sizeBytes"`
-	Counted    bool   `json:"counted"` // if not, pending and processing are unknown
+	Queue      string     `json:"queue"`
+	Partitions int64      `json:"partitions"`
+	Messages   int64      `json:"messages"`
+	Pending    int64      `json:"pending"` // processing included
+	Processing int64      `json:"processing"`
+	Bytes      int64      `json:"retainedBytes"`
+	SizeBytes  *int64     `json:"sizeBytes"`
+	Counted    bool       `json:"counted"` // if not, pending and processing are unknown
+	PausedAt   *time.Time `json:"pausedAt"`
 	hold
 	// Message growth since the previous snapshot: never negative, null in the first one.
 	In *float64 `json:"ingestedPerSecond"`
@@ -177,31 +178,51 @@ func takeSnapshot(ctx context.Context, c client.Client, last *snapshot) (*snapsh
 
 // queueRows returns queue counts: live over SQL, cached over HTTP.
 func queueRows(ctx context.Context, c client.Client) ([]topQueue, error) {
-	rows := []topQueue{}
 	if own, ok := c.(*client.SQL); ok {
-		var queues []db.QueueStatusRow
-		err := own.Run(ctx, client.RetryIdempotent, func() (err error) {
-			queues, err = own.Queries.ListQueueStatus(ctx)
-			return err
-		})
-		for _, q := range queues {
-			rows = append(rows, topQueue{Queue: q.Queue, Partitions: q.Partitions, Messages: q.Messages, Pending: q.Pending,
-				Processing: q.Processing, Bytes: q.RetainedBytes, SizeBytes: &q.SizeBytes, Counted: true, hold: hold{q.HeldBy, q.HeldMessages}})
-		}
-		return rows, err
+		return liveQueueRows(ctx, own)
 	}
 	text, err := c.Queues(ctx)
 	if err != nil {
 		return nil, err
 	}
+	return listedQueueRows(text)
+}
+
+// liveQueueRows takes the pauses from the cached queue list, because the view with the live counts does not have them.
+func liveQueueRows(ctx context.Context, c *client.SQL) ([]topQueue, error) {
+	var queues []db.QueueStatusRow
+	var text json.RawMessage
+	err := c.Run(ctx, client.RetryIdempotent, func() (err error) {
+		if queues, err = c.Queries.ListQueueStatus(ctx); err == nil {
+			text, err = c.Queries.ListQueues(ctx, client.OwnTenant(), true)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	listed, err := listedQueueRows(text)
+	pausedAt, rows := map[string]*time.Time{}, []topQueue{}
+	for _, q := range listed {
+		pausedAt[q.Queue] = q.PausedAt
+	}
+	for _, q := range queues {
+		rows = append(rows, topQueue{Queue: q.Queue, Partitions: q.Partitions, Messages: q.Messages, Pending: q.Pending, PausedAt: pausedAt[q.Queue],
+			Processing: q.Processing, Bytes: q.RetainedBytes, SizeBytes: &q.SizeBytes, Counted: true, hold: hold{q.HeldBy, q.HeldMessages}})
+	}
+	return rows, err
+}
+
+func listedQueueRows(text json.RawMessage) ([]topQueue, error) {
 	var list struct {
 		Queues []queueInfo `json:"queues"`
 	}
 	if err := client.Decode(text, &list); err != nil {
 		return nil, err
 	}
+	rows := []topQueue{}
 	for _, q := range list.Queues {
-		row := topQueue{Queue: q.Name, Messages: value(q.Messages.Total), Pending: value(q.Messages.Pending),
+		row := topQueue{Queue: q.Name, Messages: value(q.Messages.Total), Pending: value(q.Messages.Pending), PausedAt: q.PausedAt,
 			Processing: value(q.Messages.Processing), Bytes: q.RetainedBytes, SizeBytes: q.SizeBytes, Counted: !q.uncounted(), hold: q.hold}
 		_ = json.Unmarshal(q.Partitions, &row.Partitions)
 		rows = append(rows, row)
@@ -321,7 +342,7 @@ func (f *snapshot) table(queues, groups int) term.Table {
 		if q.Counted {
 			pending, processing = humanize.Comma(q.Pending), humanize.Comma(q.Processing)
 		}
-		t.Rows = append(t.Rows, []string{term.OneLine(q.Queue, 40), humanize.Comma(q.Partitions), humanize.Comma(q.Messages), pending,
+		t.Rows = append(t.Rows, []string{queueCell(term.OneLine(q.Queue, 40), q.PausedAt), humanize.Comma(q.Partitions), humanize.Comma(q.Messages), pending,
 			processing, perSecond(q.In), sizeCell(q.SizeBytes), q.heldByCell()})
 	}
 	t.Rows = append(t.Rows, []string{""}, []string{"GROUP", "QUEUE", "STATE", "PENDING", "LAG", "PARTITIONS BEHIND", "DONE/S"})

@@ -25,6 +25,7 @@ type Client interface {
 	KVStore
 	TimerClient
 	ScheduleClient
+	ControlClient
 	// Push stores items in order and returns one result per item.
 	Push(ctx context.Context, items []PushItem) ([]PushResult, error)
 	// Pop claims messages; none is not an error.
@@ -64,11 +65,11 @@ type Client interface {
 	DeadLetterSummary(ctx context.Context, f DeadLetterFilter) (wire.DeadLetterSummary, error)
 	// DeleteDeadLetters deletes the matching dead letters and counts them.
 	DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (int, error)
-	// Replay moves one dead letter. An empty queue or partition means the original.
-	Replay(ctx context.Context, id, queue, partition string) (ReplayResult, error)
-	// Redrive replays all matching dead letters, oldest first. It calls each after at most step of
+	// Replay moves one dead letter.
+	Replay(ctx context.Context, id string, o ReplayOptions) (ReplayResult, error)
+	// Redrive replays all matching dead letters, oldest first. It calls each after at most o.Step of
 	// them, with the expected total, or 0 if unknown.
-	Redrive(ctx context.Context, f DeadLetterFilter, step int, dryRun bool, each func(done []ReplayResult, of int) error) error
+	Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each func(done []ReplayResult, of int) error) error
 	Close()
 }
 
@@ -78,6 +79,7 @@ type PushItem struct {
 	Partition     string
 	TransactionID string
 	Key           string // empty: none
+	Headers       wire.Headers
 	Payload       []byte // JSON text, sent byte for byte
 }
 
@@ -118,6 +120,7 @@ type Message struct {
 	DeliveryAttempt int             `json:"deliveryAttempt,omitempty"`
 	TraceID         *string         `json:"traceId,omitempty"`
 	ProducerSub     *string         `json:"producerSub,omitempty"`
+	Headers         wire.Headers    `json:"headers,omitempty"`
 	Data            json.RawMessage `json:"data"`
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"regent.local/regent/api/wire"
 )
 
 // DeadLetter is a dead letter as the HTTP API returns it.
@@ -18,6 +20,7 @@ type DeadLetter struct {
 	ErrorMessage  *string         `json:"errorMessage"`
 	RetryCount    int             `json:"retryCount"`
 	FailedAt      time.Time       `json:"failedAt"`
+	Headers       wire.Headers    `json:"headers,omitempty"`
 	Data          json.RawMessage `json:"data"`
 }
 
@@ -27,6 +30,18 @@ type DeadLetterFilter struct {
 	TransactionID, Signature        string
 	All                             bool // allows a deletion to cover every queue
 	Since, Until                    *time.Time
+}
+
+// ReplayOptions say where a dead letter goes.
+type ReplayOptions struct {
+	Queue, Partition string // empty: the original
+	OnlyGroup        bool   // only the group that failed receives it
+}
+
+// RedriveOptions say how dead letters are moved.
+type RedriveOptions struct {
+	Step              int
+	DryRun, OnlyGroup bool
 }
 
 // ReplayResult is the result for one dead letter: moved, movable (dry run), gone, or duplicate,
@@ -70,7 +85,7 @@ func (o ReplayResult) of(l DeadLetter) ReplayResult {
 }
 
 // collectLetters calls next for pages of dead letters, newest first, until it reports the last. It returns them oldest
-// first and drops non-null payloads to limit memory.
+// first and drops headers and non-null payloads to limit memory.
 func collectLetters(next func() (page []DeadLetter, last bool, err error)) (all []DeadLetter, err error) {
 	for {
 		page, last, err := next()
@@ -78,7 +93,7 @@ func collectLetters(next func() (page []DeadLetter, last bool, err error)) (all 
 			return nil, fmt.Errorf("list dead letters: %w", err)
 		}
 		for _, l := range page {
-			if string(l.Data) != "null" {
+			if l.Headers = nil; string(l.Data) != "null" {
 				l.Data = nil
 			}
 			all = append(all, l)

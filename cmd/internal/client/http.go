@@ -11,8 +11,10 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	regent "regent.local/regent/api/sdk/go"
@@ -37,6 +39,8 @@ type HTTP struct {
 	base  *url.URL
 	http  *http.Client
 	retry Retrier
+	// current is set once the server is known to support headers and onlyGroup.
+	current atomic.Bool
 }
 
 // NewHTTP returns a client for the API at base. It sends no request.
@@ -215,7 +219,8 @@ func Decode(body []byte, into any) error {
 // push encodes the body itself, because the generated client would compact and escape payloads.
 func (c *HTTP) push(ctx context.Context, policy RetryPolicy, items []PushItem) ([]byte, error) {
 	text := PushBody(items)
-	return c.Call(ctx, policy, func(ctx context.Context) (*http.Response, error) {
+	hasHeaders := slices.ContainsFunc(items, func(it PushItem) bool { return len(it.Headers) > 0 })
+	return c.sendMessages(ctx, policy, hasHeaders, func(ctx context.Context) (*http.Response, error) {
 		return c.PushWithBody(withGrace(ctx, responseGrace), JSONType, bytes.NewReader(text))
 	})
 }
@@ -262,6 +267,10 @@ func PushBody(items []PushItem) []byte {
 		if it.Key != "" {
 			b.WriteString(`,"key":`)
 			b.Write(JSONText(it.Key))
+		}
+		if len(it.Headers) > 0 {
+			b.WriteString(`,"headers":`)
+			b.Write(encodeHeaders(it.Headers))
 		}
 		b.WriteString(`,"payload":`)
 		b.Write(it.Payload)

@@ -81,11 +81,17 @@ func (c *HTTP) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total
 }
 
 // Replay does not retry after a lost response: a moved dead letter would be reported as gone.
-func (c *HTTP) Replay(ctx context.Context, id, queue, partition string) (ReplayResult, error) {
+func (c *HTTP) Replay(ctx context.Context, id string, o ReplayOptions) (ReplayResult, error) {
 	if err := CheckPathNames(id); err != nil {
 		return ReplayResult{DlqID: id, Result: "gone"}, nil
 	}
-	request := rest.ReplayRequest{Queue: Optional(queue), Partition: Optional(partition)}
+	request := rest.ReplayRequest{Queue: Optional(o.Queue), Partition: Optional(o.Partition)}
+	if o.OnlyGroup {
+		if err := c.requireCurrent(ctx, "--only-group"); err != nil {
+			return ReplayResult{}, err
+		}
+		request.OnlyGroup = &o.OnlyGroup
+	}
 	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		return c.ReplayDeadLetter(withGrace(ctx, responseGrace), id, request)
 	})
@@ -116,13 +122,18 @@ func parseReplay(id, verb string, body []byte, err error) (ReplayResult, error) 
 }
 
 // Redrive lists the matching dead letters and replays each one, because the bulk route returns only counts.
-func (c *HTTP) Redrive(ctx context.Context, f DeadLetterFilter, step int, dryRun bool, each func(done []ReplayResult, of int) error) error {
+func (c *HTTP) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each func(done []ReplayResult, of int) error) error {
+	if o.OnlyGroup { // a dry run must fail too
+		if err := c.requireCurrent(ctx, "--only-group"); err != nil {
+			return err
+		}
+	}
 	letters, err := c.MatchingDeadLetters(ctx, f)
 	if err != nil {
 		return err
 	}
-	for part := range slices.Chunk(letters, step) {
-		done, err := c.replayAll(ctx, part, dryRun)
+	for part := range slices.Chunk(letters, o.Step) {
+		done, err := c.replayAll(ctx, part, o)
 		if err := errors.Join(err, each(done, len(letters))); err != nil {
 			return err
 		}
@@ -135,23 +146,23 @@ const RedriveInFlight = 8
 
 // replayAll replays partitions concurrently, each in order, and returns results in the order of
 // letters. After a failure it starts no more replays but reports those in flight.
-func (c *HTTP) replayAll(ctx context.Context, letters []DeadLetter, dryRun bool) ([]ReplayResult, error) {
+func (c *HTTP) replayAll(ctx context.Context, letters []DeadLetter, o RedriveOptions) ([]ReplayResult, error) {
 	outcomes := make([]ReplayResult, len(letters))
 	byPartition := map[string][]int{}
 	for i, l := range letters {
 		byPartition[l.PartitionID] = append(byPartition[l.PartitionID], i)
-		if dryRun {
+		if o.DryRun {
 			outcomes[i] = l.movable()
 		}
 	}
-	if dryRun {
+	if o.DryRun {
 		return outcomes, nil
 	}
 	group, groupCtx := errgroup.WithContext(ctx)
 	group.SetLimit(RedriveInFlight)
 	for i, l := range letters {
 		if indexes := byPartition[l.PartitionID]; indexes[0] == i {
-			group.Go(func() error { return c.replayPartition(ctx, groupCtx, letters, indexes, outcomes) })
+			group.Go(func() error { return c.replayPartition(ctx, groupCtx, letters, indexes, outcomes, o.OnlyGroup) })
 		}
 	}
 	err := group.Wait()
@@ -159,12 +170,12 @@ func (c *HTTP) replayAll(ctx context.Context, letters []DeadLetter, dryRun bool)
 }
 
 // replayPartition replays one partition's dead letters until groupCtx ends.
-func (c *HTTP) replayPartition(ctx, groupCtx context.Context, letters []DeadLetter, indexes []int, outcomes []ReplayResult) error {
+func (c *HTTP) replayPartition(ctx, groupCtx context.Context, letters []DeadLetter, indexes []int, outcomes []ReplayResult, onlyGroup bool) error {
 	for _, i := range indexes {
 		if groupCtx.Err() != nil {
 			return groupCtx.Err()
 		}
-		o, err := c.Replay(ctx, letters[i].ID, "", "")
+		o, err := c.Replay(ctx, letters[i].ID, ReplayOptions{OnlyGroup: onlyGroup})
 		if err != nil {
 			return err
 		}

@@ -15,13 +15,17 @@ import (
 
 // ScheduleTimer implements Client. The API takes only delays, so a time is converted with the local clock.
 func (c *HTTP) ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error) {
+	var headers *wire.Headers
+	if len(t.Headers) > 0 {
+		headers = &t.Headers
+	}
 	return c.applyTimer(ctx, func() wire.TimerOperation {
 		if t.At != nil {
 			t.Delay = time.Until(*t.At)
 		}
 		return wire.TimerOperation{
 			Op: "schedule", Queue: t.Queue, TimerKey: t.Key, Partition: Optional(t.Partition), Txn: Optional(t.TransactionID),
-			DelayMs: new(t.Delay.Seconds() * 1000), Payload: new(base64.StdEncoding.EncodeToString(t.Payload)),
+			DelayMs: new(t.Delay.Seconds() * 1000), Payload: new(base64.StdEncoding.EncodeToString(t.Payload)), Headers: headers,
 		}
 	})
 }
@@ -33,7 +37,7 @@ func (c *HTTP) DeleteTimer(ctx context.Context, queue, key string) (TimerResult,
 
 // applyTimer sends one operation, which it builds again for each attempt.
 func (c *HTTP) applyTimer(ctx context.Context, operation func() wire.TimerOperation) (TimerResult, error) {
-	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+	body, err := c.sendMessages(ctx, RetryUnsent, operation().Headers != nil, func(ctx context.Context) (*http.Response, error) {
 		request, err := json.Marshal(wire.TimersRequest{Operations: []wire.TimerOperation{operation()}})
 		if err != nil {
 			return nil, err

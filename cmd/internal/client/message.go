@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/term"
 )
 
@@ -27,6 +28,7 @@ type BrowsedMessage struct {
 	ErrorMessage   *string         `json:"errorMessage,omitempty"`
 	RetryCount     int32           `json:"retryCount,omitempty"`
 	ConsumerGroups json.RawMessage `json:"consumerGroups,omitempty"` // state per group; not set in lists
+	Headers        wire.Headers    `json:"headers,omitempty"`
 	Data           json.RawMessage `json:"data"`
 }
 

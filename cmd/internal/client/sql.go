@@ -150,7 +150,13 @@ func (c *SQL) AwaitReplication(ctx context.Context) error {
 // Push implements Client.
 func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) {
 	arg := db.PushManyParams{Queue: items[0].Queue}
-	for _, it := range items {
+	for i, it := range items {
+		if len(it.Headers) > 0 {
+			if arg.Headers == nil { // the push is faster without this array
+				arg.Headers = make([]json.RawMessage, len(items))
+			}
+			arg.Headers[i] = encodeHeaders(it.Headers)
+		}
 		arg.Payloads = append(arg.Payloads, it.Payload)
 		arg.Partitions = append(arg.Partitions, it.Partition)
 		arg.TransactionIds = append(arg.TransactionIds, it.TransactionID)
@@ -175,7 +181,7 @@ func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) 
 
 // Pop implements Client.
 func (c *SQL) Pop(ctx context.Context, req PopRequest) ([]Message, error) {
-	arg := db.PopMessagesParams{Queue: req.Queue, Batch: int32(req.Batch), ConsumerGroup: Optional(req.Group),
+	arg := db.PopMessagesV2Params{Queue: req.Queue, Batch: int32(req.Batch), ConsumerGroup: Optional(req.Group),
 		Partition: Optional(req.Partition), AutoAck: req.AutoAck, MaxPartitions: int32(req.Partitions),
 		SubscriptionMode: req.Mode, SubscriptionFrom: Optional(req.From)}
 	if req.Mode == "" {
@@ -187,16 +193,16 @@ func (c *SQL) Pop(ctx context.Context, req PopRequest) ([]Message, error) {
 	}
 	began := time.Now()
 	for deadline := began.Add(req.Wait); ; {
-		var rows []db.PoppedMessage
+		var rows []db.PoppedMessageV2
 		err := c.Run(ctx, RetryUnsent, func() (err error) {
-			rows, err = c.Queries.PopMessages(ctx, arg)
+			rows, err = c.Queries.PopMessagesV2(ctx, arg)
 			return err
 		})
 		if err != nil {
 			return nil, fmt.Errorf("pop from %q: %w", req.Queue, err)
 		}
 		if left := time.Until(deadline); len(rows) > 0 || left <= 0 {
-			return sqlMessages(req.Queue, req.Group, rows), nil
+			return sqlMessages(req.Queue, req.Group, rows)
 		}
 		if err := Sleep(ctx, min(PollEvery, time.Until(deadline))); err != nil {
 			return nil, err
@@ -206,29 +212,32 @@ func (c *SQL) Pop(ctx context.Context, req PopRequest) ([]Message, error) {
 	}
 }
 
-func sqlMessages(queue, group string, rows []db.PoppedMessage) []Message {
-	messages := make([]Message, len(rows))
+func sqlMessages(queue, group string, rows []db.PoppedMessageV2) (messages []Message, err error) {
+	messages = make([]Message, len(rows))
 	for i, r := range rows {
 		messages[i] = Message{Queue: queue, Partition: r.Partition, PartitionID: r.PartitionID.String(), Offset: &r.Offset,
 			ID: r.ID.String(), TransactionID: r.TransactionID, Key: r.Key, CreatedAt: r.CreatedAt.UTC().Format(TimestampLayout),
 			LeaseID: r.LeaseID, ConsumerGroup: group, DeliveryAttempt: int(r.DeliveryAttempt), Data: r.Payload}
+		if messages[i].Headers, err = decodeHeaders(r.Headers); err != nil {
+			return nil, err
+		}
 	}
-	return messages
+	return messages, nil
 }
 
 // Read returns a partition's messages from an offset or a time, or the last ones if both are nil,
 // without consuming them.
 func (c *SQL) Read(ctx context.Context, req ReadRequest) ([]Message, error) {
-	arg := db.ReadPartitionParams{Queue: req.Queue, Partition: req.Partition, FromOffset: req.From, MaxRows: int32(req.Limit), Since: req.Since}
-	var rows []db.PoppedMessage
+	arg := db.ReadPartitionV2Params{Queue: req.Queue, Partition: req.Partition, FromOffset: req.From, MaxRows: int32(req.Limit), Since: req.Since}
+	var rows []db.PoppedMessageV2
 	err := c.Run(ctx, RetryIdempotent, func() (err error) {
-		rows, err = c.Queries.ReadPartition(ctx, arg)
+		rows, err = c.Queries.ReadPartitionV2(ctx, arg)
 		return err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read %q: %w", req.Queue, err)
 	}
-	return sqlMessages(req.Queue, "", rows), nil
+	return sqlMessages(req.Queue, "", rows)
 }
 
 // ReadRequest holds the parameters of SQL.Read.

@@ -23,7 +23,16 @@ func (c *SQL) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset
 	if err != nil {
 		return nil, fmt.Errorf("list dead letters: %w", err)
 	}
-	return sqlLetters(rows), nil
+	ids := make([]uuid.UUID, len(rows))
+	for i := range rows {
+		ids[i] = rows[i].ID
+	}
+	letters := sqlLetters(rows)
+	headers, err := c.readHeaders(ctx, func() ([]json.RawMessage, error) { return c.Queries.DeadLetterHeaders(ctx, OwnTenant(), ids) })
+	for i := range headers {
+		letters[i].Headers = headers[i]
+	}
+	return letters, err
 }
 
 func sqlLetters(rows []db.DeadLetterRow) []DeadLetter {
@@ -98,14 +107,15 @@ func (c *SQL) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total 
 }
 
 // Replay implements Client.
-func (c *SQL) Replay(ctx context.Context, id, queue, partition string) (ReplayResult, error) {
+func (c *SQL) Replay(ctx context.Context, id string, o ReplayOptions) (ReplayResult, error) {
 	letter, err := uuid.Parse(id)
 	if err != nil {
 		return ReplayResult{DlqID: id, Result: "gone"}, nil
 	}
 	var row db.ReplayRow
 	err = c.write(ctx, RetryUnsent, func() (err error) {
-		row, err = c.Queries.ReplayDeadLetter(ctx, db.ReplayDeadLetterParams{ID: letter, Queue: Optional(queue), Partition: Optional(partition), TenantID: OwnTenant()})
+		row, err = c.Queries.ReplayDeadLetter(ctx, db.ReplayDeadLetterParams{ID: letter, Queue: Optional(o.Queue), Partition: Optional(o.Partition),
+			OnlyGroup: o.OnlyGroup, TenantID: OwnTenant()})
 		return err
 	})
 	if err != nil {
@@ -121,10 +131,10 @@ func sqlOutcome(r db.ReplayRow) ReplayResult {
 
 // Redrive runs one transaction per step. Dead letters that a step found locked are replayed
 // individually, waiting for the lock.
-func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, step int, dryRun bool, each func(done []ReplayResult, of int) error) error {
+func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each func(done []ReplayResult, of int) error) error {
 	arg := db.RedriveMatchingStepParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition), Error: Optional(f.Reason),
 		TransactionID: Optional(f.TransactionID), Signature: Optional(f.Signature),
-		Since: f.Since, Until: f.Until, MaxRows: int32(step), DryRun: dryRun, TenantID: OwnTenant()}
+		Since: f.Since, Until: f.Until, MaxRows: int32(o.Step), DryRun: o.DryRun, OnlyGroup: o.OnlyGroup, TenantID: OwnTenant()}
 	for {
 		var rows []db.ReplayRow
 		err := c.write(ctx, RetryUnsent, func() (err error) {
@@ -137,7 +147,7 @@ func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, step int, dryRun 
 		if len(rows) == 0 {
 			return nil
 		}
-		done, err := c.replayBusy(ctx, rows)
+		done, err := c.replayBusy(ctx, rows, o.OnlyGroup)
 		if err := errors.Join(err, each(done, 0)); err != nil {
 			return err
 		}
@@ -146,12 +156,12 @@ func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, step int, dryRun 
 	}
 }
 
-func (c *SQL) replayBusy(ctx context.Context, rows []db.ReplayRow) ([]ReplayResult, error) {
+func (c *SQL) replayBusy(ctx context.Context, rows []db.ReplayRow, onlyGroup bool) ([]ReplayResult, error) {
 	done := make([]ReplayResult, 0, len(rows))
 	for _, r := range rows {
 		o := sqlOutcome(r)
 		if o.Result == "busy" {
-			alone, err := c.Replay(ctx, o.DlqID, "", "")
+			alone, err := c.Replay(ctx, o.DlqID, ReplayOptions{OnlyGroup: onlyGroup})
 			if err != nil {
 				return done, err
 			}

@@ -22,11 +22,22 @@ func (c *SQL) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, 
 	if err != nil {
 		return nil, fmt.Errorf("list messages: %w", err)
 	}
+	return c.browsed(ctx, rows)
+}
+
+// browsed converts rows and adds their headers.
+func (c *SQL) browsed(ctx context.Context, rows []db.MessageRow) ([]BrowsedMessage, error) {
+	arg := db.MessageHeadersParams{TenantID: OwnTenant()}
 	messages := make([]BrowsedMessage, len(rows))
-	for i := range rows {
-		messages[i] = sqlBrowsed(&rows[i])
+	for i, r := range rows {
+		messages[i] = sqlBrowsed(&r)
+		arg.PartitionIds, arg.Offsets, arg.MessageIds = append(arg.PartitionIds, r.PartitionID), append(arg.Offsets, r.Offset), append(arg.MessageIds, r.ID)
 	}
-	return messages, nil
+	headers, err := c.readHeaders(ctx, func() ([]json.RawMessage, error) { return c.Queries.MessageHeaders(ctx, arg) })
+	for i := range headers {
+		messages[i].Headers = headers[i]
+	}
+	return messages, err
 }
 
 func sqlBrowsed(r *db.MessageRow) BrowsedMessage {
@@ -60,9 +71,10 @@ func (c *SQL) Message(ctx context.Context, a MessageAddress) (BrowsedMessage, er
 	if len(rows) == 0 {
 		return BrowsedMessage{}, a.errNoMessage()
 	}
-	m := sqlBrowsed(&rows[0])
+	messages, err := c.browsed(ctx, rows[:1])
+	m := messages[0]
 	m.ErrorMessage, m.RetryCount, m.ConsumerGroups = rows[0].Error, rows[0].RetryCount, rows[0].Groups
-	return m, nil
+	return m, err
 }
 
 // DeleteMessage implements Client.

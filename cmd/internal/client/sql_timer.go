@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"time"
 
@@ -13,7 +14,7 @@ func (c *SQL) ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error
 	return c.applyTimer(ctx, "schedule", func() (db.TimerResultRow, error) {
 		return c.Queries.Schedule(ctx, db.ScheduleParams{
 			Queue: t.Queue, TimerKey: &t.Key, Partition: Optional(t.Partition), TransactionID: Optional(t.TransactionID),
-			Payload: t.Payload, DeliverAt: t.At, DelayMs: t.Delay.Milliseconds(),
+			Payload: t.Payload, DeliverAt: t.At, DelayMs: t.Delay.Milliseconds(), Headers: encodeHeaders(t.Headers),
 		})
 	})
 }
@@ -41,10 +42,17 @@ func (c *SQL) applyTimer(ctx context.Context, verb string, call func() (db.Timer
 
 // Timer implements Client.
 func (c *SQL) Timer(ctx context.Context, queue, key string) (*Timer, error) {
-	found, err := c.readTimers(ctx, "show timer", func() ([]db.TimerRow, error) {
+	var headers json.RawMessage
+	found, err := c.readTimers(ctx, "show timer", func() (_ []db.TimerRow, err error) {
+		if headers, err = c.Queries.TimerHeaders(ctx, db.TimerHeadersParams{Queue: queue, TimerKey: key}); err != nil {
+			return nil, err
+		}
 		return c.Queries.GetTimer(ctx, db.GetTimerParams{Queue: queue, TimerKey: key})
 	})
 	if len(found) == 0 {
+		return nil, err
+	}
+	if found[0].Headers, err = decodeHeaders(headers); err != nil {
 		return nil, err
 	}
 	return &found[0], nil

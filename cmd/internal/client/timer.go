@@ -14,7 +14,7 @@ type TimerClient interface {
 	ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error)
 	// DeleteTimer cancels a timer. An absent one is not an error.
 	DeleteTimer(ctx context.Context, queue, key string) (TimerResult, error)
-	// Timer returns a pending timer with its payload, or nil.
+	// Timer returns a pending timer with its payload and headers, or nil.
 	Timer(ctx context.Context, queue, key string) (*Timer, error)
 	// Timers returns up to limit timers in key order, without payloads. limit is at most MaxPage.
 	Timers(ctx context.Context, queue, prefix, after string, limit int) ([]Timer, error)
@@ -25,6 +25,7 @@ type NewTimer struct {
 	Queue, Key               string
 	Partition, TransactionID string // empty: the default
 	Payload                  json.RawMessage
+	Headers                  wire.Headers
 	At                       *time.Time // nil: after Delay
 	Delay                    time.Duration
 }
@@ -46,5 +47,6 @@ type Timer struct {
 	LastError     *string         `json:"lastError"`
 	CreatedAt     string          `json:"createdAt"`
 	UpdatedAt     string          `json:"updatedAt"`
+	Headers       wire.Headers    `json:"headers,omitempty"`
 	Data          json.RawMessage `json:"data,omitempty"`
 }

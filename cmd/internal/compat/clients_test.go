@@ -18,6 +18,9 @@ func TestClients(t *testing.T) {
 		servers[r] = install(t, r)
 		servers[r].serve(r)
 	}
+	for _, r := range releases {
+		t.Run("cli/client=current/server="+r.name, func(t *testing.T) { servers[r].session(t).requireNewerFeaturesFail() })
+	}
 	for _, l := range languages {
 		for _, client := range allTrees() {
 			written, targets := []*tree{client}, []*tree{current}
@@ -40,6 +43,22 @@ func TestClients(t *testing.T) {
 			})
 		}
 	}
+}
+
+// requireNewerFeaturesFail checks that the current CLI sends nothing that this released server would ignore.
+func (in *installation) requireNewerFeaturesFail() {
+	for _, args := range []string{
+		"push refused --header a=b", "timer schedule refused 1 --in 1s --header a=b", "dlq redrive --all --only-group --yes",
+		"dlq replay 0198c0de-0000-7000-8000-000000000001 --only-group", "group pause g refused", "queue pause refused",
+		"group dead-letter g refused --yes",
+	} {
+		cmd := in.command(current, append(strings.Fields(args), "--url", in.url())...)
+		cmd.Env, cmd.Stdin = append(cmd.Env, "REGENT_TOKEN="+in.token), strings.NewReader("1\n")
+		out, err := cmd.CombinedOutput()
+		require.Error(in.t, err, args)
+		require.Contains(in.t, string(out), "the server is too old", args)
+	}
+	require.Empty(in.t, in.query(`SELECT name FROM queen.queues WHERE name = 'refused'`))
 }
 
 func (p program) usesState() bool { return strings.Contains(p.name(), "/state") }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/records"
 	"regent.local/regent/cmd/internal/target"
@@ -30,7 +31,8 @@ type Options struct {
 	Target                         target.Flags
 	Format                         term.Format
 	Partition, PartitionKey, IDKey string
-	Key                            string
+	Key, HeadersKey, PayloadKey    string
+	Headers                        wire.Headers
 	InputFormat, Delimiter         string
 	Batch, Concurrency             int
 	BatchBytes                     term.SizeFlag
@@ -106,13 +108,23 @@ func (r *pushRun) makePusher() error {
 	if err != nil {
 		return err
 	}
+	headersKey, err := parsePath("headers-key", f.HeadersKey)
+	if err != nil {
+		return err
+	}
+	payloadKey, err := parsePath("payload-key", f.PayloadKey)
+	if err != nil {
+		return err
+	}
 	if err := checkPartition(f.Partition); err != nil {
 		return fmt.Errorf("--partition: %w", err)
 	}
-	r.state = progress{Queue: r.queue, Partition: f.Partition, PartitionKey: f.PartitionKey, IDKey: f.IDKey, Key: f.Key, Skipping: f.SkipBad}
+	r.state = progress{Queue: r.queue, Partition: f.Partition, PartitionKey: f.PartitionKey, IDKey: f.IDKey, Key: f.Key, Skipping: f.SkipBad,
+		HeadersKey: f.HeadersKey, PayloadKey: f.PayloadKey, Headers: digestOf(f.Headers)}
 	r.push = pusher{
 		batch: f.Batch, batchBytes: int64(f.BatchBytes), concurrency: f.Concurrency, skipBad: f.SkipBad,
-		maker: itemMaker{queue: r.queue, partition: cmp.Or(f.Partition, DefaultPartName), partitionKey: partitionKey, idKey: idKey, key: key},
+		maker: itemMaker{queue: r.queue, partition: cmp.Or(f.Partition, DefaultPartName), partitionKey: partitionKey, idKey: idKey, key: key,
+			headers: f.Headers, headersKey: headersKey, payloadKey: payloadKey},
 		onBad: func(err error) { r.notify("%s: %v; skipped", r.name, err) },
 	}
 	return nil
@@ -154,6 +166,9 @@ func (r *pushRun) conclude(err, saveErr error) error {
 			return term.NothingToDo("%s is empty", r.name)
 		}
 		r.noteSingleArray()
+		if r.flags.HeadersKey != "" && !r.push.maker.foundHeaders {
+			r.notify("warning: no record had a value at --headers-key %s", r.flags.HeadersKey)
+		}
 		return nil
 	case errors.As(err, &bad):
 		if saveErr == nil && r.allowEdits() {

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,7 +14,9 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/theory/jsonpath"
+	"github.com/theory/jsonpath/spec"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/records"
 	"regent.local/regent/cmd/internal/term"
@@ -31,11 +34,14 @@ const (
 
 // itemMaker turns records into messages.
 type itemMaker struct {
-	queue, partition    string
-	partitionKey, idKey *jsonpath.Path
-	key                 *jsonpath.Path // nil: no message has one
-	idPrefix            string         // of the ids of lines when idKey is nil
-	elements            bool           // the records are already the elements of an array
+	queue, partition       string
+	partitionKey, idKey    *jsonpath.Path
+	key                    *jsonpath.Path // nil: no message has one
+	headersKey, payloadKey *jsonpath.Path
+	headers                wire.Headers // of every message
+	foundHeaders           bool         // a record had a value at headersKey
+	idPrefix               string       // of the ids of lines when idKey is nil
+	elements               bool         // the records are already the elements of an array
 }
 
 // parsePath reads a JSONPath; a.b is short for $.a.b. Empty means none.
@@ -60,12 +66,12 @@ func parsePath(flag, path string) (*jsonpath.Path, error) {
 }
 
 // item returns the message of a record, or a *records.Error.
-func (m itemMaker) item(l records.Record) (client.PushItem, error) {
+func (m *itemMaker) item(l records.Record) (client.PushItem, error) {
 	if !utf8.Valid(l.Data) {
 		return client.PushItem{}, &records.Error{Line: l.Line, Reason: "not UTF-8; save the file as UTF-8 or UTF-16"}
 	}
-	it := client.PushItem{Queue: m.queue, Partition: m.partition, Payload: l.Data}
-	if m.partitionKey == nil && m.idKey == nil && m.key == nil {
+	it := client.PushItem{Queue: m.queue, Partition: m.partition, Payload: l.Data, Headers: m.headers}
+	if cmp.Or(m.partitionKey, m.idKey, m.key, m.headersKey, m.payloadKey) == nil {
 		if !json.Valid(l.Data) {
 			return client.PushItem{}, &records.Error{Line: l.Line, Reason: whyInvalid(l.Data)}
 		}
@@ -73,7 +79,7 @@ func (m itemMaker) item(l records.Record) (client.PushItem, error) {
 	} else if err := m.keys(l, &it); err != nil {
 		return client.PushItem{}, err
 	}
-	if why := whyRejected(it); why != "" {
+	if why := whyRejected(l.Data, it); why != "" {
 		return client.PushItem{}, &records.Error{Line: l.Line, Reason: why}
 	}
 	return it, nil
@@ -81,9 +87,9 @@ func (m itemMaker) item(l records.Record) (client.PushItem, error) {
 
 // whyRejected detects JSON that encoding/json accepts but the server rejects, which would fail the
 // whole batch without a line number.
-func whyRejected(it client.PushItem) string {
+func whyRejected(record []byte, it client.PushItem) string {
 	valid := func(text []byte) bool { return jsontext.Value(text).IsValid(jsontext.AllowDuplicateNames(true)) }
-	if bytes.Contains(it.Payload, []byte(`\u`)) && !valid(it.Payload) {
+	if bytes.Contains(record, []byte(`\u`)) && !valid(record) {
 		return `not JSON: half of a surrogate pair, as in "\ud83d"`
 	}
 	if bytes.Count(it.Payload, []byte("["))+bytes.Count(it.Payload, []byte("{")) > manyBrackets && !valid(client.PushBody([]client.PushItem{it})) {
@@ -94,10 +100,10 @@ func whyRejected(it client.PushItem) string {
 
 // lineID returns a generated transactionId. Ascending IDs let the server skip the duplicate
 // lookup.
-func (m itemMaker) lineID(l records.Record) string { return fmt.Sprintf("%s:%012d", m.idPrefix, l.No) }
+func (m *itemMaker) lineID(l records.Record) string { return fmt.Sprintf("%s:%012d", m.idPrefix, l.No) }
 
-// keys extracts the partition, ID and key from the payload.
-func (m itemMaker) keys(l records.Record, it *client.PushItem) (err error) {
+// keys extracts the parts of the message that have a path.
+func (m *itemMaker) keys(l records.Record, it *client.PushItem) (err error) {
 	doc, err := decodeLine(l.Data)
 	if err != nil {
 		return &records.Error{Line: l.Line, Reason: whyInvalid(l.Data)}
@@ -120,6 +126,12 @@ func (m itemMaker) keys(l records.Record, it *client.PushItem) (err error) {
 		if err == nil {
 			err = checkKey(it.Key)
 		}
+	}
+	if err == nil && m.headersKey != nil {
+		it.Headers, err = m.headersOf(doc)
+	}
+	if err == nil && m.payloadKey != nil {
+		it.Payload, err = textAt(m.payloadKey, doc, l.Data)
 	}
 	if _, isArray := doc.([]any); err != nil && isArray && !m.elements {
 		err = fmt.Errorf("%w; the record is an array, and --format array reads its elements", err)
@@ -194,12 +206,8 @@ func whyInvalid(data []byte) string {
 // scalarAt returns the one string, number or boolean at a path as text.
 func scalarAt(path *jsonpath.Path, doc any) (string, error) {
 	found := path.Select(doc)
-	switch len(found) {
-	case 0:
-		return "", fmt.Errorf("nothing at %s%s", path, fieldNames(doc))
-	case 1:
-	default:
-		return "", fmt.Errorf("%d values at %s, want one", len(found), path)
+	if err := checkOneValue(len(found), path, doc); err != nil {
+		return "", err
 	}
 	switch v := found[0].(type) {
 	case string:
@@ -210,6 +218,41 @@ func scalarAt(path *jsonpath.Path, doc any) (string, error) {
 		return fmt.Sprint(v), nil
 	}
 	return "", fmt.Errorf("the value at %s is not a string, a number or a boolean", path)
+}
+
+// textAt returns the one value at a path as it is written in record, of which doc is the decoded form.
+func textAt(path *jsonpath.Path, doc any, record []byte) ([]byte, error) {
+	found := path.SelectLocated(doc)
+	if err := checkOneValue(len(found), path, doc); err != nil {
+		return nil, err
+	}
+	for _, step := range found[0].Path {
+		var members map[string]json.RawMessage
+		var elements []json.RawMessage
+		switch step := step.(type) {
+		case spec.Name:
+			if err := json.Unmarshal(record, &members); err != nil {
+				return nil, err
+			}
+			record = members[string(step)]
+		case spec.Index:
+			if err := json.Unmarshal(record, &elements); err != nil {
+				return nil, err
+			}
+			record = elements[step]
+		}
+	}
+	return record, nil
+}
+
+func checkOneValue(found int, path *jsonpath.Path, doc any) error {
+	switch found {
+	case 0:
+		return fmt.Errorf("nothing at %s%s", path, fieldNames(doc))
+	case 1:
+		return nil
+	}
+	return fmt.Errorf("%d values at %s, want one", found, path)
 }
 
 // fieldNames shows the first fields of an object, which reveals a misspelled name or a wrong header row.

@@ -10,9 +10,9 @@ import (
 	"regent.local/regent/cmd/internal/records"
 )
 
-func maker(t *testing.T, partitionKey, idKey string) itemMaker {
+func maker(t *testing.T, partitionKey, idKey string) *itemMaker {
 	t.Helper()
-	m := itemMaker{queue: "q", partition: "Default", idPrefix: "f"}
+	m := &itemMaker{queue: "q", partition: "Default", idPrefix: "f"}
 	var err error
 	m.partitionKey, err = parsePath("partition-key", partitionKey)
 	require.NoError(t, err)

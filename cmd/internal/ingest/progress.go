@@ -50,6 +50,9 @@ type progress struct {
 	PartitionKey string       `json:"partitionKey,omitempty"`
 	IDKey        string       `json:"idKey,omitempty"`
 	Key          string       `json:"key,omitempty"`
+	HeadersKey   string       `json:"headersKey,omitempty"`
+	PayloadKey   string       `json:"payloadKey,omitempty"`
+	Headers      string       `json:"headers,omitempty"` // the digest of --header
 	Input        fileIdentity `json:"input"`
 	Line         int64        `json:"line"`   // every line up to this one is acknowledged
 	Offset       int64        `json:"offset"` // of the byte after that line
@@ -86,6 +89,8 @@ func (p *progress) mismatch(want progress) string {
 		return fmt.Sprintf("belongs to a push to queue %q", p.Queue)
 	case p.Partition != want.Partition, p.PartitionKey != want.PartitionKey, p.IDKey != want.IDKey, p.Key != want.Key:
 		return "belongs to a push with another --partition, --partition-key, --id-key or --key"
+	case p.Headers != want.Headers, p.HeadersKey != want.HeadersKey, p.PayloadKey != want.PayloadKey:
+		return "belongs to a push with another --header, --headers-key or --payload-key"
 	case p.Input.SHA256 == "":
 		return "was written by an earlier version, which did not hash the input"
 	case p.Input != want.Input && p.Prefix == "":

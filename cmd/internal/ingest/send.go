@@ -178,7 +178,7 @@ func (p *pusher) collect(ctx context.Context, in <-chan job) (batch []job, open 
 				return batch, false
 			}
 			batch = append(batch, j)
-			size += int64(len(j.item.Payload))
+			size += int64(len(j.item.Payload) + client.HeaderBytes(j.item.Headers))
 			if late == nil {
 				late = time.After(linger)
 			}

@@ -88,7 +88,7 @@ func pushText(t *testing.T, f *fakeClient, m itemMaker, change func(*pusher), te
 func TestPushKeepsTheOrderOfEachPartition(t *testing.T) {
 	t.Parallel()
 	f := newFake()
-	p, err := pushText(t, f, maker(t, "p", ""), nil, clitest.Numbered(2000, 13))
+	p, err := pushText(t, f, *maker(t, "p", ""), nil, clitest.Numbered(2000, 13))
 	require.NoError(t, err)
 	require.False(t, f.clash, "a partition was in two calls at a time")
 	require.EqualValues(t, 2000, p.counts.queued.Load())
@@ -108,7 +108,7 @@ func TestPushKeepsTheOrderOfEachPartition(t *testing.T) {
 func TestPushStopsAtABadLine(t *testing.T) {
 	t.Parallel()
 	f := newFake()
-	p, err := pushText(t, f, maker(t, "p", ""), nil, clitest.Numbered(50, 3)+"nonsense\n"+clitest.Numbered(50, 3))
+	p, err := pushText(t, f, *maker(t, "p", ""), nil, clitest.Numbered(50, 3)+"nonsense\n"+clitest.Numbered(50, 3))
 	var bad *records.Error
 	require.ErrorAs(t, err, &bad)
 	require.EqualValues(t, 51, bad.Line)
@@ -120,7 +120,7 @@ func TestPushStopsAtABadLine(t *testing.T) {
 func TestPushSkipsBadLines(t *testing.T) {
 	t.Parallel()
 	var output []string
-	p, err := pushText(t, newFake(), maker(t, "p", ""), func(p *pusher) {
+	p, err := pushText(t, newFake(), *maker(t, "p", ""), func(p *pusher) {
 		p.skipBad = true
 		p.onBad = func(err error) { output = append(output, err.Error()) }
 	}, clitest.Numbered(5, 2)+"nonsense\n\n"+`{"q":1}`+"\n"+clitest.Numbered(5, 2))
@@ -143,7 +143,7 @@ func TestPushRepeatsFailedItems(t *testing.T) {
 		}
 		return false
 	}
-	p, err := pushText(t, f, maker(t, "", ""), nil, clitest.Numbered(6, 1))
+	p, err := pushText(t, f, *maker(t, "", ""), nil, clitest.Numbered(6, 1))
 	require.NoError(t, err)
 	require.EqualValues(t, 6, p.counts.queued.Load())
 	require.Zero(t, p.counts.failed.Load())
@@ -161,7 +161,7 @@ func TestPushEndsWithTheFirstError(t *testing.T) {
 		}
 		return nil
 	}
-	p, err := pushText(t, f, maker(t, "p", ""), nil, clitest.Numbered(5000, 2))
+	p, err := pushText(t, f, *maker(t, "p", ""), nil, clitest.Numbered(5000, 2))
 	require.ErrorIs(t, err, broken)
 	mark, _ := p.track.state()
 	require.LessOrEqual(t, mark.no, int64(1), "line 2 is not acknowledged, whatever came behind it")
@@ -171,7 +171,7 @@ func TestPushLargerThanMemoryLimit(t *testing.T) {
 	t.Parallel()
 	large := `"` + strings.Repeat("x", 12<<20) + `"` + "\n"
 	f := newFake()
-	p, err := pushText(t, f, maker(t, "", ""), nil, strings.Repeat(large, 6)) // more than memoryBytes
+	p, err := pushText(t, f, *maker(t, "", ""), nil, strings.Repeat(large, 6)) // more than memoryBytes
 	require.NoError(t, err)
 	require.EqualValues(t, 6, p.counts.queued.Load())
 }

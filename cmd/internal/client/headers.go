@@ -1,0 +1,74 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	"regent.local/regent/api/wire"
+)
+
+// Limits of the headers of one message.
+const (
+	maxHeaders     = 128
+	maxHeaderBytes = 16 << 10
+)
+
+// CheckHeaders rejects what the server would reject for a whole push, and text that JSON cannot hold.
+func CheckHeaders(headers wire.Headers) error {
+	for name, value := range headers {
+		switch {
+		case name == "" || strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r == 0x7f }):
+			return fmt.Errorf("header name %.40q is empty or contains a control character", name)
+		case !utf8.ValidString(name) || !utf8.ValidString(value) || strings.Contains(value, "\x00"):
+			return fmt.Errorf("header %.40q is not UTF-8 or contains a NUL character", name)
+		}
+	}
+	if len(headers) > maxHeaders || HeaderBytes(headers) > maxHeaderBytes {
+		return fmt.Errorf("a message may have at most %d headers, with %d bytes of names and values", maxHeaders, maxHeaderBytes)
+	}
+	return nil
+}
+
+// HeaderBytes returns the size of the names and values.
+func HeaderBytes(headers wire.Headers) (n int) {
+	for name, value := range headers {
+		n += len(name) + len(value)
+	}
+	return n
+}
+
+// encodeHeaders returns nil if there are none.
+func encodeHeaders(headers wire.Headers) json.RawMessage {
+	if len(headers) == 0 {
+		return nil
+	}
+	text, _ := json.Marshal(headers) // strings always have a JSON form
+	return text
+}
+
+func decodeHeaders(text json.RawMessage) (headers wire.Headers, err error) {
+	if len(text) > 0 {
+		err = Decode(text, &headers)
+	}
+	return headers, err
+}
+
+// readHeaders runs a query that returns the headers of several messages.
+func (c *SQL) readHeaders(ctx context.Context, query func() ([]json.RawMessage, error)) ([]wire.Headers, error) {
+	var texts []json.RawMessage
+	err := c.Run(ctx, RetryIdempotent, func() (err error) {
+		texts, err = query()
+		return err
+	})
+	headers := make([]wire.Headers, len(texts))
+	for i := 0; i < len(texts) && err == nil; i++ {
+		headers[i], err = decodeHeaders(texts[i])
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read headers: %w", err)
+	}
+	return headers, nil
+}
