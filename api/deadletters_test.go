@@ -239,7 +239,7 @@ func TestReplayWhileSomethingHoldsThePartition(t *testing.T) {
 	t.Parallel()
 	ts := newTestServer(t, func(c *Config) { c.LockTimeout = 200 * time.Millisecond })
 	letter := ts.kill("q", "p", "t1", `1`, "g", "boom")
-	ts.sql("ALTER FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text) SET lock_timeout = '200ms'")
+	ts.sql("ALTER FUNCTION queen.replay_dead_letter_v1 SET lock_timeout = '200ms'")
 	release := ts.holdPartition("q", "p")
 	r := ts.post("/api/v1/dlq/"+letter.ID+"/replay", "")
 	require.Equal(t, http.StatusServiceUnavailable, r.Status, "%s", r.Body)

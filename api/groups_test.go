@@ -53,11 +53,11 @@ func TestConsumerGroupDocuments(t *testing.T) {
 	require.Equal(t, []any{map[string]any{
 		"name": "g", "topics": []any{"q"}, "queueName": "q", "members": 1.0, "partitionCursors": 1.0, "partitionsWithLag": 1.0,
 		"totalLag": 2.0, "maxTimeLag": 0.0, "state": "Dead", "storage": "segments", "subscriptionMode": nil, "subscriptionTimestamp": nil,
-		"subscriptionCreatedAt": nil, "conflation": false, "groupState": "behind",
+		"subscriptionCreatedAt": nil, "conflation": false, "groupState": "behind", "controls": nil,
 	}}, zeroTimes(list), "pinned: not registered, one cursor")
-	require.Equal(t, map[string]any{"q": map[string]any{"conflation": false, "partitions": []any{map[string]any{
+	require.Equal(t, map[string]any{"q": map[string]any{"conflation": false, "controls": nil, "partitions": []any{map[string]any{
 		"partition": "p", "workerId": lease, "lastConsumedAt": nil, "totalConsumed": 0.0, "offsetLag": 2.0, "timeLagSeconds": 0.0, "leaseActive": true,
-		"stuckOffset": nil, "stuckDeliveries": nil,
+		"stuckOffset": nil, "stuckDeliveries": nil, "lastError": nil,
 	}}}}, zeroTimes(document(t, ts.get("/api/v1/consumer-groups/g"), 200)))
 
 	ts.post("/api/v1/ack", `{"transactionId":"a","partitionId":"`+partition+`","consumerGroup":"g","leaseId":"`+lease+`"}`)

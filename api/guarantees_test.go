@@ -478,7 +478,7 @@ func TestWarmStatementsSurviveAnUpgrade(t *testing.T) {
 	ts.sql(`ALTER TABLE queen.queues ADD COLUMN zz integer; ALTER TABLE queen.log_segments ADD COLUMN zz text; ALTER TABLE queen.log_consumers ADD COLUMN zz text; ALTER TABLE queen.log_partitions ADD COLUMN zz text`)
 	round()
 	ts.sql(`DO $do$ DECLARE r record; BEGIN
-		FOR r IN SELECT oid, pg_get_functiondef(oid) AS def FROM pg_proc WHERE pronamespace = 'queen'::regnamespace AND proname IN ('log_push_v1', 'log_pop_v1', 'log_ack_v2', 'get_queue_v1') LOOP
+		FOR r IN SELECT oid, pg_get_functiondef(oid) AS def FROM pg_proc WHERE pronamespace = 'queen'::regnamespace AND proname IN ('log_push_v1', 'log_claim_v1', 'log_pop_v2', 'log_ack_v2', 'get_queue_v1') LOOP
 			EXECUTE 'DROP FUNCTION ' || r.oid::regprocedure;
 			EXECUTE r.def;
 		END LOOP; END $do$`)

@@ -238,7 +238,7 @@ func (ts *testServer) popRuns() {
 	ts.t.Helper()
 	require.Eventually(ts.t, func() bool {
 		return ts.count(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'
-			AND query ~ 'log_(pop|claim)_v1'`) > 0
+			AND query ~ 'log_(pop|claim)_v'`) > 0
 	}, 20*time.Second, 5*time.Millisecond)
 }
 

@@ -72,7 +72,7 @@ func populate(ts *testServer, tenant string) things {
 		ts = ts.by("x-queen-tenant", tenant)
 	}
 	ts.configure(`{"queue":"kka1.nn","options":{"retryLimit":3}}`)
-	ts.push(`{"items":[{"queue":"kka1.nn","partition":"kka3","transactionId":"kka4","payload":1,"key":"kk7"},{"queue":"kka1.nn","partition":"kka3","payload":2},{"queue":"kka1.nn","partition":"kka3","payload":3}]}`)
+	ts.push(`{"items":[{"queue":"kka1.nn","partition":"kka3","transactionId":"kka4","payload":1,"key":"kk7","headers":{"h":"v"}},{"queue":"kka1.nn","partition":"kka3","payload":2},{"queue":"kka1.nn","partition":"kka3","payload":3}]}`)
 	ts.sql("SELECT queen.kv_put_v1('kka1', 'kk7', '5', NULL, $1), queen.set_kv_quota_v1($1)", tenant)
 	dead := ts.pop("kka1.nn", "subscriptionMode=all&consumerGroup=kka2&batch=1")
 	ts.sql("INSERT INTO queen_streams.quota (tenant_id) VALUES ($1)", tenant)
@@ -82,11 +82,12 @@ func populate(ts *testServer, tenant string) things {
 	letter := ts.deadLetters("?queue=kka1.nn").Messages[0]
 	require.Equal(ts.t, 201, ts.post("/api/v1/traces", `{"partitionId":"`+dead.PartitionID+`","transactionId":"kka4","data":{"a":1},"traceNames":["kka5"]}`).Status)
 	leased := ts.pop("kka1.nn", "consumerGroup=kka2&batch=1")
-	ts.sql(`SELECT queen.log_apply_timers_v1('[{"queue":"kka1.nn","timer_key":"kka8","partition":"p","payload":"1","delay_ms":1e9}]', p_tenant_id => $1)`, tenant)
+	ts.sql(`SELECT queen.log_apply_timers_v1('[{"queue":"kka1.nn","timer_key":"kka8","partition":"p","payload":"1","headers":"{\"h\":\"v\"}","delay_ms":1e9}]', p_tenant_id => $1)`, tenant)
 	ts.sql(`SELECT queen.log_set_schedule_v1('kka1.nn', 'kka6', '@yearly', '1', p_tenant_id => $1)`, tenant)
+	ts.sql(`SELECT queen.set_group_controls_v1('kka1.nn', 'kka2', '{"maxConcurrency":5}', $1)`, tenant)
 	ts.sql("SELECT queen.create_api_key_v1('kka6', 'admin', sha256('a'), $1)", tenant)
 	return things{"ns": "kka1", "key": "kk7", "queue": "kka1.nn", "namespace": "kka1", "partition": "kka3", "group": "kka2", "partitionId": dead.PartitionID, "transactionId": "kka4",
-		"leaseId": leased.LeaseID, "id": letter.ID, "traceName": "kka5", "timerKey": "kka8", "queryId": stream.query, "name": "kka6"}
+		"leaseId": leased.LeaseID, "messageId": dead.Messages[0].ID, "id": letter.ID, "traceName": "kka5", "timerKey": "kka8", "queryId": stream.query, "name": "kka6"}
 }
 
 // state is everything that a tenant has, as one text.
@@ -100,6 +101,7 @@ func state(t *testing.T, on *dbtest.Database, tenant string) string {
 		`SELECT to_jsonb(s)::text FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(c)::text FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(d)::text FROM queen.log_dlq d JOIN queen.log_partitions p ON p.id = d.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
+		`SELECT to_jsonb(c)::text FROM queen.group_controls c JOIN queen.queues q ON q.id = c.queue_id WHERE q.tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(t)::text FROM queen.log_timers t WHERE tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(s)::text FROM queen.schedules s WHERE tenant_id = $1 ORDER BY 1`,
 		`SELECT to_jsonb(k)::text FROM queen.kv k WHERE tenant_id = $1 ORDER BY 1`,
@@ -135,6 +137,8 @@ var walkBodies = map[string]string{
 	"list-kv":             `{"namespace":"{ns}"}`,
 	"apply-timers":        `[{"op":"cancel","queue":"{queue}","timerKey":"{timerKey}"},{"op":"schedule","queue":"{queue}","timerKey":"k","delayMs":1,"payload":"MQ=="}]`,
 	"set-schedule":        `{"cron":"@yearly","payload":2}`,
+	"set-group-controls":  `{"paused":true,"maxConcurrency":1}`,
+	"dead-letter-message": `{"offset":1}`,
 	"extend-lease":        `{}`,
 	"extend-leases":       `{"leaseIds":["{leaseId}"],"seconds":900}`,
 	"configure-queue":     `{"queue":"{queue}","options":{"retryLimit":7}}`,
@@ -270,6 +274,7 @@ var walkArguments = map[string]string{
 
 	"p_queue": `'{queue}'`, "p_partition": `'{partition}'`, "p_group": `'{group}'`, "p_consumer_group": `'{group}'`, "p_partition_id": `'{partitionId}'`,
 	"p_transaction_id": `'{transactionId}'`, "p_transaction_ids": `ARRAY['{transactionId}']`, "p_lease_id": `'{leaseId}'`, "p_id": `'{id}'`,
+	"p_message_id": `'{messageId}'`, "p_controls": `'{"paused":true}'`,
 	"p_timer_key": `'{timerKey}'`, "p_deliver_at": `'2100-01-01'`, "p_cron": `'@yearly'`,
 	"p_query_id": `'{queryId}'`, "p_source_queue": `'{queue}'`, "p_config_hash": `'v2'`, "p_reset": `true`, "p_state_idle_seconds": `1`,
 	"p_sink": `'default'`, "p_source": `'s'`, "p_sources": `'{s}'`, "p_counts": `'{1}'`, "p_keys": `NULL`, "p_trace_ids": `NULL`, "p_producer_subs": `NULL`,

@@ -62,7 +62,7 @@ BEGIN
             claimed_at = v_now, retry_at = NULL, skipped = NULL,
             last_error = CASE WHEN c.worker_id IS NULL THEN c.last_error ELSE 'the lease expired' END,
             last_error_offset = CASE WHEN c.worker_id IS NULL THEN c.last_error_offset ELSE (u.batch).first_offset END,
-            last_error_at = coalesce(c.lease_expires_at, c.last_error_at)
+            last_error_at = CASE WHEN c.worker_id IS NULL THEN c.last_error_at ELSE least(c.lease_expires_at, v_now) END
         FROM (SELECT unnest(p_batches) AS batch, unnest(v_last_slices) AS slice) u
         WHERE c.ctid = (u.batch).cursor_tid AND u.slice IS NOT NULL;
     END IF;

@@ -38,7 +38,7 @@ BEGIN
     END IF;
     UPDATE queen.log_consumers c
     SET isolated_to = greatest(c.isolated_to, c.batch_end), expired_offset = v_offset, expired_count = v_count,
-        last_error = 'the lease expired', last_error_at = c.lease_expires_at,
+        last_error = 'the lease expired', last_error_at = least(c.lease_expires_at, clock_timestamp()),
         last_error_offset = CASE WHEN v_single THEN r_cur.batch_end ELSE r_cur.committed + 1 END,
         batch_end = NULL, worker_id = NULL, lease_expires_at = NULL
     WHERE c.partition_id = r_cur.partition_id AND c.consumer_group = r_cur.consumer_group;
