@@ -80,7 +80,7 @@ func scheduleDetails(r *request, s wire.PeriodicSchedule) (ui.Node, error) {
 	facts := []ui.Fact{
 		ui.Labeled("Expression", ui.Code(s.Cron)), ui.Labeled("Time zone", ui.Text(s.Timezone)),
 		ui.Labeled("State", ui.Inline(scheduleState(s), pauseScheduleButton(r, s))), ui.Labeled("Catch-up", ui.Text(s.CatchUp)),
-		ui.Labeled("Last fired", ui.Optional(s.LastFiredAt, ui.Time)), ui.Labeled("Last skipped missed times", ui.Optional(s.LastMissedAt, ui.Time)),
+		ui.Labeled("Last fired", ui.Optional(s.LastFiredAt, ui.Time)), ui.Labeled("Last missed", ui.Optional(s.LastMissedAt, ui.Time)),
 		ui.Labeled("Partition", ui.Name(s.Partition)), ui.Labeled("Changed", ui.Time(s.UpdatedAt)),
 		ui.Labeled("Producer", ui.Optional(s.ProducerSub, ui.Name)),
 	}

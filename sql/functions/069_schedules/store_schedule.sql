@@ -102,7 +102,8 @@ BEGIN
     END IF;
     PERFORM queen._check_timer(queen._schedule_timer(r, v_now, 0));
 
-    SELECT * INTO r_old FROM queen.schedules s WHERE s.tenant_id = r.tenant_id AND s.queue = r.queue AND s.name = r.name;
+    SELECT * INTO r_old FROM queen.schedules s
+    WHERE s.tenant_id = r.tenant_id AND s.queue = r.queue AND s.name = r.name;
     IF FOUND AND queen._is_same_schedule(r_old, r, p_paused) THEN
         RETURN queen._schedule_row(r_old, 'unchanged');
     END IF;

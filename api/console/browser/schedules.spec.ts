@@ -1,0 +1,21 @@
+import { expect } from '@playwright/test';
+import { button, test } from './fixtures.js';
+
+test('a schedule is created after a preview of its times', async ({ page, server }) => {
+  const dialog = page.getByRole('dialog');
+  await page.goto('schedules');
+  await button(page, 'Create schedule').click();
+  await dialog.getByLabel('Queue').fill('reports');
+  await dialog.getByLabel(/^Name/).fill('new year');
+  await dialog.getByLabel('Expression').fill('0 0 30 2 *');
+  await dialog.getByLabel('Time zone').fill('Asia/Tokyo');
+  await button(dialog, 'Preview').click();
+  await expect(dialog).toContainText('never fires');
+  await dialog.getByLabel('Expression').fill('@yearly');
+  await button(dialog, 'Preview').click();
+  await expect(dialog).toContainText('-12-31 15:00:00 UTC');
+  await dialog.getByLabel('Payload').fill('{"report": 1}');
+  await button(dialog, 'Create').click();
+  await expect(page.getByRole('heading', { name: 'Next times' })).toBeVisible();
+  expect(await server.api('schedules/reports/new%20year')).toMatchObject({ timezone: 'Asia/Tokyo', payload: { report: 1 } });
+});
