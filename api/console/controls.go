@@ -64,7 +64,7 @@ func groupControls(r *request, g wire.GroupStats) (ui.Node, error) {
 	paused, concurrency, rate := ui.Text("No"), "No limit", "No limit"
 	if c.PausedAt != nil {
 		paused = ui.Inline(ui.If(c.Paused, ui.Badge(ui.Warning, "Group")),
-			ui.If(c.QueuePaused, ui.Link(link("queue", "queue", g.Queue), ui.Badge(ui.Warning, "Whole queue"))), ui.Time(*c.PausedAt))
+			ui.If(c.QueuePaused, ui.Link(link("queue", "queue", g.Queue), ui.Badge(ui.Warning, "Whole queue"))))
 	}
 	if c.MaxConcurrency != nil {
 		concurrency = ui.Plural(*c.MaxConcurrency, "partition") + " at once"
@@ -73,7 +73,8 @@ func groupControls(r *request, g wire.GroupStats) (ui.Node, error) {
 		rate = ui.Plural(c.RateLimit.Messages, "message") + " per " + inSeconds.format(int64(c.RateLimit.PerSeconds))
 	}
 	return ui.Join(
-		ui.Facts(ui.Labeled("Paused", paused), ui.Labeled("Concurrency", ui.Text(concurrency)), ui.Labeled("Rate", ui.Text(rate))),
+		ui.Facts(ui.Labeled("Paused", paused), ui.Labeled("Paused since", ui.Optional(c.PausedAt, ui.Time)),
+			ui.Labeled("Concurrency", ui.Text(concurrency)), ui.Labeled("Rate", ui.Text(rate))),
 		ui.Footer("These apply to all consumers of the group together.",
 			r.button(ui.Neutral, "Set limits", "limit-group", scope), pauseButton(r, "group", scope, c.Paused)),
 	), nil

@@ -53,9 +53,12 @@ func loadGroupPartitions(r *request) (ui.Node, error) {
 			next = ui.Link(messageURL(p.ID, p.NextOffset), ui.Text(fmt.Sprint("Offset ", p.NextOffset)))
 		}
 		scope, blocking := with(r.scope("queue", "group"), "partition", p.Name), p.NextOffset
-		if p.LastError != nil {
-			blocking = p.LastError.Offset // differs for a conflating group, which receives only the newest message
-			next = ui.Described(ui.Link(messageURL(p.ID, blocking), ui.Text(fmt.Sprint("Offset ", blocking))), "Last error: "+wire.Clip(p.LastError.Error, excerptBytes))
+		if e := p.LastError; e != nil {
+			label := "Last error: "
+			if blocking = e.Offset; blocking != p.NextOffset { // later in a batch, or the newest message of a conflating group
+				label = fmt.Sprintf("Last error, at offset %d: ", blocking)
+			}
+			next = ui.Described(next, label+wire.Clip(e.Error, excerptBytes))
 		}
 		table.Add(p.ID, partitionLink(r.queue(), p.Name), partitionState(p), ui.Count(p.Pending), ui.Seconds(p.LagSeconds), next,
 			ui.Count(p.Deliveries), ui.Count(p.Failures),

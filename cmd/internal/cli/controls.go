@@ -37,7 +37,7 @@ func newGroupResumeCmd() *cobra.Command {
 
 func groupPauseCmd(paused bool, cmd *cobra.Command) *cobra.Command {
 	cmd.Args = cobra.ExactArgs(2)
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		return changeControls(cmd, c, format, client.GroupOnQueue{Group: args[0], Queue: args[1]}, map[string]any{"paused": paused})
 	})
 }
@@ -65,9 +65,9 @@ the command shows the current controls.
 			return err
 		})
 	}
-	limitFlag("max-concurrency", "maxConcurrency", "`number` of partitions that may be leased at once, or none", func(text string) (any, error) { return parseLimit(text) })
-	limitFlag("rate", "rateLimit", "`messages/period` to deliver at most, such as 10/s or 500/15m, or none", func(text string) (any, error) { return parseRate(text) })
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	limitFlag("max-concurrency", "maxConcurrency", "maximum `number` of partitions leased at once, or none", func(text string) (any, error) { return parseLimit(text) })
+	limitFlag("rate", "rateLimit", "maximum deliveries in `messages/period`, such as 10/s or 500/15m, or none", func(text string) (any, error) { return parseRate(text) })
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		return changeControls(cmd, c, format, client.GroupOnQueue{Group: args[0], Queue: args[1]}, change)
 	})
 }
@@ -93,7 +93,7 @@ func parseRate(text string) (rate wire.RateLimit, err error) {
 		period = "1" + period
 	}
 	d, err := input.Duration(period)
-	if err == nil && (d < time.Second || d%time.Second != 0 || d/time.Second > math.MaxInt32) {
+	if err == nil && (d < time.Second || d%time.Second != 0 || d > 365*24*time.Hour) {
 		err = errors.New("the period must be a whole number of seconds, from 1s to 365d")
 	}
 	rate.PerSeconds = int32(d / time.Second)
@@ -171,7 +171,7 @@ func newQueueResumeCmd() *cobra.Command {
 
 func queuePauseCmd(paused bool, cmd *cobra.Command) *cobra.Command {
 	cmd.Args = cobra.ExactArgs(1)
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		text, err := c.SetQueuePaused(cmd.Context(), args[0], paused)
 		var result wire.QueuePause
 		if err == nil {

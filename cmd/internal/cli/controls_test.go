@@ -141,6 +141,16 @@ func TestDeadLetterABlockingMessageAndRedriveItToItsGroup(t *testing.T) {
 	})
 }
 
+func TestDeadLetterSkipsNoEarlierMessage(t *testing.T) {
+	eachBackend(t, func(s session) {
+		const pop = "pop Q --batch 3 -o ndjson"
+		s.pipe(0, "1\n2\n3\n", "push Q")
+		s.pipe(0, strings.Split(s.run(0, pop), "\n")[2], "ack - --status failed")
+		require.Contains(s.t, s.run(1, "group dead-letter __QUEUE_MODE__ Q --yes"), "completed its messages from offset 0")
+		require.Equal(s.t, 3, strings.Count(s.run(0, pop), "\n"))
+	})
+}
+
 func TestSpreadPartitionsInAManifest(t *testing.T) {
 	eachBackend(t, func(s session) {
 		s.pipe(0, "queue: "+s.name+"\noptions: {spreadPartitions: 4}\n", "queue apply -f -")

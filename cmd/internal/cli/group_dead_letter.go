@@ -58,7 +58,7 @@ failing.`,
 	reason := fl.String("reason", "", "stored as the dead letter's error, followed by the message's last error")
 	dryRun := fl.Bool("dry-run", false, "show the message and change nothing")
 	yes := fl.Bool("yes", false, "confirm the change")
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		g, at := client.GroupOnQueue{Group: args[0], Queue: args[1]}, (*int64)(nil)
 		if fl.Changed("offset") {
 			at = new(int64(*offset))
@@ -107,10 +107,14 @@ func findBlockingMessage(cmd *cobra.Command, c client.Client, g client.GroupOnQu
 	case offset == nil && p.LastError == nil && !p.Stuck:
 		return m, term.NothingToDo("the next message of partition %q has not failed; --offset %d selects it anyway", partition, m.Offset)
 	case offset == nil || *offset == m.Offset:
+		// The database decides, because the offsets in between may hold no message for this group.
+		if m.Offset > p.NextOffset && !on.Conflation {
+			cmd.PrintErrf("regent: warning: offset %d can become a dead letter only after the group has completed its messages from offset %d\n", m.Offset, p.NextOffset)
+		}
 	case *offset == p.NextOffset, on.Conflation && *offset > p.NextOffset && *offset <= p.HeadOffset:
 		m.Offset, m.LastError = *offset, nil
 	default:
-		return m, fmt.Errorf("the group's next message in partition %q has offset %d, not %d", partition, m.Offset, *offset)
+		return m, fmt.Errorf("the group's next message in partition %q has offset %d, not %d", partition, p.NextOffset, *offset)
 	}
 	return m, nil
 }

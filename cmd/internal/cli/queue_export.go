@@ -30,7 +30,7 @@ output is YAML on a terminal or with -o yaml, and otherwise JSON.`,
 		Example: `  regent queue export orders reports -o yaml > queues.yaml`,
 		Args:    cobra.MinimumNArgs(1),
 	}
-	return timerCmd(cmd, func(c client.Client, format term.Format, names []string) (err error) {
+	return clientCmd(cmd, func(c client.Client, format term.Format, names []string) (err error) {
 		queues, items := make([]exportedQueue, len(names)), make([]any, len(names))
 		for i, name := range names {
 			if queues[i], err = exportQueue(cmd, c, name); err != nil {

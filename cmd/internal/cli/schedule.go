@@ -43,7 +43,7 @@ nothing, and a paused schedule stays paused unless you give --paused=false.`,
 	addHeaderFlag(cmd, &headers)
 	catchUp := fl.String("catch-up", "latest", "which missed times fire after an outage: latest, all or none")
 	paused := fl.Bool("paused", false, "whether the schedule is paused (default: as it is, or active if it is new)")
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
 		d := wire.ScheduleRequest{Cron: args[2], Timezone: timezone, Partition: partition, Headers: headers}
 		if err := json.Unmarshal([]byte(args[3]), &d.Payload); err != nil {
 			return fmt.Errorf("PAYLOAD is not JSON (a string needs double quotes): %w", err)
@@ -99,7 +99,7 @@ func nextTime(s wire.PeriodicSchedule) string {
 
 func newScheduleListCmd() *cobra.Command {
 	cmd := &cobra.Command{Use: "list [QUEUE]", Short: "List the schedules of one queue or of all", Args: cobra.MaximumNArgs(1)}
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		schedules, err := client.AllSchedules(cmd.Context(), c, cmp.Or(args...))
 		if err != nil {
 			return err
@@ -127,7 +127,7 @@ func newScheduleShowCmd() *cobra.Command {
 		Long:  "Show prints a schedule. With --dsn, an encrypted payload is shown as stored.",
 		Args:  cobra.ExactArgs(2),
 	}
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		s, err := c.Schedule(cmd.Context(), args[0], args[1])
 		if s == nil {
 			return cmp.Or(err, fmt.Errorf(noSchedule, args[0], args[1]))
@@ -152,7 +152,7 @@ func newSchedulePreviewCmd() *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	timezone := cmd.Flags().String("timezone", "UTC", "IANA name of the zone in which CRON is read")
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		times, err := c.CronTimes(cmd.Context(), args[0], *timezone)
 		if err != nil {
 			return err
@@ -169,7 +169,7 @@ func newSchedulePreviewCmd() *cobra.Command {
 
 func newSchedulePauseCmd(verb, short string, paused bool) *cobra.Command {
 	cmd := &cobra.Command{Use: verb + " QUEUE NAME", Short: short, Args: cobra.ExactArgs(2)}
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		s, err := c.SetSchedulePaused(cmd.Context(), args[0], args[1], paused)
 		return printScheduleChange(cmd, format, s, err)
 	})
@@ -182,7 +182,7 @@ func newScheduleFireCmd() *cobra.Command {
 		Long:  "Fire sends the message once more, even if the schedule is paused. Its regular\ntimes stay the same.",
 		Args:  cobra.ExactArgs(2),
 	}
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		firing, err := c.FireScheduleNow(cmd.Context(), args[0], args[1])
 		if err != nil {
 			return err
@@ -202,7 +202,7 @@ func newScheduleDeleteCmd() *cobra.Command {
 	}
 	dryRun := cmd.Flags().Bool("dry-run", false, "show the schedule and change nothing")
 	yes := cmd.Flags().Bool("yes", false, "confirm the deletion")
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		absent := term.NothingToDo(noSchedule, args[0], args[1])
 		if *yes && !*dryRun {
 			if deleted, err := c.RemoveSchedule(cmd.Context(), args[0], args[1]); !deleted {

@@ -11,30 +11,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"regent.local/regent/cmd/internal/client"
-	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
 )
 
 func newTimerCmd() *cobra.Command {
 	return parentCmd("timer", "Schedule messages for later",
 		newTimerScheduleCmd(), newTimerListCmd(), newTimerShowCmd(), newTimerCancelCmd())
-}
-
-// timerCmd adds the connection and output flags to cmd, and makes it call run with an open client.
-func timerCmd(cmd *cobra.Command, run func(c client.Client, format term.Format, args []string) error) *cobra.Command {
-	var remote target.Flags
-	var format term.Format
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		c, err := client.Open(cmd.Context(), cmd, &remote)
-		if err != nil {
-			return err
-		}
-		defer c.Close()
-		return run(c, format, args)
-	}
-	return cmd
 }
 
 func newTimerScheduleCmd() *cobra.Command {
@@ -57,7 +39,7 @@ delay using this machine's clock.`,
 	fl.StringVar(&t.Partition, "partition", "", "partition of the message (default: Default)")
 	fl.StringVar(&t.TransactionID, "id", "", "transactionId of the message (default: its message id)")
 	addHeaderFlag(cmd, &t.Headers)
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
 		if fl.Changed("in") == fl.Changed("at") {
 			return errors.New("give either --in or --at")
 		}
@@ -83,7 +65,7 @@ func newTimerListCmd() *cobra.Command {
 	prefix := cmd.Flags().String("prefix", "", "only keys that start with this text")
 	after := cmd.Flags().String("after", "", "start after this key")
 	limit := cmd.Flags().Int("limit", 100, "maximum number of timers")
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		if *limit < 1 {
 			return errors.New("--limit must be at least 1")
 		}
@@ -126,7 +108,7 @@ func newTimerShowCmd() *cobra.Command {
 		Long:  "Show prints a pending timer. An encrypted payload is shown as stored.",
 		Args:  cobra.ExactArgs(2),
 	}
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		t, err := c.Timer(cmd.Context(), args[0], args[1])
 		if t == nil {
 			return cmp.Or(err, fmt.Errorf(noTimer, args[0], args[1]))
@@ -149,7 +131,7 @@ exits with 4 if the timer does not exist or has already fired.`,
 	}
 	dryRun := cmd.Flags().Bool("dry-run", false, "show the timer and change nothing")
 	yes := cmd.Flags().Bool("yes", false, "confirm the cancellation")
-	return timerCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		absent := term.NothingToDo(noTimer, args[0], args[1])
 		if *yes && !*dryRun {
 			result, err := c.DeleteTimer(cmd.Context(), args[0], args[1])
