@@ -913,13 +913,11 @@ components:
             - orders
           type: string
         state:
-          description: "The state as Queen MQ defines it; prefer groupState. Paused and Limited are as there. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has."
+          description: "The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has."
           enum:
             - Stable
             - Lagging
             - Dead
-            - Paused
-            - Limited
           type: string
         storage:
           enum:

@@ -12,7 +12,7 @@ type ConsumerGroup struct {
 	PartitionsWithLag     int64          `json:"partitionsWithLag" example:"2"`
 	TotalLag              int64          `json:"totalLag" doc:"Messages that the group has not finished." example:"310"`
 	MaxTimeLag            int64          `json:"maxTimeLag" doc:"Seconds since the oldest of them was stored." example:"12"`
-	State                 string         `json:"state" enum:"Stable,Lagging,Dead,Paused,Limited" doc:"The state as Queen MQ defines it; prefer groupState. Paused and Limited are as there. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has."`
+	State                 string         `json:"state" enum:"Stable,Lagging,Dead" doc:"The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has."`
 	Storage               string         `json:"storage" enum:"segments"`
 	SubscriptionMode      *string        `json:"subscriptionMode" nullable:"true" doc:"all, new or timestamp; null for a group that never popped from the whole queue." example:"new"`
 	SubscriptionTimestamp *time.Time     `json:"subscriptionTimestamp" nullable:"true" example:"2026-07-30T09:12:44.011Z"`

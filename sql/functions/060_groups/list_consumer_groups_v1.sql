@@ -22,19 +22,17 @@ SET jit = off AS $$
         'partitionsWithLag', g.lagging_partitions,
         'totalLag', g.lag,
         'maxTimeLag', a.age,
-        'state', CASE WHEN s.state = 'paused' THEN 'Paused' WHEN s.state = 'limited' THEN 'Limited'
-            WHEN a.age > 300 THEN 'Lagging' WHEN g.consumed > 0 THEN 'Stable' ELSE 'Dead' END,
+        'state', CASE WHEN a.age > 300 THEN 'Lagging' WHEN g.consumed > 0 THEN 'Stable' ELSE 'Dead' END,
         'storage', 'segments',
         'subscriptionMode', r.subscription_mode,
         'subscriptionTimestamp', queen._utc_ms(r.subscription_timestamp),
         'subscriptionCreatedAt', queen._utc_ms(r.created_at),
         'conflation', coalesce(r.conflation, false),
-        'groupState', s.state,
+        'groupState', (SELECT s.state FROM queen._group_state(g, statement_timestamp()) s),
         'controls', CASE WHEN q.has_controls THEN queen._controls_if_any(q.id, g.consumer_group) END)
         ORDER BY g.consumer_group, q.name COLLATE "C"), '[]')
     FROM queen._count_groups(queen._tenant(p_tenant_id), statement_timestamp()) g
     CROSS JOIN LATERAL (SELECT queen._age_seconds(g.oldest_pending_at) AS age) a
-    CROSS JOIN LATERAL (SELECT (SELECT x.state FROM queen._group_state(g, statement_timestamp()) x) OFFSET 0) s
     JOIN queen.queues q ON q.id = g.queue_id
     LEFT JOIN queen.consumer_groups_metadata r ON r.queue_id = g.queue_id AND r.consumer_group = g.consumer_group
         AND r.partition_name = '' AND r.namespace = '' AND r.task = ''

@@ -121,8 +121,6 @@ func (e ConfigureResponseStorage) Valid() bool {
 const (
 	Dead    ConsumerGroupState = "Dead"
 	Lagging ConsumerGroupState = "Lagging"
-	Limited ConsumerGroupState = "Limited"
-	Paused  ConsumerGroupState = "Paused"
 	Stable  ConsumerGroupState = "Stable"
 )
 
@@ -132,10 +130,6 @@ func (e ConsumerGroupState) Valid() bool {
 	case Dead:
 		return true
 	case Lagging:
-		return true
-	case Limited:
-		return true
-	case Paused:
 		return true
 	case Stable:
 		return true
@@ -1246,7 +1240,7 @@ type ConsumerGroup struct {
 	// QueueName Example: orders
 	QueueName string `json:"queueName"`
 
-	// State The state as Queen MQ defines it; prefer groupState. Paused and Limited are as there. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
+	// State The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
 	State   ConsumerGroupState   `json:"state"`
 	Storage ConsumerGroupStorage `json:"storage"`
 
@@ -1272,7 +1266,7 @@ type ConsumerGroup struct {
 	TotalLag int64 `json:"totalLag"`
 }
 
-// ConsumerGroupState The state as Queen MQ defines it; prefer groupState. Paused and Limited are as there. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
+// ConsumerGroupState The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
 type ConsumerGroupState string
 
 // ConsumerGroupStorage defines model for ConsumerGroup.Storage.

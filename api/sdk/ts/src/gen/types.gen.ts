@@ -517,9 +517,9 @@ export type ConsumerGroup = {
     partitionsWithLag: number;
     queueName: string;
     /**
-     * The state as Queen MQ defines it; prefer groupState. Paused and Limited are as there. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
+     * The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
      */
-    state: 'Stable' | 'Lagging' | 'Dead' | 'Paused' | 'Limited';
+    state: 'Stable' | 'Lagging' | 'Dead';
     storage: 'segments';
     subscriptionCreatedAt: string | null;
     /**

@@ -29,9 +29,8 @@ class ConsumerGroup:
         partition_cursors (int): Partitions that the group has a cursor on.
         partitions_with_lag (int):
         queue_name (str):
-        state (ConsumerGroupState): The state as Queen MQ defines it; prefer groupState. Paused and Limited are as
-            there. Lagging: the lag is above 300 seconds. Otherwise Dead if the group has never completed a message, and
-            Stable if it has.
+        state (ConsumerGroupState): The state as Queen MQ defines it; prefer groupState. Lagging: the lag is above 300
+            seconds. Otherwise Dead if the group has never completed a message, and Stable if it has.
         storage (ConsumerGroupStorage):
         subscription_created_at (datetime.datetime | None):
         subscription_mode (None | str): all, new or timestamp; null for a group that never popped from the whole queue.

@@ -4,8 +4,6 @@ from enum import StrEnum
 class ConsumerGroupState(StrEnum):
     DEAD = "Dead"
     LAGGING = "Lagging"
-    LIMITED = "Limited"
-    PAUSED = "Paused"
     STABLE = "Stable"
 
     def __str__(self) -> str:
