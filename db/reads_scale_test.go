@@ -49,6 +49,7 @@ var administrativeReads = []string{
 	"get_worker_metrics_v1()",
 	"get_cluster_metrics_v1()",
 	"list_lag_v1()",
+	"list_restrictions_v1()",
 	"list_queue_metrics_v1()",
 	"list_retained_bytes_v1()",
 	"list_queue_stats_v1(p_sort => 'age')",

@@ -53,7 +53,7 @@ BEGIN
         "conflation": false, "effectivePending": 0, "effectiveReady": 0, "partitions": []}', 'depth of an empty queue, got ' || v_doc::text;
     ASSERT pg_temp.listed('empty') - 'id' - 'createdAt' - 'statsAge' = '{"name": "empty", "namespace": "", "task": "", "partitions": 0, "retainedBytes": 0,
         "segments": {"segments": 0, "messages": 0}, "messages": {"total": 0, "pending": 0, "processing": 0},
-        "sizeBytes": 0, "heldBy": null, "heldMessages": 0}', 'an empty queue in the list';
+        "sizeBytes": 0, "pausedAt": null, "heldBy": null, "heldMessages": 0}', 'an empty queue in the list';
 END $$;
 
 -- Three partitions, two groups, live and expired leases, a dead letter. One partition starts at 50, one is settled.

@@ -3,7 +3,7 @@
  * Like list_lag_v1, it merges the queues of different tenants that have the same name, and puts the highest lag first.
  *
  * Isolation: any; one statement.
- * Bounds:    the queues with controls and their namesakes, their groups, and the slots of groups with a limit.
+ * Bounds:    one row per queue; for those with controls also their groups, and the slots of groups with a limit.
  */
 CREATE OR REPLACE FUNCTION queen.list_restrictions_v1(p_max_rows integer DEFAULT 1000)
 RETURNS SETOF queen.restriction_row
@@ -11,8 +11,9 @@ LANGUAGE sql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET jit = off
 AS $$
-    WITH visible AS NOT MATERIALIZED (
-        SELECT q.id, q.name, q.paused_at, q.has_controls FROM queen.queues q
+    WITH visible AS MATERIALIZED (
+        SELECT q.id, q.name, q.paused_at, bool_or(q.has_controls) OVER (PARTITION BY q.name) AS has_controls
+        FROM queen.queues q
         WHERE q.deleted_at IS NULL AND (q.tenant_id = (SELECT queen._current_tenant())
             OR (SELECT queen._sees_all_tenants() OR queen._current_tenant() = '00000000-0000-0000-0000-000000000001'))
     ),
@@ -23,7 +24,7 @@ AS $$
         FROM visible q
         LEFT JOIN queen.group_stats s ON s.queue_id = q.id
         LEFT JOIN LATERAL queen._group_state(s, statement_timestamp()) t ON s.queue_id IS NOT NULL
-        WHERE q.name IN (SELECT c.name FROM visible c WHERE c.has_controls)
+        WHERE q.has_controls
     )
     (SELECT s.name, NULL, bool_and(s.paused_at IS NOT NULL), false,
         coalesce(max(s.lag_seconds) FILTER (WHERE s.state <> 'paused'), 0)::bigint, count(*) OVER ()
