@@ -43,7 +43,7 @@ func TestControlsMergeAndReset(t *testing.T) {
 		`{"paused":true,"maxConcurrency":0}`: "maxConcurrency", `{"maxConcurrency":1.5}`: "maxConcurrency", `{"paused":"yes"}`: "paused",
 		`{"pause":true}`: "pause", `{"rateLimit":{"messages":1}}`: "perSeconds", `{"rateLimit":7}`: "rateLimit", `[]`: "body", ``: "body",
 		`{"rateLimit":{"messages":0,"perSeconds":1}}`: "rateLimit.messages", `{"paused":true,"paused":false}`: "paused",
-		`{"\u0000":1}`: "", `{"x":1e999999}`: "",
+		`{"\u0000":1}`: "", `{"x":1e999999}`: "", `{"rateLimit":{"messages":1,"perSeconds":31536001}}`: "31536000",
 	} {
 		r := ts.send("PUT", controlsOfG, body)
 		require.Equal(t, http.StatusBadRequest, r.Status, "%s: %s", body, r.Body)

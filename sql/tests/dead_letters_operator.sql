@@ -37,6 +37,12 @@ BEGIN
     ASSERT queen.list_partitions_v1('q', 'g') -> 'partitions' -> 0 -> 'lastError' ->> 'error' = 'card declined';
     ASSERT (SELECT d.finding LIKE '%"card declined"%' FROM queen.doctor_v1() d WHERE d.check_name = 'stuck partition');
 
+    BEGIN
+        PERFORM queen.dead_letter_message_v1('q', 'g', 'Default', 2);
+        ASSERT false, 'an earlier message is pending';
+    EXCEPTION WHEN SQLSTATE 'QN409' THEN
+        ASSERT SQLERRM = 'the group must first complete or dead-letter the message at offset 0', SQLERRM;
+    END;
     PERFORM queen.dead_letter_message_v1('q', 'g', 'Default', 0, 'customer deleted');
     ASSERT (SELECT d.error FROM queen.list_dead_letters_v1('q') d) = 'customer deleted; last error: card declined';
     ASSERT pg_temp.error('q') IS NULL;

@@ -3,8 +3,10 @@ package httpapi
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -19,7 +21,7 @@ import (
 // failure lets a response embed an error without hiding its Error method.
 type failure = wire.Error
 
-// init sets Huma's global error constructor and array nullability before any document is built.
+// init sets Huma's global error constructor, messages and array nullability before any document is built.
 func init() {
 	huma.NewError = func(status int, text string, causes ...error) huma.StatusError {
 		return fromHuma(status, text, causes)
@@ -31,6 +33,7 @@ func init() {
 		}
 		return inRouteFormat(ctx.Operation(), e)
 	}
+	huma.ErrorFormatter = formatValidationError
 	huma.DefaultArrayNullable = false
 }
 
@@ -131,4 +134,14 @@ func writeError(w http.ResponseWriter, e *wire.Error) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(e.GetStatus())
 	_ = writeJSON(w, e)
+}
+
+// formatValidationError prints limits without an exponent. Huma passes all of them as float64.
+func formatValidationError(format string, args ...any) string {
+	for i, arg := range args {
+		if limit, ok := arg.(float64); ok {
+			args[i] = strconv.FormatFloat(limit, 'f', -1, 64)
+		}
+	}
+	return fmt.Sprintf(format, args...)
 }

@@ -41,6 +41,9 @@ BEGIN
         PERFORM queen._raise('QN400', 'reason is longer than 1000 characters', 'reason');
     ELSIF p_offset >= r_cursor.next_offset AND r_cursor.is_message IS NOT TRUE THEN
         PERFORM queen._raise('QN409', format('the group has no message at offset %s', p_offset));
+    ELSIF p_offset > r_cursor.next_message AND NOT queen._conflates(v_queue_id, p_group) THEN
+        PERFORM queen._raise('QN409', format('the group must first complete or dead-letter the message at offset %s',
+            r_cursor.next_message));
     END IF;
     -- The seek compares the position again under the cursor's lock, so a concurrent ack makes this call fail.
     PERFORM queen.seek_consumer_group_v1(p_queue, p_group, p_partition => p_partition, p_tenant_id => p_tenant_id,
