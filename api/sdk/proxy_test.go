@@ -19,6 +19,7 @@ type request struct {
 	*http.Request
 	rest.AckBatchRequest
 	rest.ExtendLeasesRequest
+	body string
 }
 
 // proxy stands between the workers and the server. It adds these lines to the output:
@@ -32,7 +33,7 @@ func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Requ
 	status := int(f.outage.Load())
 	body, _ := io.ReadAll(r.Body)
 	r.Body = io.NopCloser(bytes.NewReader(body))
-	parsed := &request{Request: r}
+	parsed := &request{Request: r, body: string(body)}
 	_ = json.Unmarshal(body, &parsed.AckBatchRequest) // some requests have no body
 	_ = json.Unmarshal(body, &parsed.ExtendLeasesRequest)
 	f.record(parsed)
@@ -47,6 +48,7 @@ func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Requ
 	case f.released.Load() && parsed.LeaseIds != nil:
 		http.NotFound(w, r)
 	case f.released.Load():
+		r.Body = io.NopCloser(bytes.NewReader(bytes.ReplaceAll(body, []byte(`"headers"`), []byte(`"unknown"`))))
 		query := r.URL.Query()
 		query.Del("leases")
 		query.Del("leaseAhead")

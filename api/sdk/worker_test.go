@@ -1,6 +1,7 @@
 package sdk
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
@@ -30,7 +31,9 @@ type workerConfig struct {
 	URL string `json:"url"`
 	// Gate is the path of a file that the test creates to let handlers continue.
 	Gate string `json:"gate"`
-	// DSN makes the worker push in transactions instead of consuming.
+	// Program names one of programs, which the worker runs instead of consuming.
+	Program string `json:"program,omitempty"`
+	// DSN without Program makes the worker push in transactions instead of consuming.
 	DSN string `json:"dsn,omitempty"`
 	// Callers makes the worker push instead: that many messages at once, in each of Rounds.
 	Callers     int `json:"callers,omitempty"`
@@ -55,7 +58,7 @@ func runGoWorker(config string) error {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
-	if cfg.DSN != "" {
+	if cfg.DSN != "" && cfg.Program == "" {
 		return pushInTransactions(ctx, cfg.DSN)
 	}
 	context.AfterFunc(ctx, func() { fmt.Println("stopping") })
@@ -66,6 +69,10 @@ func runGoWorker(config string) error {
 	c, err := regent.New(cfg.URL, options...)
 	if err != nil {
 		return err
+	}
+	if cfg.Program != "" {
+		programs[cfg.Program](program{ctx, cfg, c})
+		return nil
 	}
 	if cfg.Callers > 0 {
 		return cfg.pushConcurrently(ctx, c)
@@ -101,6 +108,8 @@ func (cfg workerConfig) handle(ctx context.Context, c *regent.Client, m regent.M
 		return fmt.Errorf("%w: never", regent.ErrDead)
 	case "crash":
 		os.Exit(9)
+	case "headers":
+		fmt.Println("via", cmp.Or(m.Headers["via"], "-"))
 	case "slow":
 		time.Sleep(300 * time.Millisecond)
 	case "commit":

@@ -59,7 +59,10 @@ func readBody(r *http.Response, err error) ([]byte, error) {
 	if _, err := body.ReadFrom(r.Body); err != nil {
 		return nil, err
 	}
-	return body.Bytes(), Check(r, body.Bytes())
+	if err := Check(r, body.Bytes()); err != nil {
+		return nil, err
+	}
+	return body.Bytes(), ignoredHeaders(r)
 }
 
 // callOne is call for a batch of one operation.

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -19,7 +20,13 @@ import (
 // method for every route; those methods do not retry.
 type Client struct {
 	*rest.ClientWithResponses
-	tries int // 0 unless WithTries is used
+	tries  int     // 0 unless WithTries is used
+	checks *checks // nil unless the client comes from New
+}
+
+// checks records what a client has found out about its server.
+type checks struct {
+	headers atomic.Bool // it stores headers
 }
 
 type settings struct {
@@ -63,7 +70,7 @@ func New(url string, options ...Option) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Client{ClientWithResponses: c, tries: s.tries}, nil
+	return &Client{ClientWithResponses: c, tries: s.tries, checks: new(checks)}, nil
 }
 
 // Error is an error response from the server.

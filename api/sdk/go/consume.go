@@ -17,6 +17,8 @@ type Message[T any] struct {
 	// Attempt is 1 when this message is handled for the first time, and rises with each retry.
 	// DeliveryAttempt is that number for the first message of the batch.
 	Attempt int
+	// Headers is nil if the message has none.
+	Headers Headers `json:"headers,omitempty"`
 }
 
 // Consumer holds the options of Consume. The zero value is valid.

@@ -28,6 +28,9 @@ type fetcher struct {
 	// onePerPop means that the latest messages came from a server that ignores the parameter leases.
 	// Each free slot then needs a pop of its own, and nothing is leased ahead.
 	onePerPop bool
+	// share is the number of leases that the group's maxConcurrency allows ahead.
+	share        int
+	shareChecked time.Time
 }
 
 // popSize is what one pop asks for.
@@ -36,7 +39,7 @@ type popSize struct {
 	ahead  bool // there are more leases than free slots
 }
 
-func newFetcher(w *worker) *fetcher { return &fetcher{worker: w, wake: newSignal()} }
+func newFetcher(w *worker) *fetcher { return &fetcher{worker: w, wake: newSignal(), share: maxAhead} }
 
 // run returns when the worker is stopping and its last pop has ended.
 func (f *fetcher) run() {
@@ -65,7 +68,7 @@ func (f *fetcher) reconsider() {
 // plan returns the size of the next pop, which is 0 if there should be none yet. The mutex must be held.
 func (f *fetcher) plan() popSize {
 	s := f.scheduler
-	free, ahead := s.free, s.pace.ahead
+	free, ahead := s.free, min(s.pace.ahead, f.share)
 	switch {
 	case s.unacknowledged >= maxUnacknowledged:
 		return popSize{}
@@ -84,6 +87,13 @@ func (f *fetcher) plan() popSize {
 
 // fetch makes one pop and passes its leases to the scheduler.
 func (f *fetcher) fetch(ctx context.Context, size popSize) {
+	if f.refreshShare(ctx) {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.inFlight--
+		f.reconsider()
+		return
+	}
 	started := time.Now()
 	popped, err := f.pop(ctx, size)
 	if err != nil && f.stopping.Err() == nil {

@@ -34,7 +34,7 @@ func decoding[T any](handle func(context.Context, Message[T]) error) handler {
 				err = &PanicError{Value: value, Stack: string(debug.Stack())}
 			}
 		}()
-		message := Message[T]{PoppedMessage: *m, Attempt: attempt}
+		message := newMessage[T](m, attempt)
 		if err := json.Unmarshal(m.Data, &message.Value); err != nil {
 			return fmt.Errorf("%w: the payload cannot be decoded: %w", ErrDead, err)
 		}

@@ -14,6 +14,12 @@ SELECT coalesce(json_agg(pushed ORDER BY pushed.item), '[]')::text
 FROM json_to_record($2::text::json) AS i (payloads text[], partitions text[], ids text[], keys text[]),
      queen.push_many_v1($1, i.payloads::json[], i.partitions, i.ids, i.keys) AS pushed`
 
+// pushHeadersStatement is used only for items with headers, because an older database does not have its function.
+const pushHeadersStatement = `
+SELECT coalesce(json_agg(pushed ORDER BY pushed.item), '[]')::text
+FROM json_to_record($2::text::json) AS i (payloads text[], partitions text[], ids text[], keys text[], headers text[]),
+     queen.push_many_v2($1, i.payloads::json[], i.partitions, i.ids, i.keys, i.headers::jsonb[]) AS pushed`
+
 // Pushed is the result for one item of PushPgx or PushSQL.
 type Pushed struct {
 	// Status is "queued", or "duplicate" if the item's ID was pushed before.
@@ -56,7 +62,7 @@ func PushSQL[T any](ctx context.Context, tx SQLTx, queue string, items ...Item[T
 }
 
 func pushWith[T any, R Row](ctx context.Context, query func(context.Context, string, ...any) R, queue string, items []Item[T]) ([]Pushed, error) {
-	columns := map[string][]*string{}
+	columns, statement := map[string][]*string{}, pushStatement
 	for i, item := range items {
 		payload, err := json.Marshal(item.Value)
 		if err != nil {
@@ -66,13 +72,19 @@ func pushWith[T any, R Row](ctx context.Context, query func(context.Context, str
 		columns["partitions"] = append(columns["partitions"], new(cmp.Or(item.Partition, "Default")))
 		columns["ids"] = append(columns["ids"], optional(item.ID))
 		columns["keys"] = append(columns["keys"], optional(item.Key))
+		var headers []byte
+		if copyHeaders(item.Headers) != nil {
+			statement = pushHeadersStatement
+			headers, _ = json.Marshal(item.Headers) // strings can always be encoded
+		}
+		columns["headers"] = append(columns["headers"], optional(string(headers)))
 	}
 	argument, err := json.Marshal(columns)
 	if err != nil {
 		return nil, err
 	}
 	var result string
-	if err := query(ctx, pushStatement, queue, string(argument)).Scan(&result); err != nil {
+	if err := query(ctx, statement, queue, string(argument)).Scan(&result); err != nil {
 		return nil, err
 	}
 	var pushed []Pushed

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -26,6 +27,8 @@ type Item[T any] struct {
 	// Key identifies the message's subject in a compacted queue, which keeps the latest message of
 	// each key.
 	Key string
+	// Headers travel with the message.
+	Headers *Headers
 }
 
 // Push stores messages in one queue, in order. It returns when they are committed, or written
@@ -51,7 +54,9 @@ func encodeItems[T any](queue string, items []Item[T]) ([]rest.PushItem, error) 
 		if id == "" {
 			id = uuid.Must(uuid.NewV7()).String()
 		}
-		encoded[i] = rest.PushItem{Queue: queue, Payload: payload, TransactionID: &id, Partition: optional(item.Partition), Key: optional(item.Key)}
+		encoded[i] = rest.PushItem{
+			Queue: queue, Payload: payload, TransactionID: &id, Partition: optional(item.Partition), Key: optional(item.Key), Headers: copyHeaders(item.Headers),
+		}
 	}
 	return encoded, nil
 }
@@ -64,6 +69,11 @@ func optional(text string) *string {
 }
 
 func (c *Client) push(ctx context.Context, body rest.PushRequest) (results []rest.PushResult, err error) {
+	if slices.ContainsFunc(body.Items, func(m rest.PushItem) bool { return m.Headers != nil }) {
+		if err := c.requireHeaders(ctx); err != nil {
+			return nil, err
+		}
+	}
 	err = c.retry(ctx, transient, func() error {
 		received, err := receive[[]rest.PushResult](c.Push(ctx, body))
 		if err != nil {

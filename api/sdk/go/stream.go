@@ -8,6 +8,7 @@ import (
 	"iter"
 	"math"
 	"net/http"
+	"slices"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -63,7 +64,7 @@ func (s *Stream[T, S]) Next(ctx context.Context) (*Cycle[T, S], error) {
 	}
 	cycle.ack = &rest.StreamAck{LeaseID: popped.Messages[0].LeaseID}
 	for _, m := range popped.Messages {
-		message := Message[T]{PoppedMessage: m, Attempt: int(m.DeliveryAttempt)} // a cycle fails as a whole
+		message := newMessage[T](&m, int(m.DeliveryAttempt)) // a cycle fails as a whole
 		if err := json.Unmarshal(m.Data, &message.Value); err != nil {
 			return nil, fmt.Errorf("decode message %q: %w", m.TransactionID, err)
 		}
@@ -115,6 +116,11 @@ func (s *Stream[T, S]) Commit(ctx context.Context, cycle *Cycle[T, S]) error {
 	if err := cmp.Or(cycle.err, err); err != nil {
 		return err
 	}
+	if slices.ContainsFunc(cycle.pushes, func(m rest.StreamPushItem) bool { return m.Headers != nil }) {
+		if err := s.client.requireHeaders(ctx); err != nil {
+			return err
+		}
+	}
 	r, err := s.send(ctx, rest.StreamCycleRequest{PartitionID: cycle.PartitionID, StateOps: &ops, PushItems: &cycle.pushes, Ack: cycle.ack})
 	if err != nil {
 		return err
@@ -164,7 +170,9 @@ func (c *Cycle[T, S]) Push(queue string, items ...Item[any]) {
 	encoded, err := encodeItems(queue, items)
 	c.err = cmp.Or(c.err, err)
 	for _, m := range encoded {
-		c.pushes = append(c.pushes, rest.StreamPushItem{Queue: queue, Partition: m.Partition, Payload: &m.Payload, TransactionID: m.TransactionID, Key: m.Key})
+		c.pushes = append(c.pushes, rest.StreamPushItem{
+			Queue: queue, Partition: m.Partition, Payload: &m.Payload, TransactionID: m.TransactionID, Key: m.Key, Headers: m.Headers,
+		})
 	}
 }
 

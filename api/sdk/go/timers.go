@@ -23,6 +23,8 @@ type Timer struct {
 	Partition string
 	// ID is the transaction id of the message. If it is empty, the message's id is used.
 	ID string
+	// Headers travel with the message.
+	Headers *Headers
 }
 
 func (t Timer) operation(queue string) (rest.TimerOperation, error) {
@@ -32,7 +34,7 @@ func (t Timer) operation(queue string) (rest.TimerOperation, error) {
 	}
 	return rest.TimerOperation{
 		Op: "schedule", Queue: queue, TimerKey: t.Key, DelayMs: new(float64(t.Delay) / float64(time.Millisecond)),
-		Payload: new(base64.StdEncoding.EncodeToString(payload)), Partition: optional(t.Partition), Txn: optional(t.ID),
+		Payload: new(base64.StdEncoding.EncodeToString(payload)), Partition: optional(t.Partition), Txn: optional(t.ID), Headers: copyHeaders(t.Headers),
 	}, nil
 }
 
@@ -48,6 +50,9 @@ func NewTimers(c *Client, queue string) *Timers { return &Timers{c, queue} }
 // Schedule creates a timer, or replaces the pending one with its key.
 func (t *Timers) Schedule(ctx context.Context, timer Timer) (rest.TimerResult, error) {
 	op, err := timer.operation(t.queue)
+	if op.Headers != nil {
+		err = t.client.requireHeaders(ctx)
+	}
 	if err != nil {
 		return rest.TimerResult{}, err
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"net/http"
+	"slices"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
@@ -32,7 +33,7 @@ func (t *Transaction) Push(queue string, items ...Item[any]) {
 	t.err = cmp.Or(t.err, err)
 	for _, m := range encoded {
 		t.operations = append(t.operations, rest.TransactionOperation{
-			Type: "push", Queue: &queue, Partition: m.Partition, Payload: &m.Payload, TransactionID: m.TransactionID, Key: m.Key,
+			Type: "push", Queue: &queue, Partition: m.Partition, Payload: &m.Payload, TransactionID: m.TransactionID, Key: m.Key, Headers: m.Headers,
 		})
 	}
 }
@@ -81,6 +82,12 @@ func (t *Transaction) Cancel(queue, key string) {
 func (c *Client) Commit(ctx context.Context, t *Transaction) ([]rest.TransactionResult, error) {
 	if t.err != nil {
 		return nil, t.err
+	}
+	if slices.ContainsFunc(t.operations, func(op rest.TransactionOperation) bool { return op.Headers != nil }) ||
+		slices.ContainsFunc(t.timers, func(op rest.TimerOperation) bool { return op.Headers != nil }) {
+		if err := c.requireHeaders(ctx); err != nil {
+			return nil, err
+		}
 	}
 	body := rest.TransactionRequest{Operations: t.operations, Kv: &t.kv, Timers: &t.timers}
 	r, err := call[rest.TransactionResponse](ctx, c, rateLimited, func() (*http.Response, error) { return c.Transaction(ctx, body) })

@@ -7,25 +7,23 @@ leases, batching, retries, and a stop that gives back what was not worked on.
 
 import threading
 import time
-from collections.abc import Callable
 from typing import Any
 
-import httpx
-
-from . import _http, _steps, _transaction
+from . import _http, _push, _steps, _transaction
 from ._async_client import AsyncRegent
 from ._http import check
 from ._kv import KV, AsyncKV, Entry, WriteResult
 from ._options import Options
 from ._outbox import Pushed, push_in_transaction, push_in_transaction_async
 from ._periodic import AsyncSchedules, Schedules
+from ._queues import AsyncGroup, AsyncQueue, Group, Queue
 from ._streams import AsyncStream, Cycle, Stream
 from ._threads import BlockingWorker
 from ._timers import AsyncTimers, Timers
 from ._transaction import Transaction
 from ._types import DeadLetter, ErrorHook, Handler, Item, LeaseLost, Message, RegentError, RolledBack
 from ._worker import canceled
-from .rest.api.messages import push
+from .rest.models.configure_options import ConfigureOptions
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.push_result import PushResult
 
@@ -34,6 +32,7 @@ __all__ = [
     "RegentError", "canceled", "check", "push_in_transaction", "push_in_transaction_async",
     "KV", "AsyncKV", "Entry", "WriteResult", "Timers", "AsyncTimers", "Stream", "AsyncStream", "Cycle", "Transaction",
     "RolledBack", "Schedules", "AsyncSchedules",
+    "Queue", "AsyncQueue", "Group", "AsyncGroup", "ConfigureOptions",
 ]
 
 
@@ -48,12 +47,12 @@ class Regent:
         self.rest = _http.new_client(url, token, timeout)
         self.rest.get_httpx_client().event_hooks = {"response": [_http.raise_for_error_page]}
         self._tries = None if tries is None else max(tries, 1)
+        self._checks = _steps.Checks()
 
     def push(self, queue: str, *items: Item) -> list[PushResult]:
         """Store messages of one queue in order; returns when they are durable, or
         buffered durably by the server while its database is away."""
-        body = _http.push_request(queue, items)
-        return self._retry(lambda: _http.push_results(push.sync_detailed(client=self.rest, body=body)))
+        return _steps.run(self, _push.push(self, queue, *items))
 
     def consume(
         self,
@@ -86,6 +85,10 @@ class Regent:
         )
         BlockingWorker(options, self.rest.get_httpx_client()).run_blocking()
 
+    def queue(self, name: str) -> Queue:
+        """Return the administration of one queue and its groups. It makes no request."""
+        return Queue(self, name)
+
     def kv(self, namespace: str) -> KV:
         """Return one namespace of the key-value store."""
         return KV(self, namespace)
@@ -109,17 +112,6 @@ class Regent:
         return Stream(self, name, source, version, reset, state_ttl)
 
     commit = _steps.blocking(_transaction.commit)
-
-    def _retry(self, call: Callable[[], Any]) -> Any:
-        attempt = 1
-        while True:
-            try:
-                return call()
-            except (RegentError, httpx.TransportError) as error:
-                if not _http.transient(error) or attempt >= (self._tries or _http.PUSH_TRIES):
-                    raise
-                time.sleep(_http.retry_delay(attempt, error))
-                attempt += 1
 
 
 class Batcher:

@@ -5,15 +5,15 @@ from typing import Self
 
 import httpx
 
-from . import _http, _steps, _transaction
+from . import _http, _push, _steps, _transaction
 from ._kv import AsyncKV
 from ._options import Options
 from ._periodic import AsyncSchedules
+from ._queues import AsyncQueue
 from ._streams import AsyncStream
 from ._timers import AsyncTimers
-from ._types import ErrorHook, Handler, Item, RegentError
+from ._types import ErrorHook, Handler, Item
 from ._worker import Worker
-from .rest.api.messages import push
 from .rest.models.push_result import PushResult
 
 
@@ -28,6 +28,7 @@ class AsyncRegent:
         self.rest = _http.new_client(url, token, timeout)
         self.rest.get_async_httpx_client().event_hooks = {"response": [_raise_for_error_page]}
         self._tries = None if tries is None else max(tries, 1)
+        self._checks = _steps.Checks()
 
     async def __aenter__(self) -> Self:
         return self
@@ -41,16 +42,7 @@ class AsyncRegent:
 
     async def push(self, queue: str, *items: Item) -> list[PushResult]:
         """Store messages in one queue, in order. Return when they are committed or spooled by the server."""
-        body = _http.push_request(queue, items)
-        attempt = 1
-        while True:
-            try:
-                return _http.push_results(await push.asyncio_detailed(client=self.rest, body=body))
-            except (RegentError, httpx.TransportError) as error:
-                if not _http.transient(error) or attempt >= (self._tries or _http.PUSH_TRIES):
-                    raise
-                await asyncio.sleep(_http.retry_delay(attempt, error))
-                attempt += 1
+        return await _steps.run_async(self, _push.push(self, queue, *items))
 
     async def consume(
         self,
@@ -93,6 +85,10 @@ class AsyncRegent:
             concurrency=concurrency, backoff=backoff, grace=grace, on_error=on_error, tries=self._tries,
         )  # fmt: skip
         await Worker(options, self.rest.get_async_httpx_client().request).run()
+
+    def queue(self, name: str) -> AsyncQueue:
+        """Return the administration of one queue and its groups. It makes no request."""
+        return AsyncQueue(self, name)
 
     def kv(self, namespace: str) -> AsyncKV:
         """Return one namespace of the key-value store."""

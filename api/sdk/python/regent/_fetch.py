@@ -9,6 +9,7 @@ from urllib.parse import quote
 
 from ._decode import decode_pop
 from ._lease import Lease
+from ._share import Share
 from ._waiting import Interrupted
 
 if TYPE_CHECKING:
@@ -30,13 +31,17 @@ class Fetcher:
         # The latest messages came from a server that ignores the parameter leases. Each free slot then needs a pop of
         # its own, and nothing is leased ahead.
         self._one_per_pop = False
+        self._share = Share(worker)
 
     def reconsider(self) -> None:
         """Start the pops that can be made now."""
         worker = self._worker
         while (count := self._plan()) > 0 and not worker.stop_requested():
             self._in_flight += 1
-            worker.spawn(self._fetch(count, count > worker.scheduler.free), self._fetched)
+            if not self._one_per_pop and self._share.due():
+                worker.spawn(self._share.refresh(), self._refreshed)
+            else:
+                worker.spawn(self._fetch(count, count > worker.scheduler.free), self._fetched)
 
     async def close(self) -> None:
         """Wait for the last pop of a worker that is stopping."""
@@ -47,7 +52,7 @@ class Fetcher:
     def _plan(self) -> int:
         """Return the number of leases for the next pop, which is 0 if there should be none yet."""
         scheduler = self._worker.scheduler
-        free, waiting, ahead = scheduler.free, len(scheduler.waiting), scheduler.pace.ahead
+        free, waiting, ahead = scheduler.free, len(scheduler.waiting), min(scheduler.pace.ahead, self._share.leases)
         if scheduler.unacknowledged >= _MAX_UNACKNOWLEDGED:
             return 0
         if self._one_per_pop:
@@ -68,6 +73,11 @@ class Fetcher:
             # A paused server responds immediately.
             await worker.stopping.sleep(started + min(worker.options.wait, 1) - time.monotonic())
         return leases
+
+    def _refreshed(self, _: None) -> None:
+        self._in_flight -= 1
+        self._returned.set()
+        self.reconsider()
 
     def _fetched(self, leases: list[Lease] | None) -> None:
         scheduler = self._worker.scheduler

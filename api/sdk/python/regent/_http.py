@@ -1,21 +1,15 @@
 """Requests, error responses and retry rules that the synchronous and asyncio clients share."""
 
 import json
-import os
 import random
-import time
-import uuid
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Any, cast
 
 import httpx
 
-from ._types import Item, RegentError
+from ._types import RegentError
 from .rest.client import AuthenticatedClient, Client
-from .rest.models.push_item import PushItem
-from .rest.models.push_request import PushRequest
-from .rest.models.push_result import PushResult
-from .rest.types import UNSET, Response
+from .rest.types import Response
 
 PUSH_TRIES = 8
 
@@ -78,34 +72,8 @@ def retry_delay(attempt: int, error: Exception) -> float:
     return max(random.uniform(limit / 2, limit), error.after if isinstance(error, RegentError) else 0)
 
 
-def push_request(queue: str, items: Iterable[Item]) -> PushRequest:
-    """Return a request in which every item has an id, so that it is safe to repeat."""
-    return PushRequest(
-        items=[
-            PushItem(
-                queue=queue,
-                payload=item.value,
-                partition=UNSET if item.partition is None else item.partition,
-                transaction_id=item.id or _uuid7(),
-                key=UNSET if item.key is None else item.key,
-            )
-            for item in items
-        ]
-    )
-
-
-def push_results(response: Response[Any]) -> list[PushResult]:
-    """Return the results of a push, or raise RegentError if any item failed."""
-    results: list[PushResult] = check(response)
-    for result in results:
-        if result.status == "failed":
-            raise RegentError(str(result.error or "a message failed"), 201, retryable=True)
-    return results
-
-
-def _uuid7() -> str:
-    """Return a time-ordered id, which the server deduplicates cheaply."""
-    raw = bytearray(int(time.time() * 1000).to_bytes(6, "big") + os.urandom(10))
-    raw[6] = (raw[6] & 0x0F) | 0x70
-    raw[8] = (raw[8] & 0x3F) | 0x80
-    return str(uuid.UUID(bytes=bytes(raw)))
+def reject_ignored_headers(response: httpx.Response) -> None:
+    """Raise RegentError if a write has reached an older server than the one that require_headers asked."""
+    if 'unknown member "headers"' in response.headers.get("Regent-Warning", ""):
+        text = "the server does not support headers and has applied the request without them; upgrade all servers"
+        raise RegentError(text, 501, "unsupported")

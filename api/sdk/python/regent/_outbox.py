@@ -6,12 +6,18 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
 
+from ._items import copy_headers
 from ._types import Item
 
-_STATEMENT = """
+_SELECT = """
 SELECT coalesce(json_agg(json_build_array(status, message_id, transaction_id, partition, "offset") ORDER BY item),
                 '[]')::text AS pushed
-FROM queen.push_many_v1(%s, %s::text[]::json[], %s::text[], %s::text[], %s::text[])"""
+FROM """
+_PUSH = _SELECT + "queen.push_many_v1(%s, %s::text[]::json[], %s::text[], %s::text[], %s::text[])"
+# This is used only for items with headers, because an older database does not have the function.
+_PUSH_HEADERS = (
+    _SELECT + "queen.push_many_v2(%s, %s::text[]::json[], %s::text[], %s::text[], %s::text[], %s::text[]::jsonb[])"
+)
 
 
 class Connection(Protocol):
@@ -39,24 +45,26 @@ def push_in_transaction(connection: Connection, queue: str, *items: Item) -> lis
     """
     if inspect.iscoroutinefunction(connection.execute):
         raise TypeError("connection is asynchronous: use push_in_transaction_async")
-    cursor: Any = connection.execute(_STATEMENT, _parameters(queue, items)) or connection  # a cursor may return None
+    cursor: Any = connection.execute(*_statement(queue, items)) or connection  # a cursor may return None
     return _results(cursor.fetchone())
 
 
 async def push_in_transaction_async(connection: Connection, queue: str, *items: Item) -> list[Pushed]:
     """Do the same as push_in_transaction on an asynchronous connection or cursor."""
-    cursor = await connection.execute(_STATEMENT, _parameters(queue, items))
+    cursor = await connection.execute(*_statement(queue, items))
     return _results(await cursor.fetchone())
 
 
-def _parameters(queue: str, items: Sequence[Item]) -> tuple[object, ...]:
-    return (
+def _statement(queue: str, items: Sequence[Item]) -> tuple[str, tuple[object, ...]]:
+    parameters = (
         queue,
         [json.dumps(item.value, ensure_ascii=False, allow_nan=False, separators=(",", ":")) for item in items],
         ["Default" if item.partition is None else item.partition for item in items],
         [item.id or None for item in items],
         [item.key for item in items],
     )
+    headers = [json.dumps(h) if (h := copy_headers(item.headers)) else None for item in items]
+    return (_PUSH_HEADERS, (*parameters, headers)) if any(headers) else (_PUSH, parameters)
 
 
 def _results(row: Any) -> list[Pushed]:

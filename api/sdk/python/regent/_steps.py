@@ -1,6 +1,6 @@
 """Runs one definition of an operation in both the synchronous and the asyncio client.
 
-An operation is a generator that yields requests and receives their decoded responses.
+An operation is a generator that yields requests and receives their decoded responses, or their errors.
 """
 
 import asyncio
@@ -28,10 +28,18 @@ class Request:
     repeatable: bool = False
     method: str | None = None
     missing_ok: bool = False  # a 404 gives None
+    verify: Callable[[Any], None] | None = None  # raises RegentError for a failure inside a successful response
 
     def build(self, http: httpx.Client | httpx.AsyncClient) -> httpx.Request:
         method = self.method or ("GET" if self.body is None else "POST")
         return http.build_request(method, self.path, json=self.body, params=self.params)
+
+
+@dataclass
+class Checks:
+    """What a client has found out about its server."""
+
+    headers: bool = False  # it stores headers
 
 
 class Caller(Protocol):
@@ -39,13 +47,14 @@ class Caller(Protocol):
 
     rest: AuthenticatedClient
     _tries: int | None
+    _checks: Checks
 
 
 class Resource:
     """The base of the objects that group a client's operations."""
 
     def __init__(self, client: Caller):
-        self.rest, self._tries = client.rest, client._tries
+        self.rest, self._tries, self._checks = client.rest, client._tries, client._checks
 
 
 C = TypeVar("C", bound=Caller)
@@ -59,12 +68,7 @@ def blocking(operation: Callable[Concatenate[C, P], Steps[T]]) -> Callable[Conca
 
     @functools.wraps(operation)
     def method(self: C, /, *args: P.args, **kwargs: P.kwargs) -> T:
-        steps, response = operation(self, *args, **kwargs), None
-        try:
-            while True:
-                response = _send(self, steps.send(response))
-        except StopIteration as done:
-            return cast(T, done.value)
+        return run(self, operation(self, *args, **kwargs))
 
     return method
 
@@ -74,14 +78,39 @@ def awaitable(operation: Callable[Concatenate[C, P], Steps[T]]) -> Callable[Conc
 
     @functools.wraps(operation)
     async def method(self: C, /, *args: P.args, **kwargs: P.kwargs) -> T:
-        steps, response = operation(self, *args, **kwargs), None
-        try:
-            while True:
-                response = await _send_async(self, steps.send(response))
-        except StopIteration as done:
-            return cast(T, done.value)
+        return await run_async(self, operation(self, *args, **kwargs))
 
     return method
+
+
+def run(caller: Caller, steps: Steps[T]) -> T:
+    """Make an operation's requests and return its result."""
+    try:
+        request = next(steps)
+        while True:
+            try:
+                response = _send(caller, request)
+            except BaseException as error:
+                request = steps.throw(error)
+            else:
+                request = steps.send(response)
+    except StopIteration as done:
+        return cast(T, done.value)
+
+
+async def run_async(caller: Caller, steps: Steps[T]) -> T:
+    """Do the same as run with asyncio."""
+    try:
+        request = next(steps)
+        while True:
+            try:
+                response = await _send_async(caller, request)
+            except BaseException as error:
+                request = steps.throw(error)
+            else:
+                request = steps.send(response)
+    except StopIteration as done:
+        return cast(T, done.value)
 
 
 def members(**values: Any) -> dict[str, Any]:
@@ -119,7 +148,11 @@ def _decode(request: Request, response: httpx.Response) -> Any:
         return None
     if not response.is_success:
         raise _http.response_error(response.status_code, response.headers, response.content)
-    return response.json() if response.content else None
+    _http.reject_ignored_headers(response)
+    body = response.json() if response.content else None
+    if request.verify:
+        request.verify(body)
+    return body
 
 
 def _delay_or_raise(caller: Caller, request: Request, attempt: int, error: Exception) -> float:

@@ -2,7 +2,8 @@
 
 from typing import Any
 
-from . import _http
+from ._headers import require_headers
+from ._items import encode_items
 from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
 from ._types import Item, Message, RolledBack
 from .rest.models.popped_message import PoppedMessage
@@ -33,7 +34,7 @@ class Cycle:
 
     def push(self, queue: str, *items: Item) -> None:
         """Add output messages."""
-        self._pushes += _http.push_request(queue, items).to_dict()["items"]
+        self._pushes += encode_items(queue, items)
 
     def _state_ops(self) -> list[dict[str, Any]]:
         return [op | self._unchanged.get(key, {"if_absent": True}) for key, op in self._changes.items()]
@@ -107,6 +108,7 @@ def _commit(self: _Query, cycle: Cycle) -> Steps[None]:
     """
     body = members(query_id=self._id, partition_id=cycle.partition_id, consumer_group=self.group, ack=cycle._ack)
     changes = members(state_ops=cycle._state_ops(), push_items=cycle._pushes)
+    yield from require_headers(self, cycle._pushes)
     response = yield Request("/streams/v1/cycle", body | changes)
     if response["success"]:
         cycle._committed(response.get("state_updated_at"))

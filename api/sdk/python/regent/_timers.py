@@ -2,8 +2,11 @@
 
 import base64
 import json
+from collections.abc import Mapping
 from typing import Any
 
+from ._headers import require_headers
+from ._items import copy_headers
 from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
 from .rest.models.timer import Timer
 from .rest.models.timer_lookup import TimerLookup
@@ -13,12 +16,25 @@ _PATH = "/api/v1/timers"
 
 
 def schedule_operation(
-    queue: str, key: str, value: Any, delay: float, partition: str | None, id: str | None
+    queue: str,
+    key: str,
+    value: Any,
+    delay: float,
+    partition: str | None,
+    id: str | None,
+    headers: Mapping[str, str] | None,
 ) -> dict[str, Any]:
     """Return the operation that schedules a timer."""
     payload = base64.b64encode(json.dumps(value, allow_nan=False, separators=(",", ":")).encode()).decode()
     return members(
-        op="schedule", queue=queue, timerKey=key, payload=payload, delayMs=delay * 1000, partition=partition, txn=id
+        op="schedule",
+        queue=queue,
+        timerKey=key,
+        payload=payload,
+        delayMs=delay * 1000,
+        partition=partition,
+        txn=id,
+        headers=copy_headers(headers),
     )
 
 
@@ -29,10 +45,19 @@ class _QueueTimers(Resource):
 
 
 def _schedule(
-    self: _QueueTimers, key: str, value: Any, *, delay: float, partition: str | None = None, id: str | None = None
+    self: _QueueTimers,
+    key: str,
+    value: Any,
+    *,
+    delay: float,
+    partition: str | None = None,
+    id: str | None = None,
+    headers: Mapping[str, str] | None = None,
 ) -> Steps[TimerResult]:
     """Push value after delay seconds, with id as its transaction id. Replaces a pending timer with this key."""
-    response = yield Request(_PATH, {"operations": [schedule_operation(self.queue, key, value, delay, partition, id)]})
+    operations = [schedule_operation(self.queue, key, value, delay, partition, id, headers)]
+    yield from require_headers(self, operations)
+    response = yield Request(_PATH, {"operations": operations})
     return TimerResult.from_dict(response["results"][0])
 
 

@@ -1,8 +1,10 @@
 """Transactions over messages, keys and timers."""
 
+from collections.abc import Mapping
 from typing import Any, Self
 
-from . import _http
+from ._headers import require_headers
+from ._items import encode_items
 from ._kv import expiry
 from ._steps import Caller, Request, Steps, members
 from ._timers import schedule_operation
@@ -21,7 +23,7 @@ class Transaction:
 
     def push(self, queue: str, *items: Item) -> Self:
         """Push messages. An id that is already stored rolls the transaction back."""
-        return self._add("operations", {"type": "push"} | _http.push_request(queue, items).to_dict())
+        return self._add("operations", {"type": "push", "items": encode_items(queue, items)})
 
     def ack(self, message: Message) -> Self:
         """Complete a delivered message. A lost lease rolls the transaction back."""
@@ -53,10 +55,18 @@ class Transaction:
         return self._add("kv", operation | expiry(ttl))
 
     def schedule(
-        self, queue: str, key: str, value: Any, *, delay: float, partition: str | None = None, id: str | None = None
+        self,
+        queue: str,
+        key: str,
+        value: Any,
+        *,
+        delay: float,
+        partition: str | None = None,
+        id: str | None = None,
+        headers: Mapping[str, str] | None = None,
     ) -> Self:
         """Schedule or replace a timer."""
-        return self._add("timers", schedule_operation(queue, key, value, delay, partition, id))
+        return self._add("timers", schedule_operation(queue, key, value, delay, partition, id, headers))
 
     def cancel(self, queue: str, key: str) -> Self:
         """Cancel a timer, which need not exist."""
@@ -69,7 +79,9 @@ class Transaction:
 
 def commit(self: Caller, transaction: Transaction) -> Steps[list[TransactionResult]]:
     """Commit all operations, or raise RolledBack. Results are ordered: pushes and acks, then keys, then timers."""
-    response = yield Request("/api/v1/transaction", transaction._body)
+    body = transaction._body
+    yield from require_headers(self, [m for op in body["operations"] for m in op.get("items", ())] + body["timers"])
+    response = yield Request("/api/v1/transaction", body)
     if not response["success"]:
         raise RolledBack(response["error"], response["reason"])
     return [TransactionResult.from_dict(result) for result in response["results"]]

@@ -1,6 +1,6 @@
 """The values and errors that the clients exchange with an application."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -46,6 +46,7 @@ class Item:
     partition: str | None = None
     id: str | None = None
     key: str | None = None
+    headers: Mapping[str, str] | None = None
 
 
 @dataclass
@@ -59,6 +60,11 @@ class Message:
     value: Any
     info: PoppedMessage
     attempt: int = 1
+
+    @property
+    def headers(self) -> dict[str, str]:
+        """The headers that the message was pushed with, which may be empty."""
+        return self.info.headers or {}
 
 
 Handler = Callable[[Message], object]

@@ -11,6 +11,8 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
+from programs import PROGRAMS
+
 import regent
 from regent import AsyncRegent, Item, Message, Regent, Transaction
 
@@ -23,7 +25,7 @@ def emit(*words: object) -> None:
 
 
 def begin(m: Message) -> None:
-    emit("run", m.value["n"], m.attempt)
+    emit("run", m.value.get("n", 0), m.attempt)
     match m.value["do"]:
         case "fail":
             os.stat(CONFIG["gate"])
@@ -36,6 +38,8 @@ def begin(m: Message) -> None:
             raise ValueError("cut \ud83d \0 " + "x" * 5000)
         case "dead":
             raise regent.DeadLetter("never")
+        case "headers":
+            emit("via", m.headers.get("via", "-"))
         case "crash":
             os._exit(9)
 
@@ -87,9 +91,15 @@ def show(results: list[regent.Pushed]) -> None:
         emit("pushed", r.status, r.partition, r.offset, len(r.message_id), len(r.transaction_id))
 
 
+async def run_program(client: Regent | AsyncRegent) -> None:
+    await PROGRAMS[CONFIG["program"]](client, CONFIG)
+
+
 def main() -> None:
     client = Regent(CONFIG["url"], tries=CONFIG.get("tries"))
-    if "dsn" in CONFIG:
+    if "program" in CONFIG:
+        asyncio.run(run_program(client))
+    elif "dsn" in CONFIG:
         push_in_transactions()
     elif "callers" in CONFIG:
         with ThreadPoolExecutor(CONFIG["callers"]) as callers:
@@ -111,7 +121,9 @@ def push_in_transactions() -> None:
 
 async def main_async() -> None:
     async with AsyncRegent(CONFIG["url"], tries=CONFIG.get("tries")) as client:
-        if "dsn" in CONFIG:
+        if "program" in CONFIG:
+            await run_program(client)
+        elif "dsn" in CONFIG:
             await push_in_transactions_async()
         elif "callers" in CONFIG:
             for _ in range(CONFIG["rounds"]):

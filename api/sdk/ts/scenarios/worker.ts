@@ -2,8 +2,9 @@
 import { existsSync, mkdirSync, statSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeadLetter, pushInTransaction, Regent, Transaction, type ConsumeHandler, type ConsumeOptions, type Item } from '../src/index.js';
+import { programs } from './programs.js';
 
-type Config = ConsumeOptions & { url: string; gate: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
+type Config = ConsumeOptions & { url: string; gate: string; program?: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
 const config = JSON.parse(process.env.REGENT_TEST_WORKER ?? '') as Config;
 const regent = new Regent(config.url, config);
 
@@ -11,15 +12,16 @@ function print(...words: (string | number)[]): void {
   writeSync(1, `${words.join(' ')}\n`);
 }
 
-const handle: ConsumeHandler<{ n: number; do: string }> = async (message) => {
+const handle: ConsumeHandler<{ n?: number; do: string }> = async (message) => {
   const { value, attempt, signal } = message;
-  print('run', value.n, attempt);
+  print('run', value.n ?? 0, attempt);
   if (value.do === 'fail') statSync(config.gate);
   if (value.do === 'fail once' && mkdirSync(`${config.gate}${value.n}`, { recursive: true })) throw new Error('first attempt');
   if (value.do === 'bug') throw new TypeError('email');
   if (value.do === 'bad text') throw new Error(`cut \ud83d \0 ${'x'.repeat(5000)}`);
   if (value.do === 'dead') throw new DeadLetter('never');
   if (value.do === 'crash') process.exit(9);
+  if (value.do === 'headers') print('via', message.headers?.via ?? '-');
   if (value.do === 'slow') await sleep(300);
   if (value.do === 'commit') await regent.commit(new Transaction().ack(message));
   while (value.do === 'wait' && !existsSync(config.gate)) await sleep(10, undefined, { signal });
@@ -59,6 +61,7 @@ async function pushInTransactions(dsn: string): Promise<void> {
   await client.end();
 }
 
-if (config.dsn) await pushInTransactions(config.dsn);
+if (config.program) await programs[config.program](regent, config);
+else if (config.dsn) await pushInTransactions(config.dsn);
 else if (config.callers) await pushConcurrently(config.callers, config.rounds);
 else await consume();

@@ -3,6 +3,7 @@ import { popQueue } from './gen/sdk.gen.js';
 import type { PopResponse } from './gen/types.gen.js';
 import { Lease } from './lease.js';
 import { bounded, RESPONSE_TIMEOUT_MS, sleep } from './retry.js';
+import { Share } from './share.js';
 import { Signal } from './waiting.js';
 import type { Worker } from './worker.js';
 
@@ -29,8 +30,11 @@ export class Fetcher {
    * own, and nothing is leased ahead.
    */
   private onePerPop = false;
+  private readonly share: Share;
 
-  constructor(private readonly worker: Worker) {}
+  constructor(private readonly worker: Worker) {
+    this.share = new Share(worker);
+  }
 
   /** Resolves when the worker is stopping and its last pop has ended. */
   async run(): Promise<void> {
@@ -58,15 +62,21 @@ export class Fetcher {
     if (unacknowledged >= MAX_UNACKNOWLEDGED) return 0;
     if (this.onePerPop) return this.inFlight < free ? 1 : 0;
     if (this.inFlight > 0) return 0;
+    const ahead = Math.min(pace.ahead, this.share.leases);
     // While a slot is free, any waiting lease waits for its partition.
-    if (free > 0) return Math.min(free + pace.ahead, MAX_LEASES_PER_POP);
+    if (free > 0) return Math.min(free + ahead, MAX_LEASES_PER_POP);
     // Refilling any earlier would make many small pops.
-    return waiting.length <= pace.ahead / 2 ? pace.ahead - waiting.length : 0;
+    return waiting.length <= ahead / 2 ? ahead - waiting.length : 0;
   }
 
   /** Makes one pop and passes its leases to the scheduler. */
   private async fetch(count: number, ahead: boolean): Promise<void> {
     const { options, scheduler, stopping } = this.worker;
+    if (!this.onePerPop && this.share.due) {
+      await this.share.refresh();
+      this.inFlight--;
+      return this.reconsider(); // the planned pop is out of date
+    }
     const started = performance.now();
     let leases: Lease[] = [];
     try {

@@ -8,11 +8,13 @@ import { createClient, createConfig, type Client } from './gen/client/index.js';
 import { push, transaction } from './gen/sdk.gen.js';
 import type { PoppedMessage, PushResult, TransactionResult } from './gen/types.gen.js';
 import type { ConsumeHandler, ConsumeOptions } from './consumer.js';
-import { check, RegentError, RolledBack } from './errors.js';
+import { RegentError, RolledBack } from './errors.js';
 import { Caller } from './caller.js';
+import { requireHeaders, type MessageHeaders } from './headers.js';
 import { pushItems } from './items.js';
 import { KV } from './kv.js';
 import { Schedules } from './periodic.js';
+import { Queue } from './queue.js';
 import { Stream, type StreamOptions } from './stream.js';
 import { Timers } from './timers.js';
 import type { Transaction } from './transaction.js';
@@ -23,6 +25,8 @@ export type * from './gen/types.gen.js';
 export { Batcher } from './batcher.js';
 export type { ConsumeHandler, ConsumeOptions, Handler } from './consumer.js';
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './errors.js';
+export type { MessageHeaders } from './headers.js';
+export type { Group, Queue, RedriveOptions } from './queue.js';
 export { pushInTransaction, type Pushed, type Queryable } from './outbox.js';
 export type { DeleteOptions, Entry, IncrementOptions, KV, PutOptions, WriteResult } from './kv.js';
 export type { Schedules, SetScheduleOptions } from './periodic.js';
@@ -48,6 +52,8 @@ export interface Item<T> {
   id?: string;
   /** What the message is about, for queues that keep the latest of each key. */
   key?: string;
+  /** Text that travels with the message. */
+  headers?: MessageHeaders;
 }
 
 /** A delivered message with its payload. */
@@ -78,8 +84,9 @@ export class Regent {
    */
   async push<T>(queue: string, ...items: Item<T>[]): Promise<PushResult[]> {
     const body = { items: pushItems(queue, items) };
+    await requireHeaders(this.caller, body.items);
     return this.caller.retry(async () => {
-      const results = check(await push({ client: this.client, body })) as PushResult[];
+      const results = (await this.caller.once((client) => push({ client, body }))) as PushResult[];
       const failed = results.find((r) => r.status === 'failed');
       if (failed) {
         throw new RegentError(failed.error ?? 'a message failed', 201, '', true, 0);
@@ -95,6 +102,11 @@ export class Regent {
    */
   async consume<T>(queue: string, options: ConsumeOptions, handle: ConsumeHandler<T>): Promise<void> {
     await new Worker(this.client, this.tries ?? Infinity, queue, { ...options }, handle as ConsumeHandler<unknown>).run();
+  }
+
+  /** Returns the administration of one queue and its groups. It makes no request. */
+  queue(name: string): Queue {
+    return new Queue(this.caller, name);
   }
 
   /** Returns one namespace of the key-value store, with values of type T. */
@@ -119,6 +131,7 @@ export class Regent {
 
   /** Commits all operations, or throws RolledBack. Results are ordered: pushes and acks, then keys, then timers. */
   async commit({ body }: Transaction): Promise<TransactionResult[]> {
+    await requireHeaders(this.caller, [...body.operations.flatMap((op) => op.items ?? [op]), ...body.timers]);
     const response = await this.caller.write((client) => transaction({ client, body }));
     if (!response.success) throw new RolledBack(response.error, response.reason);
     return response.results;

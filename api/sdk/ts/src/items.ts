@@ -1,9 +1,12 @@
 import { randomBytes } from 'node:crypto';
+import { copyHeaders } from './headers.js';
 import type { Item } from './index.js';
 
 /** Converts items for a request. Every item gets an id, so that a repeated request stores nothing twice. */
 export function pushItems<T>(queue: string, items: Item<T>[]) {
-  return items.map((i) => ({ queue, payload: i.value, partition: i.partition, key: i.key, transactionId: i.id ?? uuidv7() }));
+  return items.map((i) => ({
+    queue, payload: i.value, partition: i.partition, key: i.key, transactionId: i.id ?? uuidv7(), headers: copyHeaders(i.headers),
+  }));
 }
 
 /** A time-ordered id, which the server deduplicates cheaply. */

@@ -1,3 +1,4 @@
+import { copyHeaders } from './headers.js';
 import type { Item } from './index.js';
 
 /** The part of a node-postgres client that pushInTransaction uses. */
@@ -14,9 +15,11 @@ export interface Pushed {
   offset: number;
 }
 
-const STATEMENT = `
-SELECT status, message_id AS "messageId", transaction_id AS "transactionId", partition, "offset"::float8
-FROM queen.push_many_v1($1, $2::text[]::json[], $3::text[], $4::text[], $5::text[]) ORDER BY item`;
+const SELECT = 'SELECT status, message_id AS "messageId", transaction_id AS "transactionId", partition, "offset"::float8';
+const ARGUMENTS = '$1, $2::text[]::json[], $3::text[], $4::text[], $5::text[]';
+const STATEMENT = `${SELECT} FROM queen.push_many_v1(${ARGUMENTS}) ORDER BY item`;
+/** Used only for items with headers, because an older database does not have its function. */
+const HEADERS_STATEMENT = `${SELECT} FROM queen.push_many_v2(${ARGUMENTS}, $6::text[]::jsonb[]) ORDER BY item`;
 
 /**
  * Pushes messages inside a node-postgres transaction on Regent's database. They commit or roll back
@@ -31,6 +34,8 @@ export async function pushInTransaction<T>(client: Queryable, queue: string, ...
   const partitions = items.map((item) => item.partition ?? 'Default');
   const ids = items.map((item) => item.id ?? null);
   const keys = items.map((item) => item.key ?? null);
-  const { rows } = await client.query(STATEMENT, [queue, payloads, partitions, ids, keys]);
+  const headers = items.map((item) => (copyHeaders(item.headers) ? JSON.stringify(item.headers) : null));
+  const values = [queue, payloads, partitions, ids, keys];
+  const { rows } = await (headers.some(Boolean) ? client.query(HEADERS_STATEMENT, [...values, headers]) : client.query(STATEMENT, values));
   return rows as Pushed[];
 }

@@ -2,6 +2,7 @@ import type { Caller } from './caller.js';
 import { RolledBack } from './errors.js';
 import { commitStreamCycle, getStreamState, listStreamPartitions, popQueue, registerStreamQuery } from './gen/sdk.gen.js';
 import type { StreamPartition, StreamPushItem, StreamStateOp } from './gen/types.gen.js';
+import { requireHeaders } from './headers.js';
 import type { Item, Message } from './index.js';
 import { pushItems } from './items.js';
 
@@ -122,6 +123,7 @@ export class Stream<T, S> {
    */
   async commit(cycle: Cycle<T, S>): Promise<void> {
     const body = { ...cycle.body, query_id: await this.queryId(), consumer_group: this.group };
+    await requireHeaders(this.caller, body.push_items);
     const result = await this.caller.write((client) => commitStreamCycle({ client, body }));
     if (result.success) return cycle.committed(result.state_updated_at);
     if (result.state_changed && body.ack) {

@@ -1,6 +1,7 @@
 import type { Caller } from './caller.js';
 import { applyTimers, getTimer, listTimers } from './gen/sdk.gen.js';
 import type { Timer, TimerLookup, TimerOperation, TimerResult } from './gen/types.gen.js';
+import { copyHeaders, requireHeaders, type MessageHeaders } from './headers.js';
 
 /** When and where a timer pushes its message. */
 export interface ScheduleOptions {
@@ -8,12 +9,15 @@ export interface ScheduleOptions {
   partition?: string;
   /** The transaction id of the message. */
   id?: string;
+  /** Text that travels with the message. */
+  headers?: MessageHeaders;
 }
 
 /** Returns the operation that schedules a timer. */
 export function scheduleOperation(queue: string, timerKey: string, value: unknown, options: ScheduleOptions): TimerOperation {
   const payload = Buffer.from(JSON.stringify(value)).toString('base64');
-  return { op: 'schedule', queue, timerKey, payload, delayMs: options.delayMs, partition: options.partition, txn: options.id };
+  const { delayMs, partition, id, headers } = options;
+  return { op: 'schedule', queue, timerKey, payload, delayMs, partition, txn: id, headers: copyHeaders(headers) };
 }
 
 /** The timers of one queue; see Regent.timers. */
@@ -25,7 +29,9 @@ export class Timers<T> {
 
   /** Pushes value after a delay. Replaces a pending timer with this key. */
   async schedule(key: string, value: T, options: ScheduleOptions): Promise<TimerResult> {
-    return this.apply(scheduleOperation(this.queue, key, value, options));
+    const operation = scheduleOperation(this.queue, key, value, options);
+    await requireHeaders(this.caller, [operation]);
+    return this.apply(operation);
   }
 
   /** Cancels a timer. Resolves to false if it does not exist, which includes that it has fired. */

@@ -5,7 +5,6 @@ from .ack_item import AckItem
 from .ack_request import AckRequest
 from .ack_result import AckResult
 from .browsed_message import BrowsedMessage
-from .browsed_message_headers import BrowsedMessageHeaders
 from .browsed_message_queue_status import BrowsedMessageQueueStatus
 from .browsed_message_status import BrowsedMessageStatus
 from .buffer_stats import BufferStats
@@ -34,7 +33,6 @@ from .day_count import DayCount
 from .dead_letter import DeadLetter
 from .dead_letter_batch_request import DeadLetterBatchRequest
 from .dead_letter_cause import DeadLetterCause
-from .dead_letter_headers import DeadLetterHeaders
 from .dead_letter_list import DeadLetterList
 from .dead_letter_message_request import DeadLetterMessageRequest
 from .dead_letter_message_response import DeadLetterMessageResponse
@@ -63,7 +61,6 @@ from .fetch_response import FetchResponse
 from .fetched_entry import FetchedEntry
 from .fetched_entry_error import FetchedEntryError
 from .fetched_record import FetchedRecord
-from .fetched_record_headers import FetchedRecordHeaders
 from .get_consumer_group_response_200 import GetConsumerGroupResponse200
 from .group_controls_request import GroupControlsRequest
 from .group_controls_type_0 import GroupControlsType0
@@ -96,7 +93,6 @@ from .label_messages import LabelMessages
 from .lag_numbers import LagNumbers
 from .lagging_partition import LaggingPartition
 from .latest_message import LatestMessage
-from .latest_message_headers import LatestMessageHeaders
 from .leaf import Leaf
 from .lease_extension import LeaseExtension
 from .letter_error import LetterError
@@ -108,7 +104,6 @@ from .me import Me
 from .memory_metrics import MemoryMetrics
 from .message_consumer import MessageConsumer
 from .message_detail import MessageDetail
-from .message_detail_headers import MessageDetailHeaders
 from .message_detail_status import MessageDetailStatus
 from .message_list import MessageList
 from .message_mode import MessageMode
@@ -140,7 +135,6 @@ from .partition_state import PartitionState
 from .partition_status import PartitionStatus
 from .periodic_schedule import PeriodicSchedule
 from .periodic_schedule_catch_up import PeriodicScheduleCatchUp
-from .periodic_schedule_headers import PeriodicScheduleHeaders
 from .periodic_schedule_status import PeriodicScheduleStatus
 from .pin import Pin
 from .pin_page import PinPage
@@ -149,7 +143,6 @@ from .pop_autopilot import PopAutopilot
 from .pop_response import PopResponse
 from .pop_switch import PopSwitch
 from .popped_message import PoppedMessage
-from .popped_message_headers import PoppedMessageHeaders
 from .postgres_stats import PostgresStats
 from .postgres_stats_active_queries_item import PostgresStatsActiveQueriesItem
 from .postgres_stats_autovacuum_status_item import PostgresStatsAutovacuumStatusItem
@@ -169,7 +162,6 @@ from .process_metrics import ProcessMetrics
 from .processor_shares import ProcessorShares
 from .purge_response import PurgeResponse
 from .push_item import PushItem
-from .push_item_headers import PushItemHeaders
 from .push_request import PushRequest
 from .push_result import PushResult
 from .push_result_status import PushResultStatus
@@ -234,7 +226,6 @@ from .schedule_firing import ScheduleFiring
 from .schedule_page import SchedulePage
 from .schedule_request import ScheduleRequest
 from .schedule_request_catch_up import ScheduleRequestCatchUp
-from .schedule_request_headers import ScheduleRequestHeaders
 from .seek_partition_response import SeekPartitionResponse
 from .seek_preview import SeekPreview
 from .seek_request import SeekRequest
@@ -260,7 +251,6 @@ from .status_messages import StatusMessages
 from .status_worker import StatusWorker
 from .stored_counts import StoredCounts
 from .stored_message import StoredMessage
-from .stored_message_headers import StoredMessageHeaders
 from .stream_ack import StreamAck
 from .stream_ack_result_type_0 import StreamAckResultType0
 from .stream_cycle_request import StreamCycleRequest
@@ -268,7 +258,6 @@ from .stream_cycle_result import StreamCycleResult
 from .stream_partition import StreamPartition
 from .stream_partition_page import StreamPartitionPage
 from .stream_push_item import StreamPushItem
-from .stream_push_item_headers import StreamPushItemHeaders
 from .stream_push_result import StreamPushResult
 from .stream_query import StreamQuery
 from .stream_query_deletion import StreamQueryDeletion
@@ -298,9 +287,7 @@ from .time_range import TimeRange
 from .timer import Timer
 from .timer_list import TimerList
 from .timer_lookup import TimerLookup
-from .timer_lookup_headers import TimerLookupHeaders
 from .timer_operation import TimerOperation
-from .timer_operation_headers import TimerOperationHeaders
 from .timer_operation_op import TimerOperationOp
 from .timer_result import TimerResult
 from .timer_result_status import TimerResultStatus
@@ -314,9 +301,7 @@ from .trace_refusal import TraceRefusal
 from .trace_request import TraceRequest
 from .trace_response import TraceResponse
 from .transaction_item import TransactionItem
-from .transaction_item_headers import TransactionItemHeaders
 from .transaction_operation import TransactionOperation
-from .transaction_operation_headers import TransactionOperationHeaders
 from .transaction_operation_type import TransactionOperationType
 from .transaction_request import TransactionRequest
 from .transaction_response import TransactionResponse
@@ -340,7 +325,6 @@ __all__ = (
     "AckRequest",
     "AckResult",
     "BrowsedMessage",
-    "BrowsedMessageHeaders",
     "BrowsedMessageQueueStatus",
     "BrowsedMessageStatus",
     "Buffers",
@@ -369,7 +353,6 @@ __all__ = (
     "DeadLetter",
     "DeadLetterBatchRequest",
     "DeadLetterCause",
-    "DeadLetterHeaders",
     "DeadLetterList",
     "DeadLetterMessageRequest",
     "DeadLetterMessageResponse",
@@ -395,7 +378,6 @@ __all__ = (
     "FetchedEntry",
     "FetchedEntryError",
     "FetchedRecord",
-    "FetchedRecordHeaders",
     "FetchEntry",
     "FetchRequest",
     "FetchResponse",
@@ -431,7 +413,6 @@ __all__ = (
     "LaggingPartition",
     "LagNumbers",
     "LatestMessage",
-    "LatestMessageHeaders",
     "Leaf",
     "LeaseExtension",
     "LetterError",
@@ -443,7 +424,6 @@ __all__ = (
     "MemoryMetrics",
     "MessageConsumer",
     "MessageDetail",
-    "MessageDetailHeaders",
     "MessageDetailStatus",
     "MessageList",
     "MessageMode",
@@ -475,14 +455,12 @@ __all__ = (
     "PartitionStatus",
     "PeriodicSchedule",
     "PeriodicScheduleCatchUp",
-    "PeriodicScheduleHeaders",
     "PeriodicScheduleStatus",
     "Pin",
     "PinPage",
     "PoolMetrics",
     "PopAutopilot",
     "PoppedMessage",
-    "PoppedMessageHeaders",
     "PopResponse",
     "PopSwitch",
     "PostgresStats",
@@ -504,7 +482,6 @@ __all__ = (
     "ProcessorShares",
     "PurgeResponse",
     "PushItem",
-    "PushItemHeaders",
     "PushRequest",
     "PushResult",
     "PushResultStatus",
@@ -569,7 +546,6 @@ __all__ = (
     "SchedulePage",
     "ScheduleRequest",
     "ScheduleRequestCatchUp",
-    "ScheduleRequestHeaders",
     "SeekPartitionResponse",
     "SeekPreview",
     "SeekRequest",
@@ -595,7 +571,6 @@ __all__ = (
     "StatusWorker",
     "StoredCounts",
     "StoredMessage",
-    "StoredMessageHeaders",
     "StreamAck",
     "StreamAckResultType0",
     "StreamCycleRequest",
@@ -603,7 +578,6 @@ __all__ = (
     "StreamPartition",
     "StreamPartitionPage",
     "StreamPushItem",
-    "StreamPushItemHeaders",
     "StreamPushResult",
     "StreamQuery",
     "StreamQueryDeletion",
@@ -633,9 +607,7 @@ __all__ = (
     "TimeRange",
     "TimerList",
     "TimerLookup",
-    "TimerLookupHeaders",
     "TimerOperation",
-    "TimerOperationHeaders",
     "TimerOperationOp",
     "TimerResult",
     "TimerResultStatus",
@@ -649,9 +621,7 @@ __all__ = (
     "TraceRequest",
     "TraceResponse",
     "TransactionItem",
-    "TransactionItemHeaders",
     "TransactionOperation",
-    "TransactionOperationHeaders",
     "TransactionOperationType",
     "TransactionRequest",
     "TransactionResponse",

@@ -13,7 +13,6 @@ from ..models.browsed_message_status import BrowsedMessageStatus
 from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
-    from ..models.browsed_message_headers import BrowsedMessageHeaders
     from ..models.bus_status import BusStatus
     from ..models.segment_place import SegmentPlace
 
@@ -49,8 +48,7 @@ class BrowsedMessage:
         is_encrypted (bool | Unset): Whether it is stored encrypted; absent when not.
         state (str | Unset): pending, processing, completed or dead_letter, for the requested group or as the queue's
             counts define them.
-        headers (BrowsedMessageHeaders | Unset): Absent if the message has none. Names that start with regent- are added
-            by Regent.
+        headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
     """
 
     bus_status: BusStatus
@@ -75,7 +73,7 @@ class BrowsedMessage:
     txn_hash: str
     is_encrypted: bool | Unset = UNSET
     state: str | Unset = UNSET
-    headers: BrowsedMessageHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -134,9 +132,7 @@ class BrowsedMessage:
 
         state = self.state
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -175,9 +171,6 @@ class BrowsedMessage:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.browsed_message_headers import (
-            BrowsedMessageHeaders,  # noqa: PLC0415
-        )
         from ..models.bus_status import BusStatus  # noqa: PLC0415
         from ..models.segment_place import SegmentPlace  # noqa: PLC0415
 
@@ -267,12 +260,7 @@ class BrowsedMessage:
 
         state = d.pop("state", UNSET)
 
-        _headers = d.pop("headers", UNSET)
-        headers: BrowsedMessageHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = BrowsedMessageHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         browsed_message = cls(
             bus_status=bus_status,

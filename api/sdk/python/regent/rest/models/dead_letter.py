@@ -2,17 +2,13 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import Any, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
-
-if TYPE_CHECKING:
-    from ..models.dead_letter_headers import DeadLetterHeaders
-
 
 T = TypeVar("T", bound="DeadLetter")
 
@@ -35,8 +31,7 @@ class DeadLetter:
         transaction_id (str):
         is_encrypted (bool | Unset): Whether it is stored encrypted; absent when not.
         offset (int | Unset): Offset of the original message. Absent from GET /api/v1/dlq.
-        headers (DeadLetterHeaders | Unset): Absent if the message has none. Names that start with regent- are added by
-            Regent.
+        headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
     """
 
     consumer_group: str
@@ -53,7 +48,7 @@ class DeadLetter:
     transaction_id: str
     is_encrypted: bool | Unset = UNSET
     offset: int | Unset = UNSET
-    headers: DeadLetterHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -87,9 +82,7 @@ class DeadLetter:
 
         offset = self.offset
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -120,8 +113,6 @@ class DeadLetter:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.dead_letter_headers import DeadLetterHeaders  # noqa: PLC0415
-
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")
 
@@ -161,12 +152,7 @@ class DeadLetter:
 
         offset = d.pop("offset", UNSET)
 
-        _headers = d.pop("headers", UNSET)
-        headers: DeadLetterHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = DeadLetterHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         dead_letter = cls(
             consumer_group=consumer_group,

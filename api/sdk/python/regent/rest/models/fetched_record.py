@@ -2,16 +2,12 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
-
-if TYPE_CHECKING:
-    from ..models.fetched_record_headers import FetchedRecordHeaders
-
 
 T = TypeVar("T", bound="FetchedRecord")
 
@@ -25,8 +21,7 @@ class FetchedRecord:
         transaction_id (str):
         ts (datetime.datetime): When it was stored; microseconds, UTC.
         key (str | Unset): The key that it was pushed with; absent without one.
-        headers (FetchedRecordHeaders | Unset): Absent if the message has none. Names that start with regent- are added
-            by Regent.
+        headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
     """
 
     offset: int
@@ -34,7 +29,7 @@ class FetchedRecord:
     transaction_id: str
     ts: datetime.datetime
     key: str | Unset = UNSET
-    headers: FetchedRecordHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -48,9 +43,7 @@ class FetchedRecord:
 
         key = self.key
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -71,10 +64,6 @@ class FetchedRecord:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.fetched_record_headers import (
-            FetchedRecordHeaders,  # noqa: PLC0415
-        )
-
         d = dict(src_dict)
         offset = d.pop("offset")
 
@@ -86,12 +75,7 @@ class FetchedRecord:
 
         key = d.pop("key", UNSET)
 
-        _headers = d.pop("headers", UNSET)
-        headers: FetchedRecordHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = FetchedRecordHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         fetched_record = cls(
             offset=offset,

@@ -2,17 +2,13 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 from uuid import UUID
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
-
-if TYPE_CHECKING:
-    from ..models.latest_message_headers import LatestMessageHeaders
-
 
 T = TypeVar("T", bound="LatestMessage")
 
@@ -30,8 +26,7 @@ class LatestMessage:
         partition_id (UUID):
         queue (str):
         transaction_id (str):
-        headers (LatestMessageHeaders | Unset): Absent if the message has none. Names that start with regent- are added
-            by Regent.
+        headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
     """
 
     created_at: datetime.datetime
@@ -43,7 +38,7 @@ class LatestMessage:
     partition_id: UUID
     queue: str
     transaction_id: str
-    headers: LatestMessageHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -65,9 +60,7 @@ class LatestMessage:
 
         transaction_id = self.transaction_id
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -91,10 +84,6 @@ class LatestMessage:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.latest_message_headers import (
-            LatestMessageHeaders,  # noqa: PLC0415
-        )
-
         d = dict(src_dict)
         created_at = datetime.datetime.fromisoformat(d.pop("createdAt"))
 
@@ -114,12 +103,7 @@ class LatestMessage:
 
         transaction_id = d.pop("transactionId")
 
-        _headers = d.pop("headers", UNSET)
-        headers: LatestMessageHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = LatestMessageHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         latest_message = cls(
             created_at=created_at,

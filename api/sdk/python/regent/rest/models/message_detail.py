@@ -13,7 +13,6 @@ from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
     from ..models.message_consumer import MessageConsumer
-    from ..models.message_detail_headers import MessageDetailHeaders
     from ..models.message_mode import MessageMode
     from ..models.queue_options import QueueOptions
 
@@ -48,8 +47,7 @@ class MessageDetail:
         trace_id (None | str):
         transaction_id (str):
         state (str | Unset): pending, processing, completed or dead_letter, as the queue's counts define them.
-        headers (MessageDetailHeaders | Unset): Absent if the message has none. Names that start with regent- are added
-            by Regent.
+        headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
     """
 
     consumer_groups: list[MessageConsumer]
@@ -74,7 +72,7 @@ class MessageDetail:
     trace_id: None | str
     transaction_id: str
     state: str | Unset = UNSET
-    headers: MessageDetailHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -132,9 +130,7 @@ class MessageDetail:
 
         state = self.state
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -173,9 +169,6 @@ class MessageDetail:
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
         from ..models.message_consumer import MessageConsumer  # noqa: PLC0415
-        from ..models.message_detail_headers import (
-            MessageDetailHeaders,  # noqa: PLC0415
-        )
         from ..models.message_mode import MessageMode  # noqa: PLC0415
         from ..models.queue_options import QueueOptions  # noqa: PLC0415
 
@@ -257,12 +250,7 @@ class MessageDetail:
 
         state = d.pop("state", UNSET)
 
-        _headers = d.pop("headers", UNSET)
-        headers: MessageDetailHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = MessageDetailHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         message_detail = cls(
             consumer_groups=consumer_groups,

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -10,10 +10,6 @@ from attrs import field as _attrs_field
 from ..models.periodic_schedule_catch_up import PeriodicScheduleCatchUp
 from ..models.periodic_schedule_status import PeriodicScheduleStatus
 from ..types import UNSET, Unset
-
-if TYPE_CHECKING:
-    from ..models.periodic_schedule_headers import PeriodicScheduleHeaders
-
 
 T = TypeVar("T", bound="PeriodicSchedule")
 
@@ -37,7 +33,7 @@ class PeriodicSchedule:
         queue (str):
         timezone (str):
         updated_at (datetime.datetime):
-        headers (PeriodicScheduleHeaders | Unset):
+        headers (Any | Unset):
         payload (Any | Unset): The payload, byte for byte as it was set. Lists omit it.
         status (PeriodicScheduleStatus | Unset): Only in the response to a change.
     """
@@ -57,7 +53,7 @@ class PeriodicSchedule:
     queue: str
     timezone: str
     updated_at: datetime.datetime
-    headers: PeriodicScheduleHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     payload: Any | Unset = UNSET
     status: PeriodicScheduleStatus | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
@@ -106,9 +102,7 @@ class PeriodicSchedule:
 
         updated_at = self.updated_at.isoformat()
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         payload = self.payload
 
@@ -148,10 +142,6 @@ class PeriodicSchedule:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.periodic_schedule_headers import (
-            PeriodicScheduleHeaders,  # noqa: PLC0415
-        )
-
         d = dict(src_dict)
         catch_up = PeriodicScheduleCatchUp(d.pop("catchUp"))
 
@@ -224,12 +214,7 @@ class PeriodicSchedule:
 
         updated_at = datetime.datetime.fromisoformat(d.pop("updatedAt"))
 
-        _headers = d.pop("headers", UNSET)
-        headers: PeriodicScheduleHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = PeriodicScheduleHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         payload = d.pop("payload", UNSET)
 

@@ -2,17 +2,13 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import Any, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
-
-if TYPE_CHECKING:
-    from ..models.popped_message_headers import PoppedMessageHeaders
-
 
 T = TypeVar("T", bound="PoppedMessage")
 
@@ -35,8 +31,7 @@ class PoppedMessage:
         key (str | Unset): The key that it was pushed with; absent without one.
         offset (int | Unset): Position in the partition, from 0.
         skipped (int | Unset): On the first message of a partition: that partition's part of the response's skipped.
-        headers (PoppedMessageHeaders | Unset): Absent if the message has none. Names that start with regent- are added
-            by Regent.
+        headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
     """
 
     consumer_group: str
@@ -53,7 +48,7 @@ class PoppedMessage:
     key: str | Unset = UNSET
     offset: int | Unset = UNSET
     skipped: int | Unset = UNSET
-    headers: PoppedMessageHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -87,9 +82,7 @@ class PoppedMessage:
 
         skipped = self.skipped
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -121,10 +114,6 @@ class PoppedMessage:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.popped_message_headers import (
-            PoppedMessageHeaders,  # noqa: PLC0415
-        )
-
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")
 
@@ -164,12 +153,7 @@ class PoppedMessage:
 
         skipped = d.pop("skipped", UNSET)
 
-        _headers = d.pop("headers", UNSET)
-        headers: PoppedMessageHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = PoppedMessageHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         popped_message = cls(
             consumer_group=consumer_group,

@@ -1,16 +1,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
-
-if TYPE_CHECKING:
-    from ..models.push_item_headers import PushItemHeaders
-
 
 T = TypeVar("T", bound="PushItem")
 
@@ -24,8 +20,8 @@ class PushItem:
         key (None | str | Unset): Message key. Compacted queues keep the latest message of each key.
         partition (None | str | Unset): Defaults to Default. Order is kept inside a partition.
         transaction_id (None | str | Unset): The deduplication key. Defaults to the message id.
-        headers (PushItemHeaders | Unset): Text that travels with the message and is never encrypted. At most 16384
-            bytes of names and values.
+        headers (Any | Unset): Text that travels with the message and is never encrypted. At most 16384 bytes of names
+            and values.
     """
 
     payload: Any
@@ -33,7 +29,7 @@ class PushItem:
     key: None | str | Unset = UNSET
     partition: None | str | Unset = UNSET
     transaction_id: None | str | Unset = UNSET
-    headers: PushItemHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -59,9 +55,7 @@ class PushItem:
         else:
             transaction_id = self.transaction_id
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -84,8 +78,6 @@ class PushItem:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.push_item_headers import PushItemHeaders  # noqa: PLC0415
-
         d = dict(src_dict)
         payload = d.pop("payload")
 
@@ -118,12 +110,7 @@ class PushItem:
 
         transaction_id = _parse_transaction_id(d.pop("transactionId", UNSET))
 
-        _headers = d.pop("headers", UNSET)
-        headers: PushItemHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = PushItemHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         push_item = cls(
             payload=payload,

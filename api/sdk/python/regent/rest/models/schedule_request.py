@@ -1,17 +1,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..models.schedule_request_catch_up import ScheduleRequestCatchUp
 from ..types import UNSET, Unset
-
-if TYPE_CHECKING:
-    from ..models.schedule_request_headers import ScheduleRequestHeaders
-
 
 T = TypeVar("T", bound="ScheduleRequest")
 
@@ -25,8 +21,7 @@ class ScheduleRequest:
         payload (Any): Any JSON value. Each message has it byte for byte.
         catch_up (ScheduleRequestCatchUp | Unset): Which missed times fire after an outage: the latest (the default),
             all of the last 1000, or none.
-        headers (ScheduleRequestHeaders | Unset): The headers of each message, which also has regent-schedule and
-            regent-scheduled-at.
+        headers (Any | Unset): The headers of each message, which also has regent-schedule and regent-scheduled-at.
         partition (str | Unset): Defaults to Default.
         paused (bool | Unset): If omitted, a new schedule is active and an existing one keeps its state.
         timezone (str | Unset): An IANA name. Defaults to UTC.
@@ -35,7 +30,7 @@ class ScheduleRequest:
     cron: str
     payload: Any
     catch_up: ScheduleRequestCatchUp | Unset = UNSET
-    headers: ScheduleRequestHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     partition: str | Unset = UNSET
     paused: bool | Unset = UNSET
     timezone: str | Unset = UNSET
@@ -50,9 +45,7 @@ class ScheduleRequest:
         if not isinstance(self.catch_up, Unset):
             catch_up = self.catch_up.value
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         partition = self.partition
 
@@ -83,10 +76,6 @@ class ScheduleRequest:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.schedule_request_headers import (
-            ScheduleRequestHeaders,  # noqa: PLC0415
-        )
-
         d = dict(src_dict)
         cron = d.pop("cron")
 
@@ -99,12 +88,7 @@ class ScheduleRequest:
         else:
             catch_up = ScheduleRequestCatchUp(_catch_up)
 
-        _headers = d.pop("headers", UNSET)
-        headers: ScheduleRequestHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = ScheduleRequestHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         partition = d.pop("partition", UNSET)
 

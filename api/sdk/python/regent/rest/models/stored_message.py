@@ -2,17 +2,13 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import Any, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
-
-if TYPE_CHECKING:
-    from ..models.stored_message_headers import StoredMessageHeaders
-
 
 T = TypeVar("T", bound="StoredMessage")
 
@@ -33,8 +29,7 @@ class StoredMessage:
         queue (str):
         trace_id (None | str):
         transaction_id (str):
-        headers (StoredMessageHeaders | Unset): Absent if the message has none. Names that start with regent- are added
-            by Regent.
+        headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
     """
 
     created_at: datetime.datetime
@@ -49,7 +44,7 @@ class StoredMessage:
     queue: str
     trace_id: None | str
     transaction_id: str
-    headers: StoredMessageHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -80,9 +75,7 @@ class StoredMessage:
 
         transaction_id = self.transaction_id
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -109,10 +102,6 @@ class StoredMessage:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.stored_message_headers import (
-            StoredMessageHeaders,  # noqa: PLC0415
-        )
-
         d = dict(src_dict)
         created_at = datetime.datetime.fromisoformat(d.pop("createdAt"))
 
@@ -153,12 +142,7 @@ class StoredMessage:
 
         transaction_id = d.pop("transactionId")
 
-        _headers = d.pop("headers", UNSET)
-        headers: StoredMessageHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = StoredMessageHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         stored_message = cls(
             created_at=created_at,

@@ -1,16 +1,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
-
-if TYPE_CHECKING:
-    from ..models.stream_push_item_headers import StreamPushItemHeaders
-
 
 T = TypeVar("T", bound="StreamPushItem")
 
@@ -26,8 +22,8 @@ class StreamPushItem:
         partition (str | Unset): Default if absent.
         payload (Any | Unset): Any JSON. Default {}.
         transaction_id (str | Unset): A duplicate is skipped; the cycle still commits.
-        headers (StreamPushItemHeaders | Unset): Text that travels with the message and is never encrypted. At most
-            16384 bytes of names and values.
+        headers (Any | Unset): Text that travels with the message and is never encrypted. At most 16384 bytes of names
+            and values.
     """
 
     queue: str
@@ -37,7 +33,7 @@ class StreamPushItem:
     partition: str | Unset = UNSET
     payload: Any | Unset = UNSET
     transaction_id: str | Unset = UNSET
-    headers: StreamPushItemHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -55,9 +51,7 @@ class StreamPushItem:
 
         transaction_id = self.transaction_id
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -85,10 +79,6 @@ class StreamPushItem:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.stream_push_item_headers import (
-            StreamPushItemHeaders,  # noqa: PLC0415
-        )
-
         d = dict(src_dict)
         queue = d.pop("queue")
 
@@ -104,12 +94,7 @@ class StreamPushItem:
 
         transaction_id = d.pop("transactionId", UNSET)
 
-        _headers = d.pop("headers", UNSET)
-        headers: StreamPushItemHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = StreamPushItemHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         stream_push_item = cls(
             queue=queue,

@@ -2,17 +2,13 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import Any, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
-
-if TYPE_CHECKING:
-    from ..models.timer_lookup_headers import TimerLookupHeaders
-
 
 T = TypeVar("T", bound="TimerLookup")
 
@@ -37,8 +33,7 @@ class TimerLookup:
         timer_key (str | Unset):
         txn (str | Unset): The transactionId that the message will have.
         updated_at (datetime.datetime | Unset): When the timer was last scheduled.
-        headers (TimerLookupHeaders | Unset): Absent if the message has none. Names that start with regent- are added by
-            Regent.
+        headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
     """
 
     found: bool
@@ -57,7 +52,7 @@ class TimerLookup:
     timer_key: str | Unset = UNSET
     txn: str | Unset = UNSET
     updated_at: datetime.datetime | Unset = UNSET
-    headers: TimerLookupHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -109,9 +104,7 @@ class TimerLookup:
         if not isinstance(self.updated_at, Unset):
             updated_at = self.updated_at.isoformat()
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -157,8 +150,6 @@ class TimerLookup:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.timer_lookup_headers import TimerLookupHeaders  # noqa: PLC0415
-
         d = dict(src_dict)
         found = d.pop("found")
 
@@ -226,12 +217,7 @@ class TimerLookup:
         else:
             updated_at = datetime.datetime.fromisoformat(_updated_at)
 
-        _headers = d.pop("headers", UNSET)
-        headers: TimerLookupHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = TimerLookupHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         timer_lookup = cls(
             found=found,

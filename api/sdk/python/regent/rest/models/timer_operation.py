@@ -1,17 +1,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..models.timer_operation_op import TimerOperationOp
 from ..types import UNSET, Unset
-
-if TYPE_CHECKING:
-    from ..models.timer_operation_headers import TimerOperationHeaders
-
 
 T = TypeVar("T", bound="TimerOperation")
 
@@ -30,8 +26,8 @@ class TimerOperation:
         payload (str | Unset): Required to schedule. JSON text in padded standard base64.
         payload_zstd (bool | Unset): The JSON text was compressed with Zstandard before base64.
         txn (None | str | Unset): The transactionId of the message; defaults to its id. A cancel does not compare it.
-        headers (TimerOperationHeaders | Unset): Text that travels with the message and is never encrypted. At most
-            16384 bytes of names and values.
+        headers (Any | Unset): Text that travels with the message and is never encrypted. At most 16384 bytes of names
+            and values.
     """
 
     op: TimerOperationOp
@@ -43,7 +39,7 @@ class TimerOperation:
     payload: str | Unset = UNSET
     payload_zstd: bool | Unset = UNSET
     txn: None | str | Unset = UNSET
-    headers: TimerOperationHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -73,9 +69,7 @@ class TimerOperation:
         else:
             txn = self.txn
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -105,10 +99,6 @@ class TimerOperation:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.timer_operation_headers import (
-            TimerOperationHeaders,  # noqa: PLC0415
-        )
-
         d = dict(src_dict)
         op = TimerOperationOp(d.pop("op"))
 
@@ -142,12 +132,7 @@ class TimerOperation:
 
         txn = _parse_txn(d.pop("txn", UNSET))
 
-        _headers = d.pop("headers", UNSET)
-        headers: TimerOperationHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = TimerOperationHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         timer_operation = cls(
             op=op,

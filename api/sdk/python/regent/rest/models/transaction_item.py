@@ -1,16 +1,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
-
-if TYPE_CHECKING:
-    from ..models.transaction_item_headers import TransactionItemHeaders
-
 
 T = TypeVar("T", bound="TransactionItem")
 
@@ -27,8 +23,8 @@ class TransactionItem:
         trace_id (Any | Unset): A UUID that is delivered with the message; anything else is dropped.
         transaction_id (None | str | Unset): push: the deduplication key; the message id if omitted or empty. ack: as
             delivered.
-        headers (TransactionItemHeaders | Unset): Text that travels with the message and is never encrypted. At most
-            16384 bytes of names and values.
+        headers (Any | Unset): Text that travels with the message and is never encrypted. At most 16384 bytes of names
+            and values.
     """
 
     data: Any | Unset = UNSET
@@ -38,7 +34,7 @@ class TransactionItem:
     queue: str | Unset = UNSET
     trace_id: Any | Unset = UNSET
     transaction_id: None | str | Unset = UNSET
-    headers: TransactionItemHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -68,9 +64,7 @@ class TransactionItem:
         else:
             transaction_id = self.transaction_id
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -96,10 +90,6 @@ class TransactionItem:
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.transaction_item_headers import (
-            TransactionItemHeaders,  # noqa: PLC0415
-        )
-
         d = dict(src_dict)
         data = d.pop("data", UNSET)
 
@@ -136,12 +126,7 @@ class TransactionItem:
 
         transaction_id = _parse_transaction_id(d.pop("transactionId", UNSET))
 
-        _headers = d.pop("headers", UNSET)
-        headers: TransactionItemHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = TransactionItemHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         transaction_item = cls(
             data=data,

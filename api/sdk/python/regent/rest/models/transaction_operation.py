@@ -11,7 +11,6 @@ from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
     from ..models.transaction_item import TransactionItem
-    from ..models.transaction_operation_headers import TransactionOperationHeaders
 
 
 T = TypeVar("T", bound="TransactionOperation")
@@ -39,8 +38,8 @@ class TransactionOperation:
         trace_id (Any | Unset): A UUID that is delivered with the message; anything else is dropped.
         transaction_id (None | str | Unset): push: the deduplication key; the message id if omitted or empty. ack: as
             delivered.
-        headers (TransactionOperationHeaders | Unset): Text that travels with the message and is never encrypted. At
-            most 16384 bytes of names and values.
+        headers (Any | Unset): Text that travels with the message and is never encrypted. At most 16384 bytes of names
+            and values.
     """
 
     type_: TransactionOperationType
@@ -57,7 +56,7 @@ class TransactionOperation:
     status: None | str | Unset = UNSET
     trace_id: Any | Unset = UNSET
     transaction_id: None | str | Unset = UNSET
-    headers: TransactionOperationHeaders | Unset = UNSET
+    headers: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -127,9 +126,7 @@ class TransactionOperation:
         else:
             transaction_id = self.transaction_id
 
-        headers: dict[str, Any] | Unset = UNSET
-        if not isinstance(self.headers, Unset):
-            headers = self.headers.to_dict()
+        headers = self.headers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -172,9 +169,6 @@ class TransactionOperation:
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
         from ..models.transaction_item import TransactionItem  # noqa: PLC0415
-        from ..models.transaction_operation_headers import (
-            TransactionOperationHeaders,  # noqa: PLC0415
-        )
 
         d = dict(src_dict)
         type_ = TransactionOperationType(d.pop("type"))
@@ -276,12 +270,7 @@ class TransactionOperation:
 
         transaction_id = _parse_transaction_id(d.pop("transactionId", UNSET))
 
-        _headers = d.pop("headers", UNSET)
-        headers: TransactionOperationHeaders | Unset
-        if isinstance(_headers, Unset):
-            headers = UNSET
-        else:
-            headers = TransactionOperationHeaders.from_dict(_headers)
+        headers = d.pop("headers", UNSET)
 
         transaction_operation = cls(
             type_=type_,

@@ -1,0 +1,47 @@
+"""Converts an application's messages to the form that requests have."""
+
+import os
+import time
+import uuid
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from ._types import Item
+
+Encoded = dict[str, Any]
+"""A message or a timer as a member of a request."""
+
+
+def encode_items(queue: str, items: Iterable[Item]) -> list[Encoded]:
+    """Return the items of a push. Each has an id, so that the request is safe to repeat."""
+    encoded = []
+    for item in items:
+        message = {"queue": queue, "payload": item.value, "transactionId": item.id or _uuid7()}
+        if item.partition is not None:
+            message["partition"] = item.partition
+        if item.key is not None:
+            message["key"] = item.key
+        if headers := copy_headers(item.headers):
+            message["headers"] = headers
+        encoded.append(message)
+    return encoded
+
+
+def copy_headers(headers: Mapping[str, str] | None) -> dict[str, str] | None:
+    """Return a copy that the caller cannot change, or None if there are no headers."""
+    if headers is None:
+        return None
+    if not isinstance(headers, Mapping):
+        raise TypeError("headers must be a mapping of strings")
+    for name, value in headers.items():
+        if not isinstance(name, str) or not isinstance(value, str):
+            raise TypeError(f"headers[{name!r}]: the name and the value must be strings")
+    return dict(headers) or None
+
+
+def _uuid7() -> str:
+    """Return a time-ordered id, which the server deduplicates cheaply."""
+    raw = bytearray(int(time.time() * 1000).to_bytes(6, "big") + os.urandom(10))
+    raw[6] = (raw[6] & 0x0F) | 0x70
+    raw[8] = (raw[8] & 0x3F) | 0x80
+    return str(uuid.UUID(bytes=bytes(raw)))

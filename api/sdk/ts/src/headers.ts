@@ -1,0 +1,54 @@
+import type { Caller } from './caller.js';
+import { RegentError } from './errors.js';
+import { push } from './gen/sdk.gen.js';
+import type { PushRequest } from './gen/types.gen.js';
+import { hasStatus } from './retry.js';
+
+/** Text that travels with a message and is never encrypted. */
+export type MessageHeaders = Record<string, string>;
+
+/** Returns a copy that the caller cannot change, or undefined if there are no headers. */
+export function copyHeaders(headers?: MessageHeaders | null): MessageHeaders | undefined {
+  if (headers === undefined || headers === null) return undefined;
+  // A Map or the Headers of fetch would be encoded as an empty object.
+  if (Object.prototype.toString.call(headers) !== '[object Object]') throw new TypeError('headers must be an object of strings');
+  const entries = Object.entries(headers);
+  for (const [name, value] of entries) {
+    if (typeof value !== 'string') throw new TypeError(`headers[${JSON.stringify(name)}] must be a string`);
+  }
+  return entries.length > 0 ? { ...headers } : undefined;
+}
+
+/** Throws unless the server stores the headers of these messages. It asks until the answer is yes. */
+export async function requireHeaders(caller: Caller, messages: { headers?: MessageHeaders }[]): Promise<void> {
+  if (!caller.checks.headers && messages.some((m) => m.headers)) await requireSupport(caller, 'headers');
+}
+
+/**
+ * Throws if the server is older than headers and onlyGroup, which were added together.
+ *
+ * It sends a push that every server rejects, and that only a newer one rejects for its headers. Unlike a read, this
+ * works with a key that may only push, and while the database is unavailable.
+ */
+export async function requireSupport(caller: Caller, feature: string): Promise<void> {
+  const body = { items: [{ headers: 0 }] } as unknown as PushRequest;
+  try {
+    await caller.read((client) => push({ client, body }));
+  } catch (error) {
+    if (!hasStatus(error, 400)) throw error;
+    caller.checks.headers = (error as RegentError).message.includes('headers');
+    if (caller.checks.headers) return;
+  }
+  throw unsupported(`the server does not support ${feature}, so nothing was sent; upgrade it`);
+}
+
+/** Throws if a write has reached an older server than the one that requireHeaders asked. */
+export function rejectIgnoredHeaders(response?: Response): void {
+  if (response?.ok && response.headers.get('Regent-Warning')?.includes('unknown member "headers"')) {
+    throw unsupported('the server does not support headers and has applied the request without them; upgrade all servers');
+  }
+}
+
+function unsupported(text: string): RegentError {
+  return new RegentError(text, 501, 'unsupported', false, 0);
+}

@@ -1,0 +1,96 @@
+import type { Caller } from './caller.js';
+import {
+  configureQueue, deadLetterMessage, getGroupControls, pauseQueue, redriveDeadLetters, resumeQueue, setGroupControls, summarizeDeadLetters,
+} from './gen/sdk.gen.js';
+import type { ConfigureOptions, ConfigureResponse, GroupControls, GroupControlsRequest, QueuePause, RedriveResponse } from './gen/types.gen.js';
+import { requireSupport } from './headers.js';
+
+/** The name of the group of consumers without one. */
+export const QUEUE_MODE = '__QUEUE_MODE__';
+
+/** Selects dead letters. By default these are all of the queue. */
+export interface RedriveOptions {
+  group?: string;
+  partition?: string;
+  /** A transaction id. */
+  id?: string;
+  /** Text that the dead letter's error must contain. */
+  error?: string;
+  /** Delivers each message only to the group that failed. By default every group receives it. */
+  onlyGroup?: boolean;
+}
+
+/** Administers one queue; see Regent.queue. */
+export class Queue {
+  constructor(
+    private readonly caller: Caller,
+    private readonly queue: string,
+  ) {}
+
+  /**
+   * Creates the queue or changes its options. An absent option keeps its value, and null resets it. The result's
+   * warnings name the options that have no effect.
+   */
+  configure(options: ConfigureOptions = {}): Promise<ConfigureResponse> {
+    return this.caller.read((client) => configureQueue({ client, body: { queue: this.queue, options } }));
+  }
+
+  /** Stops deliveries to all groups. Pushes and acks continue. */
+  pause(): Promise<QueuePause> {
+    return this.caller.read((client) => pauseQueue({ client, path: { queue: this.queue } }));
+  }
+
+  /** Ends a pause. Groups that were paused separately stay paused. */
+  resume(): Promise<QueuePause> {
+    return this.caller.read((client) => resumeQueue({ client, path: { queue: this.queue } }));
+  }
+
+  /** Returns a consumer group, which need not exist yet. Without a name it is that of queue mode. */
+  group(name?: string): Group {
+    return new Group(this.caller, { queue: this.queue, group: name || QUEUE_MODE });
+  }
+
+  /** Pushes again the selected dead letters that exist now, and returns the totals. */
+  async redrive({ group, partition, id, error, onlyGroup }: RedriveOptions = {}): Promise<RedriveResponse> {
+    const { caller, queue } = this;
+    if (onlyGroup) await requireSupport(caller, 'onlyGroup');
+    // The database's time is the upper bound, so that a message that fails again is not redriven again.
+    const { at } = await caller.read((client) => summarizeDeadLetters({ client, query: { queue } }));
+    const filter = { queue, consumerGroup: group, partition, transactionId: id, error, to: at, onlyGroup: onlyGroup || undefined };
+    const total: RedriveResponse = { moved: 0, duplicate: 0, failed: 0, busy: 0, gone: 0, kept: [] };
+    let after: string | undefined;
+    do {
+      const step = await caller.read((client) => redriveDeadLetters({ client, body: { ...filter, after } }));
+      for (const count of ['moved', 'duplicate', 'failed', 'busy', 'gone'] as const) total[count] += step[count];
+      total.kept.push(...step.kept);
+      after = step.next;
+    } while (after);
+    return total;
+  }
+}
+
+/** Administers one consumer group on one queue; see Queue.group. */
+export class Group {
+  constructor(
+    private readonly caller: Caller,
+    private readonly path: { queue: string; group: string },
+  ) {}
+
+  /** Returns the group's pause and limits. */
+  controls(): Promise<NonNullable<GroupControls>> {
+    return this.caller.read((client) => getGroupControls({ client, path: this.path })) as Promise<NonNullable<GroupControls>>;
+  }
+
+  /** Changes the controls and returns all of them. An absent member is kept, and null resets it. */
+  setControls(body: GroupControlsRequest): Promise<NonNullable<GroupControls>> {
+    return this.caller.read((client) => setGroupControls({ client, path: this.path, body })) as Promise<NonNullable<GroupControls>>;
+  }
+
+  /**
+   * Makes the message that blocks a partition a dead letter. It fails with status 409 unless offset is still that of
+   * the group's next message.
+   */
+  async deadLetter(partition: string, offset: number, reason?: string): Promise<void> {
+    await this.caller.write((client) => deadLetterMessage({ client, path: { ...this.path, partition }, body: { offset, reason } }));
+  }
+}
