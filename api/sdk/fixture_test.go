@@ -202,6 +202,12 @@ func (f *fixture) awaitDone(n int) {
 	}, waitLimit, 20*time.Millisecond, "%d messages done", n)
 }
 
+// awaitQuery waits until a statement returns a row.
+func (f *fixture) awaitQuery(sql string) {
+	f.Helper()
+	require.Eventually(f, func() bool { return len(f.query(sql)) > 0 }, waitLimit, 20*time.Millisecond, sql)
+}
+
 // available pops the jobs that another consumer of the group can get now.
 func (f *fixture) available() []string {
 	return f.query(`SELECT transaction_id FROM queen.pop_v1('q', 100, 'g')`)

@@ -2,26 +2,32 @@ package regent
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"iter"
 	"net/http"
 	"time"
 
 	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
+
+	"regent.local/regent/api/sdk/go/rest"
 )
 
 // maxPreallocation limits the memory that a Content-Length header reserves.
 const maxPreallocation = 32 << 20
 
 // call sends a request, repeats it after the errors that retryable accepts, and decodes the response.
-func call[R any](ctx context.Context, c *Client, retryable func(error) bool, send func() (*http.Response, error)) (result R, err error) {
+func call[R any](ctx context.Context, c *Client, retryable func(error) bool, send func(context.Context) (*http.Response, error)) (result R, err error) {
 	var body []byte
 	err = c.retry(ctx, retryable, func() (err error) {
-		body, err = readBody(send())
+		ctx, cancel := c.attempt(ctx)
+		defer cancel()
+		body, err = readBody(send(ctx))
 		return err
 	})
 	if err != nil || len(body) == 0 {
@@ -31,6 +37,25 @@ func call[R any](ctx context.Context, c *Client, retryable func(error) bool, sen
 		return result, fmt.Errorf("decode response: %w", err)
 	}
 	return result, nil
+}
+
+// attempt returns the context of one attempt at a request.
+func (c *Client) attempt(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.WithValue(ctx, handWritten{}, true), cmp.Or(c.timeout, defaultTimeout))
+}
+
+// bodyRoute is a generated method whose name ends in WithBody.
+type bodyRoute func(ctx context.Context, contentType string, body io.Reader, editors ...rest.RequestEditorFn) (*http.Response, error)
+
+// post is call for a request whose body has an application's text.
+func post[R any](ctx context.Context, c *Client, retryable func(error) bool, route bodyRoute, body any) (result R, err error) {
+	text, err := encodeJSON(body)
+	if err != nil {
+		return result, fmt.Errorf("encode request: %w", err)
+	}
+	return call[R](ctx, c, retryable, func(ctx context.Context) (*http.Response, error) {
+		return route(ctx, "application/json", bytes.NewReader(text))
+	})
 }
 
 // storedJSON accepts what payloads may contain.
@@ -65,9 +90,9 @@ func readBody(r *http.Response, err error) ([]byte, error) {
 	return body.Bytes(), ignoredHeaders(r)
 }
 
-// callOne is call for a batch of one operation.
-func callOne[R any](ctx context.Context, c *Client, retryable func(error) bool, send func() (*http.Response, error)) (result R, err error) {
-	response, err := call[struct{ Results [1]R }](ctx, c, retryable, send)
+// postOne is post for a batch of one operation.
+func postOne[R any](ctx context.Context, c *Client, retryable func(error) bool, route bodyRoute, operation any) (result R, err error) {
+	response, err := post[struct{ Results [1]R }](ctx, c, retryable, route, map[string][]any{"operations": {operation}})
 	return response.Results[0], err
 }
 
@@ -80,7 +105,7 @@ func hasStatus(err error, status int) bool {
 }
 
 // pages yields the rows of all pages of a listing. An error ends the sequence.
-func pages[R any](ctx context.Context, c *Client, send func(after *string) (*http.Response, error)) iter.Seq2[R, error] {
+func pages[R any](ctx context.Context, c *Client, send func(ctx context.Context, after *string) (*http.Response, error)) iter.Seq2[R, error] {
 	type page struct {
 		Rows      []R
 		NextAfter *string
@@ -88,7 +113,7 @@ func pages[R any](ctx context.Context, c *Client, send func(after *string) (*htt
 	return func(yield func(R, error) bool) {
 		var after *string
 		for {
-			p, err := call[page](ctx, c, transient, func() (*http.Response, error) { return send(after) })
+			p, err := call[page](ctx, c, transient, func(ctx context.Context) (*http.Response, error) { return send(ctx, after) })
 			if err != nil {
 				yield(*new(R), err)
 				return

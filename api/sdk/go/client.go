@@ -20,18 +20,21 @@ import (
 // method for every route; those methods do not retry.
 type Client struct {
 	*rest.ClientWithResponses
-	tries  int     // 0 unless WithTries is used
-	checks *checks // nil unless the client comes from New
+	tries   int // 0 unless WithTries is used
+	timeout time.Duration
+	checks  *checks // nil unless the client comes from New
 }
 
 // checks records what a client has found out about its server.
 type checks struct {
 	headers atomic.Bool // it stores headers
+	slashes atomic.Bool // no proxy decodes the slashes in paths
 }
 
 type settings struct {
 	options []rest.ClientOption
 	tries   int
+	timeout time.Duration
 }
 
 // Option configures a Client.
@@ -59,6 +62,15 @@ func WithTries(n int) Option {
 	return func(s *settings) { s.tries = max(n, 1) }
 }
 
+// defaultTimeout limits each attempt at a request.
+const defaultTimeout = 90 * time.Second
+
+// WithTimeout limits each attempt at a request, in addition to the wait of a stream's pop. The default is 90 seconds.
+// It does not apply to Consume, which allows a minute, or to the methods of the embedded client.
+func WithTimeout(d time.Duration) Option {
+	return func(s *settings) { s.timeout = max(d, 0) }
+}
+
 // New returns a client for the server at url, such as http://localhost:6632. It does not
 // connect.
 func New(url string, options ...Option) (*Client, error) {
@@ -66,11 +78,13 @@ func New(url string, options ...Option) (*Client, error) {
 	for _, option := range options {
 		option(&s)
 	}
-	c, err := rest.NewClientWithResponses(url, s.options...)
+	c := &Client{tries: s.tries, timeout: s.timeout, checks: new(checks)}
+	generated, err := rest.NewClientWithResponses(url, append(s.options, rest.WithRequestEditorFn(c.guardSlashes))...)
 	if err != nil {
 		return nil, err
 	}
-	return &Client{ClientWithResponses: c, tries: s.tries, checks: new(checks)}, nil
+	c.ClientWithResponses = generated
+	return c, nil
 }
 
 // Error is an error response from the server.

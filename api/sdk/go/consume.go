@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"strings"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -33,7 +35,7 @@ type Consumer struct {
 	// Lease is how long a batch stays reserved if the process dies. Consume renews it within every
 	// third of this time. The default is 60 seconds.
 	Lease time.Duration
-	// From is where a new group starts: "all" (the default) or "new".
+	// From is where a new group starts: "all" (the default) or "earliest", or else "new" or "latest".
 	From string
 	// Concurrency is the number of partitions processed at the same time. The default is 1.
 	Concurrency int
@@ -80,9 +82,25 @@ var ErrLeaseLost = errors.New("lease lost")
 // returns nil. While the server is unavailable it keeps retrying, unless WithTries sets a limit.
 // It returns an error if the server rejects a request, for example for an invalid token.
 func Consume[T any](ctx context.Context, c *Client, queue string, o Consumer, handle func(context.Context, Message[T]) error) error {
+	from, err := subscriptionMode(o.From)
+	if err != nil {
+		return err
+	}
+	o.From = from
 	o = o.withDefaults()
 	o.Logger = o.Logger.With("queue", queue, "group", o.Group)
 	return newWorker(ctx, c, queue, o, decoding(handle)).run()
+}
+
+// subscriptionMode returns the server's word for a value of From. The server would take an unknown one as "all".
+func subscriptionMode(from string) (string, error) {
+	switch strings.ToLower(strings.TrimSpace(from)) {
+	case "", "all", "earliest":
+		return "all", nil
+	case "new", "latest", "new-only", "new_only", "newonly":
+		return "new", nil
+	}
+	return "", fmt.Errorf("the option From must be all, earliest, new or latest, not %q", from)
 }
 
 func (o Consumer) withDefaults() Consumer {

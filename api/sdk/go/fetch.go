@@ -122,7 +122,7 @@ func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopRespons
 		params.LeaseAhead = &size.ahead
 	}
 	err = f.retry(f.stopping, func() (err error) {
-		ctx, cancel := context.WithTimeout(ctx, f.Wait+responseTimeout)
+		ctx, cancel := context.WithTimeout(context.WithValue(ctx, handWritten{}, true), f.Wait+responseTimeout)
 		defer cancel()
 		popped, err = receive[rest.PopResponse](f.client.PopQueue(ctx, f.queue, params))
 		return err

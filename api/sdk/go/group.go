@@ -48,7 +48,9 @@ func control(name string, value any) Control {
 
 // Controls returns the group's pause and limits.
 func (g *Group) Controls(ctx context.Context) (rest.GroupControls, error) {
-	return call[rest.GroupControls](ctx, g.client, transient, func() (*http.Response, error) { return g.client.GetGroupControls(ctx, g.name, g.queue) })
+	return call[rest.GroupControls](ctx, g.client, transient, func(ctx context.Context) (*http.Response, error) {
+		return g.client.GetGroupControls(ctx, g.name, g.queue)
+	})
 }
 
 // SetControls applies the changes together, keeps the other controls, and returns all of them.
@@ -61,7 +63,7 @@ func (g *Group) SetControls(ctx context.Context, changes ...Control) (rest.Group
 	if err != nil {
 		return rest.GroupControls{}, err
 	}
-	return call[rest.GroupControls](ctx, g.client, transient, func() (*http.Response, error) {
+	return call[rest.GroupControls](ctx, g.client, transient, func(ctx context.Context) (*http.Response, error) {
 		return g.client.SetGroupControlsWithBody(ctx, g.name, g.queue, "application/json", bytes.NewReader(body))
 	})
 }
@@ -70,7 +72,7 @@ func (g *Group) SetControls(ctx context.Context, changes ...Control) (rest.Group
 // that of the group's next message.
 func (g *Group) DeadLetter(ctx context.Context, partition string, offset int64, reason string) error {
 	body := rest.DeadLetterMessageRequest{Offset: offset, Reason: optional(reason)}
-	_, err := call[any](ctx, g.client, rateLimited, func() (*http.Response, error) {
+	_, err := call[any](ctx, g.client, rateLimited, func(ctx context.Context) (*http.Response, error) {
 		return g.client.DeadLetterMessage(ctx, g.name, g.queue, partition, body)
 	})
 	return err

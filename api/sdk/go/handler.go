@@ -34,12 +34,37 @@ func decoding[T any](handle func(context.Context, Message[T]) error) handler {
 				err = &PanicError{Value: value, Stack: string(debug.Stack())}
 			}
 		}()
-		message := newMessage[T](m, attempt)
-		if err := json.Unmarshal(m.Data, &message.Value); err != nil {
-			return fmt.Errorf("%w: the payload cannot be decoded: %w", ErrDead, err)
+		message, err := decode[T](m, attempt)
+		if err != nil {
+			return err
 		}
 		return handle(ctx, message)
 	}
+}
+
+// decode returns an error that wraps ErrDead if the payload does not match T.
+func decode[T any](m *rest.PoppedMessage, attempt int) (Message[T], error) {
+	message := Message[T]{PoppedMessage: *m, Attempt: attempt}
+	if m.Headers != nil {
+		message.Headers = *m.Headers
+	}
+	if err := json.Unmarshal(m.Data, &message.Value); err != nil {
+		return message, fmt.Errorf("%w: the payload cannot be decoded: %w", ErrDead, err)
+	}
+	return message, nil
+}
+
+// decodeAll returns the messages before the first that cannot be decoded, and that one's error.
+func decodeAll[T any](popped []rest.PoppedMessage, attempt int) ([]Message[T], error) {
+	messages := make([]Message[T], 0, len(popped))
+	for i := range popped {
+		message, err := decode[T](&popped[i], attempt)
+		if err != nil {
+			return messages, err
+		}
+		messages = append(messages, message)
+	}
+	return messages, nil
 }
 
 // errorText returns err's message in a form that PostgreSQL can store. The JSON encoder replaces

@@ -7,8 +7,6 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-
-	"regent.local/regent/api/sdk/go/rest"
 )
 
 // Headers is text that travels with a message and is never encrypted. Item and Timer hold it by pointer, so that they
@@ -26,15 +24,6 @@ func copyHeaders(headers *Headers) *Headers {
 	return new(maps.Clone(*headers))
 }
 
-// newMessage returns a message whose Value is not decoded yet.
-func newMessage[T any](m *rest.PoppedMessage, attempt int) Message[T] {
-	message := Message[T]{PoppedMessage: *m, Attempt: attempt}
-	if m.Headers != nil {
-		message.Headers = *m.Headers
-	}
-	return message
-}
-
 // requireHeaders returns an error unless the server stores headers. It asks until the answer is yes.
 func (c *Client) requireHeaders(ctx context.Context) error {
 	if c.checks != nil && c.checks.headers.Load() {
@@ -48,7 +37,7 @@ func (c *Client) requireHeaders(ctx context.Context) error {
 // It sends a push that every server rejects, and that only a newer one rejects for its headers. Unlike a read, this
 // works with a key that may only push, and while the database is unavailable.
 func (c *Client) requireSupport(ctx context.Context, feature string) error {
-	_, err := call[any](ctx, c, transient, func() (*http.Response, error) {
+	_, err := call[any](ctx, c, transient, func(ctx context.Context) (*http.Response, error) {
 		return c.PushWithBody(ctx, "application/json", strings.NewReader(`{"items":[{"headers":0}]}`))
 	})
 	response, ok := errors.AsType[*Error](err)

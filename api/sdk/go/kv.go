@@ -2,11 +2,11 @@ package regent
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"iter"
 	"net/http"
 	"time"
+	"unicode/utf8"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
@@ -59,14 +59,16 @@ func AtMost(n float64) KVOption { return func(op *rest.KVOperation) { op.Max = &
 
 // Get returns a key's entry. found is false if the key is absent or has expired.
 func (kv *KV[T]) Get(ctx context.Context, key string) (entry Entry[T], found bool, err error) {
-	body := rest.KVRequest{Operations: []rest.KVOperation{{Op: "get", Ns: kv.namespace, Key: &key}}}
-	entry, err = callOne[Entry[T]](ctx, kv.client, transient, func() (*http.Response, error) { return kv.client.ApplyKv(ctx, body) })
+	entry, err = postOne[Entry[T]](ctx, kv.client, transient, kv.client.ApplyKvWithBody, rest.KVOperation{Op: "get", Ns: kv.namespace, Key: &key})
 	return entry, entry.Version != 0, err
 }
 
 // List yields the entries whose keys start with prefix, in byte order. An error ends the sequence.
 func (kv *KV[T]) List(ctx context.Context, prefix string) iter.Seq2[Entry[T], error] {
-	return pages[Entry[T]](ctx, kv.client, func(after *string) (*http.Response, error) {
+	return pages[Entry[T]](ctx, kv.client, func(ctx context.Context, after *string) (*http.Response, error) {
+		if !utf8.ValidString(prefix) {
+			return nil, &Error{Status: http.StatusBadRequest, Code: "QN400", Text: "prefix is not valid UTF-8"}
+		}
 		return kv.client.ListKv(ctx, rest.KVListRequest{Namespace: kv.namespace, Prefix: &prefix, After: after})
 	})
 }
@@ -85,18 +87,28 @@ func (kv *KV[T]) Delete(ctx context.Context, key string, options ...KVOption) (W
 	return writeKV[T](ctx, kv.client, deleteOperation(kv.namespace, key, options))
 }
 
-// Increment adds to a number. A new key starts at 0.
+// Increment adds to a number. A new key starts at 0. Use IncrementInt for a counter that can exceed 2^53.
 func (kv *KV[T]) Increment(ctx context.Context, key string, delta float64, options ...KVOption) (WriteResult[float64], error) {
 	return writeKV[float64](ctx, kv.client, incrementOperation(kv.namespace, key, delta, options))
 }
 
-func writeKV[T any](ctx context.Context, c *Client, op rest.KVOperation) (WriteResult[T], error) {
-	body := rest.KVRequest{Operations: []rest.KVOperation{op}}
-	return callOne[WriteResult[T]](ctx, c, rateLimited, func() (*http.Response, error) { return c.ApplyKv(ctx, body) })
+// IncrementInt is Increment for a whole number. It is exact above 2^53, where a float64 is rounded.
+func (kv *KV[T]) IncrementInt(ctx context.Context, key string, delta int64, options ...KVOption) (WriteResult[int64], error) {
+	return writeKV[int64](ctx, kv.client, intIncrement{incrementOperation(kv.namespace, key, 0, options), delta})
+}
+
+// intIncrement is an increment whose delta is encoded exactly.
+type intIncrement struct {
+	rest.KVOperation
+	Delta int64 `json:"delta"`
+}
+
+func writeKV[T any](ctx context.Context, c *Client, op any) (WriteResult[T], error) {
+	return postOne[WriteResult[T]](ctx, c, rateLimited, c.ApplyKvWithBody, op)
 }
 
 func putOperation(namespace, key string, value any, options []KVOption) (rest.KVOperation, error) {
-	text, err := json.Marshal(value)
+	text, err := encodeJSON(value)
 	if err != nil {
 		return rest.KVOperation{}, fmt.Errorf("encode value of key %q: %w", key, err)
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
-	"fmt"
 )
 
 // pushStatement takes and returns JSON text, because database/sql has no array types.
@@ -64,9 +63,9 @@ func PushSQL[T any](ctx context.Context, tx SQLTx, queue string, items ...Item[T
 func pushWith[T any, R Row](ctx context.Context, query func(context.Context, string, ...any) R, queue string, items []Item[T]) ([]Pushed, error) {
 	columns, statement := map[string][]*string{}, pushStatement
 	for i, item := range items {
-		payload, err := json.Marshal(item.Value)
+		payload, err := item.payload(queue, i)
 		if err != nil {
-			return nil, fmt.Errorf("encode message %d: %w", i, err)
+			return nil, err
 		}
 		columns["payloads"] = append(columns["payloads"], new(string(payload)))
 		columns["partitions"] = append(columns["partitions"], new(cmp.Or(item.Partition, "Default")))

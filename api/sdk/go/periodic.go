@@ -2,7 +2,6 @@ package regent
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"iter"
 	"net/http"
@@ -40,7 +39,10 @@ func NewSchedules(c *Client, queue string) *Schedules { return &Schedules{c, que
 
 // Set creates or replaces a schedule. The same definition changes nothing, so every worker can call Set when it starts.
 func (s *Schedules) Set(ctx context.Context, schedule Schedule) (rest.PeriodicSchedule, error) {
-	payload, err := json.Marshal(schedule.Value)
+	payload, err := encodeJSON(schedule.Value)
+	if err == nil {
+		err = Item[any]{Partition: schedule.Partition, Headers: &schedule.Headers}.checkText(s.queue)
+	}
 	if err != nil {
 		return rest.PeriodicSchedule{}, fmt.Errorf("encode schedule %q: %w", schedule.Name, err)
 	}
@@ -51,12 +53,14 @@ func (s *Schedules) Set(ctx context.Context, schedule Schedule) (rest.PeriodicSc
 	if len(schedule.Headers) > 0 {
 		body.Headers = &schedule.Headers
 	}
-	return s.repeat(ctx, func() (*http.Response, error) { return s.client.SetSchedule(ctx, s.queue, schedule.Name, body) })
+	return s.repeat(ctx, func(ctx context.Context) (*http.Response, error) {
+		return s.client.SetSchedule(ctx, s.queue, schedule.Name, body)
+	})
 }
 
 // Get returns a schedule with its payload, or nil if there is none.
 func (s *Schedules) Get(ctx context.Context, name string) (*rest.PeriodicSchedule, error) {
-	schedule, err := call[*rest.PeriodicSchedule](ctx, s.client, transient, func() (*http.Response, error) { return s.client.GetSchedule(ctx, s.queue, name) })
+	schedule, err := call[*rest.PeriodicSchedule](ctx, s.client, transient, func(ctx context.Context) (*http.Response, error) { return s.client.GetSchedule(ctx, s.queue, name) })
 	if hasStatus(err, http.StatusNotFound) {
 		return nil, nil
 	}
@@ -68,7 +72,7 @@ func (s *Schedules) List(ctx context.Context) iter.Seq2[rest.PeriodicSchedule, e
 	return func(yield func(rest.PeriodicSchedule, error) bool) {
 		params := rest.ListSchedulesParams{Queue: &s.queue}
 		for {
-			page, err := call[rest.SchedulePage](ctx, s.client, transient, func() (*http.Response, error) { return s.client.ListSchedules(ctx, &params) })
+			page, err := call[rest.SchedulePage](ctx, s.client, transient, func(ctx context.Context) (*http.Response, error) { return s.client.ListSchedules(ctx, &params) })
 			if err != nil {
 				yield(rest.PeriodicSchedule{}, err)
 				return
@@ -87,26 +91,26 @@ func (s *Schedules) List(ctx context.Context) iter.Seq2[rest.PeriodicSchedule, e
 
 // Pause stops a schedule. The times that pass until Resume never fire.
 func (s *Schedules) Pause(ctx context.Context, name string) (rest.PeriodicSchedule, error) {
-	return s.repeat(ctx, func() (*http.Response, error) { return s.client.PauseSchedule(ctx, s.queue, name) })
+	return s.repeat(ctx, func(ctx context.Context) (*http.Response, error) { return s.client.PauseSchedule(ctx, s.queue, name) })
 }
 
 // Resume continues a paused schedule with its next time.
 func (s *Schedules) Resume(ctx context.Context, name string) (rest.PeriodicSchedule, error) {
-	return s.repeat(ctx, func() (*http.Response, error) { return s.client.ResumeSchedule(ctx, s.queue, name) })
+	return s.repeat(ctx, func(ctx context.Context) (*http.Response, error) { return s.client.ResumeSchedule(ctx, s.queue, name) })
 }
 
 // Fire sends the message of a schedule now, in addition to its regular times.
 func (s *Schedules) Fire(ctx context.Context, name string) (rest.ScheduleFiring, error) {
-	return call[rest.ScheduleFiring](ctx, s.client, rateLimited, func() (*http.Response, error) { return s.client.FireSchedule(ctx, s.queue, name) })
+	return call[rest.ScheduleFiring](ctx, s.client, rateLimited, func(ctx context.Context) (*http.Response, error) { return s.client.FireSchedule(ctx, s.queue, name) })
 }
 
 // Delete deletes a schedule. It returns false if there was none.
 func (s *Schedules) Delete(ctx context.Context, name string) (bool, error) {
-	result, err := call[rest.ScheduleDeletion](ctx, s.client, rateLimited, func() (*http.Response, error) { return s.client.DeleteSchedule(ctx, s.queue, name) })
+	result, err := call[rest.ScheduleDeletion](ctx, s.client, rateLimited, func(ctx context.Context) (*http.Response, error) { return s.client.DeleteSchedule(ctx, s.queue, name) })
 	return result.Deleted, err
 }
 
 // repeat sends a change that has the same effect if it is applied twice.
-func (s *Schedules) repeat(ctx context.Context, send func() (*http.Response, error)) (rest.PeriodicSchedule, error) {
+func (s *Schedules) repeat(ctx context.Context, send func(context.Context) (*http.Response, error)) (rest.PeriodicSchedule, error) {
 	return call[rest.PeriodicSchedule](ctx, s.client, transient, send)
 }

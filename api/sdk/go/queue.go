@@ -1,7 +1,6 @@
 package regent
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -27,27 +26,21 @@ func (q *Queue) Configure(ctx context.Context, options rest.ConfigureOptions, re
 	for _, name := range reset {
 		members[name] = nil
 	}
-	text, err := json.Marshal(options)
+	text, err := encodeJSON(options)
 	if err := cmp.Or(err, json.Unmarshal(text, &members)); err != nil {
 		return rest.ConfigureResponse{}, err
 	}
-	body, err := json.Marshal(map[string]any{"queue": q.name, "options": members})
-	if err != nil {
-		return rest.ConfigureResponse{}, err
-	}
-	return call[rest.ConfigureResponse](ctx, q.client, transient, func() (*http.Response, error) {
-		return q.client.ConfigureQueueWithBody(ctx, "application/json", bytes.NewReader(body))
-	})
+	return post[rest.ConfigureResponse](ctx, q.client, transient, q.client.ConfigureQueueWithBody, map[string]any{"queue": q.name, "options": members})
 }
 
 // Pause stops deliveries to all groups. Pushes and acks continue.
 func (q *Queue) Pause(ctx context.Context) (rest.QueuePause, error) {
-	return call[rest.QueuePause](ctx, q.client, transient, func() (*http.Response, error) { return q.client.PauseQueue(ctx, q.name) })
+	return call[rest.QueuePause](ctx, q.client, transient, func(ctx context.Context) (*http.Response, error) { return q.client.PauseQueue(ctx, q.name) })
 }
 
 // Resume ends a pause. Groups that were paused separately stay paused.
 func (q *Queue) Resume(ctx context.Context) (rest.QueuePause, error) {
-	return call[rest.QueuePause](ctx, q.client, transient, func() (*http.Response, error) { return q.client.ResumeQueue(ctx, q.name) })
+	return call[rest.QueuePause](ctx, q.client, transient, func(ctx context.Context) (*http.Response, error) { return q.client.ResumeQueue(ctx, q.name) })
 }
 
 // RedriveOptions selects dead letters. The zero value selects all of the queue.
@@ -75,13 +68,13 @@ func (q *Queue) Redrive(ctx context.Context, o RedriveOptions) (total rest.Redri
 		}
 	}
 	// The database's time is the upper bound, so that a message that fails again is not redriven again.
-	summary, err := call[struct{ At time.Time }](ctx, c, transient, func() (*http.Response, error) {
+	summary, err := call[struct{ At time.Time }](ctx, c, transient, func(ctx context.Context) (*http.Response, error) {
 		return c.SummarizeDeadLetters(ctx, &rest.SummarizeDeadLettersParams{Queue: &q.name})
 	})
 	body.To = new(summary.At.Format(time.RFC3339Nano))
 	for more := err == nil; more; more = body.After != nil {
 		var step rest.RedriveResponse
-		step, err = call[rest.RedriveResponse](ctx, c, transient, func() (*http.Response, error) { return c.RedriveDeadLetters(ctx, body) })
+		step, err = post[rest.RedriveResponse](ctx, c, transient, c.RedriveDeadLettersWithBody, body)
 		total.Moved += step.Moved
 		total.Duplicate += step.Duplicate
 		total.Failed += step.Failed

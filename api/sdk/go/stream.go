@@ -3,8 +3,6 @@ package regent
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"fmt"
 	"iter"
 	"math"
 	"net/http"
@@ -41,7 +39,7 @@ func NewStream[T, S any](ctx context.Context, c *Client, name, source string, o 
 	if o.StateTTL != 0 {
 		body.StateIdleSeconds = new(int32(min(max(wholeSeconds(o.StateTTL), 0), math.MaxInt32)))
 	}
-	r, err := call[rest.StreamRegistration](ctx, c, transient, func() (*http.Response, error) { return c.RegisterStreamQuery(ctx, body) })
+	r, err := post[rest.StreamRegistration](ctx, c, transient, c.RegisterStreamQueryWithBody, body)
 	if err != nil {
 		return nil, err
 	}
@@ -49,28 +47,51 @@ func NewStream[T, S any](ctx context.Context, c *Client, name, source string, o 
 	return &Stream[T, S]{client: c, id: r.QueryID, name: name, source: source, consumer: consumer}, nil
 }
 
-// Next leases a batch of one partition and reads its state. It returns nil if no message arrives in time, and an
-// error if a payload does not match T.
+// Next leases a batch of one partition and reads its state. It returns nil if no message arrives in time.
+//
+// A payload that does not match T ends the batch before it, and is dead-lettered when it is the first one.
 func (s *Stream[T, S]) Next(ctx context.Context) (*Cycle[T, S], error) {
-	popped, err := call[struct{ Messages []rest.PoppedMessage }](ctx, s.client, transient, func() (*http.Response, error) {
-		return s.client.PopQueue(ctx, s.source, s.consumer.popParams())
-	})
-	if err != nil || len(popped.Messages) == 0 {
-		return nil, err
+	patient := *s.client
+	patient.timeout = cmp.Or(patient.timeout, defaultTimeout) + s.consumer.Wait
+	for {
+		popped, err := call[struct{ Messages []rest.PoppedMessage }](ctx, &patient, transient, func(ctx context.Context) (*http.Response, error) {
+			return s.client.PopQueue(ctx, s.source, s.consumer.popParams())
+		})
+		if err != nil || len(popped.Messages) == 0 {
+			return nil, err
+		}
+		// A cycle fails as a whole, so all its messages have the same attempt.
+		messages, invalid := decodeAll[T](popped.Messages, int(popped.Messages[0].DeliveryAttempt))
+		if len(messages) > 0 {
+			return s.openBatch(ctx, messages, popped.Messages[len(messages):])
+		}
+		ack := newAck(&popped.Messages[0], "dlq")
+		ack.Error = new(errorText(invalid))
+		if err := s.ack(ctx, ack); err != nil {
+			return nil, err
+		}
+		s.consumer.Logger.Warn("regent: message dead-lettered", "queue", s.source, "group", s.consumer.Group, "transactionId", *ack.TransactionID, "error", invalid)
 	}
-	cycle, err := s.Open(ctx, popped.Messages[0].PartitionID.String())
+}
+
+// openBatch returns a cycle for some messages of a lease. remaining has those that follow them.
+func (s *Stream[T, S]) openBatch(ctx context.Context, messages []Message[T], remaining []rest.PoppedMessage) (*Cycle[T, S], error) {
+	last := &messages[len(messages)-1]
+	cycle, err := s.Open(ctx, last.PartitionID.String())
 	if err != nil {
 		return nil, err
 	}
-	cycle.ack = &rest.StreamAck{LeaseID: popped.Messages[0].LeaseID}
-	for _, m := range popped.Messages {
-		message := newMessage[T](&m, int(m.DeliveryAttempt)) // a cycle fails as a whole
-		if err := json.Unmarshal(m.Data, &message.Value); err != nil {
-			return nil, fmt.Errorf("decode message %q: %w", m.TransactionID, err)
-		}
-		cycle.Messages = append(cycle.Messages, message)
+	cycle.Messages, cycle.ack = messages, &rest.StreamAck{LeaseID: last.LeaseID}
+	if len(remaining) > 0 {
+		cycle.ack.TransactionID, cycle.ack.Count, cycle.following = new(last.TransactionID), new(int32(len(messages))), &remaining[0]
 	}
 	return cycle, nil
+}
+
+func (s *Stream[T, S]) ack(ctx context.Context, ack *rest.AckItem) error {
+	body := rest.AckBatchRequest{ConsumerGroup: &s.consumer.Group, Acknowledgments: []rest.AckItem{*ack}}
+	_, err := post[any](ctx, s.client, transient, s.client.AckBatchWithBody, body)
+	return err
 }
 
 // Open reads a partition's state into a cycle without messages or a lease.
@@ -80,7 +101,7 @@ func (s *Stream[T, S]) Open(ctx context.Context, partitionID string) (*Cycle[T, 
 		Value     S
 		UpdatedAt string `json:"updated_at"`
 	}
-	state, err := call[struct{ Rows []row }](ctx, s.client, transient, func() (*http.Response, error) {
+	state, err := call[struct{ Rows []row }](ctx, s.client, transient, func(ctx context.Context) (*http.Response, error) {
 		return s.client.GetStreamState(ctx, rest.StreamStateRequest{QueryID: s.id, PartitionID: partitionID})
 	})
 	if err != nil {
@@ -104,7 +125,7 @@ func (s *Stream[T, S]) RipePartitions(ctx context.Context, end int64) iter.Seq2[
 }
 
 func (s *Stream[T, S]) partitions(ctx context.Context, ripe *int64) iter.Seq2[rest.StreamPartition, error] {
-	return pages[rest.StreamPartition](ctx, s.client, func(after *string) (*http.Response, error) {
+	return pages[rest.StreamPartition](ctx, s.client, func(ctx context.Context, after *string) (*http.Response, error) {
 		return s.client.ListStreamPartitions(ctx, s.name, &rest.ListStreamPartitionsParams{RipeAtOrBefore: ripe, After: after})
 	})
 }
@@ -112,96 +133,54 @@ func (s *Stream[T, S]) partitions(ctx context.Context, ripe *int64) iter.Seq2[re
 // Commit applies a cycle's state, its output and the ack of its messages, or none and returns a *RollbackError. It
 // fails if another cycle has changed a key that this one puts or deletes.
 func (s *Stream[T, S]) Commit(ctx context.Context, cycle *Cycle[T, S]) error {
+	changed, err := s.commit(ctx, cycle)
+	// Releasing what is left of the batch lets it be processed at once. If this fails, its lease expires.
+	if changed && cycle.ack != nil {
+		_ = s.release(ctx, cycle.PartitionID, cycle.ack.LeaseID)
+	} else if err == nil && cycle.following != nil {
+		ack := newAck(cycle.following, "retry")
+		ack.Unstarted = new(true)
+		_ = s.ack(ctx, ack)
+	}
+	return err
+}
+
+// commit sends a cycle. changed reports that it has failed because of another cycle's write.
+func (s *Stream[T, S]) commit(ctx context.Context, cycle *Cycle[T, S]) (changed bool, err error) {
 	ops, err := cycle.stateOps()
 	if err := cmp.Or(cycle.err, err); err != nil {
-		return err
+		return false, err
 	}
-	if slices.ContainsFunc(cycle.pushes, func(m rest.StreamPushItem) bool { return m.Headers != nil }) {
-		if err := s.client.requireHeaders(ctx); err != nil {
+	pushes := slices.Clone(cycle.pushes)
+	messages := make([]outgoing, len(pushes))
+	for i := range pushes {
+		messages[i] = outgoing{&pushes[i].Queue, pushes[i].Partition, pushes[i].TransactionID, &pushes[i].Headers}
+	}
+	body := rest.StreamCycleRequest{PartitionID: cycle.PartitionID, StateOps: &ops, PushItems: &pushes, Ack: cycle.ack}
+	if cycle.following != nil {
+		body.ReleaseLease = new(false)
+	}
+	err = s.client.sending(ctx, messages, func(ctx context.Context) error {
+		r, err := s.send(ctx, body)
+		if err != nil {
 			return err
 		}
-	}
-	r, err := s.send(ctx, rest.StreamCycleRequest{PartitionID: cycle.PartitionID, StateOps: &ops, PushItems: &cycle.pushes, Ack: cycle.ack})
-	if err != nil {
-		return err
-	}
-	if r.Success {
+		if changed = orZero(r.StateChanged); !r.Success {
+			return &RollbackError{Reason: orZero(r.Code), Text: orZero(r.Error)}
+		}
 		cycle.committed(orZero(r.StateUpdatedAt))
 		return nil
-	}
-	if orZero(r.StateChanged) && cycle.ack != nil {
-		// Releasing the batch lets it be processed again at once. If this fails, its lease expires.
-		release := &rest.StreamAck{LeaseID: cycle.ack.LeaseID, Status: new("failed")}
-		_, _ = s.send(ctx, rest.StreamCycleRequest{PartitionID: cycle.PartitionID, Ack: release})
-	}
-	return &RollbackError{Reason: orZero(r.Code), Text: orZero(r.Error)}
+	})
+	return changed, err
+}
+
+// release ends a lease without completing a message or counting a failure.
+func (s *Stream[T, S]) release(ctx context.Context, partitionID, leaseID string) error {
+	_, err := s.send(ctx, rest.StreamCycleRequest{PartitionID: partitionID, Ack: &rest.StreamAck{LeaseID: leaseID, Status: new("failed")}})
+	return err
 }
 
 func (s *Stream[T, S]) send(ctx context.Context, body rest.StreamCycleRequest) (rest.StreamCycleResult, error) {
 	body.QueryID, body.ConsumerGroup = s.id, &s.consumer.Group
-	return call[rest.StreamCycleResult](ctx, s.client, rateLimited, func() (*http.Response, error) { return s.client.CommitStreamCycle(ctx, body) })
-}
-
-// Cycle is one step of a stream query in one partition.
-type Cycle[T, S any] struct {
-	PartitionID string
-	Messages    []Message[T]
-	// State is the partition's state. Change it only with Put and Delete.
-	State map[string]S
-
-	changed   map[string]bool
-	updatedAt map[string]string // of the stored keys, as this cycle last saw them
-	pushes    []rest.StreamPushItem
-	ack       *rest.StreamAck
-	err       error
-}
-
-// Put stores a key of the state.
-func (c *Cycle[T, S]) Put(key string, value S) { c.State[key], c.changed[key] = value, true }
-
-// Delete deletes a key of the state.
-func (c *Cycle[T, S]) Delete(key string) {
-	delete(c.State, key)
-	c.changed[key] = true
-}
-
-// Push adds output messages. Commit reports encoding errors.
-func (c *Cycle[T, S]) Push(queue string, items ...Item[any]) {
-	encoded, err := encodeItems(queue, items)
-	c.err = cmp.Or(c.err, err)
-	for _, m := range encoded {
-		c.pushes = append(c.pushes, rest.StreamPushItem{
-			Queue: queue, Partition: m.Partition, Payload: &m.Payload, TransactionID: m.TransactionID, Key: m.Key, Headers: m.Headers,
-		})
-	}
-}
-
-func (c *Cycle[T, S]) stateOps() (ops []rest.StreamStateOp, err error) {
-	for key := range c.changed {
-		op := rest.StreamStateOp{Type: "delete", Key: key}
-		if at, stored := c.updatedAt[key]; stored {
-			op.IfUpdatedAt = &at
-		} else {
-			op.IfAbsent = new(true)
-		}
-		if value, exists := c.State[key]; exists {
-			op.Type = "upsert"
-			if op.Value, err = json.Marshal(value); err != nil {
-				return nil, fmt.Errorf("encode state key %q: %w", key, err)
-			}
-		}
-		ops = append(ops, op)
-	}
-	return ops, nil
-}
-
-// committed notes the cycle's own writes, so that it can be changed and committed again.
-func (c *Cycle[T, S]) committed(at time.Time) {
-	for key := range c.changed {
-		if _, exists := c.State[key]; exists {
-			c.updatedAt[key] = at.Format(time.RFC3339Nano)
-		} else {
-			delete(c.updatedAt, key)
-		}
-	}
+	return post[rest.StreamCycleResult](ctx, s.client, rateLimited, s.client.CommitStreamCycleWithBody, body)
 }

@@ -3,7 +3,6 @@ package regent
 import (
 	"context"
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"iter"
 	"net/http"
@@ -28,7 +27,7 @@ type Timer struct {
 }
 
 func (t Timer) operation(queue string) (rest.TimerOperation, error) {
-	payload, err := json.Marshal(t.Value)
+	payload, err := encodeJSON(t.Value)
 	if err != nil {
 		return rest.TimerOperation{}, fmt.Errorf("encode timer %q: %w", t.Key, err)
 	}
@@ -50,9 +49,6 @@ func NewTimers(c *Client, queue string) *Timers { return &Timers{c, queue} }
 // Schedule creates a timer, or replaces the pending one with its key.
 func (t *Timers) Schedule(ctx context.Context, timer Timer) (rest.TimerResult, error) {
 	op, err := timer.operation(t.queue)
-	if op.Headers != nil {
-		err = t.client.requireHeaders(ctx)
-	}
 	if err != nil {
 		return rest.TimerResult{}, err
 	}
@@ -67,17 +63,21 @@ func (t *Timers) Cancel(ctx context.Context, key string) (bool, error) {
 
 // Get returns a pending timer, with its stored payload in base64. Found is false if there is none.
 func (t *Timers) Get(ctx context.Context, key string) (rest.TimerLookup, error) {
-	return call[rest.TimerLookup](ctx, t.client, transient, func() (*http.Response, error) { return t.client.GetTimer(ctx, t.queue, key) })
+	return call[rest.TimerLookup](ctx, t.client, transient, func(ctx context.Context) (*http.Response, error) { return t.client.GetTimer(ctx, t.queue, key) })
 }
 
 // List yields the pending timers whose keys start with prefix, in byte order. An error ends the sequence.
 func (t *Timers) List(ctx context.Context, prefix string) iter.Seq2[rest.Timer, error] {
-	return pages[rest.Timer](ctx, t.client, func(after *string) (*http.Response, error) {
+	return pages[rest.Timer](ctx, t.client, func(ctx context.Context, after *string) (*http.Response, error) {
 		return t.client.ListTimers(ctx, t.queue, &rest.ListTimersParams{Prefix: optional(prefix), After: after})
 	})
 }
 
-func (t *Timers) apply(ctx context.Context, op rest.TimerOperation) (rest.TimerResult, error) {
-	body := rest.TimersRequest{Operations: []rest.TimerOperation{op}}
-	return callOne[rest.TimerResult](ctx, t.client, rateLimited, func() (*http.Response, error) { return t.client.ApplyTimers(ctx, body) })
+func (t *Timers) apply(ctx context.Context, op rest.TimerOperation) (result rest.TimerResult, err error) {
+	ops := []rest.TimerOperation{op}
+	err = t.client.sending(ctx, scheduled(ops), func(ctx context.Context) (err error) {
+		result, err = postOne[rest.TimerResult](ctx, t.client, rateLimited, t.client.ApplyTimersWithBody, ops[0])
+		return err
+	})
+	return result, err
 }

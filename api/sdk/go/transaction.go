@@ -3,7 +3,6 @@ package regent
 import (
 	"cmp"
 	"context"
-	"net/http"
 	"slices"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -22,7 +21,7 @@ func (e *RollbackError) Error() string { return "rolled back: " + e.Text }
 // condition does not hold rolls the transaction back. The zero value is empty.
 type Transaction struct {
 	operations []rest.TransactionOperation
-	kv         []rest.KVOperation
+	kv         []any
 	timers     []rest.TimerOperation
 	err        error
 }
@@ -66,6 +65,13 @@ func (t *Transaction) Increment(namespace, key string, delta float64, options ..
 	t.kv = append(t.kv, op)
 }
 
+// IncrementInt is Increment for a whole number, which may exceed 2^53.
+func (t *Transaction) IncrementInt(namespace, key string, delta int64, options ...KVOption) {
+	op := incrementOperation(namespace, key, 0, options)
+	op.Required = new(true)
+	t.kv = append(t.kv, intIncrement{op, delta})
+}
+
 // Schedule creates or replaces a timer.
 func (t *Transaction) Schedule(queue string, timer Timer) {
 	op, err := timer.operation(queue)
@@ -83,18 +89,25 @@ func (c *Client) Commit(ctx context.Context, t *Transaction) ([]rest.Transaction
 	if t.err != nil {
 		return nil, t.err
 	}
-	if slices.ContainsFunc(t.operations, func(op rest.TransactionOperation) bool { return op.Headers != nil }) ||
-		slices.ContainsFunc(t.timers, func(op rest.TimerOperation) bool { return op.Headers != nil }) {
-		if err := c.requireHeaders(ctx); err != nil {
-			return nil, err
+	operations, timers := slices.Clone(t.operations), slices.Clone(t.timers)
+	var messages []outgoing
+	for i := range operations {
+		if op := &operations[i]; op.Type == "push" {
+			messages = append(messages, outgoing{op.Queue, op.Partition, op.TransactionID, &op.Headers})
 		}
 	}
-	body := rest.TransactionRequest{Operations: t.operations, Kv: &t.kv, Timers: &t.timers}
-	r, err := call[rest.TransactionResponse](ctx, c, rateLimited, func() (*http.Response, error) { return c.Transaction(ctx, body) })
-	if err == nil && !r.Success {
-		return nil, &RollbackError{Reason: string(orZero(r.Reason)), Text: orZero(r.Error)}
+	var r rest.TransactionResponse
+	err := c.sending(ctx, append(messages, scheduled(timers)...), func(ctx context.Context) (err error) {
+		body := map[string]any{"operations": operations, "kv": t.kv, "timers": timers}
+		if r, err = post[rest.TransactionResponse](ctx, c, rateLimited, c.TransactionWithBody, body); err == nil && !r.Success {
+			return &RollbackError{Reason: string(orZero(r.Reason)), Text: orZero(r.Error)}
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
 	}
-	return r.Results, err
+	return r.Results, nil
 }
 
 func orZero[T any](p *T) T { return *cmp.Or(p, new(T)) }

@@ -6,11 +6,10 @@ leases, batching, retries, and a stop that gives back what was not worked on.
 """
 
 import threading
-import time
-from typing import Any
 
-from . import _http, _push, _steps, _transaction
+from . import _fork, _http, _push, _steps, _transaction
 from ._async_client import AsyncRegent
+from ._batcher import Batcher
 from ._http import check
 from ._kv import KV, AsyncKV, Entry, WriteResult
 from ._options import Options
@@ -45,6 +44,7 @@ class Regent:
 
     def __init__(self, url: str, token: str | None = None, tries: int | None = None, timeout: float = 90):
         self.rest = _http.new_client(url, token, timeout)
+        self.rest.set_httpx_client(_fork.Client(**_http.settings(url, token, timeout)))
         self.rest.get_httpx_client().event_hooks = {"response": [_http.raise_for_error_page]}
         self._tries = None if tries is None else max(tries, 1)
         self._checks = _steps.Checks()
@@ -112,59 +112,3 @@ class Regent:
         return Stream(self, name, source, version, reset, state_ttl)
 
     commit = _steps.blocking(_transaction.commit)
-
-
-class Batcher:
-    """Gathers messages of many threads into few pushes: when size came together, or
-    linger seconds after the first. Close it to send what is left."""
-
-    def __init__(self, regent: Regent, queue: str, size: int = 500, linger: float = 0.005):
-        self._regent, self._queue, self._size, self._linger = regent, queue, size, linger
-        self._changed = threading.Condition()
-        self._waiting: list[tuple[Item, list[Any]]] = []
-        self._closed = False
-        self._sender = threading.Thread(target=self._run, daemon=True)
-        self._sender.start()
-
-    def push(self, item: Item) -> None:
-        """Add a message; returns when it is durable."""
-        outcome: list[Any] = []
-        with self._changed:
-            if self._closed:
-                raise ValueError("the batcher is closed")
-            self._waiting.append((item, outcome))
-            self._changed.notify_all()
-            while not outcome:
-                self._changed.wait()
-        if outcome[0] is not None:
-            raise outcome[0]
-
-    def _run(self) -> None:
-        while True:
-            with self._changed:
-                while not self._waiting and not self._closed:
-                    self._changed.wait()
-                if not self._waiting:
-                    return
-                deadline = time.monotonic() + self._linger
-                while len(self._waiting) < self._size and not self._closed:
-                    left = deadline - time.monotonic()
-                    if left <= 0 or not self._changed.wait(left):
-                        break
-                taken, self._waiting = self._waiting[: self._size], self._waiting[self._size :]
-            error: BaseException | None = None
-            try:
-                self._regent.push(self._queue, *[item for item, _ in taken])
-            except Exception as e:  # handed to every caller of the batch
-                error = e
-            with self._changed:
-                for _, outcome in taken:
-                    outcome.append(error)
-                self._changed.notify_all()
-
-    def close(self) -> None:
-        """Send what is left and wait for it."""
-        with self._changed:
-            self._closed = True
-            self._changed.notify_all()
-        self._sender.join()

@@ -5,7 +5,7 @@ from typing import Self
 
 import httpx
 
-from . import _http, _push, _steps, _transaction
+from . import _fork, _http, _push, _steps, _transaction
 from ._kv import AsyncKV
 from ._options import Options
 from ._periodic import AsyncSchedules
@@ -26,6 +26,7 @@ class AsyncRegent:
 
     def __init__(self, url: str, token: str | None = None, tries: int | None = None, timeout: float = 90):
         self.rest = _http.new_client(url, token, timeout)
+        self.rest.set_async_httpx_client(_fork.AsyncClient(**_http.settings(url, token, timeout)))
         self.rest.get_async_httpx_client().event_hooks = {"response": [_raise_for_error_page]}
         self._tries = None if tries is None else max(tries, 1)
         self._checks = _steps.Checks()
@@ -72,7 +73,7 @@ class AsyncRegent:
             batch: The maximum number of messages that a pop takes from one partition.
             wait: How long one pop waits for messages.
             lease: How long a batch stays reserved if the process dies.
-            start: Where a new group starts: "all" or "new".
+            start: Where a new group starts: "all" or "earliest", or else "new" or "latest".
             stop: Stops the loop. Canceling the task does so too, without a grace period.
             concurrency: The number of partitions processed at the same time.
             backoff: The delay after a message's first failure. Each further delay is four times as

@@ -5,11 +5,12 @@ import itertools
 import operator
 import time
 from typing import TYPE_CHECKING, Any
-from urllib.parse import quote
 
+from . import _slashes
 from ._decode import decode_pop
 from ._lease import Lease
 from ._share import Share
+from ._steps import segment
 from ._waiting import Interrupted
 
 if TYPE_CHECKING:
@@ -32,6 +33,7 @@ class Fetcher:
         # its own, and nothing is leased ahead.
         self._one_per_pop = False
         self._share = Share(worker)
+        self._unchecked_slashes = "/" in worker.options.queue
 
     def reconsider(self) -> None:
         """Start the pops that can be made now."""
@@ -91,7 +93,13 @@ class Fetcher:
 
     async def _pop(self, count: int, ahead: bool) -> dict[str, Any]:
         worker, options = self._worker, self._worker.options
-        path = "/api/v1/pop/queue/" + quote(options.queue, safe="")
+        if self._unchecked_slashes:
+            with _slashes.unless_rejected():
+                _slashes.reject_decoding_proxy(
+                    await worker.retry(lambda: worker.request("GET", _slashes.PROBE), worker.stopping)
+                )
+            self._unchecked_slashes = False
+        path = "/api/v1/pop/queue/" + segment(options.queue)
         params = {
             "batch": options.batch,
             "partitions": 1,
@@ -99,7 +107,7 @@ class Fetcher:
             "wait": True,
             "timeout": int(options.wait * 1000),
             "leaseSeconds": worker.lease_seconds,
-            "subscriptionMode": options.start,
+            "subscriptionMode": options.subscription_mode,
             **({"leaseAhead": True} if ahead else {}),
             **({} if options.group is None else {"consumerGroup": options.group}),
         }

@@ -1,16 +1,15 @@
 """Message headers, and the check that a server stores them."""
 
-from collections.abc import Iterable, Mapping
-from typing import Any
-
-from ._steps import Caller, Request, Steps
+from ._items import Encoded
+from ._steps import Caller, Request, Steps, T
 from ._types import RegentError
 
 
-def require_headers(caller: Caller, messages: Iterable[Mapping[str, Any]]) -> Steps[None]:
-    """Raise RegentError unless the server stores the headers of these messages. It asks until the answer is yes."""
+def sending(caller: Caller, messages: list[Encoded], send: Steps[T]) -> Steps[T]:
+    """Run send, unless the server would lose the headers of the messages that it sends."""
     if not caller._checks.headers and any("headers" in message for message in messages):
         yield from require_support(caller, "headers")
+    return (yield from send)
 
 
 def require_support(caller: Caller, feature: str) -> Steps[None]:

@@ -7,6 +7,7 @@ from typing import Any, cast
 
 import httpx
 
+from ._fork import LIMITS
 from ._types import RegentError
 from .rest.client import AuthenticatedClient, Client
 from .rest.types import Response
@@ -16,13 +17,16 @@ PUSH_TRIES = 8
 
 def new_client(url: str, token: str | None, timeout: float) -> AuthenticatedClient:
     """Return a client for the generated functions."""
-    # Every waiting pop holds a connection, so a limit could keep acks and renewals from being sent. httpx examines
-    # all idle connections for each request, so keeping more of them would cost more than it saves.
-    arguments = {"limits": httpx.Limits(max_connections=None, max_keepalive_connections=100, keepalive_expiry=30)}
+    arguments = {"limits": LIMITS}
     if token:
         return AuthenticatedClient(base_url=url, token=token, timeout=httpx.Timeout(timeout), httpx_args=arguments)
     # The generated functions are annotated with AuthenticatedClient, but work with either class.
     return cast(AuthenticatedClient, Client(base_url=url, timeout=httpx.Timeout(timeout), httpx_args=arguments))
+
+
+def settings(url: str, token: str | None, timeout: float) -> dict[str, Any]:
+    """Return the arguments with which that client would create an httpx client."""
+    return {"base_url": url, "timeout": timeout, "headers": {"Authorization": f"Bearer {token}"} if token else {}}
 
 
 def check(response: Response[Any]) -> Any:
@@ -73,7 +77,7 @@ def retry_delay(attempt: int, error: Exception) -> float:
 
 
 def reject_ignored_headers(response: httpx.Response) -> None:
-    """Raise RegentError if a write has reached an older server than the one that require_headers asked."""
+    """Raise RegentError if a write has reached an older server than the one that require_support asked."""
     if 'unknown member "headers"' in response.headers.get("Regent-Warning", ""):
         text = "the server does not support headers and has applied the request without them; upgrade all servers"
         raise RegentError(text, 501, "unsupported")

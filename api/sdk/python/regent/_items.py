@@ -6,6 +6,7 @@ import uuid
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ._encoding import to_text
 from ._types import Item
 
 Encoded = dict[str, Any]
@@ -16,11 +17,11 @@ def encode_items(queue: str, items: Iterable[Item]) -> list[Encoded]:
     """Return the items of a push. Each has an id, so that the request is safe to repeat."""
     encoded = []
     for item in items:
-        message = {"queue": queue, "payload": item.value, "transactionId": item.id or _uuid7()}
+        message = {"queue": queue, "payload": item.value, "transactionId": to_text("id", item.id) or _uuid7()}
         if item.partition is not None:
-            message["partition"] = item.partition
+            message["partition"] = to_text("partition", item.partition)
         if item.key is not None:
-            message["key"] = item.key
+            message["key"] = to_text("key", item.key)
         if headers := copy_headers(item.headers):
             message["headers"] = headers
         encoded.append(message)

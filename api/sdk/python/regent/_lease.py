@@ -1,7 +1,13 @@
 """The state of one lease, and the acks for it."""
 
 import asyncio
+import re
+import traceback
 from typing import Any
+
+from ._types import DeadLetter
+
+_MAX_ERROR_LENGTH = 4000
 
 Popped = dict[str, Any]
 """A message as the server sent it. It becomes a PoppedMessage only when its handler starts."""
@@ -55,3 +61,9 @@ class Lease:
     def unstarted_ack(self) -> Ack:
         """Return the ack that releases the whole lease without counting a delivery attempt."""
         return self.ack(0, "retry", unstarted=True)
+
+
+def error_text(error: BaseException) -> str:
+    """Return an exception's type and message in a form that PostgreSQL can store."""
+    text = str(error) if isinstance(error, DeadLetter) else "".join(traceback.format_exception_only(error)).strip()
+    return re.sub("[\0\ud800-\udfff]", "\ufffd", text[:_MAX_ERROR_LENGTH])

@@ -1,11 +1,16 @@
 """The options of a consume call."""
 
 import asyncio
+import functools
 import inspect
+import re
 import threading
 from dataclasses import dataclass
 
 from ._types import ErrorHook, Handler
+
+_ALL = " *(|all|earliest) *"
+_NEW = " *(new|latest|new[-_]?only) *"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -33,3 +38,10 @@ class Options:
         for name, least in (("concurrency", 1), ("backoff", 0), ("grace", 0)):
             if not getattr(self, name) >= least:
                 raise ValueError(f"{name} must be at least {least}")
+        if not re.fullmatch(f"{_ALL}|{_NEW}", self.start or "", re.IGNORECASE):
+            raise ValueError(f"start must be all, earliest, new or latest, not {self.start!r}")
+
+    @functools.cached_property
+    def subscription_mode(self) -> str:
+        """The server's word for start. The server would take an unknown one as "all"."""
+        return "new" if re.fullmatch(_NEW, self.start or "", re.IGNORECASE) else "all"

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
 
+from ._encoding import encode_json, to_text
 from ._items import copy_headers
 from ._types import Item
 
@@ -58,12 +59,12 @@ async def push_in_transaction_async(connection: Connection, queue: str, *items: 
 def _statement(queue: str, items: Sequence[Item]) -> tuple[str, tuple[object, ...]]:
     parameters = (
         queue,
-        [json.dumps(item.value, ensure_ascii=False, allow_nan=False, separators=(",", ":")) for item in items],
-        ["Default" if item.partition is None else item.partition for item in items],
-        [item.id or None for item in items],
-        [item.key for item in items],
+        [encode_json(item.value).decode() for item in items],
+        ["Default" if item.partition is None else to_text("partition", item.partition) for item in items],
+        [to_text("id", item.id) or None for item in items],
+        [to_text("key", item.key) for item in items],
     )
-    headers = [json.dumps(h) if (h := copy_headers(item.headers)) else None for item in items]
+    headers = [encode_json(h).decode() if (h := copy_headers(item.headers)) else None for item in items]
     return (_PUSH_HEADERS, (*parameters, headers)) if any(headers) else (_PUSH, parameters)
 
 

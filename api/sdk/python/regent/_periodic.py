@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from typing import Any, Literal
 
+from ._items import copy_headers
 from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
 from .rest.models.periodic_schedule import PeriodicSchedule
 from .rest.models.schedule_firing import ScheduleFiring
@@ -36,7 +37,7 @@ def _set(
     If paused is None, a new schedule is active and an existing one keeps its state.
     """
     body = members(cron=cron, timezone=timezone, partition=partition, catchUp=catch_up, paused=paused)
-    body |= {"payload": value, "headers": dict(headers or {})}
+    body |= {"payload": value, "headers": copy_headers(headers) or {}}
     return PeriodicSchedule.from_dict((yield Request(self._path(name), body, repeatable=True, method="PUT")))
 
 

@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import math
 import time
 from typing import TYPE_CHECKING, Any
 
@@ -31,6 +32,9 @@ class Renewer:
         self._worker = worker
         self._closed = Interrupter()
         self._timer: asyncio.TimerHandle | None = None
+        self._checked = time.monotonic()
+        # The latest gap between two checks that was long enough for a lease to expire, and when it ended.
+        self._gap, self._gap_end = 0.0, -math.inf
 
     def start(self) -> None:
         """Check twelve times per lease time for leases that have used a quarter, so each is renewed within a third.
@@ -38,6 +42,7 @@ class Renewer:
         A renewal that fails or finds its cursor locked is repeated at the next check.
         """
         worker = self._worker
+        self._note_check()
         self._timer = asyncio.get_running_loop().call_later(worker.lease_seconds / 12, self.start)
         before = time.monotonic() - worker.lease_seconds / 4
         running = worker.scheduler.running.values()
@@ -46,6 +51,22 @@ class Renewer:
             lease.renewing = lease.counts = True
         for i in range(0, len(due), MAX_LEASES_PER_POP):
             worker.spawn(self._renew(due[i : i + MAX_LEASES_PER_POP]), lambda _: None)
+
+    def stall(self) -> str:
+        """Return an addition to the report of a lost lease if the worker recently could not run."""
+        self._note_check()
+        if self._checked - self._gap_end > self._worker.lease_seconds:
+            return ""
+        return (
+            f"; the worker could not run for {self._gap:.1f} s, probably because a handler blocked the event loop or"
+            " held the global interpreter lock in C code: raise lease or move that work to another process"
+        )
+
+    def _note_check(self) -> None:
+        now = time.monotonic()
+        if now - self._checked > self._worker.lease_seconds * 2 / 3:
+            self._gap, self._gap_end = now - self._checked, now
+        self._checked = now
 
     def close(self) -> None:
         self._closed.set()

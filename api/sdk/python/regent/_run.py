@@ -3,12 +3,10 @@
 import asyncio
 import inspect
 import random
-import re
 import time
-import traceback
 from typing import TYPE_CHECKING
 
-from ._lease import Ack, Lease
+from ._lease import Ack, Lease, error_text
 from ._types import DeadLetter, Message
 from .rest.models.popped_message import PoppedMessage
 
@@ -16,7 +14,6 @@ if TYPE_CHECKING:
     from ._worker import Worker
 
 _MAX_BACKOFF = 86_400  # the server takes the delay as 32 bits of milliseconds
-_MAX_ERROR_LENGTH = 4000
 _TIME_SLICE = 0.002  # how long handlers that never suspend may run before the other tasks get their turn
 
 
@@ -97,18 +94,12 @@ class Runner:
                 return lease.ack(i, "retry")
             await worker.report("handler failed", error, m, attempt)
             if isinstance(error, DeadLetter):
-                return lease.ack(i, "dlq", error=_error_text(error))
+                return lease.ack(i, "dlq", error=error_text(error))
             delay = _backoff_ms(worker.options.backoff, attempt)
-            return lease.ack(i, "failed", error=_error_text(error), defaultRetryAfterMs=delay)
+            return lease.ack(i, "failed", error=error_text(error), defaultRetryAfterMs=delay)
         return None
 
 
 def _backoff_ms(first: float, attempt: int) -> int:
     """Return 1, 4, 16 or 64 times first, plus up to 25% of jitter."""
     return int(1000 * min(first * 4 ** min(attempt - 1, 3) * random.uniform(1, 1.25), _MAX_BACKOFF))
-
-
-def _error_text(error: BaseException) -> str:
-    """Return an exception's type and message in a form that PostgreSQL can store."""
-    text = str(error) if isinstance(error, DeadLetter) else "".join(traceback.format_exception_only(error)).strip()
-    return re.sub("[\0\ud800-\udfff]", "\ufffd", text[:_MAX_ERROR_LENGTH])

@@ -5,6 +5,7 @@ An operation is a generator that yields requests and receives their decoded resp
 
 import asyncio
 import functools
+import json
 import time
 from collections.abc import Callable, Coroutine, Generator
 from dataclasses import dataclass
@@ -13,7 +14,8 @@ from urllib.parse import quote
 
 import httpx
 
-from . import _http
+from . import _http, _slashes
+from ._encoding import encode_json
 from ._types import RegentError
 from .rest.client import AuthenticatedClient
 
@@ -23,16 +25,24 @@ class Request:
     """By default a POST if it has a body, otherwise a GET. Unless repeatable, it is retried only after a 429."""
 
     path: str
-    body: object = None
+    body: object = None  # bytes are sent as they are
     params: dict[str, Any] | None = None
     repeatable: bool = False
     method: str | None = None
     missing_ok: bool = False  # a 404 gives None
+    wait: float = 0  # how long the server may wait before it responds
+    decode: Callable[[bytes], Any] = json.loads
     verify: Callable[[Any], None] | None = None  # raises RegentError for a failure inside a successful response
 
     def build(self, http: httpx.Client | httpx.AsyncClient) -> httpx.Request:
         method = self.method or ("GET" if self.body is None else "POST")
-        return http.build_request(method, self.path, json=self.body, params=self.params)
+        options: dict[str, Any] = {"params": self.params}
+        if self.body is not None:
+            options["content"] = self.body if isinstance(self.body, bytes) else encode_json(self.body)
+            options["headers"] = {"Content-Type": "application/json"}
+        if self.wait and http.timeout.read is not None:
+            options["timeout"] = httpx.Timeout(**http.timeout.as_dict() | {"read": http.timeout.read + self.wait})
+        return http.build_request(method, self.path, **options)
 
 
 @dataclass
@@ -40,6 +50,7 @@ class Checks:
     """What a client has found out about its server."""
 
     headers: bool = False  # it stores headers
+    slashes: bool = False  # no proxy decodes the slashes in paths
 
 
 class Caller(Protocol):
@@ -113,6 +124,11 @@ async def run_async(caller: Caller, steps: Steps[T]) -> T:
         return cast(T, done.value)
 
 
+def single(request: Request) -> Steps[Any]:
+    """Return the operation that makes one request."""
+    return (yield request)
+
+
 def members(**values: Any) -> dict[str, Any]:
     """Return the arguments that are not None."""
     return {name: value for name, value in values.items() if value is not None}
@@ -127,6 +143,10 @@ def _send(caller: Caller, request: Request) -> Any:
     http, attempt = caller.rest.get_httpx_client(), 1
     while True:
         try:
+            if not caller._checks.slashes and _slashes.depends_on_slashes(request.path):
+                with _slashes.unless_rejected():
+                    _slashes.reject_decoding_proxy(http.get(_slashes.PROBE))
+                caller._checks.slashes = True
             return _decode(request, http.send(request.build(http)))
         except (RegentError, httpx.TransportError) as error:
             time.sleep(_delay_or_raise(caller, request, attempt, error))
@@ -137,6 +157,10 @@ async def _send_async(caller: Caller, request: Request) -> Any:
     http, attempt = caller.rest.get_async_httpx_client(), 1
     while True:
         try:
+            if not caller._checks.slashes and _slashes.depends_on_slashes(request.path):
+                with _slashes.unless_rejected():
+                    _slashes.reject_decoding_proxy(await http.get(_slashes.PROBE))
+                caller._checks.slashes = True
             return _decode(request, await http.send(request.build(http)))
         except (RegentError, httpx.TransportError) as error:
             await asyncio.sleep(_delay_or_raise(caller, request, attempt, error))
@@ -149,7 +173,7 @@ def _decode(request: Request, response: httpx.Response) -> Any:
     if not response.is_success:
         raise _http.response_error(response.status_code, response.headers, response.content)
     _http.reject_ignored_headers(response)
-    body = response.json() if response.content else None
+    body = request.decode(response.content) if response.content else None
     if request.verify:
         request.verify(body)
     return body

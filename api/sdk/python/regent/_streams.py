@@ -1,13 +1,22 @@
 """Stream queries, whose state commits together with their acks and pushes."""
 
+import contextlib
+import itertools
+import logging
 from typing import Any
 
-from ._headers import require_headers
+import httpx
+
+from ._decode import decode_pop
+from ._headers import sending
 from ._items import encode_items
+from ._lease import Popped, error_text
 from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
-from ._types import Item, Message, RolledBack
+from ._types import Item, Message, RegentError, RolledBack
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.stream_partition import StreamPartition
+
+_log = logging.getLogger("regent")
 
 
 class Cycle:
@@ -18,7 +27,8 @@ class Cycle:
         self.messages: list[Message] = []
         self._changes: dict[str, dict[str, Any]] = {}
         self._pushes: list[dict[str, Any]] = []
-        self._ack: dict[str, str] | None = None
+        self._ack: dict[str, Any] | None = None
+        self._following: Popped | None = None  # the next message of the lease, if the cycle does not have all of them
         # For each key that this cycle has read or written, the condition that it is still the same.
         self._unchanged: dict[str, dict[str, Any]] = {}
 
@@ -65,17 +75,45 @@ def _query_id(query: _Query) -> Steps[str]:
 
 
 def _next(self: _Query, *, batch: int = 100, wait: float = 20, lease: int = 60) -> Steps[Cycle | None]:
-    """Lease a batch of one partition for lease seconds and read its state. Return None if none arrives in time."""
+    """Lease a batch of one partition for lease seconds and read its state. Return None if none arrives in time.
+
+    A payload that cannot be decoded ends the batch before it, and is dead-lettered when it is the first one.
+    """
     yield from _query_id(self)
     params = members(consumerGroup=self.group, subscriptionMode="all", partitions=1, batch=batch, leaseSeconds=lease)
     params |= members(wait=wait > 0, timeout=int(wait * 1000))
-    popped = yield Request(f"/api/v1/pop/queue/{segment(self.source)}", params=params, repeatable=True)
-    if not popped or not popped["messages"]:
-        return None
-    cycle = yield from _open(self, popped["partitionId"])
-    cycle.messages = [Message(m["data"], PoppedMessage.from_dict(m), m["deliveryAttempt"]) for m in popped["messages"]]
-    cycle._ack = {"leaseId": popped["leaseId"]}
+    pop = Request(
+        f"/api/v1/pop/queue/{segment(self.source)}", params=params, repeatable=True, wait=wait, decode=decode_pop
+    )
+    while popped := ((yield pop) or {}).get("messages"):
+        valid = itertools.takewhile(lambda m: not isinstance(m["data"], Exception), popped)
+        if messages := [Message(m["data"], PoppedMessage.from_dict(m), m["deliveryAttempt"]) for m in valid]:
+            return (yield from open_batch(self, messages, popped[len(messages) :]))
+        error = f"the payload cannot be decoded: {error_text(popped[0]['data'])}"
+        yield _ack(self, popped[0], status="dlq", error=error)
+        _log.warning(
+            "regent: message dead-lettered (queue=%r transaction_id=%r): %s",
+            self.source,
+            popped[0]["transactionId"],
+            error,
+        )
+    return None
+
+
+def open_batch(query: _Query, messages: list[Message], remaining: list[Popped]) -> Steps[Cycle]:
+    """Return a cycle for some messages of a lease. remaining has those that follow them."""
+    last = messages[-1].info
+    cycle = yield from _open(query, str(last.partition_id))
+    cycle.messages, cycle._ack = messages, {"leaseId": last.lease_id}
+    if remaining:
+        cycle._ack |= {"transactionId": last.transaction_id, "count": len(messages)}
+        cycle._following = remaining[0]
     return cycle
+
+
+def _ack(query: _Query, m: Popped, **outcome: object) -> Request:
+    ack = {name: m[name] for name in ("transactionId", "partitionId", "leaseId")} | outcome
+    return Request("/api/v1/ack/batch", {"consumerGroup": query.group, "acknowledgments": [ack]}, repeatable=True)
 
 
 def _open(self: _Query, partition_id: str) -> Steps[Cycle]:
@@ -106,17 +144,34 @@ def _commit(self: _Query, cycle: Cycle) -> Steps[None]:
 
     It fails if another cycle has changed a key that this one puts or deletes.
     """
-    body = members(query_id=self._id, partition_id=cycle.partition_id, consumer_group=self.group, ack=cycle._ack)
-    changes = members(state_ops=cycle._state_ops(), push_items=cycle._pushes)
-    yield from require_headers(self, cycle._pushes)
-    response = yield Request("/streams/v1/cycle", body | changes)
-    if response["success"]:
-        cycle._committed(response.get("state_updated_at"))
-        return
-    if response.get("state_changed") and cycle._ack:
-        # Releasing the batch lets it be processed again at once.
-        yield Request("/streams/v1/cycle", body | {"ack": cycle._ack | {"status": "failed"}})
-    raise RolledBack(response["error"], response["code"])
+    yield from send_cycle(self, cycle, release_on_conflict=True)
+    if cycle._following:
+        with contextlib.suppress(RegentError, httpx.TransportError):  # the lease then expires
+            yield _ack(self, cycle._following, status="retry", unstarted=True)
+
+
+def send_cycle(query: _Query, cycle: Cycle, *, release_on_conflict: bool) -> Steps[None]:
+    """Commit a cycle. Releasing its batch after a conflict lets it be processed again at once."""
+    pushes = list(map(dict, cycle._pushes))
+    body = members(query_id=query._id, partition_id=cycle.partition_id, consumer_group=query.group, ack=cycle._ack)
+    body |= members(state_ops=cycle._state_ops(), push_items=pushes, release_lease=False if cycle._following else None)
+
+    def send() -> Steps[None]:
+        response = yield Request("/streams/v1/cycle", body)
+        if response["success"]:
+            return cycle._committed(response.get("state_updated_at"))
+        if release_on_conflict and response.get("state_changed") and cycle._ack:
+            yield from release(query, cycle.partition_id, cycle._ack["leaseId"])
+        raise RolledBack(response["error"], response["code"])
+
+    return sending(query, pushes, send())
+
+
+def release(query: _Query, partition_id: str, lease_id: str) -> Steps[None]:
+    """End a lease without completing a message or counting a failure. If this fails, the lease expires."""
+    body = members(query_id=query._id, partition_id=partition_id, consumer_group=query.group)
+    with contextlib.suppress(RegentError, httpx.TransportError):
+        yield Request("/streams/v1/cycle", body | {"ack": {"leaseId": lease_id, "status": "failed"}})
 
 
 class Stream(_Query):

@@ -1,13 +1,13 @@
 """Timers, which push a message at a later time."""
 
 import base64
-import json
 from collections.abc import Mapping
 from typing import Any
 
-from ._headers import require_headers
+from ._encoding import encode_json, to_text
+from ._headers import sending
 from ._items import copy_headers
-from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
+from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment, single
 from .rest.models.timer import Timer
 from .rest.models.timer_lookup import TimerLookup
 from .rest.models.timer_result import TimerResult
@@ -25,17 +25,11 @@ def schedule_operation(
     headers: Mapping[str, str] | None,
 ) -> dict[str, Any]:
     """Return the operation that schedules a timer."""
-    payload = base64.b64encode(json.dumps(value, allow_nan=False, separators=(",", ":")).encode()).decode()
-    return members(
-        op="schedule",
-        queue=queue,
-        timerKey=key,
-        payload=payload,
-        delayMs=delay * 1000,
-        partition=partition,
-        txn=id,
-        headers=copy_headers(headers),
+    operation = members(op="schedule", queue=queue, timerKey=to_text("key", key), delayMs=delay * 1000)
+    message = members(
+        partition=to_text("partition", partition), txn=to_text("id", id) or None, headers=copy_headers(headers)
     )
+    return operation | message | {"payload": base64.b64encode(encode_json(value)).decode()}
 
 
 class _QueueTimers(Resource):
@@ -56,14 +50,15 @@ def _schedule(
 ) -> Steps[TimerResult]:
     """Push value after delay seconds, with id as its transaction id. Replaces a pending timer with this key."""
     operations = [schedule_operation(self.queue, key, value, delay, partition, id, headers)]
-    yield from require_headers(self, operations)
-    response = yield Request(_PATH, {"operations": operations})
+    response = yield from sending(self, operations, single(Request(_PATH, {"operations": operations})))
     return TimerResult.from_dict(response["results"][0])
 
 
 def _cancel(self: _QueueTimers, key: str) -> Steps[bool]:
     """Cancel a timer. Return False if it does not exist, which includes that it has fired."""
-    response = yield Request(_PATH, {"operations": [{"op": "cancel", "queue": self.queue, "timerKey": key}]})
+    response = yield Request(
+        _PATH, {"operations": [{"op": "cancel", "queue": self.queue, "timerKey": to_text("key", key)}]}
+    )
     return bool(response["results"][0]["ok"])
 
 

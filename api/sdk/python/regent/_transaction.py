@@ -3,7 +3,8 @@
 from collections.abc import Mapping
 from typing import Any, Self
 
-from ._headers import require_headers
+from ._encoding import to_text
+from ._headers import sending
 from ._items import encode_items
 from ._kv import expiry
 from ._steps import Caller, Request, Steps, members
@@ -70,7 +71,7 @@ class Transaction:
 
     def cancel(self, queue: str, key: str) -> Self:
         """Cancel a timer, which need not exist."""
-        return self._add("timers", {"op": "cancel", "queue": queue, "timerKey": key})
+        return self._add("timers", {"op": "cancel", "queue": queue, "timerKey": to_text("key", key)})
 
     def _add(self, kind: str, operation: dict[str, Any]) -> Self:
         self._body[kind].append(operation)
@@ -80,7 +81,13 @@ class Transaction:
 def commit(self: Caller, transaction: Transaction) -> Steps[list[TransactionResult]]:
     """Commit all operations, or raise RolledBack. Results are ordered: pushes and acks, then keys, then timers."""
     body = transaction._body
-    yield from require_headers(self, [m for op in body["operations"] for m in op.get("items", ())] + body["timers"])
+    operations = [op | {"items": list(map(dict, op["items"]))} if "items" in op else op for op in body["operations"]]
+    timers = list(map(dict, body["timers"]))
+    messages = [m for op in operations for m in op.get("items", ())] + [t for t in timers if t["op"] == "schedule"]
+    return sending(self, messages, _send(body | {"operations": operations, "timers": timers}))
+
+
+def _send(body: object) -> Steps[list[TransactionResult]]:
     response = yield Request("/api/v1/transaction", body)
     if not response["success"]:
         raise RolledBack(response["error"], response["reason"])

@@ -18,6 +18,9 @@ class RegentError(Exception):
         super().__init__(f"{text} ({status} {code})".strip())
         self.text, self.status, self.code, self.retryable, self.after = text, status, code, retryable, after
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), (self.text, self.status, self.code, self.retryable, self.after), vars(self)
+
 
 class DeadLetter(Exception):
     """Raised by a handler to dead-letter the message without further attempts."""

@@ -139,7 +139,7 @@ class Worker:
         """
         silent, lease.abandoned = lease.abandoned or lease.superseded, True
         if not silent:
-            text = f"lease lost on partition {lease.messages[0]['partition']!r}: {reason}"
+            text = f"lease lost on partition {lease.messages[0]['partition']!r}: {reason}{self.renewer.stall()}"
             await self.report("lease lost", LeaseLost(text))
 
     async def call_handler(self, message: Message) -> object:

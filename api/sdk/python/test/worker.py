@@ -1,6 +1,7 @@
 """The Python workers of ../../scenarios_test.go. workerConfig in ../../worker_test.go describes them."""
 
 import asyncio
+import ctypes
 import json
 import os
 import signal
@@ -11,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
+from input_programs import INPUT_PROGRAMS
 from programs import PROGRAMS
 
 import regent
@@ -40,6 +42,8 @@ def begin(m: Message) -> None:
             raise regent.DeadLetter("never")
         case "headers":
             emit("via", m.headers.get("via", "-"))
+        case "block":
+            ctypes.PyDLL(None).usleep(1_300_000)  # PyDLL keeps the global interpreter lock
         case "crash":
             os._exit(9)
 
@@ -92,7 +96,7 @@ def show(results: list[regent.Pushed]) -> None:
 
 
 async def run_program(client: Regent | AsyncRegent) -> None:
-    await PROGRAMS[CONFIG["program"]](client, CONFIG)
+    await (PROGRAMS | INPUT_PROGRAMS)[CONFIG["program"]](client, CONFIG)
 
 
 def main() -> None:

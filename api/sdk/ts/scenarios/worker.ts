@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, statSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeadLetter, pushInTransaction, Regent, Transaction, type ConsumeHandler, type ConsumeOptions, type Item } from '../src/index.js';
+import { inputPrograms } from './input-programs.js';
 import { programs } from './programs.js';
 
 type Config = ConsumeOptions & { url: string; gate: string; program?: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
@@ -22,6 +23,7 @@ const handle: ConsumeHandler<{ n?: number; do: string }> = async (message) => {
   if (value.do === 'dead') throw new DeadLetter('never');
   if (value.do === 'crash') process.exit(9);
   if (value.do === 'headers') print('via', message.headers?.via ?? '-');
+  if (value.do === 'block') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1300);
   if (value.do === 'slow') await sleep(300);
   if (value.do === 'commit') await regent.commit(new Transaction().ack(message));
   while (value.do === 'wait' && !existsSync(config.gate)) await sleep(10, undefined, { signal });
@@ -61,7 +63,8 @@ async function pushInTransactions(dsn: string): Promise<void> {
   await client.end();
 }
 
-if (config.program) await programs[config.program](regent, config);
+const allPrograms = { ...programs, ...inputPrograms };
+if (config.program) await allPrograms[config.program](regent, config);
 else if (config.dsn) await pushInTransactions(config.dsn);
 else if (config.callers) await pushConcurrently(config.callers, config.rounds);
 else await consume();

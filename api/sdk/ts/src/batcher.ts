@@ -1,31 +1,66 @@
+import type { Caller } from './caller.js';
+import { sending } from './headers.js';
 import type { Item, Regent } from './index.js';
+import { encodeItems, ItemsFailed, pushEncoded, type EncodedItem } from './push.js';
+import { hasStatus } from './retry.js';
+
+/** The length of payloads that ends a batch. It is far below the server's limit for a request. */
+const MAX_BATCH_LENGTH = 4 << 20;
+
+interface Entry {
+  item: EncodedItem;
+  resolve: () => void;
+  reject: (error: unknown) => void;
+}
 
 /** Combines messages into fewer requests. It sends one request at a time, so they are stored in call order. */
 export class Batcher<T> {
-  private readonly waiting: { item: Item<T>; resolve: () => void; reject: (error: unknown) => void }[] = [];
+  private readonly caller: Caller;
+  private readonly waiting: Entry[] = [];
   private timer?: NodeJS.Timeout;
   private sending?: Promise<void>;
+  /** Resolves when the latest message is waiting or has been refused. Each message takes its place after the previous one. */
+  private admitted: Promise<unknown> = Promise.resolve();
 
   /** A batch is sent when it has size messages, lingerMs after its first, or when the previous one is done. */
   constructor(
-    private readonly regent: Regent,
+    regent: Regent,
     private readonly queue: string,
     private readonly size = 500,
     private readonly lingerMs = 5,
-  ) {}
+  ) {
+    this.caller = regent['caller'] as Caller; // private, so that applications do not see it
+  }
 
-  /** Resolves when the message is durable, and rejects if its batch fails. */
-  push(item: Item<T>): Promise<void> {
-    return new Promise((resolve, reject) => {
-      if (this.waiting.push({ item, resolve, reject }) >= this.size) this.flush();
-      else this.timer ??= setTimeout(() => this.flush(), this.lingerMs);
-    });
+  /** Resolves when the message is durable. An invalid message does not affect the others. */
+  async push(item: Item<T>): Promise<void> {
+    const [encoded] = encodeItems(this.queue, [item]);
+    const previous = this.admitted;
+    let admit!: () => void;
+    this.admitted = new Promise<void>((resolve) => (admit = resolve));
+    try {
+      await sending(this.caller, [encoded], async () => {
+        await previous;
+        admit();
+        await this.add(encoded);
+      });
+    } finally {
+      void previous.then(admit);
+    }
   }
 
   /** Sends the remaining messages and waits for them. */
   async close(): Promise<void> {
+    await this.admitted;
     this.flush();
     await this.sending;
+  }
+
+  private add(item: EncodedItem): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.waiting.push({ item, resolve, reject }) >= this.size) this.flush();
+      else this.timer ??= setTimeout(() => this.flush(), this.lingerMs);
+    });
   }
 
   private flush(): void {
@@ -35,13 +70,33 @@ export class Batcher<T> {
   }
 
   private async drain(): Promise<void> {
-    while (this.waiting.length > 0) {
-      const batch = this.waiting.splice(0, this.size >= 1 ? this.size : 1);
-      await this.regent.push(this.queue, ...batch.map((entry) => entry.item)).then(
-        () => batch.forEach((entry) => entry.resolve()),
-        (error: unknown) => batch.forEach((entry) => entry.reject(error)),
-      );
+    const { waiting } = this;
+    while (waiting.length > 0) {
+      let count = 0;
+      let length = 0;
+      do length += waiting[count++].item.payload.length;
+      while (count < waiting.length && count + 1 <= this.size && length < MAX_BATCH_LENGTH);
+      await this.send(waiting.splice(0, count));
     }
     this.sending = undefined;
+  }
+
+  /** Halves a request that is rejected for its content until the messages that cause this are found. */
+  private async send(batch: Entry[]): Promise<void> {
+    try {
+      await pushEncoded(this.caller, batch.map((entry) => entry.item));
+      for (const entry of batch) entry.resolve();
+    } catch (error) {
+      if (batch.length > 1 && hasStatus(error, 400, 413)) {
+        await this.send(batch.slice(0, batch.length >> 1));
+        return this.send(batch.slice(batch.length >> 1));
+      }
+      for (const [i, entry] of batch.entries()) {
+        const result = error instanceof ItemsFailed && error.results[i];
+        if (!result) entry.reject(error);
+        else if (result.status === 'failed') entry.reject(new ItemsFailed(result, [result]));
+        else entry.resolve();
+      }
+    }
   }
 }

@@ -1,23 +1,25 @@
 import { check, RegentError } from './errors.js';
 import type { Client } from './gen/client/index.js';
 import { rejectIgnoredHeaders } from './headers.js';
-import { retryDelayMs, sleep, transient } from './retry.js';
+import { bounded, retryDelayMs, sleep, transient } from './retry.js';
+import { dependsOnSlashes, rejectDecodingProxy } from './slashes.js';
 
 type Call<D> = (client: Client) => Promise<{ data?: D; error?: unknown; response?: Response }>;
 
-/** Makes requests with a client's limit on attempts. */
+/** Makes requests with a client's limits on attempts and on the time of each. */
 export class Caller {
   /** What the client has found out about its server. */
-  readonly checks = { headers: false };
+  readonly checks = { headers: false, slashes: false };
 
   constructor(
-    private readonly client: Client,
+    readonly client: Client,
     private readonly tries = 8,
+    private readonly timeoutMs = 90_000,
   ) {}
 
-  /** Makes a request that is safe to repeat, and returns the body of its response. */
-  read<D>(call: Call<D>): Promise<D> {
-    return this.retry(() => this.once(call));
+  /** Makes a request that is safe to repeat, and returns the body of its response. The server may wait for waitMs. */
+  read<D>(call: Call<D>, waitMs = 0): Promise<D> {
+    return this.retry(() => this.once(call, waitMs));
   }
 
   /** Like read, but retries only after a 429, because any other failure may have committed. */
@@ -27,10 +29,26 @@ export class Caller {
   }
 
   /** Makes one attempt. */
-  async once<D>(call: Call<D>): Promise<D> {
-    const result = await call(this.client);
+  async once<D>(call: Call<D>, waitMs = 0): Promise<D> {
+    const result = await bounded({ timeoutMs: this.timeoutMs + waitMs }, (signal) => call(this.limited(signal)));
     rejectIgnoredHeaders(result.response);
     return check(result) as D;
+  }
+
+  /** Throws if a proxy would change the meaning of a path with these names. */
+  async guardSlashes(path: Record<string, unknown> | undefined, signal: AbortSignal): Promise<void> {
+    if (this.checks.slashes || !dependsOnSlashes(path)) return;
+    await rejectDecodingProxy(this.client, signal);
+    this.checks.slashes = true;
+  }
+
+  /** Returns the client for one attempt, whose requests end with the signal. */
+  private limited(signal: AbortSignal): Client {
+    const limit = (method: 'get' | 'post' | 'put' | 'delete') => async (options: Parameters<Client['get']>[0]) => {
+      await this.guardSlashes(options.path, signal);
+      return this.client[method]({ ...options, signal });
+    };
+    return { ...this.client, get: limit('get'), post: limit('post'), put: limit('put'), delete: limit('delete') } as Client;
   }
 
   /** Repeats call until it succeeds, fails permanently or runs out of attempts. */

@@ -20,8 +20,8 @@ export interface ConsumeOptions {
   waitMs?: number;
   /** How long a batch stays reserved if the process dies; renewed within every third. Default 60000. */
   leaseMs?: number;
-  /** Where a new group starts. Default 'all'. */
-  from?: 'all' | 'new';
+  /** Where a new group starts: 'all' (the default) or 'earliest', or else 'new' or 'latest'. */
+  from?: 'all' | 'new' | 'earliest' | 'latest';
   /** Stops the loop: running handlers finish and the remaining messages are released. */
   signal?: AbortSignal;
   /** The number of partitions processed at the same time. Default 1. */
@@ -37,4 +37,12 @@ export interface ConsumeOptions {
   logger?: { warn(text: string, error?: unknown): void };
   /** Also receives those errors, with the message if its handler failed. */
   onError?: (error: unknown, message?: PoppedMessage) => unknown;
+}
+
+/** Returns the server's word for a value of from. The server would take an unknown one as 'all'. */
+export function subscriptionMode(from?: string): string {
+  const word = String(from ?? '').trim().toLowerCase();
+  if (/^(|all|earliest)$/.test(word)) return 'all';
+  if (/^(new|latest|new[-_]?only)$/.test(word)) return 'new';
+  throw new RangeError(`from must be all, earliest, new or latest, not ${JSON.stringify(from)}`);
 }

@@ -96,15 +96,18 @@ export class Fetcher {
   }
 
   private pop(leases: number, ahead: boolean): Promise<Partial<PopResponse> | void> {
-    const { client, queue, leaseSeconds, options, stopping } = this.worker;
-    const { group, batch = 100, waitMs = DEFAULT_WAIT_MS, from = 'all' } = options;
+    const { caller, client, queue, subscriptionMode, leaseSeconds, options, stopping } = this.worker;
+    const { group, batch = 100, waitMs = DEFAULT_WAIT_MS } = options;
     const query = {
-      consumerGroup: group, subscriptionMode: from, batch, partitions: 1, leases, leaseAhead: ahead || undefined,
+      consumerGroup: group, subscriptionMode, batch, partitions: 1, leases, leaseAhead: ahead || undefined,
       wait: true, timeout: waitMs, leaseSeconds,
     };
     const limits = { timeoutMs: waitMs + RESPONSE_TIMEOUT_MS, signal: stopping.signal, lingerMs: POP_LINGER_MS };
-    return this.worker.retry(stopping.signal, async () =>
-      check(await bounded(limits, (signal) => popQueue({ client, path: { queue }, query, signal }))),
+    return this.worker.retry(stopping.signal, () =>
+      bounded(limits, async (signal) => {
+        await caller.guardSlashes({ queue }, signal);
+        return check(await popQueue({ client, path: { queue }, query, signal }));
+      }),
     );
   }
 

@@ -1,4 +1,5 @@
 import type { Caller } from './caller.js';
+import { toText } from './encoding.js';
 import { RegentError } from './errors.js';
 import { push } from './gen/sdk.gen.js';
 import type { PushRequest } from './gen/types.gen.js';
@@ -15,13 +16,21 @@ export function copyHeaders(headers?: MessageHeaders | null): MessageHeaders | u
   const entries = Object.entries(headers);
   for (const [name, value] of entries) {
     if (typeof value !== 'string') throw new TypeError(`headers[${JSON.stringify(name)}] must be a string`);
+    toText('headers', `${name} ${value}`);
   }
   return entries.length > 0 ? { ...headers } : undefined;
 }
 
-/** Throws unless the server stores the headers of these messages. It asks until the answer is yes. */
-export async function requireHeaders(caller: Caller, messages: { headers?: MessageHeaders }[]): Promise<void> {
+/** A message or a timer in a request that has not been sent. */
+export interface Unsent {
+  queue?: string;
+  headers?: MessageHeaders;
+}
+
+/** Calls send, unless the server would lose the headers of the messages that it sends. It asks until the answer is no. */
+export async function sending<R>(caller: Caller, messages: Unsent[], send: () => Promise<R>): Promise<R> {
   if (!caller.checks.headers && messages.some((m) => m.headers)) await requireSupport(caller, 'headers');
+  return send();
 }
 
 /**
@@ -42,7 +51,7 @@ export async function requireSupport(caller: Caller, feature: string): Promise<v
   throw unsupported(`the server does not support ${feature}, so nothing was sent; upgrade it`);
 }
 
-/** Throws if a write has reached an older server than the one that requireHeaders asked. */
+/** Throws if a write has reached an older server than the one that requireSupport asked. */
 export function rejectIgnoredHeaders(response?: Response): void {
   if (response?.ok && response.headers.get('Regent-Warning')?.includes('unknown member "headers"')) {
     throw unsupported('the server does not support headers and has applied the request without them; upgrade all servers');

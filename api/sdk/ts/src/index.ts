@@ -5,19 +5,17 @@
  * stop that gives back what was not worked on.
  */
 import { createClient, createConfig, type Client } from './gen/client/index.js';
-import { push, transaction } from './gen/sdk.gen.js';
 import type { PoppedMessage, PushResult, TransactionResult } from './gen/types.gen.js';
 import type { ConsumeHandler, ConsumeOptions } from './consumer.js';
-import { RegentError, RolledBack } from './errors.js';
 import { Caller } from './caller.js';
-import { requireHeaders, type MessageHeaders } from './headers.js';
-import { pushItems } from './items.js';
+import { sending, type MessageHeaders } from './headers.js';
 import { KV } from './kv.js';
 import { Schedules } from './periodic.js';
+import { encodeItems, pushEncoded } from './push.js';
 import { Queue } from './queue.js';
 import { Stream, type StreamOptions } from './stream.js';
 import { Timers } from './timers.js';
-import type { Transaction } from './transaction.js';
+import { commit, type Transaction } from './transaction.js';
 import { Worker } from './worker.js';
 
 export * as api from './gen/sdk.gen.js';
@@ -39,6 +37,8 @@ export interface RegentOptions {
   token?: string;
   /** Limits the attempts at a request that fails with a transient error. By default push makes 8 and consume has no limit. */
   tries?: number;
+  /** Limits each attempt at a request, in addition to the wait of a stream's pop. Default 90000. consume allows a minute. */
+  timeoutMs?: number;
   fetch?: typeof fetch;
 }
 
@@ -75,7 +75,7 @@ export class Regent {
         headers: options.token ? { Authorization: `Bearer ${options.token}` } : undefined,
       }),
     );
-    this.caller = new Caller(this.client, this.tries);
+    this.caller = new Caller(this.client, this.tries, options.timeoutMs);
   }
 
   /**
@@ -83,16 +83,8 @@ export class Regent {
    * buffered durably by the server while its database is away.
    */
   async push<T>(queue: string, ...items: Item<T>[]): Promise<PushResult[]> {
-    const body = { items: pushItems(queue, items) };
-    await requireHeaders(this.caller, body.items);
-    return this.caller.retry(async () => {
-      const results = (await this.caller.once((client) => push({ client, body }))) as PushResult[];
-      const failed = results.find((r) => r.status === 'failed');
-      if (failed) {
-        throw new RegentError(failed.error ?? 'a message failed', 201, '', true, 0);
-      }
-      return results;
-    });
+    const encoded = encodeItems(queue, items);
+    return sending(this.caller, encoded, () => pushEncoded(this.caller, encoded));
   }
 
   /**
@@ -101,7 +93,7 @@ export class Regent {
    * redelivered after a back-off, until the queue's retryLimit is reached. Delivery is at least once.
    */
   async consume<T>(queue: string, options: ConsumeOptions, handle: ConsumeHandler<T>): Promise<void> {
-    await new Worker(this.client, this.tries ?? Infinity, queue, { ...options }, handle as ConsumeHandler<unknown>).run();
+    await new Worker(this.caller, this.tries ?? Infinity, queue, { ...options }, handle as ConsumeHandler<unknown>).run();
   }
 
   /** Returns the administration of one queue and its groups. It makes no request. */
@@ -130,10 +122,7 @@ export class Regent {
   }
 
   /** Commits all operations, or throws RolledBack. Results are ordered: pushes and acks, then keys, then timers. */
-  async commit({ body }: Transaction): Promise<TransactionResult[]> {
-    await requireHeaders(this.caller, [...body.operations.flatMap((op) => op.items ?? [op]), ...body.timers]);
-    const response = await this.caller.write((client) => transaction({ client, body }));
-    if (!response.success) throw new RolledBack(response.error, response.reason);
-    return response.results;
+  async commit(transaction: Transaction): Promise<TransactionResult[]> {
+    return commit(this.caller, transaction);
   }
 }

@@ -1,12 +1,22 @@
 import { randomBytes } from 'node:crypto';
+import { checked, toText } from './encoding.js';
 import { copyHeaders } from './headers.js';
 import type { Item } from './index.js';
 
-/** Converts items for a request. Every item gets an id, so that a repeated request stores nothing twice. */
+/** Returns the members of a message other than its payload, with no id if it has none. */
+export function members<T>({ partition, id, key, headers }: Omit<Item<T>, 'value'>) {
+  return { partition: toText('partition', partition), id: toText('id', id) || undefined, key: toText('key', key), headers: copyHeaders(headers) };
+}
+
+/** Returns those members for a request. Every message gets an id, so that a repeated request stores nothing twice. */
+export function envelope<T>(queue: string, item: Item<T>) {
+  const { partition, id, key, headers } = members(item);
+  return { queue: toText('queue', queue), partition, key, transactionId: id ?? uuidv7(), headers };
+}
+
+/** Converts items for a transaction or a stream cycle, in which an undefined value means an empty object. */
 export function pushItems<T>(queue: string, items: Item<T>[]) {
-  return items.map((i) => ({
-    queue, payload: i.value, partition: i.partition, key: i.key, transactionId: i.id ?? uuidv7(), headers: copyHeaders(i.headers),
-  }));
+  return items.map((item, i) => ({ ...envelope(queue, item), payload: item.value === undefined ? undefined : checked(item.value, `items[${i}].value`) }));
 }
 
 /** A time-ordered id, which the server deduplicates cheaply. */

@@ -1,4 +1,5 @@
 import type { Caller } from './caller.js';
+import { checked, toText } from './encoding.js';
 import { applyKv, listKv } from './gen/sdk.gen.js';
 import type { KvEntry, KvOperation } from './gen/types.gen.js';
 
@@ -32,8 +33,10 @@ export interface IncrementOptions {
   ttlMs?: number;
 }
 
-/** Replaces ttlMs with the members that the server expects. */
+/** Checks a write, and replaces ttlMs with the members that the server expects. */
 export function withExpiry({ ttlMs, ...operation }: KvOperation & { ttlMs?: number }): KvOperation {
+  toText('key', operation.key);
+  checked(operation.value ?? operation.delta ?? 0);
   return ttlMs === undefined ? { ...operation, forever: true } : { ...operation, ttlSeconds: Math.ceil(ttlMs / 1000) };
 }
 
@@ -62,7 +65,7 @@ export class KV<T> {
   }
 
   /** Stores a value. */
-  put(key: string, value: T, options: PutOptions = {}): Promise<WriteResult<T>> {
+  async put(key: string, value: T, options: PutOptions = {}): Promise<WriteResult<T>> {
     return this.write(withExpiry({ ...options, op: 'put', ns: this.ns, key, value }));
   }
 
@@ -72,8 +75,18 @@ export class KV<T> {
   }
 
   /** Adds to a number. A new key starts at 0. */
-  increment(key: string, delta = 1, options: IncrementOptions = {}): Promise<WriteResult<number>> {
+  async increment(key: string, delta = 1, options: IncrementOptions = {}): Promise<WriteResult<number>> {
     return this.write(withExpiry({ ...options, op: 'incr', ns: this.ns, key, delta }));
+  }
+
+  /** Is increment for a whole number. It is exact above 2^53, where a number is rounded. */
+  async incrementBigInt(key: string, delta = 1n, options: IncrementOptions = {}): Promise<WriteResult<bigint>> {
+    const operation = withExpiry({ ...options, op: 'incr', ns: this.ns, key });
+    const bodySerializer = () => `{"operations":[{"delta":${BigInt(delta)},${JSON.stringify(operation).slice(1)}]}`;
+    const text = await this.caller.write((client) => applyKv({ client, body: { operations: [] }, bodySerializer, parseAs: 'text' }));
+    const [result] = (JSON.parse(text as string) as { results: [WriteResult<unknown>] }).results;
+    const digits = typeof result.value === 'number' && /[{,]\s*"value"\s*:\s*([^\s,}]+)/.exec(text as string)?.[1];
+    return { ...result, value: digits ? BigInt(digits.replace(/\.0*$/, '')) : null };
   }
 
   private async write<V>(operation: KvOperation): Promise<WriteResult<V>> {

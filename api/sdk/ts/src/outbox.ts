@@ -1,5 +1,6 @@
-import { copyHeaders } from './headers.js';
+import { encodeValue, toText } from './encoding.js';
 import type { Item } from './index.js';
+import { members } from './items.js';
 
 /** The part of a node-postgres client that pushInTransaction uses. */
 export interface Queryable {
@@ -26,16 +27,13 @@ const HEADERS_STATEMENT = `${SELECT} FROM queen.push_many_v2(${ARGUMENTS}, $6::t
  * with it. Pass the client that ran BEGIN, not its pool. Errors are the driver's and are not retried.
  */
 export async function pushInTransaction<T>(client: Queryable, queue: string, ...items: Item<T>[]): Promise<Pushed[]> {
-  const payloads = items.map((item, i) => {
-    const payload = JSON.stringify(item.value) as string | undefined;
-    if (payload === undefined) throw new TypeError(`items[${i}].value cannot be encoded as JSON`);
-    return payload;
-  });
-  const partitions = items.map((item) => item.partition ?? 'Default');
-  const ids = items.map((item) => item.id ?? null);
-  const keys = items.map((item) => item.key ?? null);
-  const headers = items.map((item) => (copyHeaders(item.headers) ? JSON.stringify(item.headers) : null));
-  const values = [queue, payloads, partitions, ids, keys];
+  const payloads = items.map((item, i) => encodeValue(item.value, `items[${i}].value`));
+  const messages = items.map(members);
+  const partitions = messages.map((m) => m.partition ?? 'Default');
+  const ids = messages.map((m) => m.id ?? null);
+  const keys = messages.map((m) => m.key ?? null);
+  const headers = messages.map((m) => (m.headers ? JSON.stringify(m.headers) : null));
+  const values = [toText('queue', queue), payloads, partitions, ids, keys];
   const { rows } = await (headers.some(Boolean) ? client.query(HEADERS_STATEMENT, [...values, headers]) : client.query(STATEMENT, values));
   return rows as Pushed[];
 }

@@ -1,7 +1,9 @@
 import type { Caller } from './caller.js';
+import { checked } from './encoding.js';
 import { RegentError } from './errors.js';
 import { deleteSchedule, fireSchedule, getSchedule, listSchedules, pauseSchedule, resumeSchedule, setSchedule } from './gen/sdk.gen.js';
 import type { PeriodicSchedule, ScheduleFiring, ScheduleRequest } from './gen/types.gen.js';
+import { copyHeaders } from './headers.js';
 
 /** The optional parts of a schedule's definition. */
 export type SetScheduleOptions = Omit<ScheduleRequest, 'cron' | 'payload'>;
@@ -14,8 +16,8 @@ export class Schedules<T> {
   ) {}
 
   /** Pushes value at the times of cron. The same definition changes nothing, so every worker can call this when it starts. */
-  set(name: string, cron: string, value: T, options: SetScheduleOptions = {}): Promise<PeriodicSchedule> {
-    const body = { ...options, cron, payload: value };
+  async set(name: string, cron: string, value: T, options: SetScheduleOptions = {}): Promise<PeriodicSchedule> {
+    const body = { ...options, cron, payload: checked(value), headers: copyHeaders(options.headers) };
     return this.caller.read((client) => setSchedule({ client, path: this.path(name), body }));
   }
 

@@ -20,6 +20,10 @@ interface Extension {
  * mean that the lease has started.
  */
 export class Renewer {
+  private checked = performance.now();
+  /** The latest gap between two checks that was long enough for a lease to expire, and when it ended. */
+  private gap = { ms: 0, end: -Infinity };
+
   constructor(private readonly worker: Worker) {}
 
   /**
@@ -29,6 +33,7 @@ export class Renewer {
   async run(finished: AbortSignal): Promise<void> {
     const leaseMs = this.worker.leaseSeconds * 1000;
     while (await sleep(leaseMs / 12, finished)) {
+      this.noteCheck();
       const before = performance.now() - leaseMs / 4;
       const due = [...this.worker.scheduler.running.values()].filter((l) => !l.abandoned && !l.renewing && l.renewed <= before);
       while (due.length > 0) void this.renew(due.splice(0, MAX_LEASES_PER_POP), finished);
@@ -57,6 +62,20 @@ export class Renewer {
       if (!signal.aborted) worker.fail(error);
     }
     return false;
+  }
+
+  /** Returns an addition to the report of a lost lease if the event loop was recently blocked. */
+  stall(): string {
+    this.noteCheck();
+    if (this.checked - this.gap.end > this.worker.leaseSeconds * 1000) return '';
+    const seconds = (this.gap.ms / 1000).toFixed(1);
+    return `; the worker could not run for ${seconds} s, probably because a handler blocked the event loop: raise leaseMs or use a worker thread`;
+  }
+
+  private noteCheck(): void {
+    const now = performance.now();
+    if (now - this.checked > (this.worker.leaseSeconds * 2000) / 3) this.gap = { ms: now - this.checked, end: now };
+    this.checked = now;
   }
 
   private async renew(leases: Lease[], finished: AbortSignal): Promise<void> {

@@ -42,12 +42,12 @@ export function forwardAbort(source: AbortSignal | undefined, target: AbortContr
 
 /** Makes a request that is aborted after timeoutMs, or lingerMs after the signal is aborted. */
 export async function bounded<R>(
-  limits: { timeoutMs: number; signal: AbortSignal; lingerMs?: number },
+  limits: { timeoutMs: number; signal?: AbortSignal; lingerMs?: number },
   request: (signal: AbortSignal) => Promise<R>,
 ): Promise<R> {
   const controller = new AbortController();
   const unlink = forwardAbort(limits.signal, controller, limits.lingerMs);
-  const timer = setTimeout(() => controller.abort(new Error('the request timed out')), limits.timeoutMs);
+  const timer = setTimeout(() => controller.abort(new Error('the request timed out')), Math.min(limits.timeoutMs, 2 ** 31 - 1));
   try {
     return await request(controller.signal);
   } finally {

@@ -1,8 +1,9 @@
 import type { Caller } from './caller.js';
+import { checked } from './encoding.js';
 import { RolledBack } from './errors.js';
 import { commitStreamCycle, getStreamState, listStreamPartitions, popQueue, registerStreamQuery } from './gen/sdk.gen.js';
-import type { StreamPartition, StreamPushItem, StreamStateOp } from './gen/types.gen.js';
-import { requireHeaders } from './headers.js';
+import type { StreamCycleRequest, StreamPartition, StreamPushItem, StreamStateOp } from './gen/types.gen.js';
+import { sending } from './headers.js';
 import type { Item, Message } from './index.js';
 import { pushItems } from './items.js';
 
@@ -36,7 +37,7 @@ export class Cycle<T, S> {
 
   /** Stores a key of the state. */
   put(key: string, value: S): void {
-    this.values.set(key, value);
+    this.values.set(key, checked(value));
     this.changes.set(key, { type: 'upsert', key, value });
   }
 
@@ -94,7 +95,7 @@ export class Stream<T, S> {
       consumerGroup: this.group, subscriptionMode: 'all', partitions: 1, batch,
       wait: waitMs > 0, timeout: Math.ceil(waitMs), leaseSeconds: Math.ceil(leaseMs / 1000),
     };
-    const popped = await this.caller.read((client) => popQueue({ client, path: { queue: this.source }, query }));
+    const popped = await this.caller.read((client) => popQueue({ client, path: { queue: this.source }, query }), waitMs);
     if (!popped || !popped.messages?.length) return undefined;
     const messages = popped.messages.map(({ data, ...message }) => ({ ...message, value: data as T }));
     return this.readCycle(messages[0].partitionId, messages);
@@ -122,16 +123,28 @@ export class Stream<T, S> {
    * has changed a key that this one puts or deletes.
    */
   async commit(cycle: Cycle<T, S>): Promise<void> {
-    const body = { ...cycle.body, query_id: await this.queryId(), consumer_group: this.group };
-    await requireHeaders(this.caller, body.push_items);
-    const result = await this.caller.write((client) => commitStreamCycle({ client, body }));
-    if (result.success) return cycle.committed(result.state_updated_at);
-    if (result.state_changed && body.ack) {
-      // Releasing the batch lets it be processed again at once. If this fails, its lease expires.
-      const release = { ...body, state_ops: [], push_items: [], ack: { ...body.ack, status: 'failed' } };
-      await this.caller.write((client) => commitStreamCycle({ client, body: release })).catch(() => undefined);
-    }
-    throw new RolledBack(result.error, result.code);
+    await this.send(cycle, {}, async () => {
+      // Releasing the batch lets it be processed again at once.
+      if (cycle.messages.length > 0) await this.release(cycle.messages[0]);
+    });
+  }
+
+  /** Commits a cycle with further members. It calls onConflict if this fails because of another cycle's write. */
+  private async send(cycle: Cycle<T, S>, more: Partial<StreamCycleRequest>, onConflict?: () => Promise<void>): Promise<void> {
+    const body = { ...cycle.body, query_id: await this.queryId(), consumer_group: this.group, ...more };
+    const pushes = (body.push_items = body.push_items.map((item) => ({ ...item })));
+    await sending(this.caller, pushes, async () => {
+      const result = await this.caller.write((client) => commitStreamCycle({ client, body }));
+      if (result.success) return cycle.committed(result.state_updated_at);
+      if (result.state_changed) await onConflict?.();
+      throw new RolledBack(result.error, result.code);
+    });
+  }
+
+  /** Ends a lease without completing a message or counting a failure. If this fails, the lease expires. */
+  private async release({ partitionId, leaseId }: Message<T>): Promise<void> {
+    const body = { query_id: await this.queryId(), consumer_group: this.group, partition_id: partitionId, ack: { leaseId, status: 'failed' } };
+    await this.caller.write((client) => commitStreamCycle({ client, body })).catch(() => undefined);
   }
 
   private async readCycle(partitionId: string, messages: Message<T>[]): Promise<Cycle<T, S>> {

@@ -1,7 +1,9 @@
 import type { Caller } from './caller.js';
+import { encodeValue, toText } from './encoding.js';
 import { applyTimers, getTimer, listTimers } from './gen/sdk.gen.js';
 import type { Timer, TimerLookup, TimerOperation, TimerResult } from './gen/types.gen.js';
-import { copyHeaders, requireHeaders, type MessageHeaders } from './headers.js';
+import { sending, type MessageHeaders } from './headers.js';
+import { members } from './items.js';
 
 /** When and where a timer pushes its message. */
 export interface ScheduleOptions {
@@ -15,9 +17,9 @@ export interface ScheduleOptions {
 
 /** Returns the operation that schedules a timer. */
 export function scheduleOperation(queue: string, timerKey: string, value: unknown, options: ScheduleOptions): TimerOperation {
-  const payload = Buffer.from(JSON.stringify(value)).toString('base64');
-  const { delayMs, partition, id, headers } = options;
-  return { op: 'schedule', queue, timerKey, payload, delayMs, partition, txn: id, headers: copyHeaders(headers) };
+  const payload = Buffer.from(encodeValue(value)).toString('base64');
+  const { partition, id, headers } = members(options);
+  return { op: 'schedule', queue, timerKey: toText('key', timerKey), payload, delayMs: options.delayMs, partition, txn: id, headers };
 }
 
 /** The timers of one queue; see Regent.timers. */
@@ -30,8 +32,7 @@ export class Timers<T> {
   /** Pushes value after a delay. Replaces a pending timer with this key. */
   async schedule(key: string, value: T, options: ScheduleOptions): Promise<TimerResult> {
     const operation = scheduleOperation(this.queue, key, value, options);
-    await requireHeaders(this.caller, [operation]);
-    return this.apply(operation);
+    return sending(this.caller, [operation], () => this.apply(operation));
   }
 
   /** Cancels a timer. Resolves to false if it does not exist, which includes that it has fired. */

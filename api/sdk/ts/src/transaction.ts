@@ -1,4 +1,8 @@
-import type { KvOperation, TimerOperation, TransactionOperation } from './gen/types.gen.js';
+import type { Caller } from './caller.js';
+import { RolledBack } from './errors.js';
+import { transaction } from './gen/sdk.gen.js';
+import type { KvOperation, TimerOperation, TransactionOperation, TransactionResult } from './gen/types.gen.js';
+import { sending } from './headers.js';
 import type { Item, Message } from './index.js';
 import { pushItems } from './items.js';
 import { withExpiry, type DeleteOptions, type IncrementOptions, type PutOptions } from './kv.js';
@@ -53,4 +57,16 @@ export class Transaction {
     this.body.timers.push({ op: 'cancel', queue, timerKey: key });
     return this;
   }
+}
+
+/** Commits a transaction, which is not changed. */
+export function commit(caller: Caller, { body }: Transaction): Promise<TransactionResult[]> {
+  const operations = body.operations.map((op) => ({ ...op, items: op.items?.map((item) => ({ ...item })) }));
+  const timers = body.timers.map((timer) => ({ ...timer }));
+  const pushes = operations.flatMap((op) => (op.type === 'push' ? (op.items ?? [op]) : []));
+  return sending(caller, [...pushes, ...timers.filter((timer) => timer.op !== 'cancel')], async () => {
+    const response = await caller.write((client) => transaction({ client, body: { ...body, operations, timers } }));
+    if (!response.success) throw new RolledBack(response.error, response.reason);
+    return response.results;
+  });
 }

@@ -1,7 +1,8 @@
 import { setMaxListeners } from 'node:events';
 import { isGeneratorFunction } from 'node:util/types';
 import { Acker } from './ack.js';
-import type { ConsumeHandler, ConsumeOptions } from './consumer.js';
+import type { Caller } from './caller.js';
+import { subscriptionMode, type ConsumeHandler, type ConsumeOptions } from './consumer.js';
 import { LeaseLost, RegentError } from './errors.js';
 import { Fetcher } from './fetch.js';
 import type { Client } from './gen/client/index.js';
@@ -22,6 +23,8 @@ export class Worker {
   readonly stopping = new AbortController();
   /** Aborted when the grace period is over. */
   readonly canceled = new AbortController();
+  readonly client: Client;
+  readonly subscriptionMode: string;
   readonly leaseSeconds: number;
   readonly fetcher = new Fetcher(this);
   readonly scheduler: Scheduler;
@@ -31,7 +34,7 @@ export class Worker {
   private failure?: { error: unknown };
 
   constructor(
-    readonly client: Client,
+    readonly caller: Caller,
     private readonly tries: number,
     readonly queue: string,
     readonly options: ConsumeOptions,
@@ -42,6 +45,8 @@ export class Worker {
       if (!((options[name] ?? least) >= least)) throw new RangeError(`${name} must be at least ${least}`);
     }
     if (options.concurrency === Infinity) throw new RangeError('concurrency must be finite');
+    this.client = caller.client;
+    this.subscriptionMode = subscriptionMode(options.from);
     this.leaseSeconds = Math.max(Math.floor((options.leaseMs ?? 60_000) / 1000), 1);
     this.scheduler = new Scheduler(this, Math.floor(options.concurrency ?? 1));
     setMaxListeners(0, this.stopping.signal, this.canceled.signal);
@@ -78,7 +83,7 @@ export class Worker {
     const silent = lease.abandoned || lease.superseded;
     lease.abandoned = true;
     if (silent) return;
-    this.report('lease lost', new LeaseLost(`lease lost on partition ${JSON.stringify(lease.messages[0].partition)}: ${reason}`));
+    this.report('lease lost', new LeaseLost(`lease lost on partition ${JSON.stringify(lease.messages[0].partition)}: ${reason}${this.renewer.stall()}`));
   }
 
   /** Repeats call until it succeeds, the server rejects it or the signal is aborted. */

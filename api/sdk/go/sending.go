@@ -1,0 +1,42 @@
+package regent
+
+import (
+	"context"
+	"slices"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+// outgoing is a message or a timer in a request that has not been sent.
+type outgoing struct {
+	queue, partition, id *string
+	headers              **Headers
+}
+
+func pushed(items []rest.PushItem) []outgoing {
+	messages := make([]outgoing, len(items))
+	for i := range items {
+		m := &items[i]
+		messages[i] = outgoing{&m.Queue, m.Partition, m.TransactionID, &m.Headers}
+	}
+	return messages
+}
+
+func scheduled(timers []rest.TimerOperation) (messages []outgoing) {
+	for i := range timers {
+		if t := &timers[i]; t.Op == "schedule" {
+			messages = append(messages, outgoing{&t.Queue, t.Partition, t.Txn, &t.Headers})
+		}
+	}
+	return messages
+}
+
+// sending calls send, unless the server would lose the headers of the messages that it sends.
+func (c *Client) sending(ctx context.Context, messages []outgoing, send func(context.Context) error) error {
+	if slices.ContainsFunc(messages, func(m outgoing) bool { return *m.headers != nil }) {
+		if err := c.requireHeaders(ctx); err != nil {
+			return err
+		}
+	}
+	return send(ctx)
+}

@@ -1,0 +1,66 @@
+// The programs of ../../input_programs_test.go.
+import { Batcher, pushInTransaction, Regent, type ConsumeOptions, type Item } from '../src/index.js';
+import { outcome, say, type Program } from './programs.js';
+
+const BROKEN = 'caf\ud83d';
+
+export const inputPrograms: Record<string, Program> = {
+  async batcher(regent) {
+    const batcher = new Batcher<unknown>(regent, 'q', 5, 200);
+    const items = [{ value: 1 }, { value: 2, partition: '\x01' }, { value: NaN }, { value: 'x'.repeat(3000) }, { value: 5 }];
+    say(...(await Promise.all(items.map((item) => outcome(batcher.push(item))))));
+    await batcher.close();
+  },
+
+  async inputs(regent, { dsn }) {
+    const { Client } = await import('pg');
+    const client = new Client(dsn);
+    await client.connect();
+    const items = [
+      { value: 1, id: '' }, { value: 2, id: 0, partition: 17 }, { value: 3, id: BROKEN }, { value: 4, partition: BROKEN },
+      { value: 5, headers: { a: BROKEN } }, { value: [NaN] },
+    ] as Item<unknown>[];
+    for (const item of items) say(await outcome(regent.push('q', item, item)), await outcome(pushInTransaction(client, 'sql', item, item)));
+    await client.end();
+    const [kv, timers] = [regent.kv('n'), regent.timers('later')];
+    say(await outcome(kv.put(BROKEN, 1)), await outcome(kv.put('k', Infinity)));
+    say(await outcome(timers.schedule(BROKEN, 1, { delayMs: 0 })), await outcome(timers.schedule('k', 1, { delayMs: 0, id: '' })));
+  },
+
+  async start(regent) {
+    for (const from of ['newest', 'earliest', 'latest']) {
+      const stop = new AbortController();
+      let first = 0;
+      const consuming = regent.consume<{ n: number }>('q', { group: from, from, signal: stop.signal } as ConsumeOptions, (m) => {
+        first = m.value.n;
+        stop.abort();
+      });
+      say(from, await outcome(consuming), first);
+    }
+  },
+
+  async bigCounter(regent) {
+    await regent.kv('n').incrementBigInt('k', 2n ** 53n + 1n);
+    say((await regent.kv('n').incrementBigInt('k', 2n)).value);
+  },
+
+  async noAnswer(_, { url }) {
+    const regent = new Regent(url, { tries: 2, timeoutMs: 300 });
+    const batcher = new Batcher(regent, 'q');
+    say(await outcome(batcher.push({ value: 0 })), await outcome(regent.kv('n').put('k', 1)));
+    await batcher.close();
+  },
+
+  async slashes(regent) {
+    const get = async (queue: string, key: string) => {
+      const timer = regent.timers(queue).get(key);
+      return (await outcome(timer)) === 'ok' && !(await timer) ? 'absent' : outcome(timer);
+    };
+    await regent.timers('a/b').schedule('k', 1, { delayMs: 3_600_000 });
+    await regent.timers('c').schedule('d/e', 1, { delayMs: 3_600_000 });
+    await regent.push('q/partition/Default', { value: 1 });
+    const stop = new AbortController();
+    const consumed = await outcome(regent.consume('q/partition/Default', { signal: stop.signal }, () => stop.abort()));
+    say(await get('a/b', 'k'), await get('c', 'd/e'), consumed);
+  },
+};
