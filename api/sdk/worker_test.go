@@ -43,6 +43,11 @@ type workerConfig struct {
 	GraceMs     int `json:"graceMs,omitempty"`
 	LeaseMs     int `json:"leaseMs,omitempty"`
 	Tries       int `json:"tries,omitempty"`
+	TimeoutMs   int `json:"timeoutMs,omitempty"`
+	// Loop is "batch" or "stream" for a worker whose handler takes batches.
+	Loop string `json:"loop,omitempty"`
+	// Middleware gives the client that of middlewareOptions.
+	Middleware bool `json:"middleware,omitempty"`
 }
 
 // job is the payload of a scenario's message. Do tells the handler what to do.
@@ -66,6 +71,9 @@ func runGoWorker(config string) error {
 	if cfg.Tries > 0 {
 		options = append(options, regent.WithTries(cfg.Tries))
 	}
+	if cfg.Middleware {
+		options = append(options, middlewareOptions()...)
+	}
 	c, err := regent.New(cfg.URL, options...)
 	if err != nil {
 		return err
@@ -78,8 +86,9 @@ func runGoWorker(config string) error {
 		return cfg.pushConcurrently(ctx, c)
 	}
 	ms := func(n int) time.Duration { return time.Duration(n) * time.Millisecond }
-	return regent.Consume(ctx, c, "q", regent.Consumer{
-		Group: "g", Wait: time.Hour, Concurrency: cfg.Concurrency, Backoff: ms(cfg.BackoffMs), Grace: ms(cfg.GraceMs), Lease: ms(cfg.LeaseMs),
+	o := regent.Consumer{
+		Timeout: ms(cfg.TimeoutMs),
+		Group:   "g", Wait: time.Hour, Concurrency: cfg.Concurrency, Backoff: ms(cfg.BackoffMs), Grace: ms(cfg.GraceMs), Lease: ms(cfg.LeaseMs),
 		OnError: regent.ErrorHandlerFunc(func(_ error, m *rest.PoppedMessage) {
 			if m != nil {
 				fmt.Println("hook", m.TransactionID)
@@ -87,7 +96,16 @@ func runGoWorker(config string) error {
 			}
 			fmt.Println("hook -")
 		}),
-	}, func(ctx context.Context, m regent.Message[job]) error { return cfg.handle(ctx, c, m) })
+	}
+	switch cfg.Loop {
+	case "batch":
+		return regent.ConsumeBatch(ctx, c, "q", o, func(ctx context.Context, messages []regent.Message[job]) error {
+			return cfg.handleAll(ctx, c, messages)
+		})
+	case "stream":
+		return cfg.runStream(ctx, c, o)
+	}
+	return regent.Consume(ctx, c, "q", o, func(ctx context.Context, m regent.Message[job]) error { return cfg.handle(ctx, c, m) })
 }
 
 func (cfg workerConfig) handle(ctx context.Context, c *regent.Client, m regent.Message[job]) error {
@@ -110,6 +128,14 @@ func (cfg workerConfig) handle(ctx context.Context, c *regent.Client, m regent.M
 		os.Exit(9)
 	case "headers":
 		fmt.Println("via", cmp.Or(m.Headers["via"], "-"))
+	case "postpone", "retry after":
+		if m.Value.Do != "postpone" || gate() != nil {
+			return delay(m.Value.Do)
+		}
+	case "ignore":
+		for gate() != nil {
+			time.Sleep(10 * time.Millisecond)
+		}
 	case "slow":
 		time.Sleep(300 * time.Millisecond)
 	case "commit":

@@ -123,6 +123,9 @@ func unsentAcks(l *lease) (items []rest.AckItem) {
 		return nil
 	}
 	completed := l.messages[l.sent:l.completed]
+	if l.selfAcked {
+		completed = nil
+	}
 	// An older server ignores the offset and finds the same message by its id.
 	if len(completed) > 0 && l.separate && l.distinct && l.ending == nil {
 		last := &completed[len(completed)-1]

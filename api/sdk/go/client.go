@@ -20,9 +20,10 @@ import (
 // method for every route; those methods do not retry.
 type Client struct {
 	*rest.ClientWithResponses
-	tries   int // 0 unless WithTries is used
-	timeout time.Duration
-	checks  *checks // nil unless the client comes from New
+	tries      int // 0 unless WithTries is used
+	timeout    time.Duration
+	checks     *checks     // nil unless the client comes from New
+	middleware *middleware // likewise
 }
 
 // checks records what a client has found out about its server.
@@ -32,9 +33,10 @@ type checks struct {
 }
 
 type settings struct {
-	options []rest.ClientOption
-	tries   int
-	timeout time.Duration
+	options    []rest.ClientOption
+	tries      int
+	timeout    time.Duration
+	middleware middleware
 }
 
 // Option configures a Client.
@@ -78,7 +80,7 @@ func New(url string, options ...Option) (*Client, error) {
 	for _, option := range options {
 		option(&s)
 	}
-	c := &Client{tries: s.tries, timeout: s.timeout, checks: new(checks)}
+	c := &Client{tries: s.tries, timeout: s.timeout, checks: new(checks), middleware: &s.middleware}
 	generated, err := rest.NewClientWithResponses(url, append(s.options, rest.WithRequestEditorFn(c.guardSlashes))...)
 	if err != nil {
 		return nil, err

@@ -50,6 +50,9 @@ type Consumer struct {
 	Logger *slog.Logger
 	// OnError, if set, also receives those errors. It may be called concurrently.
 	OnError ErrorHandler
+	// Timeout cancels a handler's context after this time, and makes the attempt a failure whatever the handler
+	// returns. Its partition waits until it has returned. By default there is no limit.
+	Timeout time.Duration
 }
 
 // ErrorHandler receives the errors that Consume recovers from.
@@ -82,14 +85,42 @@ var ErrLeaseLost = errors.New("lease lost")
 // returns nil. While the server is unavailable it keeps retrying, unless WithTries sets a limit.
 // It returns an error if the server rejects a request, for example for an invalid token.
 func Consume[T any](ctx context.Context, c *Client, queue string, o Consumer, handle func(context.Context, Message[T]) error) error {
-	from, err := subscriptionMode(o.From)
-	if err != nil {
+	return consume(ctx, c, queue, o, false, func(w *worker) handler {
+		return w.surround(func(ctx context.Context, d delivery) error {
+			message, err := decode[T](&d.lease.messages[d.from], d.attempt)
+			if err != nil {
+				return err
+			}
+			return handle(ctx, message)
+		})
+	})
+}
+
+// ConsumeBatch is Consume with a handler that receives up to Batch messages of one partition at once.
+//
+// If it fails, it is called again for each of the messages alone, so that only the responsible one counts a failure.
+// A batch that is redelivered is also handled one message at a time. RetryAfter and Postpone apply to the first message.
+func ConsumeBatch[T any](ctx context.Context, c *Client, queue string, o Consumer, handle func(context.Context, []Message[T]) error) error {
+	return consume(ctx, c, queue, o, true, func(w *worker) handler {
+		return w.surround(func(ctx context.Context, d delivery) error {
+			messages, err := decodeAll[T](d.messages(), d.attempt)
+			if err != nil {
+				return err
+			}
+			return handle(ctx, messages)
+		})
+	})
+}
+
+func consume(ctx context.Context, c *Client, queue string, o Consumer, batches bool, newHandler func(*worker) handler) (err error) {
+	if o.From, err = subscriptionMode(o.From); err != nil {
 		return err
 	}
-	o.From = from
 	o = o.withDefaults()
 	o.Logger = o.Logger.With("queue", queue, "group", o.Group)
-	return newWorker(ctx, c, queue, o, decoding(handle)).run()
+	w := newWorker(ctx, c, queue, o)
+	w.handle, w.batches = newHandler(w), batches
+	return w.run()
 }
 
 // subscriptionMode returns the server's word for a value of From. The server would take an unknown one as "all".
@@ -111,6 +142,7 @@ func (o Consumer) withDefaults() Consumer {
 	o.Concurrency = max(o.Concurrency, 1)
 	o.Backoff = max(cmp.Or(o.Backoff, time.Second), 0)
 	o.Grace = cmp.Or(o.Grace, 20*time.Second)
+	o.Timeout = max(o.Timeout, 0)
 	o.Logger = cmp.Or(o.Logger, slog.Default())
 	return o
 }

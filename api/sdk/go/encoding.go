@@ -12,6 +12,11 @@ import (
 	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
+// encodingError marks an error that an application's value has caused before any request.
+type encodingError struct{ error }
+
+func (e encodingError) Unwrap() error { return e.error }
+
 // encodeJSON is json.Marshal, but fails for a string that is not UTF-8. json.Marshal replaces the invalid bytes, which
 // changes a value and can make different keys equal.
 func encodeJSON(value any) ([]byte, error) {
@@ -19,20 +24,23 @@ func encodeJSON(value any) ([]byte, error) {
 	if err == nil && (bytes.Contains(text, []byte(`\ufffd`)) || bytes.Contains(text, []byte("\uFFFD"))) {
 		err = jsonv2.MarshalWrite(io.Discard, value, jsonv1.DefaultOptionsV1(), jsontext.AllowInvalidUTF8(false))
 	}
-	return text, err
+	if err != nil {
+		return nil, encodingError{err}
+	}
+	return text, nil
 }
 
 // checkText returns an error that names the first of an item's texts that is not UTF-8.
 func (item Item[T]) checkText(queue string) error {
 	for _, field := range [...][2]string{{"queue", queue}, {"Partition", item.Partition}, {"ID", item.ID}, {"Key", item.Key}} {
 		if !utf8.ValidString(field[1]) {
-			return fmt.Errorf("%s is not valid UTF-8", field[0])
+			return encodingError{fmt.Errorf("%s is not valid UTF-8", field[0])}
 		}
 	}
 	if item.Headers != nil {
 		for name, value := range *item.Headers {
 			if !utf8.ValidString(name) || !utf8.ValidString(value) {
-				return fmt.Errorf("header %q is not valid UTF-8", name)
+				return encodingError{fmt.Errorf("header %q is not valid UTF-8", name)}
 			}
 		}
 	}

@@ -24,21 +24,25 @@ type PanicError struct {
 // Error returns the panic's value as text.
 func (e *PanicError) Error() string { return fmt.Sprint("panic: ", e.Value) }
 
-type handler func(ctx context.Context, m *rest.PoppedMessage, attempt int) error
+// delivery is the part of a lease that one call of a handler receives.
+type delivery struct {
+	lease             *lease
+	from, to, attempt int
+}
 
-// decoding returns a handler that decodes the payload, calls handle and recovers from panics.
-func decoding[T any](handle func(context.Context, Message[T]) error) handler {
-	return func(ctx context.Context, m *rest.PoppedMessage, attempt int) (err error) {
+func (d delivery) messages() []rest.PoppedMessage { return d.lease.messages[d.from:d.to:d.to] }
+
+type handler func(ctx context.Context, d delivery) error
+
+// recovering returns a handler that turns the panics of h into errors.
+func recovering(h handler) handler {
+	return func(ctx context.Context, d delivery) (err error) {
 		defer func() {
 			if value := recover(); value != nil {
 				err = &PanicError{Value: value, Stack: string(debug.Stack())}
 			}
 		}()
-		message, err := decode[T](m, attempt)
-		if err != nil {
-			return err
-		}
-		return handle(ctx, message)
+		return h(ctx, d)
 	}
 }
 

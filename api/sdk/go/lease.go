@@ -37,6 +37,8 @@ type lease struct {
 	abandoned bool
 	// superseded means that a later lease has shown all these messages to be done.
 	superseded bool
+	// selfAcked means that the handler commits the acks of the messages that it completes.
+	selfAcked bool
 
 	sent     int           // the number of completed messages that have been put in a request
 	due      bool          // there may be more to send
@@ -45,6 +47,7 @@ type lease struct {
 
 	renewed  time.Time
 	renewing bool
+	watch    watch
 }
 
 func newLease(messages []rest.PoppedMessage, separate, ahead bool, now time.Time) *lease {

@@ -25,6 +25,7 @@ func (r *renewer) run(ctx context.Context) {
 	var requests sync.WaitGroup
 	defer requests.Wait()
 	for sleep(ctx, r.Lease/12) {
+		r.warnOfSlowHandlers()
 		for leases := range slices.Chunk(r.collect(), maxLeasesPerPop) {
 			requests.Go(func() { r.renew(ctx, leases) })
 		}

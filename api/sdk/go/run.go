@@ -43,6 +43,11 @@ func (w *worker) handleAll(l *lease) *rest.AckItem {
 	if l.ahead && l.redelivered() && !w.renewer.confirm(l) || w.stopping.Err() != nil {
 		return unstartedAck(l)
 	}
+	if w.batches && len(l.messages) > 1 && !l.redelivered() {
+		if ending, decided := w.handleBatch(l); decided {
+			return ending
+		}
+	}
 	for i := 0; ; i++ {
 		if ending := w.handleOne(l, i); ending != nil || i == len(l.messages)-1 {
 			return ending
@@ -53,15 +58,40 @@ func (w *worker) handleAll(l *lease) *rest.AckItem {
 	}
 }
 
+// handleBatch calls the handler for a whole lease. Unless that has decided the result, the messages must be handled
+// one at a time, because the error does not tell which of them is responsible.
+func (w *worker) handleBatch(l *lease) (ending *rest.AckItem, decided bool) {
+	err := w.handle(w.canceled, delivery{l, 0, len(l.messages), 1})
+	if err == nil {
+		return nil, true
+	}
+	if _, delayed := errors.AsType[*delayError](err); delayed || w.canceled.Err() != nil {
+		return w.failureAck(err, &l.messages[0], 1), true
+	}
+	w.report("batch failed, handling its messages one at a time", err, &l.messages[0])
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return newAck(&l.messages[0], "retry"), l.abandoned || w.stopping.Err() != nil
+}
+
 // handleOne returns nil if the handler succeeds, and otherwise the message's ack.
 func (w *worker) handleOne(l *lease, i int) *rest.AckItem {
 	m, attempt := &l.messages[i], 1
 	if i == 0 { // a failure ends its batch, so only the first message can have failed before
 		attempt = int(m.DeliveryAttempt)
 	}
-	err := w.handle(w.canceled, m, attempt)
-	if err == nil {
-		return nil
+	if err := w.handle(w.canceled, delivery{l, i, i + 1, attempt}); err != nil {
+		return w.failureAck(err, m, attempt)
+	}
+	return nil
+}
+
+func (w *worker) failureAck(err error, m *rest.PoppedMessage, attempt int) *rest.AckItem {
+	request, delayed := errors.AsType[*delayError](err)
+	if delayed && request.cause == nil {
+		ack := newAck(m, "retry")
+		ack.Unstarted, ack.RetryAfterMs = new(true), request.ms()
+		return ack
 	}
 	if w.canceled.Err() != nil {
 		w.report("handler canceled", err, m, "attempt", attempt)
@@ -70,9 +100,12 @@ func (w *worker) handleOne(l *lease, i int) *rest.AckItem {
 	w.report("handler failed", err, m, "attempt", attempt)
 	ack := newAck(m, "failed")
 	ack.Error = new(errorText(err))
-	if errors.Is(err, ErrDead) {
+	switch {
+	case errors.Is(err, ErrDead):
 		ack.Status = new("dlq")
-	} else {
+	case delayed:
+		ack.RetryAfterMs = request.ms()
+	default:
 		ack.DefaultRetryAfterMs = new(backoffMs(w.Backoff, attempt))
 	}
 	return ack

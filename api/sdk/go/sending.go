@@ -1,11 +1,6 @@
 package regent
 
-import (
-	"context"
-	"slices"
-
-	"regent.local/regent/api/sdk/go/rest"
-)
+import "regent.local/regent/api/sdk/go/rest"
 
 // outgoing is a message or a timer in a request that has not been sent.
 type outgoing struct {
@@ -29,14 +24,4 @@ func scheduled(timers []rest.TimerOperation) (messages []outgoing) {
 		}
 	}
 	return messages
-}
-
-// sending calls send, unless the server would lose the headers of the messages that it sends.
-func (c *Client) sending(ctx context.Context, messages []outgoing, send func(context.Context) error) error {
-	if slices.ContainsFunc(messages, func(m outgoing) bool { return *m.headers != nil }) {
-		if err := c.requireHeaders(ctx); err != nil {
-			return err
-		}
-	}
-	return send(ctx)
 }

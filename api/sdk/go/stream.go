@@ -21,7 +21,7 @@ type StreamOptions struct {
 	// StateTTL deletes keys that are not written for this long. Zero leaves the setting unchanged, and a negative
 	// value turns expiry off.
 	StateTTL time.Duration
-	// Batch, Wait and Lease are as in Consumer, but the lease is not renewed.
+	// Batch, Wait and Lease are as in Consumer, but only Run renews the lease.
 	Batch       int
 	Wait, Lease time.Duration
 }

@@ -22,6 +22,8 @@ type worker struct {
 	client *Client
 	queue  string
 	handle handler
+	// batches means that handle can take a whole lease.
+	batches bool
 
 	// stopping is done when no further handler may start, and canceled when the grace period is over.
 	stopping, canceled context.Context
@@ -37,8 +39,8 @@ type worker struct {
 	renewer   *renewer
 }
 
-func newWorker(ctx context.Context, c *Client, queue string, o Consumer, handle handler) *worker {
-	w := &worker{Consumer: o, client: c, queue: queue, handle: handle}
+func newWorker(ctx context.Context, c *Client, queue string, o Consumer) *worker {
+	w := &worker{Consumer: o, client: c, queue: queue}
 	w.stopping, w.stop = context.WithCancel(ctx)
 	w.canceled, w.cancel = outlive(w.stopping, o.Grace)
 	w.fetcher, w.scheduler, w.acker, w.renewer = newFetcher(w), newScheduler(w), newAcker(w), &renewer{w}

@@ -6,17 +6,23 @@ leases, batching, retries, and a stop that gives back what was not worked on.
 """
 
 import threading
+from collections.abc import Callable, Sequence
+from typing import Any, Self, Unpack
 
 from . import _fork, _http, _push, _steps, _transaction
 from ._async_client import AsyncRegent
 from ._batcher import Batcher
 from ._http import check
+from ._calls import Calls
 from ._kv import KV, AsyncKV, Entry, WriteResult
-from ._options import Options
+from ._middleware import Delivery, HandlerMiddleware, Middleware, Outgoing, PushMiddleware
+from ._options import ConsumeOptions, Options
 from ._outbox import Pushed, push_in_transaction, push_in_transaction_async
+from ._outcome import HandlerTimeout, Postpone, RetryAfter
 from ._periodic import AsyncSchedules, Schedules
 from ._queues import AsyncGroup, AsyncQueue, Group, Queue
-from ._streams import AsyncStream, Cycle, Stream
+from ._stream_loop import AsyncStream, Stream
+from ._streams import Cycle
 from ._threads import BlockingWorker
 from ._timers import AsyncTimers, Timers
 from ._transaction import Transaction
@@ -31,7 +37,8 @@ __all__ = [
     "RegentError", "canceled", "check", "push_in_transaction", "push_in_transaction_async",
     "KV", "AsyncKV", "Entry", "WriteResult", "Timers", "AsyncTimers", "Stream", "AsyncStream", "Cycle", "Transaction",
     "RolledBack", "Schedules", "AsyncSchedules",
-    "Queue", "AsyncQueue", "Group", "AsyncGroup", "ConfigureOptions",
+    "Queue", "AsyncQueue", "Group", "AsyncGroup", "ConfigureOptions", "Delivery", "Outgoing", "HandlerTimeout",
+    "Postpone", "RetryAfter",
 ]
 
 
@@ -42,12 +49,32 @@ class Regent:
     By default push makes 8 attempts and consume has no limit.
     """
 
-    def __init__(self, url: str, token: str | None = None, tries: int | None = None, timeout: float = 90):
+    def __init__(
+        self,
+        url: str,
+        token: str | None = None,
+        tries: int | None = None,
+        timeout: float = 90,
+        *,
+        push_middleware: Sequence[PushMiddleware] = (),
+        handler_middleware: Sequence[HandlerMiddleware] = (),
+    ):
         self.rest = _http.new_client(url, token, timeout)
         self.rest.set_httpx_client(_fork.Client(**_http.settings(url, token, timeout)))
         self.rest.get_httpx_client().event_hooks = {"response": [_http.raise_for_error_page]}
         self._tries = None if tries is None else max(tries, 1)
         self._checks = _steps.Checks()
+        self._middleware = Middleware(tuple(push_middleware), tuple(handler_middleware))
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """Close the connections."""
+        self.rest.get_httpx_client().close()
 
     def push(self, queue: str, *items: Item) -> list[PushResult]:
         """Store messages of one queue in order; returns when they are durable, or
@@ -69,6 +96,8 @@ class Regent:
         backoff: float = 1,
         grace: float = 20,
         on_error: ErrorHook | None = None,
+        timeout: float | None = None,
+        value_type: Any = None,
     ) -> None:
         """Call handle for each message of a queue, in order within each partition, until stop is set.
 
@@ -82,8 +111,23 @@ class Regent:
         options = Options(
             queue=queue, handle=handle, group=group, batch=batch, wait=wait, lease=lease, start=start, stop=stop,
             concurrency=concurrency, backoff=backoff, grace=grace, on_error=on_error, tries=self._tries,
+            timeout=timeout, value_type=value_type, middleware=self._middleware.handler,
         )
-        BlockingWorker(options, self.rest.get_httpx_client()).run_blocking()
+        BlockingWorker(options, self.rest.get_httpx_client(), Calls(options)).run_blocking()
+
+    def consume_batch(
+        self, queue: str, handle: Callable[[list[Message]], object], **options: Unpack[ConsumeOptions]
+    ) -> None:
+        """Do the same as consume with a handler that receives up to batch messages of one partition at once.
+
+        If it fails, it is called again for each of the messages alone, so that only the responsible one counts a
+        failure. A batch that is redelivered is also handled one message at a time. RetryAfter and Postpone apply to
+        the first message.
+        """
+        middleware = self._middleware.handler
+        settings = Options(queue=queue, handle=handle, tries=self._tries, middleware=middleware, **options)
+        calls = Calls(settings, batches=True)
+        BlockingWorker(settings, self.rest.get_httpx_client(), calls).run_blocking()
 
     def queue(self, name: str) -> Queue:
         """Return the administration of one queue and its groups. It makes no request."""

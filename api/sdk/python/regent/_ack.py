@@ -145,7 +145,7 @@ def _unsent_acks(lease: Lease) -> list[Ack]:
     """Return the items for a lease's new results."""
     if lease.abandoned:
         return []
-    completed = range(lease.sent, lease.completed)
+    completed = range(lease.completed if lease.self_acked else lease.sent, lease.completed)
     if completed and lease.separate and lease.distinct and not lease.ending:
         # An older server ignores the offset and finds the same message by its id.
         return [lease.ack(completed[-1], "completed", offset=lease.messages[completed[-1]]["offset"])]

@@ -1,18 +1,21 @@
 """The asyncio client."""
 
 import asyncio
-from typing import Self
+from collections.abc import Callable, Sequence
+from typing import Any, Self, Unpack
 
 import httpx
 
 from . import _fork, _http, _push, _steps, _transaction
+from ._calls import Calls
 from ._kv import AsyncKV
-from ._options import Options
+from ._middleware import HandlerMiddleware, Middleware, PushMiddleware
+from ._options import ConsumeOptions, Options
 from ._periodic import AsyncSchedules
 from ._queues import AsyncQueue
-from ._streams import AsyncStream
+from ._stream_loop import AsyncStream
 from ._timers import AsyncTimers
-from ._types import ErrorHook, Handler, Item
+from ._types import ErrorHook, Handler, Item, Message
 from ._worker import Worker
 from .rest.models.push_result import PushResult
 
@@ -24,12 +27,22 @@ class AsyncRegent:
     and consume has no limit. timeout, in seconds, must be longer than the wait of consume.
     """
 
-    def __init__(self, url: str, token: str | None = None, tries: int | None = None, timeout: float = 90):
+    def __init__(
+        self,
+        url: str,
+        token: str | None = None,
+        tries: int | None = None,
+        timeout: float = 90,
+        *,
+        push_middleware: Sequence[PushMiddleware] = (),
+        handler_middleware: Sequence[HandlerMiddleware] = (),
+    ):
         self.rest = _http.new_client(url, token, timeout)
         self.rest.set_async_httpx_client(_fork.AsyncClient(**_http.settings(url, token, timeout)))
         self.rest.get_async_httpx_client().event_hooks = {"response": [_raise_for_error_page]}
         self._tries = None if tries is None else max(tries, 1)
         self._checks = _steps.Checks()
+        self._middleware = Middleware(tuple(push_middleware), tuple(handler_middleware))
 
     async def __aenter__(self) -> Self:
         return self
@@ -60,6 +73,8 @@ class AsyncRegent:
         backoff: float = 1,
         grace: float = 20,
         on_error: ErrorHook | None = None,
+        timeout: float | None = None,
+        value_type: Any = None,
     ) -> None:
         """Call handle for each message of a queue, in order within each partition, until stop is set.
 
@@ -80,12 +95,31 @@ class AsyncRegent:
                 long, up to 64 times this. The queue's retryBackoffMs, if set, takes precedence.
             grace: How long running handlers may continue after a stop before they are canceled.
             on_error: Receives the errors that the loop recovers from, as the logger "regent" does.
+            timeout: Cancels a handler after this time, and makes the attempt a failure however the handler ends.
+                Its partition waits until it has ended. A plain handler must check regent.canceled().
+            value_type: The type of the payloads, by default the T of a handler that takes a Message[T]. A payload
+                that does not match is dead-lettered.
         """
         options = Options(
             queue=queue, handle=handle, group=group, batch=batch, wait=wait, lease=lease, start=start, stop=stop,
             concurrency=concurrency, backoff=backoff, grace=grace, on_error=on_error, tries=self._tries,
+            timeout=timeout, value_type=value_type, middleware=self._middleware.handler,
         )  # fmt: skip
-        await Worker(options, self.rest.get_async_httpx_client().request).run()
+        await Worker(options, self.rest.get_async_httpx_client().request, Calls(options)).run()
+
+    async def consume_batch(
+        self, queue: str, handle: Callable[[list[Message]], object], **options: Unpack[ConsumeOptions]
+    ) -> None:
+        """Do the same as consume with a handler that receives up to batch messages of one partition at once.
+
+        If it fails, it is called again for each of the messages alone, so that only the responsible one counts a
+        failure. A batch that is redelivered is also handled one message at a time. RetryAfter and Postpone apply to
+        the first message.
+        """
+        middleware = self._middleware.handler
+        settings = Options(queue=queue, handle=handle, tries=self._tries, middleware=middleware, **options)
+        calls = Calls(settings, batches=True)
+        await Worker(settings, self.rest.get_async_httpx_client().request, calls).run()
 
     def queue(self, name: str) -> AsyncQueue:
         """Return the administration of one queue and its groups. It makes no request."""

@@ -5,6 +5,7 @@ import threading
 import time
 from collections import deque
 from concurrent.futures import Future
+from typing import Self
 
 from . import _push, _steps
 from ._encoding import encode_json
@@ -28,6 +29,12 @@ class Batcher:
         self._regent, self._queue, self._size, self._linger = regent, queue, max(size, 1), linger
         self._senders: dict[int, _Sender] = {}  # by process id, because a fork copies neither threads nor free locks
         self._closed = False
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
 
     def push(self, item: Item) -> None:
         """Add a message and return when it is durable. An invalid message does not affect the others."""

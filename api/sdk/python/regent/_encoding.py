@@ -1,12 +1,30 @@
 """Encodes an application's values and names in the same way for every kind of request."""
 
+import dataclasses
 import datetime
 import decimal
 import enum
 import json
 import uuid
+from typing import Any
 
-_encoder = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+
+def _plain(value: Any) -> object:
+    """Return the JSON form of a value that json does not know."""
+    if hasattr(value, "model_dump"):  # pydantic
+        return value.model_dump(mode="json", by_alias=True)
+    if dataclasses.is_dataclass(value) and not isinstance(value, type):
+        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+    if isinstance(value, datetime.date | datetime.time):
+        return value.isoformat()
+    if isinstance(value, decimal.Decimal | uuid.UUID):
+        return str(value)  # most readers would round a decimal that is a JSON number
+    if isinstance(value, enum.Enum):
+        return value.value
+    raise TypeError(f"a value of type {type(value).__name__} cannot be encoded as JSON")
+
+
+_encoder = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_plain)
 
 
 def encode_json(value: object) -> bytes:

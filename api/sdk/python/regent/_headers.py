@@ -1,15 +1,34 @@
 """Message headers, and the check that a server stores them."""
 
-from ._items import Encoded
+import contextlib
+
+from ._items import Encoded, copy_headers
+from ._middleware import Outgoing
 from ._steps import Caller, Request, Steps, T
 from ._types import RegentError
 
 
 def sending(caller: Caller, messages: list[Encoded], send: Steps[T]) -> Steps[T]:
-    """Run send, unless the server would lose the headers of the messages that it sends."""
-    if not caller._checks.headers and any("headers" in message for message in messages):
-        yield from require_support(caller, "headers")
-    return (yield from send)
+    """Run send inside the push middleware, unless the server would lose the headers of the messages."""
+    with contextlib.ExitStack() as stack:
+        if caller._middleware.push and messages:
+            _enter_middleware(stack, caller, messages)
+        if not caller._checks.headers and any("headers" in message for message in messages):
+            yield from require_support(caller, "headers")
+        return (yield from send)
+    raise RuntimeError("push middleware has suppressed an error, so the call has no result")
+
+
+def _enter_middleware(stack: contextlib.ExitStack, caller: Caller, messages: list[Encoded]) -> None:
+    visible = [
+        Outgoing(m["queue"], m.get("partition"), m.get("transactionId", m.get("txn")), dict(m.pop("headers", {})))
+        for m in messages
+    ]
+    for layer in caller._middleware.push:
+        stack.enter_context(layer(list(visible)))
+    for message, outgoing in zip(messages, visible, strict=True):
+        if headers := copy_headers(outgoing.headers):
+            message["headers"] = headers
 
 
 def require_support(caller: Caller, feature: str) -> Steps[None]:

@@ -39,6 +39,7 @@ class Lease:
         self.ending: Ack | None = None  # for the first message that is not completed, if the lease ends early
         self.abandoned = False  # the lease is lost or an ack has failed; nothing more is started or sent
         self.superseded = False  # a later lease has shown all these messages to be done
+        self.self_acked = False  # the handler commits the acks of the messages that it completes
 
         self.sent = 0  # the number of completed messages that have been put in a request
         self.due = False  # there may be more to send
@@ -47,6 +48,8 @@ class Lease:
 
         self.renewed = received
         self.renewing = False
+        # The message whose handler the renewer has seen, since when, and the running time of the next warning.
+        self.watch = (-1, 0.0, 0.0)
 
     def follows(self, earlier: "Lease") -> bool:
         """Report whether this lease begins after the end of an earlier lease of its partition."""

@@ -12,6 +12,7 @@ from ._fetch import MAX_LEASES_PER_POP
 from ._lease import Lease
 from ._types import RegentError
 from ._waiting import Interrupted, Interrupter
+from ._watch import warn_of_slow_handlers
 
 if TYPE_CHECKING:
     from ._worker import Worker
@@ -43,6 +44,7 @@ class Renewer:
         """
         worker = self._worker
         self._note_check()
+        warn_of_slow_handlers(worker)
         self._timer = asyncio.get_running_loop().call_later(worker.lease_seconds / 12, self.start)
         before = time.monotonic() - worker.lease_seconds / 4
         running = worker.scheduler.running.values()

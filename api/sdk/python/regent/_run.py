@@ -7,6 +7,7 @@ import time
 from typing import TYPE_CHECKING
 
 from ._lease import Ack, Lease, error_text
+from ._outcome import Delayed, Postpone, RetryAfter
 from ._types import DeadLetter, Message
 from .rest.models.popped_message import PoppedMessage
 
@@ -64,6 +65,16 @@ class Runner:
         worker = self._worker
         if lease.ahead and lease.redelivered and not await worker.renewer.confirm(lease):
             return lease.unstarted_ack()
+        if worker.calls.batches and len(lease.messages) > 1 and not lease.redelivered and not worker.stop_requested():
+            try:
+                await worker.calls.handle(worker, lease, 0, len(lease.messages), 1)
+                return None
+            except (Exception, asyncio.CancelledError) as error:
+                if isinstance(error, Delayed | asyncio.CancelledError) or worker.canceled.is_set():
+                    return await self._failure_ack(error, lease, 0, 1)
+                # The error does not tell which message is responsible.
+                first = PoppedMessage.from_dict(lease.messages[0])
+                await worker.report("batch failed, handling its messages one at a time", error, first)
         for i in range(len(lease.messages)):
             if i:
                 await worker.acker.progress(lease)
@@ -78,26 +89,38 @@ class Runner:
 
     async def _handle_one(self, lease: Lease, i: int) -> Ack | None:
         """Return None if the handler succeeds, and otherwise the message's ack."""
-        worker, m = self._worker, PoppedMessage.from_dict(lease.messages[i])
-        attempt = 1 if i else m.delivery_attempt  # a failure ends its batch, so only the first can have failed before
+        worker, popped = self._worker, lease.messages[i]
+        attempt = 1 if i else popped["deliveryAttempt"]  # a failure ends its batch, so only the first has failed before
         try:
+            if not worker.calls.plain:
+                await worker.calls.handle(worker, lease, i, i + 1, attempt)
+                return None
+            m = PoppedMessage.from_dict(popped)
             if isinstance(m.data, Exception):  # see decode_pop
                 raise m.data
-            result = await worker.call_handler(Message(m.data, m, attempt))
+            result = await worker.call_handler(worker.options.handle, Message(m.data, m, attempt))
             if result is not None and inspect.isawaitable(result):
                 await worker.canceled.limit(result)
         except (Exception, asyncio.CancelledError) as error:  # a handler may await a task that was canceled
-            if (task := asyncio.current_task()) and task.cancelling() and isinstance(error, asyncio.CancelledError):
-                worker.cancel()  # the event loop is shutting down
-            if worker.canceled.is_set():
-                await worker.report("handler canceled", error, m, attempt)
-                return lease.ack(i, "retry")
-            await worker.report("handler failed", error, m, attempt)
-            if isinstance(error, DeadLetter):
-                return lease.ack(i, "dlq", error=error_text(error))
-            delay = _backoff_ms(worker.options.backoff, attempt)
-            return lease.ack(i, "failed", error=error_text(error), defaultRetryAfterMs=delay)
+            return await self._failure_ack(error, lease, i, attempt)
         return None
+
+    async def _failure_ack(self, error: BaseException, lease: Lease, i: int, attempt: int) -> Ack:
+        if isinstance(error, Postpone):
+            return lease.ack(i, "retry", unstarted=True, retryAfterMs=error.delay_ms)
+        worker, m = self._worker, PoppedMessage.from_dict(lease.messages[i])
+        if (task := asyncio.current_task()) and task.cancelling() and isinstance(error, asyncio.CancelledError):
+            worker.cancel()  # the event loop is shutting down
+        if worker.canceled.is_set():
+            await worker.report("handler canceled", error, m, attempt)
+            return lease.ack(i, "retry")
+        await worker.report("handler failed", error, m, attempt)
+        if isinstance(error, DeadLetter):
+            return lease.ack(i, "dlq", error=error_text(error))
+        if isinstance(error, RetryAfter):
+            return lease.ack(i, "failed", error=error_text(error), retryAfterMs=error.delay_ms)
+        delay = _backoff_ms(worker.options.backoff, attempt)
+        return lease.ack(i, "failed", error=error_text(error), defaultRetryAfterMs=delay)
 
 
 def _backoff_ms(first: float, attempt: int) -> int:

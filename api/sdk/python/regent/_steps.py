@@ -16,6 +16,7 @@ import httpx
 
 from . import _http, _slashes
 from ._encoding import encode_json
+from ._middleware import Middleware
 from ._types import RegentError
 from .rest.client import AuthenticatedClient
 
@@ -59,6 +60,7 @@ class Caller(Protocol):
     rest: AuthenticatedClient
     _tries: int | None
     _checks: Checks
+    _middleware: Middleware
 
 
 class Resource:
@@ -66,6 +68,7 @@ class Resource:
 
     def __init__(self, client: Caller):
         self.rest, self._tries, self._checks = client.rest, client._tries, client._checks
+        self._middleware = client._middleware
 
 
 C = TypeVar("C", bound=Caller)

@@ -11,7 +11,7 @@ from ._decode import decode_pop
 from ._headers import sending
 from ._items import encode_items
 from ._lease import Popped, error_text
-from ._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
+from ._steps import Caller, Request, Resource, Steps, members, segment
 from ._types import Item, Message, RegentError, RolledBack
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.stream_partition import StreamPartition
@@ -56,7 +56,9 @@ class Cycle:
             self._unchanged[key] = members(if_updated_at=updated_at) if stored else {"if_absent": True}
 
 
-class _Query(Resource):
+class Query(Resource):
+    """The registration of a stream query."""
+
     def __init__(self, client: Caller, name: str, source: str, version: str, reset: bool, state_ttl: int | None):
         super().__init__(client)
         self.source, self.group = source, f"streams.{name}"
@@ -66,7 +68,7 @@ class _Query(Resource):
         self._id: str | None = None
 
 
-def _query_id(query: _Query) -> Steps[str]:
+def query_id(query: Query) -> Steps[str]:
     """Register the query on its first use."""
     if query._id is None:
         response = yield Request("/streams/v1/queries", query._registration, repeatable=True)
@@ -74,12 +76,12 @@ def _query_id(query: _Query) -> Steps[str]:
     return query._id
 
 
-def _next(self: _Query, *, batch: int = 100, wait: float = 20, lease: int = 60) -> Steps[Cycle | None]:
+def next_cycle(self: Query, *, batch: int = 100, wait: float = 20, lease: int = 60) -> Steps[Cycle | None]:
     """Lease a batch of one partition for lease seconds and read its state. Return None if none arrives in time.
 
     A payload that cannot be decoded ends the batch before it, and is dead-lettered when it is the first one.
     """
-    yield from _query_id(self)
+    yield from query_id(self)
     params = members(consumerGroup=self.group, subscriptionMode="all", partitions=1, batch=batch, leaseSeconds=lease)
     params |= members(wait=wait > 0, timeout=int(wait * 1000))
     pop = Request(
@@ -100,10 +102,10 @@ def _next(self: _Query, *, batch: int = 100, wait: float = 20, lease: int = 60) 
     return None
 
 
-def open_batch(query: _Query, messages: list[Message], remaining: list[Popped]) -> Steps[Cycle]:
+def open_batch(query: Query, messages: list[Message], remaining: list[Popped]) -> Steps[Cycle]:
     """Return a cycle for some messages of a lease. remaining has those that follow them."""
     last = messages[-1].info
-    cycle = yield from _open(query, str(last.partition_id))
+    cycle = yield from open_cycle(query, str(last.partition_id))
     cycle.messages, cycle._ack = messages, {"leaseId": last.lease_id}
     if remaining:
         cycle._ack |= {"transactionId": last.transaction_id, "count": len(messages)}
@@ -111,23 +113,23 @@ def open_batch(query: _Query, messages: list[Message], remaining: list[Popped]) 
     return cycle
 
 
-def _ack(query: _Query, m: Popped, **outcome: object) -> Request:
+def _ack(query: Query, m: Popped, **outcome: object) -> Request:
     ack = {name: m[name] for name in ("transactionId", "partitionId", "leaseId")} | outcome
     return Request("/api/v1/ack/batch", {"consumerGroup": query.group, "acknowledgments": [ack]}, repeatable=True)
 
 
-def _open(self: _Query, partition_id: str) -> Steps[Cycle]:
+def open_cycle(self: Query, partition_id: str) -> Steps[Cycle]:
     """Read a partition's state into a cycle without messages or a lease."""
-    body = {"query_id": (yield from _query_id(self)), "partition_id": partition_id}
+    body = {"query_id": (yield from query_id(self)), "partition_id": partition_id}
     response = yield Request("/streams/v1/state/get", body, repeatable=True)
     cycle = Cycle(partition_id, {row["key"]: row["value"] for row in response["rows"]})
     cycle._unchanged = {row["key"]: {"if_updated_at": row["updated_at"]} for row in response["rows"]}
     return cycle
 
 
-def _partitions(self: _Query, *, ripe_at_or_before: int | None = None) -> Steps[list[StreamPartition]]:
+def list_partitions(self: Query, *, ripe_at_or_before: int | None = None) -> Steps[list[StreamPartition]]:
     """Return the source partitions with state, or only those with a value whose windowEnd is at most the given one."""
-    yield from _query_id(self)
+    yield from query_id(self)
     path = f"/streams/v1/queries/{segment(self._registration['name'])}/partitions"
     partitions: list[StreamPartition] = []
     after = None
@@ -139,7 +141,7 @@ def _partitions(self: _Query, *, ripe_at_or_before: int | None = None) -> Steps[
             return partitions
 
 
-def _commit(self: _Query, cycle: Cycle) -> Steps[None]:
+def commit_cycle(self: Query, cycle: Cycle) -> Steps[None]:
     """Commit a cycle's state, its output and the ack of its messages, or raise RolledBack.
 
     It fails if another cycle has changed a key that this one puts or deletes.
@@ -150,7 +152,7 @@ def _commit(self: _Query, cycle: Cycle) -> Steps[None]:
             yield _ack(self, cycle._following, status="retry", unstarted=True)
 
 
-def send_cycle(query: _Query, cycle: Cycle, *, release_on_conflict: bool) -> Steps[None]:
+def send_cycle(query: Query, cycle: Cycle, *, release_on_conflict: bool) -> Steps[None]:
     """Commit a cycle. Releasing its batch after a conflict lets it be processed again at once."""
     pushes = list(map(dict, cycle._pushes))
     body = members(query_id=query._id, partition_id=cycle.partition_id, consumer_group=query.group, ack=cycle._ack)
@@ -167,26 +169,8 @@ def send_cycle(query: _Query, cycle: Cycle, *, release_on_conflict: bool) -> Ste
     return sending(query, pushes, send())
 
 
-def release(query: _Query, partition_id: str, lease_id: str) -> Steps[None]:
+def release(query: Query, partition_id: str, lease_id: str) -> Steps[None]:
     """End a lease without completing a message or counting a failure. If this fails, the lease expires."""
     body = members(query_id=query._id, partition_id=partition_id, consumer_group=query.group)
     with contextlib.suppress(RegentError, httpx.TransportError):
         yield Request("/streams/v1/cycle", body | {"ack": {"leaseId": lease_id, "status": "failed"}})
-
-
-class Stream(_Query):
-    """A stream query; see Regent.stream."""
-
-    next = blocking(_next)
-    open = blocking(_open)
-    partitions = blocking(_partitions)
-    commit = blocking(_commit)
-
-
-class AsyncStream(_Query):
-    """A stream query; see AsyncRegent.stream."""
-
-    next = awaitable(_next)
-    open = awaitable(_open)
-    partitions = awaitable(_partitions)
-    commit = awaitable(_commit)

@@ -17,8 +17,9 @@ from typing import Any, TypeVar
 
 import httpx
 
+from ._calls import Calls
 from ._options import Options
-from ._types import Message
+from ._steps import Caller, Steps, run
 from ._waiting import Interrupted
 from ._worker import Worker
 
@@ -100,17 +101,21 @@ class BlockingWorker(Worker):
 
     pop_linger = _MAX_WAIT + 4
 
-    def __init__(self, options: Options, client: httpx.Client):
+    def __init__(self, options: Options, client: httpx.Client, calls: Calls):
         self._error: BaseException | None = None
         self._event_loop = asyncio.new_event_loop()
         self._handlers = _Pool(options.concurrency - 1, self._exit)
         self._requests = _GrowingPool(self._exit)
         options = dataclasses.replace(options, wait=min(options.wait, _MAX_WAIT))
-        super().__init__(options, functools.partial(self._requests.run, client.request))
+        super().__init__(options, functools.partial(self._requests.run, client.request), calls)
 
-    async def call_handler(self, message: Message) -> object:
-        """Call the handler in a handler thread."""
-        return await self._handlers.run(self.options.handle, message)
+    async def call_handler(self, handle: Callable[..., T], *arguments: object) -> T:
+        """Call a handler in a handler thread."""
+        return await self._handlers.run(handle, *arguments)
+
+    async def run_steps(self, caller: Caller, steps: Steps[T]) -> T:
+        """Run an operation of the client in a request thread."""
+        return await self._requests.run(run, caller, steps)
 
     def run_blocking(self) -> None:
         """Run handlers in this thread until the loop ends, then raise its error, if any."""

@@ -2,9 +2,18 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Any
+from typing import TYPE_CHECKING, Any, Generic
 
 from .rest.models.popped_message import PoppedMessage
+
+if TYPE_CHECKING:
+    from typing_extensions import TypeVar  # type checkers know it without an installation
+
+    V = TypeVar("V", default=Any)
+else:
+    from typing import TypeVar
+
+    V = TypeVar("V")
 
 
 class RegentError(Exception):
@@ -53,14 +62,16 @@ class Item:
 
 
 @dataclass
-class Message:
+class Message(Generic[V]):
     """A delivered message: its decoded payload and its metadata.
+
+    A handler whose parameter is annotated as Message[T] receives the payload as a T.
 
     attempt is 1 when this message is handled for the first time, and rises with each retry.
     info.delivery_attempt is that number for the first message of the batch.
     """
 
-    value: Any
+    value: V
     info: PoppedMessage
     attempt: int = 1
 

@@ -4,20 +4,24 @@ import asyncio
 import contextvars
 import inspect
 import logging
+import time
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, TypeVar
 
 import httpx
 
 from ._ack import Acker
+from ._calls import Calls
 from ._fetch import Fetcher
 from ._http import response_error, retry_delay, transient
 from ._lease import Lease
 from ._options import Options
+from ._outcome import deadline
 from ._renew import Renewer
 from ._run import Runner
 from ._schedule import Scheduler
-from ._types import LeaseLost, Message, RegentError
+from ._steps import Caller, Steps, run_async
+from ._types import LeaseLost, RegentError
 from ._waiting import Interrupted, Interrupter
 from .rest.models.popped_message import PoppedMessage
 
@@ -29,13 +33,13 @@ _current: contextvars.ContextVar["Worker"] = contextvars.ContextVar("regent.work
 
 
 def canceled() -> bool:
-    """Report, inside a handler, whether the grace period after a stop is over.
+    """Report, inside a handler, whether its timeout or the grace period after a stop is over.
 
     Python cannot interrupt a plain function. One that runs for long should check this and raise any
-    exception; its message is then released without counting as a failure.
+    exception. After a stop, its message is then released without counting as a failure.
     """
     worker = _current.get(None)
-    return worker is not None and worker.canceled.is_set()
+    return worker is not None and (worker.canceled.is_set() or time.monotonic() >= deadline.get())
 
 
 class Worker:
@@ -53,8 +57,8 @@ class Worker:
     If it were interrupted while its response is under way, its leases could not be released.
     """
 
-    def __init__(self, options: Options, send: Callable[..., Awaitable[httpx.Response]]):
-        self.options = options
+    def __init__(self, options: Options, send: Callable[..., Awaitable[httpx.Response]], calls: Calls):
+        self.options, self.calls = options, calls
         self.lease_seconds = max(int(options.lease), 1)
         self.stopping = Interrupter()  # no further handler may start
         self.canceled = Interrupter()  # the grace period is over
@@ -142,9 +146,13 @@ class Worker:
             text = f"lease lost on partition {lease.messages[0]['partition']!r}: {reason}{self.renewer.stall()}"
             await self.report("lease lost", LeaseLost(text))
 
-    async def call_handler(self, message: Message) -> object:
-        """Call the handler and return its result, which may be an awaitable."""
-        return self.options.handle(message)
+    async def call_handler(self, handle: Callable[..., T], *arguments: object) -> T:
+        """Call a handler and return its result, which may be an awaitable."""
+        return handle(*arguments)
+
+    async def run_steps(self, caller: Caller, steps: Steps[T]) -> T:
+        """Run an operation of the client."""
+        return await run_async(caller, steps)
 
     async def request(self, method: str, path: str, **arguments: Any) -> httpx.Response:
         """Make one request and raise RegentError for an error response."""

@@ -6,6 +6,8 @@ import os
 from collections.abc import Awaitable, Callable
 from typing import Any
 
+from middleware import client_options
+
 import regent
 from regent import Batcher, ConfigureOptions, Item, Regent, RegentError, Transaction
 
@@ -38,7 +40,11 @@ async def headers(client: Any, config: Config) -> None:
 
     say(await outcome(client.push, "q", Item(VALUE, headers={})))
     say(await outcome(client.push, "q", item('push é"')))
-    say(await outcome(asyncio.to_thread, Batcher(Regent(config["url"]), "q").push, item("batcher")))
+    say(
+        await outcome(
+            asyncio.to_thread, Batcher(Regent(config["url"], **client_options(config)), "q").push, item("batcher")
+        )
+    )
     say(await outcome(client.commit, Transaction().push("q", item("transaction"))))
     scheduling = Transaction().schedule("later", "scheduling", 1, delay=0, headers={"via": "scheduling"})
     say(await outcome(client.commit, scheduling))

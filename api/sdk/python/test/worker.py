@@ -1,6 +1,7 @@
 """The Python workers of ../../scenarios_test.go. workerConfig in ../../worker_test.go describes them."""
 
 import asyncio
+import contextlib
 import ctypes
 import json
 import os
@@ -13,10 +14,11 @@ from functools import partial
 from typing import Any
 
 from input_programs import INPUT_PROGRAMS
+from middleware import client_options
 from programs import PROGRAMS
 
 import regent
-from regent import AsyncRegent, Item, Message, Regent, Transaction
+from regent import AsyncRegent, Cycle, Item, Message, Regent, Transaction
 
 CONFIG = json.loads(os.environ["REGENT_TEST_WORKER"])
 ITEMS = [Item(['é"\\'], id="a", key="k"), Item(None, partition="p"), Item(1, id="a"), Item("text")]
@@ -44,12 +46,16 @@ def begin(m: Message) -> None:
             emit("via", m.headers.get("via", "-"))
         case "block":
             ctypes.PyDLL(None).usleep(1_300_000)  # PyDLL keeps the global interpreter lock
+        case "postpone" if not os.path.exists(CONFIG["gate"]):
+            raise regent.Postpone(0.02)
+        case "retry after":
+            raise regent.RetryAfter(3600, "busy")
         case "crash":
             os._exit(9)
 
 
 def must_wait(m: Message) -> bool:
-    return m.value["do"] == "wait" and not os.path.exists(CONFIG["gate"])
+    return m.value["do"] in ("wait", "ignore") and not os.path.exists(CONFIG["gate"])
 
 
 def handle(client: Regent, m: Message) -> None:
@@ -59,7 +65,7 @@ def handle(client: Regent, m: Message) -> None:
     if m.value["do"] == "commit":
         client.commit(Transaction().ack(m))
     while must_wait(m):
-        if regent.canceled():
+        if regent.canceled() and m.value["do"] == "wait":
             raise InterruptedError
         time.sleep(0.01)
 
@@ -71,7 +77,26 @@ async def handle_async(client: AsyncRegent, m: Message) -> None:
     if m.value["do"] == "commit":
         await client.commit(Transaction().ack(m))
     while must_wait(m):
-        await asyncio.sleep(0.01)
+        with contextlib.suppress(asyncio.CancelledError) if m.value["do"] == "ignore" else contextlib.nullcontext():
+            await asyncio.sleep(0.01)
+
+
+def begin_batch(batch: list[Message] | Cycle) -> list[Message]:
+    if isinstance(batch, Cycle):
+        batch.put("sum", batch.state.get("sum", 0) + sum(m.value["n"] for m in batch.messages))
+        batch = batch.messages
+    emit("batch", *(m.value["n"] for m in batch))
+    return batch
+
+
+def handle_all(client: Regent, batch: list[Message] | Cycle) -> None:
+    for m in begin_batch(batch):
+        handle(client, m)
+
+
+async def handle_all_async(client: AsyncRegent, batch: list[Message] | Cycle) -> None:
+    for m in begin_batch(batch):
+        await handle_async(client, m)
 
 
 def on_error(_: BaseException, m: regent.PoppedMessage | None) -> None:
@@ -87,7 +112,7 @@ def options(stop: threading.Event | asyncio.Event) -> dict[str, Any]:
 
     signal.signal(signal.SIGTERM, on_signal)
     times = {name.removesuffix("Ms"): value / 1000 for name, value in CONFIG.items() if name.endswith("Ms")}
-    return dict(times, group="g", wait=3600, stop=stop, on_error=on_error, concurrency=CONFIG.get("concurrency", 1))
+    return dict(times, wait=3600, stop=stop, on_error=on_error, concurrency=CONFIG.get("concurrency", 1))
 
 
 def show(results: list[regent.Pushed]) -> None:
@@ -100,7 +125,7 @@ async def run_program(client: Regent | AsyncRegent) -> None:
 
 
 def main() -> None:
-    client = Regent(CONFIG["url"], tries=CONFIG.get("tries"))
+    client = Regent(CONFIG["url"], **client_options(CONFIG))
     if "program" in CONFIG:
         asyncio.run(run_program(client))
     elif "dsn" in CONFIG:
@@ -109,8 +134,12 @@ def main() -> None:
         with ThreadPoolExecutor(CONFIG["callers"]) as callers:
             for _ in range(CONFIG["rounds"]):
                 list(callers.map(lambda n: client.push("q", Item(n)), range(CONFIG["callers"])))
+    elif CONFIG.get("loop") == "stream":
+        client.stream("s", "q").run(partial(handle_all, client), **options(threading.Event()))
+    elif CONFIG.get("loop") == "batch":
+        client.consume_batch("q", partial(handle_all, client), group="g", **options(threading.Event()))
     else:
-        client.consume("q", partial(handle, client), **options(threading.Event()))
+        client.consume("q", partial(handle, client), group="g", **options(threading.Event()))
 
 
 def push_in_transactions() -> None:
@@ -124,7 +153,7 @@ def push_in_transactions() -> None:
 
 
 async def main_async() -> None:
-    async with AsyncRegent(CONFIG["url"], tries=CONFIG.get("tries")) as client:
+    async with AsyncRegent(CONFIG["url"], **client_options(CONFIG)) as client:
         if "program" in CONFIG:
             await run_program(client)
         elif "dsn" in CONFIG:
@@ -132,8 +161,12 @@ async def main_async() -> None:
         elif "callers" in CONFIG:
             for _ in range(CONFIG["rounds"]):
                 await asyncio.gather(*(client.push("q", Item(n)) for n in range(CONFIG["callers"])))
+        elif CONFIG.get("loop") == "stream":
+            await client.stream("s", "q").run(partial(handle_all_async, client), **options(asyncio.Event()))
+        elif CONFIG.get("loop") == "batch":
+            await client.consume_batch("q", partial(handle_all_async, client), group="g", **options(asyncio.Event()))
         else:
-            await client.consume("q", partial(handle_async, client), **options(asyncio.Event()))
+            await client.consume("q", partial(handle_async, client), group="g", **options(asyncio.Event()))
 
 
 async def push_in_transactions_async() -> None:

@@ -1,19 +1,34 @@
 // The TypeScript worker of ../../scenarios_test.go. workerConfig in ../../worker_test.go describes it.
 import { existsSync, mkdirSync, statSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DeadLetter, pushInTransaction, Regent, Transaction, type ConsumeHandler, type ConsumeOptions, type Item } from '../src/index.js';
+import {
+  DeadLetter, Postpone, pushInTransaction, Regent, RetryAfter, Transaction,
+  type BatchHandler, type ConsumeHandler, type ConsumeOptions, type HandlerMiddleware, type Item, type PushMiddleware,
+} from '../src/index.js';
 import { inputPrograms } from './input-programs.js';
-import { programs } from './programs.js';
+import { outcome, programs, say } from './programs.js';
 
-type Config = ConsumeOptions & { url: string; gate: string; program?: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
+type Job = { n?: number; do: string };
+type Config = ConsumeOptions & { loop?: string; middleware?: boolean } & { url: string; gate: string; program?: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
 const config = JSON.parse(process.env.REGENT_TEST_WORKER ?? '') as Config;
-const regent = new Regent(config.url, config);
+const layers = config.middleware ? ['outer', 'inner'] : [];
+const pushMiddleware = layers.map((name): PushMiddleware => (messages, next) => {
+  for (const m of messages) m.headers.via = `${m.headers.via ?? ''}+${name}`;
+  return next();
+});
+const handlerMiddleware = layers.map((name): HandlerMiddleware => async ({ queue, group, messages, attempt }, next) => {
+  say(name, queue, group, messages.length, attempt);
+  const call = next();
+  say(name, await outcome(call));
+  await call;
+});
+const regent = new Regent(config.url, { tries: config.tries, pushMiddleware, handlerMiddleware });
 
 function print(...words: (string | number)[]): void {
   writeSync(1, `${words.join(' ')}\n`);
 }
 
-const handle: ConsumeHandler<{ n?: number; do: string }> = async (message) => {
+const handle: ConsumeHandler<Job> = async (message) => {
   const { value, attempt, signal } = message;
   print('run', value.n ?? 0, attempt);
   if (value.do === 'fail') statSync(config.gate);
@@ -24,9 +39,17 @@ const handle: ConsumeHandler<{ n?: number; do: string }> = async (message) => {
   if (value.do === 'crash') process.exit(9);
   if (value.do === 'headers') print('via', message.headers?.via ?? '-');
   if (value.do === 'block') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1300);
+  if (value.do === 'postpone' && !existsSync(config.gate)) throw new Postpone(20);
+  if (value.do === 'retry after') throw new RetryAfter(3_600_000, 'busy');
+  while (value.do === 'ignore' && !existsSync(config.gate)) await sleep(10);
   if (value.do === 'slow') await sleep(300);
   if (value.do === 'commit') await regent.commit(new Transaction().ack(message));
   while (value.do === 'wait' && !existsSync(config.gate)) await sleep(10, undefined, { signal });
+};
+
+const handleAll: BatchHandler<Job> = async (messages) => {
+  print('batch', ...messages.map((m) => m.value.n ?? 0));
+  for (const message of messages) await handle(message);
 };
 
 async function consume(): Promise<void> {
@@ -39,7 +62,13 @@ async function consume(): Promise<void> {
     print('hook', message?.transactionId ?? '-');
     if (message) throw new Error('a broken hook must not end the loop');
   };
-  await regent.consume('q', { ...config, group: 'g', waitMs: 3_600_000, signal: stop.signal, onError }, handle);
+  const options = { ...config, group: 'g', waitMs: 3_600_000, signal: stop.signal, onError };
+  if (config.loop === 'batch') return regent.consumeBatch('q', options, handleAll);
+  if (config.loop !== 'stream') return regent.consume('q', options, handle);
+  await regent.stream<Job, number>('s', 'q').run(options, (cycle, signal) => {
+    for (const m of cycle.messages) cycle.put('sum', (cycle.state.get('sum') ?? 0) + (m.value.n ?? 0));
+    return handleAll(cycle.messages.map((m) => ({ ...m, attempt: 1, signal })));
+  });
 }
 
 async function pushConcurrently(callers: number, rounds = 0): Promise<void> {

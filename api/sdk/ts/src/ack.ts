@@ -155,8 +155,9 @@ export class Acker {
 }
 
 /** Returns the items for a lease's new results. */
-function unsentAcks({ messages, sent, completed, ending, abandoned, separate, distinct }: Lease): AckItem[] {
+function unsentAcks({ messages, sent, completed, ending, abandoned, separate, distinct, selfAcked }: Lease): AckItem[] {
   if (abandoned) return [];
+  if (selfAcked) return ending ? [ending] : [];
   if (completed > sent && separate && distinct && !ending) {
     // An older server ignores the offset and finds the same message by its id.
     const last = messages[completed - 1];

@@ -29,7 +29,7 @@ export class Batcher<T> {
     private readonly size = 500,
     private readonly lingerMs = 5,
   ) {
-    this.caller = regent['caller'] as Caller; // private, so that applications do not see it
+    this.caller = regent['caller']; // private, so that applications do not see it
   }
 
   /** Resolves when the message is durable. An invalid message does not affect the others. */

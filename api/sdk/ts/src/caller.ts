@@ -1,6 +1,7 @@
 import { check, RegentError } from './errors.js';
 import type { Client } from './gen/client/index.js';
 import { rejectIgnoredHeaders } from './headers.js';
+import type { MiddlewareOptions } from './middleware.js';
 import { bounded, retryDelayMs, sleep, transient } from './retry.js';
 import { dependsOnSlashes, rejectDecodingProxy } from './slashes.js';
 
@@ -13,8 +14,10 @@ export class Caller {
 
   constructor(
     readonly client: Client,
-    private readonly tries = 8,
+    /** The application's limit, if it has set one. */
+    readonly tries?: number,
     private readonly timeoutMs = 90_000,
+    readonly middleware: MiddlewareOptions = {},
   ) {}
 
   /** Makes a request that is safe to repeat, and returns the body of its response. The server may wait for waitMs. */
@@ -57,7 +60,7 @@ export class Caller {
       try {
         return await call();
       } catch (error) {
-        if (attempt >= this.tries || !retryable(error)) throw error;
+        if (attempt >= (this.tries ?? 8) || !retryable(error)) throw error;
         await sleep(retryDelayMs(attempt, error));
       }
     }

@@ -1,3 +1,5 @@
+import { isGeneratorFunction } from 'node:util/types';
+import type { Delivered } from './calls.js';
 import type { PoppedMessage } from './gen/types.gen.js';
 import type { Message } from './index.js';
 
@@ -9,6 +11,9 @@ export type Handler<T> = (message: Message<T> & { readonly signal: AbortSignal }
  * deliveryAttempt is that number for the first message of the batch.
  */
 export type ConsumeHandler<T> = (message: Message<T> & { readonly attempt: number; readonly signal: AbortSignal }) => Promise<void> | void;
+
+/** Processes some messages of one partition, in their order. */
+export type BatchHandler<T> = (messages: Delivered<T>[]) => Promise<void> | void;
 
 /** The options of Regent.consume. */
 export interface ConsumeOptions {
@@ -33,6 +38,11 @@ export interface ConsumeOptions {
   backoffMs?: number;
   /** How long running handlers may continue after a stop before message.signal is aborted. Default 20000. */
   graceMs?: number;
+  /**
+   * Aborts message.signal after this time, and makes the attempt a failure however the handler ends. Its partition
+   * waits until it has ended. By default there is no limit.
+   */
+  timeoutMs?: number;
   /** Receives the errors that the loop recovers from. Default console. */
   logger?: { warn(text: string, error?: unknown): void };
   /** Also receives those errors, with the message if its handler failed. */
@@ -45,4 +55,10 @@ export function subscriptionMode(from?: string): string {
   if (/^(|all|earliest)$/.test(word)) return 'all';
   if (/^(new|latest|new[-_]?only)$/.test(word)) return 'new';
   throw new RangeError(`from must be all, earliest, new or latest, not ${JSON.stringify(from)}`);
+}
+
+/** Returns a handler, or throws if calling it would not process a message. */
+export function requireFunction<H>(handle: H): H {
+  if (typeof handle !== 'function' || isGeneratorFunction(handle)) throw new TypeError('handle must be a plain or async function');
+  return handle;
 }

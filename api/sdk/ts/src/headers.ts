@@ -3,6 +3,7 @@ import { toText } from './encoding.js';
 import { RegentError } from './errors.js';
 import { push } from './gen/sdk.gen.js';
 import type { PushRequest } from './gen/types.gen.js';
+import { chain } from './middleware.js';
 import { hasStatus } from './retry.js';
 
 /** Text that travels with a message and is never encrypted. */
@@ -24,13 +25,29 @@ export function copyHeaders(headers?: MessageHeaders | null): MessageHeaders | u
 /** A message or a timer in a request that has not been sent. */
 export interface Unsent {
   queue?: string;
+  partition?: string | null;
+  transactionId?: string | null;
+  txn?: string | null;
   headers?: MessageHeaders;
 }
 
-/** Calls send, unless the server would lose the headers of the messages that it sends. It asks until the answer is no. */
+/** Calls send inside the push middleware, unless the server would lose the headers of the messages. */
 export async function sending<R>(caller: Caller, messages: Unsent[], send: () => Promise<R>): Promise<R> {
-  if (!caller.checks.headers && messages.some((m) => m.headers)) await requireSupport(caller, 'headers');
-  return send();
+  const checked = async () => {
+    if (!caller.checks.headers && messages.some((m) => m.headers)) await requireSupport(caller, 'headers');
+    return send();
+  };
+  const { pushMiddleware = [] } = caller.middleware;
+  if (pushMiddleware.length === 0 || messages.length === 0) return checked();
+  const visible = messages.map(({ queue = '', partition, transactionId, txn, headers }) => ({
+    queue, partition: partition ?? undefined, id: transactionId ?? txn ?? undefined, headers: { ...headers },
+  }));
+  let result: R;
+  await chain(pushMiddleware, visible, async () => {
+    for (const [i, m] of messages.entries()) m.headers = copyHeaders(visible[i].headers);
+    result = await checked();
+  });
+  return result!;
 }
 
 /**

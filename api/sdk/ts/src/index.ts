@@ -6,10 +6,12 @@
  */
 import { createClient, createConfig, type Client } from './gen/client/index.js';
 import type { PoppedMessage, PushResult, TransactionResult } from './gen/types.gen.js';
-import type { ConsumeHandler, ConsumeOptions } from './consumer.js';
+import { singleCalls, surround, type Calls } from './calls.js';
+import { requireFunction, type BatchHandler, type ConsumeHandler, type ConsumeOptions } from './consumer.js';
 import { Caller } from './caller.js';
 import { sending, type MessageHeaders } from './headers.js';
 import { KV } from './kv.js';
+import type { MiddlewareOptions } from './middleware.js';
 import { Schedules } from './periodic.js';
 import { encodeItems, pushEncoded } from './push.js';
 import { Queue } from './queue.js';
@@ -21,8 +23,11 @@ import { Worker } from './worker.js';
 export * as api from './gen/sdk.gen.js';
 export type * from './gen/types.gen.js';
 export { Batcher } from './batcher.js';
-export type { ConsumeHandler, ConsumeOptions, Handler } from './consumer.js';
+export type { BatchHandler, ConsumeHandler, ConsumeOptions, Handler } from './consumer.js';
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './errors.js';
+export type { Delivery, HandlerMiddleware, Outgoing, PushMiddleware } from './middleware.js';
+export { HandlerTimeout, Postpone, RetryAfter } from './outcome.js';
+export type { CycleHandler } from './stream-run.js';
 export type { MessageHeaders } from './headers.js';
 export type { Group, Queue, RedriveOptions } from './queue.js';
 export { pushInTransaction, type Pushed, type Queryable } from './outbox.js';
@@ -32,7 +37,7 @@ export type { Cycle, Stream, StreamOptions } from './stream.js';
 export type { ScheduleOptions, Timers } from './timers.js';
 export { Transaction } from './transaction.js';
 
-export interface RegentOptions {
+export interface RegentOptions extends MiddlewareOptions {
   /** A JWT or an API key, sent with every call. */
   token?: string;
   /** Limits the attempts at a request that fails with a transient error. By default push makes 8 and consume has no limit. */
@@ -63,11 +68,9 @@ export type Message<T> = Omit<PoppedMessage, 'data'> & { value: T };
 export class Regent {
   /** For the generated functions: api.getQueue({ client: regent.client, path: { queue } }). */
   readonly client: Client;
-  private readonly tries?: number;
   private readonly caller: Caller;
 
   constructor(url: string, options: RegentOptions = {}) {
-    this.tries = options.tries;
     this.client = createClient(
       createConfig({
         baseUrl: url,
@@ -75,7 +78,7 @@ export class Regent {
         headers: options.token ? { Authorization: `Bearer ${options.token}` } : undefined,
       }),
     );
-    this.caller = new Caller(this.client, this.tries, options.timeoutMs);
+    this.caller = new Caller(this.client, options.tries, options.timeoutMs, { ...options });
   }
 
   /**
@@ -93,7 +96,18 @@ export class Regent {
    * redelivered after a back-off, until the queue's retryLimit is reached. Delivery is at least once.
    */
   async consume<T>(queue: string, options: ConsumeOptions, handle: ConsumeHandler<T>): Promise<void> {
-    await new Worker(this.caller, this.tries ?? Infinity, queue, { ...options }, handle as ConsumeHandler<unknown>).run();
+    await new Worker(this.caller, queue, { ...options }, singleCalls(requireFunction(handle) as ConsumeHandler<unknown>)).run();
+  }
+
+  /**
+   * Is consume with a handler that receives up to batch messages of one partition at once. If it fails, it is called
+   * again for each of the messages alone, so that only the responsible one counts a failure. A batch that is
+   * redelivered is also handled one message at a time. RetryAfter and Postpone apply to the first message.
+   */
+  async consumeBatch<T>(queue: string, options: ConsumeOptions, handle: BatchHandler<T>): Promise<void> {
+    const untyped = requireFunction(handle) as BatchHandler<unknown>;
+    const calls: Calls = { batches: true, handle: (worker, span) => surround(worker, span, untyped) };
+    await new Worker(this.caller, queue, { ...options }, calls).run();
   }
 
   /** Returns the administration of one queue and its groups. It makes no request. */

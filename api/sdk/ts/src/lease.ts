@@ -25,6 +25,8 @@ export class Lease {
   abandoned = false;
   /** A later lease has shown all these messages to be done. */
   superseded = false;
+  /** The handler commits the acks of the messages that it completes. */
+  selfAcked = false;
 
   /** The number of completed messages that have been put in a request. */
   sent = 0;
@@ -37,6 +39,8 @@ export class Lease {
 
   renewed: number;
   renewing = false;
+  /** What the renewer has seen of the current handler, and the running time at which the next warning is due. */
+  watch?: { index: number; since: number; limitMs: number };
 
   constructor(
     readonly messages: PoppedMessage[],

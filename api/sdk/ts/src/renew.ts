@@ -3,6 +3,7 @@ import { MAX_LEASES_PER_POP } from './fetch.js';
 import { extendLease, extendLeases } from './gen/sdk.gen.js';
 import type { Lease } from './lease.js';
 import { bounded, hasStatus, sleep } from './retry.js';
+import { warnOfSlowHandlers } from './watch.js';
 import type { Worker } from './worker.js';
 
 /** The delay before another attempt to confirm a lease whose cursor is locked. */
@@ -34,6 +35,7 @@ export class Renewer {
     const leaseMs = this.worker.leaseSeconds * 1000;
     while (await sleep(leaseMs / 12, finished)) {
       this.noteCheck();
+      warnOfSlowHandlers(this.worker);
       const before = performance.now() - leaseMs / 4;
       const due = [...this.worker.scheduler.running.values()].filter((l) => !l.abandoned && !l.renewing && l.renewed <= before);
       while (due.length > 0) void this.renew(due.splice(0, MAX_LEASES_PER_POP), finished);

@@ -1,8 +1,8 @@
 import { newAck, unstartedAck } from './ack.js';
 import { DeadLetter, errorText } from './errors.js';
 import type { AckItem, PoppedMessage } from './gen/types.gen.js';
-import type { Message } from './index.js';
 import type { Lease } from './lease.js';
+import { delayMs, Postpone, RetryAfter } from './outcome.js';
 import { TimeSlice } from './waiting.js';
 import type { Worker } from './worker.js';
 
@@ -35,40 +35,41 @@ export class Runner {
    * the server releases the rest, or nothing if all were completed.
    */
   private async handleAll(lease: Lease): Promise<AckItem | undefined> {
-    const { acker, renewer, stopping, handle } = this.worker;
+    const { acker, renewer, stopping, calls } = this.worker;
     const { messages } = lease;
     if (lease.ahead && lease.redelivered && !(await renewer.confirm(lease))) return unstartedAck(lease);
-    for (let i = 0; ; i++) {
+    let whole = calls.batches && messages.length > 1 && !lease.redelivered;
+    for (let i = 0; ; ) {
       while (this.slice.over) await this.slice.next();
       if (stopping.signal.aborted || lease.abandoned) return i === 0 ? unstartedAck(lease) : newAck(messages[i], 'retry');
       // A failure ends its batch, so only the first message can have failed before.
       const attempt = i === 0 ? messages[0].deliveryAttempt : 1;
       try {
-        await handle(this.toMessage(messages[i], attempt));
+        await calls.handle(this.worker, { lease, start: i, end: whole ? messages.length : i + 1, attempt });
       } catch (error) {
-        return this.failureAck(error, messages[i], attempt);
+        const decided = !whole || error instanceof RetryAfter || error instanceof Postpone || this.worker.canceled.signal.aborted;
+        if (decided) return this.failureAck(error, messages[i], attempt);
+        // The error does not tell which message is responsible.
+        this.worker.report('batch failed, handling its messages one at a time', error, messages[0]);
+        whole = false;
+        continue;
       }
-      if (i === messages.length - 1) return undefined;
+      if (whole || ++i === messages.length) return undefined;
       const answered = acker.progress(lease);
       if (answered) await answered;
     }
   }
 
-  private toMessage({ data, ...fields }: PoppedMessage, attempt: number): Message<unknown> & { attempt: number; signal: AbortSignal } {
-    const message = Object.assign(fields, { value: data, attempt });
-    // The signal is not enumerable, which keeps the message serializable.
-    const signal = { value: this.worker.canceled.signal, writable: true, configurable: true };
-    return Object.defineProperty(message, 'signal', signal) as typeof message & { signal: AbortSignal };
-  }
-
   private failureAck(error: unknown, m: PoppedMessage, attempt: number): AckItem {
     const { worker } = this;
+    if (error instanceof Postpone) return { ...newAck(m, 'retry'), unstarted: true, retryAfterMs: delayMs(error) };
     if (worker.canceled.signal.aborted) {
       worker.report('handler canceled', error, m, attempt);
       return newAck(m, 'retry');
     }
     worker.report('handler failed', error, m, attempt);
     if (error instanceof DeadLetter) return { ...newAck(m, 'dlq'), error: errorText(error) };
+    if (error instanceof RetryAfter) return { ...newAck(m, 'failed'), error: errorText(error), retryAfterMs: delayMs(error) };
     return { ...newAck(m, 'failed'), error: errorText(error), defaultRetryAfterMs: backoffMs(worker.options.backoffMs ?? 1000, attempt) };
   }
 }

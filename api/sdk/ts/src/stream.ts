@@ -1,4 +1,5 @@
 import type { Caller } from './caller.js';
+import { requireFunction, type ConsumeOptions } from './consumer.js';
 import { checked } from './encoding.js';
 import { RolledBack } from './errors.js';
 import { commitStreamCycle, getStreamState, listStreamPartitions, popQueue, registerStreamQuery } from './gen/sdk.gen.js';
@@ -6,6 +7,8 @@ import type { StreamCycleRequest, StreamPartition, StreamPushItem, StreamStateOp
 import { sending } from './headers.js';
 import type { Item, Message } from './index.js';
 import { pushItems } from './items.js';
+import { cycleCalls, type CycleHandler } from './stream-run.js';
+import { Worker } from './worker.js';
 
 /** How a stream query is registered. */
 export interface StreamOptions {
@@ -88,6 +91,18 @@ export class Stream<T, S> {
     this.group = `streams.${name}`;
   }
 
+  /**
+   * Calls handle with a cycle for each batch, and commits the cycle when it returns. It stops, renews leases and treats
+   * errors as Regent.consumeBatch does, so handle must have no effects outside the cycle. A cycle that cannot be
+   * committed because of an outage or a conflict is repeated without counting a failure.
+   */
+  async run(options: Omit<ConsumeOptions, 'group' | 'from'>, handle: CycleHandler<T, S>): Promise<void> {
+    const requests = { open: this.readCycle.bind(this), commit: this.send.bind(this), release: this.release.bind(this) };
+    const calls = cycleCalls(requests, requireFunction(handle));
+    await this.queryId();
+    await new Worker(this.caller, this.source, { ...options, group: this.group, from: 'all' }, calls).run();
+  }
+
   /** Leases a batch of one partition and reads its state. Resolves to undefined if none arrives in time. */
   async next({ batch = 100, waitMs = 20_000, leaseMs = 60_000 } = {}): Promise<Cycle<T, S> | undefined> {
     await this.queryId();
@@ -142,7 +157,7 @@ export class Stream<T, S> {
   }
 
   /** Ends a lease without completing a message or counting a failure. If this fails, the lease expires. */
-  private async release({ partitionId, leaseId }: Message<T>): Promise<void> {
+  private async release({ partitionId, leaseId }: Pick<Message<T>, 'partitionId' | 'leaseId'>): Promise<void> {
     const body = { query_id: await this.queryId(), consumer_group: this.group, partition_id: partitionId, ack: { leaseId, status: 'failed' } };
     await this.caller.write((client) => commitStreamCycle({ client, body })).catch(() => undefined);
   }

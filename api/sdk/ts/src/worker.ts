@@ -1,8 +1,8 @@
 import { setMaxListeners } from 'node:events';
-import { isGeneratorFunction } from 'node:util/types';
 import { Acker } from './ack.js';
 import type { Caller } from './caller.js';
-import { subscriptionMode, type ConsumeHandler, type ConsumeOptions } from './consumer.js';
+import type { Calls } from './calls.js';
+import { subscriptionMode, type ConsumeOptions } from './consumer.js';
 import { LeaseLost, RegentError } from './errors.js';
 import { Fetcher } from './fetch.js';
 import type { Client } from './gen/client/index.js';
@@ -24,6 +24,8 @@ export class Worker {
   /** Aborted when the grace period is over. */
   readonly canceled = new AbortController();
   readonly client: Client;
+  /** Whether there is neither a timeout nor handler middleware. */
+  readonly plain: boolean;
   readonly subscriptionMode: string;
   readonly leaseSeconds: number;
   readonly fetcher = new Fetcher(this);
@@ -35,17 +37,16 @@ export class Worker {
 
   constructor(
     readonly caller: Caller,
-    private readonly tries: number,
     readonly queue: string,
     readonly options: ConsumeOptions,
-    readonly handle: ConsumeHandler<unknown>,
+    readonly calls: Calls,
   ) {
-    if (typeof handle !== 'function' || isGeneratorFunction(handle)) throw new TypeError('handle must be a plain or async function');
-    for (const [name, least] of [['concurrency', 1], ['backoffMs', 0], ['graceMs', 0]] as const) {
+    for (const [name, least] of [['concurrency', 1], ['backoffMs', 0], ['graceMs', 0], ['timeoutMs', 0]] as const) {
       if (!((options[name] ?? least) >= least)) throw new RangeError(`${name} must be at least ${least}`);
     }
     if (options.concurrency === Infinity) throw new RangeError('concurrency must be finite');
     this.client = caller.client;
+    this.plain = !options.timeoutMs && !caller.middleware.handlerMiddleware?.length;
     this.subscriptionMode = subscriptionMode(options.from);
     this.leaseSeconds = Math.max(Math.floor((options.leaseMs ?? 60_000) / 1000), 1);
     this.scheduler = new Scheduler(this, Math.floor(options.concurrency ?? 1));
@@ -95,7 +96,7 @@ export class Worker {
         return result;
       } catch (error) {
         const rejected = error instanceof RegentError && !transient(error) && error.status < 500;
-        if (rejected || signal.aborted || attempt >= this.tries) throw error;
+        if (rejected || signal.aborted || attempt >= (this.caller.tries ?? Infinity)) throw error;
         this.report('request failed, retrying', error);
         if (!(await sleep(retryDelayMs(attempt, error), signal))) throw error;
       }
@@ -110,7 +111,8 @@ export class Worker {
     });
   }
 
-  private log(what: string, fields: object, ...error: [unknown?]): void {
+  /** Logs a warning. */
+  log(what: string, fields: object, ...error: [unknown?]): void {
     const { logger = console, group } = this.options;
     // Loggers treat % in their first argument as a format.
     const context = JSON.stringify({ queue: this.queue, group, ...fields }).replaceAll('%', '\\u0025');

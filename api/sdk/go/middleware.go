@@ -1,0 +1,97 @@
+package regent
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+// Outgoing is a message that is about to be sent. Middleware can change the entries of its Headers, which are never nil.
+type Outgoing struct {
+	Queue, Partition, ID string
+	Headers              Headers
+}
+
+// PushMiddleware surrounds each call that sends messages: a push, a batcher's push, a timer, and the commit of a
+// transaction or a stream cycle. It must call next once or return an error. next includes the retries.
+type PushMiddleware func(ctx context.Context, messages []Outgoing, next func(context.Context) error) error
+
+// Delivery describes one call of a handler.
+type Delivery struct {
+	Queue, Group string
+	// Messages has one element, except for a batch handler or a stream cycle. It must not be changed.
+	Messages []rest.PoppedMessage
+	Attempt  int
+}
+
+// HandlerMiddleware surrounds each call of a handler. Its result takes the place of the handler's.
+type HandlerMiddleware func(ctx context.Context, d Delivery, next func(context.Context) error) error
+
+type middleware struct {
+	push    []PushMiddleware
+	handler []HandlerMiddleware
+}
+
+// WithPushMiddleware adds middleware, of which the first is outermost.
+func WithPushMiddleware(m ...PushMiddleware) Option {
+	return func(s *settings) { s.middleware.push = append(s.middleware.push, m...) }
+}
+
+// WithHandlerMiddleware adds middleware, of which the first is outermost.
+func WithHandlerMiddleware(m ...HandlerMiddleware) Option {
+	return func(s *settings) { s.middleware.handler = append(s.middleware.handler, m...) }
+}
+
+// chain calls last inside the layers.
+func chain[A any, M ~func(context.Context, A, func(context.Context) error) error](ctx context.Context, layers []M, argument A, last func(context.Context) error) error {
+	if len(layers) == 0 {
+		return last(ctx)
+	}
+	return layers[0](ctx, argument, func(ctx context.Context) error { return chain(ctx, layers[1:], argument, last) })
+}
+
+// sending calls send inside the push middleware, unless the server would lose the headers of the messages.
+func (c *Client) sending(ctx context.Context, messages []outgoing, send func(context.Context) error) error {
+	checked := func(ctx context.Context) error {
+		if slices.ContainsFunc(messages, func(m outgoing) bool { return *m.headers != nil }) {
+			if err := c.requireHeaders(ctx); err != nil {
+				return err
+			}
+		}
+		return send(ctx)
+	}
+	if c.middleware == nil || len(c.middleware.push) == 0 || len(messages) == 0 {
+		return checked(ctx)
+	}
+	visible := make([]Outgoing, len(messages))
+	for i, m := range messages {
+		visible[i] = Outgoing{*m.queue, orZero(m.partition), orZero(m.id), Headers{}}
+		maps.Copy(visible[i].Headers, orZero(*m.headers))
+	}
+	return chain(ctx, c.middleware.push, visible, func(ctx context.Context) error {
+		for i, m := range messages {
+			*m.headers = copyHeaders(&visible[i].Headers)
+			if err := (Item[any]{Headers: *m.headers}).checkText(""); err != nil {
+				return err
+			}
+		}
+		return checked(ctx)
+	})
+}
+
+// surround returns a handler that calls h inside the handler middleware and the timeout, and recovers from panics.
+func (w *worker) surround(h handler) handler {
+	inner := recovering(h)
+	if w.Timeout > 0 {
+		inner = withTimeout(inner, w.Timeout)
+	}
+	if w.client.middleware == nil || len(w.client.middleware.handler) == 0 {
+		return inner
+	}
+	return recovering(func(ctx context.Context, d delivery) error {
+		visible := Delivery{w.queue, w.Group, d.messages(), d.attempt}
+		return chain(ctx, w.client.middleware.handler, visible, func(ctx context.Context) error { return inner(ctx, d) })
+	})
+}

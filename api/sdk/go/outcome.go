@@ -1,0 +1,58 @@
+package regent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+)
+
+// ErrTimeout is the error of a handler that has run for longer than Consumer.Timeout, and the cause of its context.
+var ErrTimeout = errors.New("the handler timed out")
+
+// delayError is a handler's request to redeliver its message after a delay.
+type delayError struct {
+	delay time.Duration
+	cause error // nil if the message is postponed
+}
+
+func (e *delayError) Error() string {
+	if e.cause == nil {
+		return fmt.Sprint("postponed for ", e.delay)
+	}
+	return e.cause.Error()
+}
+
+func (e *delayError) Unwrap() error { return e.cause }
+
+// ms returns the delay within the range that the server accepts, which ends at 24 days.
+func (e *delayError) ms() *int32 {
+	return new(int32(min(max(e.delay.Milliseconds(), 0), math.MaxInt32)))
+}
+
+// RetryAfter returns an error for a handler to return. The attempt fails with err, and the message is redelivered
+// after delay instead of the usual back-off.
+func RetryAfter(delay time.Duration, err error) error {
+	if err == nil {
+		err = fmt.Errorf("retry after %v", delay)
+	}
+	return &delayError{delay, err}
+}
+
+// Postpone returns an error for a handler to return. The message is redelivered after delay with the same Attempt, and
+// no failure is counted. The rest of its partition waits too.
+func Postpone(delay time.Duration) error { return &delayError{delay: delay} }
+
+// withTimeout cancels h's context after limit. It still waits for h, so that the partition stays in order.
+func withTimeout(h handler, limit time.Duration) handler {
+	return func(ctx context.Context, d delivery) error {
+		ctx, cancel := context.WithTimeoutCause(ctx, limit, ErrTimeout)
+		defer cancel()
+		err := h(ctx, d)
+		if errors.Is(context.Cause(ctx), ErrTimeout) {
+			return fmt.Errorf("%w after %v", ErrTimeout, limit)
+		}
+		return err
+	}
+}

@@ -1,0 +1,64 @@
+package regent
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"time"
+)
+
+// cyclePause is how long a batch is held after its state could not be read or committed, before it is released.
+const cyclePause = time.Second
+
+// Run calls handle with a cycle for each batch, and commits the cycle when handle returns nil. It stops, renews leases
+// and treats errors as ConsumeBatch does, so handle must have no effects outside the cycle. A cycle that cannot be
+// committed because of an outage or a conflict is repeated without counting a failure.
+//
+// The options Group and From are ignored. Batch, Wait and Lease default to those of the stream.
+func (s *Stream[T, S]) Run(ctx context.Context, o Consumer, handle func(context.Context, *Cycle[T, S]) error) error {
+	o.Group, o.From = s.consumer.Group, ""
+	o.Batch, o.Wait, o.Lease = cmp.Or(o.Batch, s.consumer.Batch), cmp.Or(o.Wait, s.consumer.Wait), cmp.Or(o.Lease, s.consumer.Lease)
+	return consume(ctx, s.client, s.source, o, true, func(w *worker) handler {
+		return recovering(func(ctx context.Context, d delivery) error { return s.runCycle(ctx, w, d, handle) })
+	})
+}
+
+func (s *Stream[T, S]) runCycle(ctx context.Context, w *worker, d delivery, handle func(context.Context, *Cycle[T, S]) error) error {
+	messages, err := decodeAll[T](d.messages(), d.attempt)
+	if err != nil {
+		return err
+	}
+	cycle, err := s.openBatch(ctx, messages, d.lease.messages[d.to:])
+	if err == nil {
+		if err := w.surround(func(ctx context.Context, _ delivery) error { return handle(ctx, cycle) })(ctx, d); err != nil {
+			return err
+		}
+		_, err = s.commit(ctx, cycle)
+		if _, invalid := errors.AsType[encodingError](err); invalid || hasStatus(err, http.StatusBadRequest) || hasStatus(err, http.StatusRequestEntityTooLarge) {
+			return err // the handler has made a cycle that can never be committed
+		}
+	}
+	if err != nil {
+		s.giveUp(w, d.lease, err)
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	d.lease.selfAcked = true
+	d.lease.abandoned = d.lease.abandoned || err != nil || cycle.following == nil
+	return nil
+}
+
+// giveUp releases a lease whose cycle may or may not have committed. Unlike an ack, this is right in both cases.
+func (s *Stream[T, S]) giveUp(w *worker, l *lease, err error) {
+	w.report("cycle failed", err, nil)
+	rollback, rolledBack := errors.AsType[*RollbackError](err)
+	if rejected(err) || rolledBack && rollback.Reason == "QN404" {
+		w.fail(err)
+	} else if !rolledBack {
+		sleep(w.stopping, cyclePause)
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(w.canceled), finalAckTimeout)
+	defer cancel()
+	_ = s.release(ctx, l.partition.String(), l.id) // otherwise the lease expires
+}

@@ -1,0 +1,134 @@
+"""Converts decoded JSON to the type that a handler expects."""
+
+import dataclasses
+import datetime
+import decimal
+import enum
+import inspect
+import types
+import typing
+import uuid
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any
+
+from ._encoding import encode_json
+from ._types import Message
+
+Decoder = Callable[[Any], Any]
+"""Raises ValueError, TypeError or ArithmeticError if the data does not match."""
+
+
+def handler_value_type(handle: Callable[..., object]) -> Any:
+    """Return the T of a handler whose parameter is annotated as Message[T] or a list of them, and otherwise Any."""
+    try:
+        annotation = next(iter(inspect.signature(handle).parameters.values())).annotation
+    except (ValueError, TypeError, StopIteration):
+        return Any
+    if isinstance(annotation, str) and "Message[" in annotation:
+        try:
+            annotation = next(iter(inspect.signature(handle, eval_str=True).parameters.values())).annotation
+        except NameError as error:
+            raise TypeError(f"the handler's annotations cannot be evaluated ({error}): pass value_type") from error
+    if typing.get_origin(annotation) in (list, Sequence):
+        [annotation] = typing.get_args(annotation)
+    value_type = typing.get_args(annotation)[0] if typing.get_origin(annotation) is Message else Any
+    return Any if isinstance(value_type, typing.TypeVar) else value_type
+
+
+def decoder(target: Any, records: dict[type, Decoder] | None = None) -> Decoder:
+    """Return the decoder for a type, or raise TypeError. records has those under construction, for recursive types."""
+    records = {} if records is None else records
+    if target in (Any, object):
+        return lambda data: data
+    if isinstance(target, typing.NewType):
+        return decoder(target.__supertype__, records)
+    if target in _SCALARS:
+        accepted, convert = _SCALARS[target]
+        return lambda data: convert(_expect(data, *accepted))
+    if hasattr(target, "model_validate_json"):  # pydantic, whose strict mode accepts text for dates only in JSON
+        return lambda data: target.model_validate_json(encode_json(data))
+    if isinstance(target, enum.EnumType):
+        return target
+    if isinstance(target, type) and (dataclasses.is_dataclass(target) or typing.is_typeddict(target)):
+        return records.get(target) or _record(target, records)
+    return _generic(target, records)
+
+
+def _generic(target: Any, records: dict[type, Decoder]) -> Decoder:
+    origin, arguments = typing.get_origin(target) or target, typing.get_args(target)
+    if origin is typing.Annotated:
+        return decoder(arguments[0], records)
+    if origin is typing.Literal:
+        return lambda data: _one_of(data, arguments)
+    parts = [decoder(argument, records) for argument in arguments if argument is not ...] or [decoder(Any)] * 2
+    if origin in (typing.Union, types.UnionType):
+        return lambda data: _first_match(data, parts)
+    if origin is tuple and arguments and ... not in arguments:
+        return lambda data: tuple(part(element) for part, element in zip(parts, _expect(data, list), strict=True))
+    if origin in (list, tuple, Sequence):
+        return lambda data: (tuple if origin is tuple else list)(map(parts[0], _expect(data, list)))
+    if origin in (dict, Mapping):
+        key = int if arguments and arguments[0] is int else parts[0]  # JSON has only text for keys
+        return lambda data: {key(name): parts[1](value) for name, value in _expect(data, dict).items()}
+    raise TypeError(f"payloads cannot be decoded as {target!r}")
+
+
+def _record(target: type, records: dict[type, Decoder]) -> Decoder:
+    """Return the decoder of a dataclass or a TypedDict. It ignores unknown members."""
+    fields: dict[str, Decoder] = {}
+    required: set[str] = set(getattr(target, "__required_keys__", ()))
+
+    def decode(data: Any) -> Any:
+        values = {}
+        for name in fields.keys() & _expect(data, dict).keys():
+            try:
+                values[name] = fields[name](data[name])
+            except (ValueError, TypeError, ArithmeticError) as error:
+                raise ValueError(f"{name}: {error}") from error
+        if missing := required - values.keys():
+            raise ValueError(f"{min(missing)} is missing")
+        return target(**values)
+
+    records[target] = decode
+    hints = typing.get_type_hints(target)
+    names = [f.name for f in dataclasses.fields(target) if f.init] if dataclasses.is_dataclass(target) else hints
+    fields.update({name: decoder(hints[name], records) for name in names})
+    return decode
+
+
+def _expect(data: Any, *accepted: type) -> Any:
+    if type(data) not in accepted:
+        raise TypeError(f"expected {accepted[0].__name__}, not {type(data).__name__}")
+    return data
+
+
+def _one_of(data: Any, values: tuple[Any, ...]) -> Any:
+    if data not in values:
+        raise ValueError(f"expected one of {values}")
+    return data
+
+
+def _first_match(data: Any, alternatives: list[Decoder]) -> Any:
+    errors = []
+    for alternative in alternatives:
+        try:
+            return alternative(data)
+        except (ValueError, TypeError, ArithmeticError) as error:
+            errors.append(str(error))
+    raise ValueError(", or ".join(errors))
+
+
+# The JSON types that each scalar accepts, and its conversion.
+_SCALARS: dict[Any, tuple[tuple[type, ...], Decoder]] = {
+    None: ((types.NoneType,), lambda _: None),
+    types.NoneType: ((types.NoneType,), lambda _: None),
+    bool: ((bool,), bool),
+    int: ((int,), int),
+    float: ((float, int), float),
+    str: ((str,), str),
+    decimal.Decimal: ((str, int, float), lambda data: decimal.Decimal(str(data))),
+    uuid.UUID: ((str,), uuid.UUID),
+    datetime.datetime: ((str,), datetime.datetime.fromisoformat),
+    datetime.date: ((str,), datetime.date.fromisoformat),
+    datetime.time: ((str,), datetime.time.fromisoformat),
+}

@@ -1,0 +1,42 @@
+"""Middleware, which surrounds pushes and handlers. Each is a function that returns a context manager."""
+
+from collections.abc import Callable, Sequence
+from contextlib import AbstractContextManager
+from dataclasses import dataclass
+
+from ._types import Message
+
+
+@dataclass(frozen=True)
+class Outgoing:
+    """A message that is about to be sent. Middleware can change the entries of its headers before it yields."""
+
+    queue: str
+    partition: str | None
+    id: str | None
+    headers: dict[str, str]
+
+
+@dataclass(frozen=True)
+class Delivery:
+    """Describes one call of a handler. It has one message, except for a batch handler or a stream cycle."""
+
+    queue: str
+    group: str | None
+    messages: list[Message]
+    attempt: int
+
+
+PushMiddleware = Callable[[list[Outgoing]], AbstractContextManager[object]]
+"""Surrounds a push, a batcher's push, a timer, and the commit of a transaction or a stream cycle."""
+
+HandlerMiddleware = Callable[[Delivery], AbstractContextManager[object]]
+"""Surrounds each call of a handler, in the handler's thread."""
+
+
+@dataclass(frozen=True)
+class Middleware:
+    """The middleware of a client. The first of each kind is outermost."""
+
+    push: Sequence[PushMiddleware]
+    handler: Sequence[HandlerMiddleware]

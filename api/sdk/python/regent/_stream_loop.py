@@ -1,0 +1,99 @@
+"""Runs a stream query with a worker, which stops, renews leases and counts failures as it does for any handler."""
+
+from collections.abc import Callable
+from typing import Unpack
+
+import httpx
+
+from . import _streams
+from ._calls import Calls
+from ._http import transient
+from ._lease import Lease
+from ._options import LoopOptions, Options
+from ._steps import awaitable, blocking, run, run_async
+from ._streams import Cycle, Query
+from ._threads import BlockingWorker
+from ._types import RegentError, RolledBack
+from ._worker import Worker
+
+_PAUSE = 1  # how many seconds a batch is held after its state could not be read or committed, before it is released
+
+
+class _CycleCalls(Calls):
+    """Commits a cycle for each call of the handler."""
+
+    def __init__(self, options: Options, query: Query):
+        super().__init__(options, batches=True)
+        self._query = query
+
+    async def handle(self, worker: Worker, lease: Lease, start: int, end: int, attempt: int) -> None:
+        query, messages = self._query, self._messages(lease, start, end, attempt)
+        try:
+            cycle = await worker.run_steps(query, _streams.open_batch(query, messages, lease.messages[end:]))
+        except (RegentError, httpx.TransportError) as error:
+            return await self._give_up(worker, lease, error)
+        await self._surround(worker, messages, cycle)
+        try:
+            await worker.run_steps(query, _streams.send_cycle(query, cycle, release_on_conflict=False))
+        except (RegentError, RolledBack, httpx.TransportError) as error:
+            if isinstance(error, RegentError) and error.status in (400, 413):
+                raise  # the handler has made a cycle that can never be committed
+            return await self._give_up(worker, lease, error)
+        lease.self_acked = True
+        lease.abandoned |= end == len(lease.messages)
+
+    async def _give_up(self, worker: Worker, lease: Lease, error: Exception) -> None:
+        """Release a lease whose cycle may or may not have committed. Unlike an ack, this is right in both cases."""
+        lease.abandoned = True
+        await worker.report("cycle failed", error)
+        rejected = isinstance(error, RegentError) and not transient(error) and error.status < 500
+        if rejected or (isinstance(error, RolledBack) and error.reason == "QN404"):
+            worker.fail(error)
+        elif not isinstance(error, RolledBack):
+            await worker.stopping.sleep(_PAUSE)
+        await worker.run_steps(self._query, _streams.release(self._query, lease.partition, lease.id))
+
+
+def _options(query: Query, handle: Callable[[Cycle], object], options: LoopOptions) -> Options:
+    return Options(
+        queue=query.source,
+        handle=handle,
+        group=query.group,
+        tries=query._tries,
+        middleware=query._middleware.handler,
+        **options,
+    )
+
+
+class Stream(Query):
+    """A stream query; see Regent.stream."""
+
+    next = blocking(_streams.next_cycle)
+    open = blocking(_streams.open_cycle)
+    partitions = blocking(_streams.list_partitions)
+    commit = blocking(_streams.commit_cycle)
+
+    def run(self, handle: Callable[[Cycle], object], **options: Unpack[LoopOptions]) -> None:
+        """Call handle with a cycle for each batch, and commit the cycle when it returns, until stop is set.
+
+        The options and the treatment of errors are those of consume_batch, so handle must have no effects outside the
+        cycle. A cycle that cannot be committed because of an outage or a conflict is repeated, and no failure counts.
+        """
+        settings = _options(self, handle, options)
+        run(self, _streams.query_id(self))
+        BlockingWorker(settings, self.rest.get_httpx_client(), _CycleCalls(settings, self)).run_blocking()
+
+
+class AsyncStream(Query):
+    """A stream query; see AsyncRegent.stream."""
+
+    next = awaitable(_streams.next_cycle)
+    open = awaitable(_streams.open_cycle)
+    partitions = awaitable(_streams.list_partitions)
+    commit = awaitable(_streams.commit_cycle)
+
+    async def run(self, handle: Callable[[Cycle], object], **options: Unpack[LoopOptions]) -> None:
+        """Do the same as Stream.run."""
+        settings = _options(self, handle, options)
+        await run_async(self, _streams.query_id(self))
+        await Worker(settings, self.rest.get_async_httpx_client().request, _CycleCalls(settings, self)).run()

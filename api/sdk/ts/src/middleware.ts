@@ -1,0 +1,42 @@
+import type { MessageHeaders } from './headers.js';
+import type { Message } from './index.js';
+
+/** A message that is about to be sent. Middleware can change its headers. */
+export interface Outgoing {
+  readonly queue: string;
+  readonly partition?: string;
+  readonly id?: string;
+  headers: MessageHeaders;
+}
+
+/**
+ * Surrounds each call that sends messages: a push, a batcher's push, a timer, and the commit of a transaction or a
+ * stream cycle. It must call next once or throw. next includes the retries.
+ */
+export type PushMiddleware = (messages: readonly Outgoing[], next: () => Promise<void>) => Promise<void>;
+
+/** Describes one call of a handler. It has one message, except for a batch handler or a stream cycle. */
+export interface Delivery {
+  readonly queue: string;
+  readonly group?: string;
+  readonly messages: readonly Message<unknown>[];
+  readonly attempt: number;
+}
+
+/** Surrounds each call of a handler. Its outcome takes the place of the handler's. */
+export type HandlerMiddleware = (delivery: Delivery, next: () => Promise<void>) => Promise<void>;
+
+/** The middleware of a client. The first of each kind is outermost. */
+export interface MiddlewareOptions {
+  pushMiddleware?: readonly PushMiddleware[];
+  handlerMiddleware?: readonly HandlerMiddleware[];
+}
+
+/** Calls last inside the layers. */
+export async function chain<A>(
+  layers: readonly ((argument: A, next: () => Promise<void>) => Promise<void>)[],
+  argument: A,
+  last: () => Promise<void>,
+): Promise<void> {
+  await (layers.length === 0 ? last() : layers[0](argument, () => chain(layers.slice(1), argument, last)));
+}

@@ -1,0 +1,34 @@
+/** Thrown by a handler to fail the attempt and have the message redelivered after delayMs instead of the usual back-off. */
+export class RetryAfter extends Error {
+  override name = 'RetryAfter';
+
+  constructor(
+    readonly delayMs: number,
+    message = `retry after ${delayMs} ms`,
+    options?: ErrorOptions,
+  ) {
+    super(message, options);
+  }
+}
+
+/**
+ * Thrown by a handler to have the message redelivered after delayMs with the same attempt. No failure is counted. The
+ * rest of its partition waits too.
+ */
+export class Postpone extends Error {
+  override name = 'Postpone';
+
+  constructor(readonly delayMs: number) {
+    super(`postponed for ${delayMs} ms`);
+  }
+}
+
+/** The error of a handler that has run for longer than timeoutMs, and the reason of its signal. */
+export class HandlerTimeout extends Error {
+  override name = 'HandlerTimeout';
+}
+
+/** Returns a delay within the range that the server accepts, which ends at 24 days. */
+export function delayMs(request: RetryAfter | Postpone): number {
+  return Math.ceil(Math.min(Math.max(request.delayMs || 0, 0), 2 ** 31 - 1));
+}
