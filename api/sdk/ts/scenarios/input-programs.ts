@@ -1,5 +1,5 @@
 // The programs of ../../input_programs_test.go.
-import { Batcher, pushInTransaction, Regent, type ConsumeOptions, type Item } from '../src/index.js';
+import { Batcher, pushInTransaction, Regent, type Item, type WorkerOptions } from '../src/index.js';
 import { outcome, say, type Program } from './programs.js';
 
 const BROKEN = 'caf\ud83d';
@@ -31,7 +31,7 @@ export const inputPrograms: Record<string, Program> = {
     for (const from of ['newest', 'earliest', 'latest']) {
       const stop = new AbortController();
       let first = 0;
-      const consuming = regent.consume<{ n: number }>('q', { group: from, from, signal: stop.signal } as ConsumeOptions, (m) => {
+      const consuming = regent.consume<{ n: number }>('q', { group: from, from, signal: stop.signal } as WorkerOptions, (m) => {
         first = m.value.n;
         stop.abort();
       });

@@ -25,8 +25,8 @@ export interface ConsumeOptions {
   waitMs?: number;
   /** How long a batch stays reserved if the process dies; renewed within every third. Default 60000. */
   leaseMs?: number;
-  /** Where a new group starts: 'all' (the default) or 'earliest', or else 'new' or 'latest'. */
-  from?: 'all' | 'new' | 'earliest' | 'latest';
+  /** Where a new group starts. Default 'all'. */
+  from?: 'all' | 'new';
   /** Stops the loop: running handlers finish and the remaining messages are released. */
   signal?: AbortSignal;
   /** The number of partitions processed at the same time. Default 1. */
@@ -47,6 +47,12 @@ export interface ConsumeOptions {
   logger?: { warn(text: string, error?: unknown): void };
   /** Also receives those errors, with the message if its handler failed. */
   onError?: (error: unknown, message?: PoppedMessage) => unknown;
+}
+
+/** ConsumeOptions with the other names for from. They are separate so that code that reads from keeps its type. */
+export interface WorkerOptions extends Omit<ConsumeOptions, 'from'> {
+  /** Where a new group starts: 'all' (the default) or 'earliest', or else 'new' or 'latest'. */
+  from?: ConsumeOptions['from'] | 'earliest' | 'latest';
 }
 
 /** Returns the server's word for a value of from. The server would take an unknown one as 'all'. */

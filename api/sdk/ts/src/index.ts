@@ -7,7 +7,7 @@
 import { createClient, createConfig, type Client } from './gen/client/index.js';
 import type { PoppedMessage, PushResult, TransactionResult } from './gen/types.gen.js';
 import { singleCalls, surround, type Calls } from './calls.js';
-import { requireFunction, type BatchHandler, type ConsumeHandler, type ConsumeOptions } from './consumer.js';
+import { requireFunction, type BatchHandler, type ConsumeHandler, type WorkerOptions } from './consumer.js';
 import { Caller } from './caller.js';
 import { sending, type MessageHeaders } from './headers.js';
 import { KV } from './kv.js';
@@ -23,7 +23,7 @@ import { Worker } from './worker.js';
 export * as api from './gen/sdk.gen.js';
 export type * from './gen/types.gen.js';
 export { Batcher } from './batcher.js';
-export type { BatchHandler, ConsumeHandler, ConsumeOptions, Handler } from './consumer.js';
+export type { BatchHandler, ConsumeHandler, ConsumeOptions, Handler, WorkerOptions } from './consumer.js';
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './errors.js';
 export type { Delivery, HandlerMiddleware, Outgoing, PushMiddleware } from './middleware.js';
 export { HandlerTimeout, Postpone, RetryAfter } from './outcome.js';
@@ -95,7 +95,7 @@ export class Regent {
    * aborted. Returning acknowledges the message. An error is a failed attempt: the message is
    * redelivered after a back-off, until the queue's retryLimit is reached. Delivery is at least once.
    */
-  async consume<T>(queue: string, options: ConsumeOptions, handle: ConsumeHandler<T>): Promise<void> {
+  async consume<T>(queue: string, options: WorkerOptions, handle: ConsumeHandler<T>): Promise<void> {
     await new Worker(this.caller, queue, { ...options }, singleCalls(requireFunction(handle) as ConsumeHandler<unknown>)).run();
   }
 
@@ -104,7 +104,7 @@ export class Regent {
    * again for each of the messages alone, so that only the responsible one counts a failure. A batch that is
    * redelivered is also handled one message at a time. RetryAfter and Postpone apply to the first message.
    */
-  async consumeBatch<T>(queue: string, options: ConsumeOptions, handle: BatchHandler<T>): Promise<void> {
+  async consumeBatch<T>(queue: string, options: WorkerOptions, handle: BatchHandler<T>): Promise<void> {
     const untyped = requireFunction(handle) as BatchHandler<unknown>;
     const calls: Calls = { batches: true, handle: (worker, span) => surround(worker, span, untyped) };
     await new Worker(this.caller, queue, { ...options }, calls).run();

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import { Acker } from './ack.js';
 import type { Caller } from './caller.js';
 import type { Calls } from './calls.js';
-import { subscriptionMode, type ConsumeOptions } from './consumer.js';
+import { subscriptionMode, type WorkerOptions } from './consumer.js';
 import { LeaseLost, RegentError } from './errors.js';
 import { Fetcher } from './fetch.js';
 import type { Client } from './gen/client/index.js';
@@ -38,7 +38,7 @@ export class Worker {
   constructor(
     readonly caller: Caller,
     readonly queue: string,
-    readonly options: ConsumeOptions,
+    readonly options: WorkerOptions,
     readonly calls: Calls,
   ) {
     for (const [name, least] of [['concurrency', 1], ['backoffMs', 0], ['graceMs', 0], ['timeoutMs', 0]] as const) {
