@@ -49,6 +49,7 @@ type processConfig struct {
 	Rate        int               `json:"rate"`
 	Partitions  int               `json:"partitions"`
 	Via         string            `json:"via"`
+	Headers     json.RawMessage   `json:"headers"`
 }
 
 type processReport struct {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -71,7 +72,14 @@ type queueContents struct {
 	timers     int // due tomorrow
 	// randomIDs gives the messages ids like those of the SQL workloads, not the time-ordered ones of the clients.
 	randomIDs bool
+	headers   bool // each message has traceHeaders
+	limits    bool // the group has unreachedLimits
 }
+
+const (
+	traceHeaders    = `{"traceparent": "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"}`
+	unreachedLimits = `{"maxConcurrency": 10000, "rateLimit": {"messages": 1000000, "perSeconds": 1}}`
+)
 
 func (q queueContents) fixture(o benchkit.Options) *benchkit.Fixture {
 	return &benchkit.Fixture{Key: fmt.Sprint(q, o.Payload, o.Seed), Fill: func(ctx context.Context, dsn string) error {
@@ -110,6 +118,11 @@ func (q queueContents) fill(ctx context.Context, conn *pgx.Conn, o benchkit.Opti
 		}
 		left -= int(tag.RowsAffected())
 	}
+	if q.limits {
+		if _, err := conn.Exec(ctx, `SELECT queen.set_group_controls_v1($1, $2, $3)`, queue, consumerGroup, unreachedLimits); err != nil {
+			return err
+		}
+	}
 	// As in the push workloads, a batch of 100 goes to one partition unless there are more partitions than that.
 	var err error
 	if q.partitions > 100 {
@@ -134,7 +147,11 @@ func (q queueContents) push(ctx context.Context, conn *pgx.Conn, n, stride int, 
 		for i := first; i < min(first+len(batch), n); i++ {
 			partitions, ids = append(partitions, strconv.Itoa(i/stride%q.partitions)), append(ids, uuid.Must(newID()).String())
 		}
-		if _, err := conn.Exec(ctx, `SELECT FROM queen.push_many_v1($1, $2, $3, $4)`, queue, batch[:len(ids)], partitions, ids); err != nil {
+		call, args := `push_many_v1($1, $2, $3, $4)`, []any{queue, batch[:len(ids)], partitions, ids}
+		if q.headers {
+			call, args = `push_many_v2($1, $2, $3, $4, p_headers => $5)`, append(args, slices.Repeat([]string{traceHeaders}, len(ids)))
+		}
+		if _, err := conn.Exec(ctx, `SELECT FROM queen.`+call, args...); err != nil {
 			return err
 		}
 	}

@@ -22,6 +22,7 @@ var topics = []topic{
 	{"archive", false, archiveWorkloads},
 	{"console", false, consoleWorkloads},
 	{"cost", false, costWorkloads},
+	{"options", false, slices.Concat(optionWorkloads("headers"), optionWorkloads("limits"))},
 	{"scale", false, slices.Concat(statusWorkloads("100k", "100,000", 100_000), scaleWorkloads)},
 	{"messages", false, messageWorkloads},
 	{"upkeep", false, upkeepWorkloads},
@@ -113,6 +114,15 @@ var costWorkloads = []workload{
 func costWorkload(name, title, command, base string) workload {
 	w := workload{name: name, title: "Cost: " + title}
 	return w.beside(current, command).beside("base", base).row(cost, comparison{"base", 1.5})
+}
+
+// optionWorkloads compare Regent's rate with a flag of the application command and without it.
+func optionWorkloads(flag string) (workloads []workload) {
+	for _, base := range [][3]string{{"drain", "drain", wideDrain}, {"both", "push and consume at once", "application --op e2e"}} {
+		w := workload{name: flag + "-" + base[0], title: "With " + flag + ": " + base[1]}
+		workloads = append(workloads, w.beside(current, base[2]+" --"+flag).beside("base", base[2]).row(rate, comparison{"base", 0.8}))
+	}
+	return workloads
 }
 
 func statusWorkloads(suffix, size string, partitions int) []workload {

@@ -14,8 +14,12 @@ BEGIN
     END IF;
     r_pop.max_messages := CASE WHEN r_controls.paused_at IS NULL THEN floor(queen._tokens(r_controls)) ELSE 0 END;
     IF r_controls.max_concurrency IS NOT NULL AND r_pop.max_messages IS DISTINCT FROM 0 THEN
-        r_pop.max_partitions := cardinality(queen._free_slots(r_controls,
-            CASE WHEN v_wanted BETWEEN 1 AND 1024 THEN v_wanted ELSE 1024 END, false));
+        v_wanted := CASE WHEN v_wanted BETWEEN 1 AND 1024 THEN v_wanted ELSE 1024 END;
+        -- If that many slots have never been used, the leases in the others need not be examined.
+        r_pop.max_partitions := CASE WHEN r_controls.max_concurrency - v_wanted >= (
+            SELECT coalesce(max(s.slot), 0) FROM queen.group_slots s
+            WHERE s.queue_id = r_pop.queue_id AND s.consumer_group = r_pop.consumer_group
+        ) THEN v_wanted ELSE cardinality(queen._free_slots(r_controls, v_wanted, false)) END;
         r_pop.max_messages := CASE WHEN r_pop.max_partitions > 0 THEN r_pop.max_messages ELSE 0 END;
     END IF;
     r_pop.max_concurrency := r_controls.max_concurrency;
@@ -84,6 +88,9 @@ DECLARE
     r_batch queen._batch;
     v_batches queen._batch[] := '{}';
 BEGIN
+    IF (SELECT sum(b.messages) FROM unnest(p_batches) b) <= p_messages THEN
+        RETURN p_batches;
+    END IF;
     FOREACH r_batch IN ARRAY p_batches LOOP
         EXIT WHEN p_messages <= 0;
         IF r_batch.messages > p_messages THEN

@@ -26,6 +26,7 @@ type config struct {
 	Rate             int // pushes per second; 0: no limit
 	Partitions       int
 	Via              string // client, transaction or timer
+	Headers          map[string]string
 }
 
 // order is the payload. Sent is the time of the push, in nanoseconds since 1970.
