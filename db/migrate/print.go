@@ -104,6 +104,8 @@ BEGIN
     IF EXISTS (SELECT FROM pg_catalog.pg_extension WHERE extname = 'regent') THEN
         RAISE EXCEPTION 'schema belongs to the extension regent: run ALTER EXTENSION regent UPDATE';
     END IF;
+    -- On a Citus coordinator, keep the schema off the workers. Without Citus this has no effect.
+    SET LOCAL citus.enable_ddl_propagation = off;
     IF pg_catalog.to_regnamespace('queen') IS NULL THEN
         CREATE SCHEMA queen;
     END IF;

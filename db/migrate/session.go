@@ -85,12 +85,15 @@ func (s *session) prepare(ctx context.Context) error {
 		return err
 	}
 	// The role's own settings must not decide what a migration means. The path
-	// is the one that the functions pin.
+	// is the one that the functions pin. A Citus coordinator must not copy the
+	// schema to its workers: with grants to the roles, that fails on circular
+	// dependencies. PostgreSQL without Citus accepts and ignores the setting.
 	_, err := s.conn.Exec(ctx, `
 		SET search_path = queen, pg_catalog, pg_temp;
 		SET default_transaction_isolation = 'read committed';
 		SET timezone = 'UTC';
 		SET client_min_messages = 'warning';
+		SET citus.enable_ddl_propagation = off;
 		SET statement_timeout = 0;
 		SET idle_in_transaction_session_timeout = 0`)
 	if err != nil {
