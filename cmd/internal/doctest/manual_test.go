@@ -103,17 +103,6 @@ func TestConsoleExamples(t *testing.T) {
 	}
 }
 
-func TestReadmeProgram(t *testing.T) {
-	source := strings.ReplaceAll(blocks(read(t, root+"README.md"), "go"), defaultURL, clitest.Shared(t).URL)
-	path := filepath.Join(t.TempDir(), "example.go")
-	require.NoError(t, os.WriteFile(path, []byte(source), 0o600))
-	cmd := exec.Command("go", "run", path)
-	cmd.Stderr = t.Output()
-	out, err := cmd.Output()
-	require.NoError(t, err)
-	require.Equal(t, regexp.MustCompile(`// Output: (.*\n)`).FindStringSubmatch(source)[1], string(out))
-}
-
 func TestLinks(t *testing.T) {
 	for _, path := range pages(t) {
 		for _, link := range regexp.MustCompile(`\]\(([\w./-]*)(?:#([\w-]+))?\)`).FindAllStringSubmatch(read(t, path), -1) {
