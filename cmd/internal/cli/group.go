@@ -258,7 +258,7 @@ created, so check its spelling.
 Requires --yes; --dry-run shows the current position and counts the messages
 that would be skipped or repeated.`,
 		Example: `  regent group seek billing orders --to "1h ago" --yes
-  regent group seek billing orders --to end --partition customer-7 --yes`,
+  regent group seek billing orders --to latest --partition customer-7 --yes`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			s.Group, s.Queue = args[0], args[1]

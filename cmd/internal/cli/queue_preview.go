@@ -18,7 +18,7 @@ func newQueuePreviewCmd() *cobra.Command {
 	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "retention-preview NAME",
-		Short: "Show what the next sweep would delete, and by which rule",
+		Short: "Show what retention would delete now, and by which rule",
 		Long: `Retention-preview deletes nothing. To preview other options, run
 "regent queue configure NAME ... --dry-run".`,
 		Args: cobra.ExactArgs(1),

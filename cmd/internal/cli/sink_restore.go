@@ -29,8 +29,8 @@ func newSinkRestoreCmd() *cobra.Command {
 		Use:   "restore QUEUE --to TARGET",
 		Short: "Push archived messages into a queue",
 		Long: `Restore pushes the archived messages of QUEUE into TARGET, in their order within
-each partition. Payloads, keys, transaction ids, trace ids and producers are
-kept; offsets, message ids and times are new. It connects to the database.
+each partition. Payloads, headers, keys, transaction ids, trace ids and producers
+are kept; offsets, message ids and times are new. It connects to the database.
 
 Repeat an interrupted command to continue it: no message is stored twice. This
 requires the same range, so --since and --until must be absolute times. To
