@@ -170,7 +170,8 @@ func TestMissingKeyStopsDecryption(t *testing.T) {
 func TestQueryOfTheManual(t *testing.T) {
 	s3test.NeedDuckDB(t)
 	f := setup(t)
-	f.push("orders", 0, `{"total": 42.50}`, `{"total": 1}`)
+	// The second message is larger than DuckDB reads by default.
+	f.push("orders", 0, `{"total": 42.50}`, `{"total": 1, "note": "`+strings.Repeat("x", 40<<20)+`"}`)
 	f.drain(f.sink("QUEEN_S3_PREFIX=archive/queen"), "orders")
 	blocks := strings.Split(string(f.read("../../docs/archive.md")), "```")
 	require.JSONEq(t, fmt.Sprintf(`[["orders", %q, 2, "43.50"]]`, past.Format(time.DateOnly)),
