@@ -19,6 +19,9 @@ import (
 // ErrLocked means that another launcher holds the data directory.
 var ErrLocked = errors.New("data directory is in use by another launcher")
 
+// ErrPort means that the server could not listen on Options.Port.
+var ErrPort = errors.New("cannot listen on the requested port")
+
 // ErrVersion means that the data directory and the server programs have
 // different major versions, or that the programs are too old.
 var ErrVersion = errors.New("incompatible PostgreSQL version")
@@ -67,6 +70,8 @@ type Options struct {
 	Install bool
 	// TCP opens a port on 127.0.0.1 with a generated password.
 	TCP bool
+	// Port is the only port to listen on; Start fails with ErrPort if it is in use. Zero leaves the choice to PreferPort.
+	Port int
 	// PreferPort is tried first, so that a restarted server keeps its DSN (see Server.Port). If it is zero or in use,
 	// the kernel picks a port.
 	PreferPort int
@@ -75,8 +80,8 @@ type Options struct {
 // Start starts PostgreSQL on o.DataDir. It first creates the cluster if needed and stops any server left by a killed
 // launcher. It returns when the server accepts connections; ctx limits only the startup. The caller must call Stop.
 //
-// Errors match ErrNoBinaries, ErrLocked or ErrVersion where applicable. A startup failure includes the end of the
-// server log.
+// Errors match ErrNoBinaries, ErrLocked, ErrPort or ErrVersion where applicable. A startup failure includes the end
+// of the server log.
 func Start(ctx context.Context, o Options) (*Server, error) {
 	s, err := start(ctx, o)
 	if err != nil {

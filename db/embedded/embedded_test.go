@@ -217,6 +217,21 @@ func TestPreferredPortThatIsTaken(t *testing.T) {
 	require.Equal(t, 1, query[int](t, s.DSN(), "SELECT 1"))
 }
 
+func TestFixedPort(t *testing.T) {
+	t.Parallel()
+	other, err := net.Listen("tcp4", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer func() { _ = other.Close() }()
+	o := Options{DataDir: newDir(t), TCP: true, Port: other.Addr().(*net.TCPAddr).Port}
+	_, err = Start(testContext(t), o)
+	require.ErrorIs(t, err, ErrPort)
+	require.ErrorContains(t, err, "port "+strconv.Itoa(o.Port))
+
+	require.NoError(t, other.Close())
+	s := startServer(t, o)
+	require.Equal(t, strconv.Itoa(o.Port), query[string](t, s.DSN(), "SHOW port"))
+}
+
 func TestKilledLauncherLosesNothing(t *testing.T) {
 	t.Parallel()
 	o := Options{DataDir: newDir(t), TCP: true, Durable: true}

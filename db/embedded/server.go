@@ -83,6 +83,8 @@ func (l *launcher) start(ctx context.Context) (*Server, error) {
 			return nil, err
 		}
 		switch {
+		case boot.portTaken() && l.opts.Port != 0:
+			return nil, fmt.Errorf("%w %d: %w", ErrPort, l.opts.Port, err)
 		case boot.portTaken() && attempt < portAttempts:
 			l.opts.Log.Warn("port was taken by another process, trying the next")
 			attempt++
@@ -214,9 +216,12 @@ func (l *launcher) arguments(port int) []string {
 	return args
 }
 
-// choosePort returns the preferred port unless it has already failed, and otherwise asks the kernel. Without TCP the
-// number only names the socket.
+// choosePort returns the fixed port, or the preferred one unless it has already failed, and otherwise asks the kernel.
+// Without TCP the number only names the socket.
 func (l *launcher) choosePort(attempt int) (int, error) {
+	if l.opts.Port != 0 {
+		return l.opts.Port, nil
+	}
 	if attempt == 1 && l.opts.PreferPort != 0 {
 		return l.opts.PreferPort, nil
 	}
