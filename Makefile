@@ -16,7 +16,7 @@ RACE_SKIP := TestScenarios//(TypeScript|Python|asyncio)|TestTypeScript|TestPytho
 PREFIX  ?= $(HOME)/.local
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 # Modules beside the root one.
-MODULES := $(patsubst %/go.mod,%,$(wildcard cmd/peers/go.mod))
+MODULES := $(patsubst %/go.mod,%,$(wildcard cmd/peers/go.mod .tools/image/go.mod))
 # The pattern ./... leaves out testdata.
 COMPAT_PROGRAMS := $(dir $(wildcard ./testdata/compat/*/*/main.go))
 SPECTRAL := @stoplight/spectral-cli@6.16.3
@@ -26,7 +26,7 @@ MATRIX  := 16 17 18
 export GOFLAGS += -trimpath
 
 .DEFAULT_GOAL := help
-.PHONY: help run build install dist test test-race test-compat test-cluster test-dist test-packages test-sink test-browser test-long test-model test-matrix test-newest generate sdk verify lint bench extension
+.PHONY: help run build install dist image test test-race test-compat test-cluster test-dist test-deploy test-packages test-sink test-browser test-long test-model test-matrix test-newest generate sdk verify lint bench extension
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -45,8 +45,11 @@ install: build ## Install regent into PREFIX/bin (default ~/.local/bin)
 dist: build extension ## Write archives for Linux and macOS, with checksums, to bin/dist
 	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/dist $(PLATFORMS)
 
+image: ## Write a container image to bin/image.tar, without Docker; ARCH=arm64 chooses the processor
+	GO='$(GO)' VERSION='$(VERSION)' GO_LDFLAGS='$(LDFLAGS)' .tools/build-image $(ARCH)
+
 # Test databases are kept in memory if there is enough of it and TMPDIR is not set.
-test test-race test-compat test-cluster test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
+test test-race test-compat test-cluster test-deploy test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
 
 test: ## Run the tests; they start their own PostgreSQL
 	$(TEST) -timeout 40m ./...
@@ -65,6 +68,9 @@ test-cluster: build ## Fail over a Patroni cluster under load and account for ev
 
 test-dist: ## Check make install and this platform's archive outside the checkout
 	GO='$(GO)' .tools/test-dist
+
+test-deploy: image ## Run the image, and check the files in docs/deploy (Linux; needs root, python3 and micromamba)
+	GO='$(GO)' .tools/test-deploy
 
 test-packages: ## Install the three clients into empty projects and run their examples (needs npm and python3)
 	.tools/test-packages
