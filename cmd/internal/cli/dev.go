@@ -2,6 +2,7 @@ package cli
 
 import (
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"regent.local/regent/cmd/internal/daemon"
 )
@@ -9,7 +10,7 @@ import (
 func newDevCmd() *cobra.Command {
 	var listen listenFlags
 	var dataDir, binDir string
-	var demo bool
+	var demo, temporary bool
 	cmd := &cobra.Command{
 		Use:   "dev",
 		Short: "Run the server with a private PostgreSQL",
@@ -31,9 +32,17 @@ Otherwise it prints the install command and exits.
 demo.payments collects dead letters, one message blocks a partition of
 demo.shipments, and demo.stock is compacted. The queues remain afterwards.
 
+--temporary is for an application's tests. It uses a free port, a temporary
+directory and no fsync, ignores the settings in the environment, and installs
+nothing. When ready it prints {"dsn":...,"url":...} on one line. When standard
+input is closed, it stops and deletes its data.
+
 ` + accessHelp + "\n\n" + spoolHelp,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if temporary {
+				return daemon.Temporary(cmd, build().Version, binDir)
+			}
 			cfg, err := listen.config(cmd)
 			if err != nil {
 				return err
@@ -45,5 +54,11 @@ demo.shipments, and demo.stock is compacted. The queues remain afterwards.
 	cmd.Flags().StringVar(&dataDir, "data-dir", daemon.DefaultDataDir, "directory for the database and its files")
 	cmd.Flags().StringVar(&binDir, "pg-bin", "", "directory that contains postgres and initdb (default: PG_BINDIR, else detected)")
 	cmd.Flags().BoolVar(&demo, "demo", false, "run a sample workload to explore in the console")
+	cmd.Flags().BoolVar(&temporary, "temporary", false, "run a disposable server for tests until standard input is closed")
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if f.Name != "temporary" && f.Name != "pg-bin" {
+			cmd.MarkFlagsMutuallyExclusive("temporary", f.Name)
+		}
+	})
 	return cmd
 }

@@ -63,16 +63,30 @@ func Dev(cmd *cobra.Command, cfg api.Config, dataDir, binDir string, withDemo bo
 	if err != nil {
 		return fmt.Errorf("resolve --data-dir: %w", err)
 	}
-	d := &database{
-		options: embedded.Options{DataDir: dataDir, BinDir: binDir, Durable: true, Install: true, TCP: true, Log: log},
-		dsnPath: filepath.Join(dataDir, DSNFile), log: log,
+	d := newDatabase(embedded.Options{DataDir: dataDir, BinDir: binDir, Durable: true, Install: true, TCP: true, Log: log})
+	return d.serve(cmd.Context(), cfg, func(ctx context.Context, address string) error {
+		if withDemo {
+			go runDemo(ctx, address, log) // Shutdown does not wait for it: unacknowledged messages are redelivered.
+		}
+		return term.WriteAll(cmd.OutOrStdout(), []byte(readyBanner(cfg, address)+d.banner()))
+	})
+}
+
+func newDatabase(options embedded.Options) *database {
+	return &database{options: options, dsnPath: filepath.Join(options.DataDir, DSNFile), log: options.Log}
+}
+
+// readyFunc is called with the API's address and a context that ends with the server.
+type readyFunc func(ctx context.Context, address string) error
+
+// serve starts PostgreSQL, serves the API on it until ctx ends or serving fails, and stops it.
+func (d *database) serve(ctx context.Context, cfg api.Config, ready readyFunc) error {
+	if err := d.start(ctx); err != nil {
+		return startFailed(ctx, err)
 	}
-	if err := d.start(cmd.Context()); err != nil {
-		return startFailed(cmd.Context(), err)
-	}
-	err = serveDev(cmd, cfg, d, withDemo)
+	err := d.migrateAndServe(ctx, cfg, ready)
 	if errors.Is(err, context.Canceled) {
-		err = startFailed(cmd.Context(), err)
+		err = startFailed(ctx, err)
 	}
 	return errors.Join(err, d.stop())
 }
@@ -85,9 +99,8 @@ func startFailed(ctx context.Context, err error) error {
 	return err
 }
 
-// serveDev serves on d until the command's context ends or serving fails.
-func serveDev(cmd *cobra.Command, cfg api.Config, d *database, withDemo bool) error {
-	ctx, cancel := context.WithCancel(cmd.Context())
+func (d *database) migrateAndServe(ctx context.Context, cfg api.Config, ready readyFunc) error {
+	ctx, cancel := context.WithCancel(ctx)
 	cfg.DatabaseURL = d.current().DSN()
 	if err := migrate.Up(ctx, cfg.DatabaseURL, d.log); err != nil {
 		cancel()
@@ -108,12 +121,7 @@ func serveDev(cmd *cobra.Command, cfg api.Config, d *database, withDemo bool) er
 		cancel()
 		<-watched
 	}()
-	return ServeAPI(ctx, cfg, pool, d.log, func(address string) error {
-		if withDemo {
-			go runDemo(ctx, address, d.log) // Shutdown does not wait for it: unacknowledged messages are redelivered.
-		}
-		return term.WriteAll(cmd.OutOrStdout(), []byte(readyBanner(cfg, address)+d.banner()))
-	})
+	return ServeAPI(ctx, cfg, pool, d.log, func(address string) error { return ready(ctx, address) })
 }
 
 func (d *database) banner() string {
