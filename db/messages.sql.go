@@ -35,7 +35,8 @@ SELECT item, success, error, lease_released, dlq, noop, conflated FROM queen.log
     p_tenant_id => $9::uuid,
     p_skip_locked => $10::boolean,
     p_retry_after_ms => $11::integer[],
-    p_default_retry_after_ms => $12::integer[])
+    p_default_retry_after_ms => $12::integer[],
+    p_offsets => $13::bigint[])
 `
 
 type AckParams struct {
@@ -51,6 +52,7 @@ type AckParams struct {
 	SkipLocked          bool
 	RetryAfterMs        []int32
 	DefaultRetryAfterMs []int32
+	Offsets             []int64
 }
 
 // Ack acknowledges messages by transaction id. Group g is Counts[g] consecutive items with the same partition,
@@ -69,6 +71,7 @@ func (q *Queries) Ack(ctx context.Context, arg AckParams) ([]AckRow, error) {
 		arg.SkipLocked,
 		arg.RetryAfterMs,
 		arg.DefaultRetryAfterMs,
+		arg.Offsets,
 	)
 	if err != nil {
 		return nil, err

@@ -149,7 +149,8 @@ SELECT * FROM queen.log_ack_v2(
     p_tenant_id => @tenant_id::uuid,
     p_skip_locked => @skip_locked::boolean,
     p_retry_after_ms => @retry_after_ms::integer[],
-    p_default_retry_after_ms => @default_retry_after_ms::integer[]);
+    p_default_retry_after_ms => @default_retry_after_ms::integer[],
+    p_offsets => @offsets::bigint[]);
 
 -- name: Transaction :many
 -- Transaction applies pushes and acks atomically, grouped as in Push and Ack. LockTimeoutMs 0 keeps the

@@ -135,6 +135,7 @@ func ackArguments(groups []*ackGroup) (args db.AckParams) {
 			item := &g.request.items[at]
 			args.RetryAfterMs = appendDelay(args.RetryAfterMs, len(args.Statuses), item.retryAfter)
 			args.DefaultRetryAfterMs = appendDelay(args.DefaultRetryAfterMs, len(args.Statuses), item.defaultRetryAfter)
+			args.Offsets = append(args.Offsets, item.offset)
 			args.TransactionIds = append(args.TransactionIds, item.id)
 			args.Statuses = append(args.Statuses, item.status)
 			args.Errors = append(args.Errors, item.reason)

@@ -36,7 +36,11 @@ type ackItem struct {
 	slot   int
 
 	retryAfter, defaultRetryAfter int32 // milliseconds, or noDelay
+	offset                        int64 // or noOffset
 }
+
+// noOffset marks an item that is identified by its transaction id.
+const noOffset = -1
 
 // ackGroup holds the items of one request for one partition and lease.
 type ackGroup struct {
@@ -121,7 +125,10 @@ func (r *AckRequest) setGroup(group codec.OptionalText) {
 
 // place adds an acknowledgment to its group.
 func (r *AckRequest) place(f *ackFields) {
-	item := ackItem{id: f.ID.Text, status: f.Status(), reason: f.Reason()}
+	item := ackItem{id: f.ID.Text, status: f.Status(), reason: f.Reason(), offset: noOffset}
+	if f.offset.Present {
+		item.offset = f.offset.N
+	}
 	if f.unstarted && item.status == "retry" {
 		item.status = statusUnstarted
 	}

@@ -17,7 +17,8 @@ CREATE OR REPLACE FUNCTION queen._ack_group(
     p_skip_locked boolean,
     p_retry_after_ms integer[] DEFAULT NULL,
     p_default_retry_after_ms integer[] DEFAULT NULL,
-    p_allow_repeat boolean DEFAULT false
+    p_allow_repeat boolean DEFAULT false,
+    p_offsets bigint[] DEFAULT NULL
 ) RETURNS SETOF queen.ack_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -61,6 +62,9 @@ BEGIN
         r_resolved := queen._resolve_latest(p_partition_id, r_cur.committed, r_cur.batch_end, p_ids);
     ELSE
         r_resolved := queen._resolve_ids(p_partition_id, r_cur.committed, r_cur.batch_end, p_ids);
+    END IF;
+    IF p_lease_id <> '' AND 0 <= ANY (p_offsets) THEN
+        r_resolved := queen._resolve_offsets(r_cur, p_offsets, r_resolved.at, r_resolved.below);
     END IF;
     r_decision := queen._ack_decision(r_cur, r_resolved.at, p_statuses,
         0 <= ANY (p_retry_after_ms || p_default_retry_after_ms));
@@ -119,7 +123,7 @@ BEGIN
     ORDER BY u.ord;
 END $$;
 REVOKE ALL ON FUNCTION queen._ack_group(uuid, text, text, text[], text[], text[], boolean, boolean, integer[],
-    integer[], boolean) FROM PUBLIC;
+    integer[], boolean, bigint[]) FROM PUBLIC;
 
 -- Returns the reason why an ack may not change a cursor, or NULL. A lease id must be the active one. An ack without a
 -- lease id is accepted, as clients expect, unless p_require_lease is set and a lease is active.

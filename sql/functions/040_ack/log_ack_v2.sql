@@ -19,7 +19,8 @@ CREATE OR REPLACE FUNCTION queen.log_ack_v2(
     p_tenant_id uuid DEFAULT NULL,
     p_skip_locked boolean DEFAULT false,
     p_retry_after_ms integer[] DEFAULT NULL,
-    p_default_retry_after_ms integer[] DEFAULT NULL
+    p_default_retry_after_ms integer[] DEFAULT NULL,
+    p_offsets bigint[] DEFAULT NULL
 ) RETURNS SETOF queen.ack_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -47,6 +48,9 @@ BEGIN
     IF coalesce(p_retry_after_ms, p_default_retry_after_ms) IS NOT NULL THEN
         PERFORM queen._check_delays(p_retry_after_ms, v_items, 'p_retry_after_ms'),
                 queen._check_delays(p_default_retry_after_ms, v_items, 'p_default_retry_after_ms');
+    END IF;
+    IF NOT queen._is_list(p_offsets) OR cardinality(p_offsets) > v_items THEN
+        PERFORM queen._raise('QN400', 'p_offsets must be a list with at most one element per item', 'p_offsets');
     END IF;
     v_ends := queen._running_sums(p_counts);
     -- Whole batches are completed together. Without p_skip_locked, that could lock cursors out of order. Only the first
@@ -99,7 +103,8 @@ BEGIN
             queen._elements(p_statuses, r_grp.start + 1, r_grp.upto),
             queen._elements(p_errors, r_grp.start + 1, r_grp.upto), p_require_lease,
             p_skip_locked, p_retry_after_ms[r_grp.start + 1 : r_grp.upto],
-            p_default_retry_after_ms[r_grp.start + 1 : r_grp.upto], true) a;
+            p_default_retry_after_ms[r_grp.start + 1 : r_grp.upto], true,
+            p_offsets[r_grp.start + 1 : r_grp.upto]) a;
         IF NOT FOUND THEN
             v_busy_id := r_grp.id;
             v_busy_group := r_grp.grp;
@@ -108,10 +113,11 @@ BEGIN
     PERFORM queen._touch_partition_groups(v_touched_ids, v_touched_groups);
 END $$;
 COMMENT ON FUNCTION queen.log_ack_v2(uuid[], text[], text[], integer[], text[], text[], text[], boolean, uuid, boolean,
-    integer[], integer[]) IS
+    integer[], integer[], bigint[]) IS
 'Acknowledges delivered messages by transaction id as completed, failed, retry, unstarted or dlq. Returns one '
 'result per item. '
 'p_retry_after_ms gives each item''s delay before redelivery; NULL or -1 uses the queue''s back-off, or '
-'p_default_retry_after_ms if that does not apply.';
+'p_default_retry_after_ms if that does not apply. An item with a lease and an element of p_offsets other than NULL '
+'or -1 is identified by that offset instead of its id.';
 REVOKE ALL ON FUNCTION queen.log_ack_v2(uuid[], text[], text[], integer[], text[], text[], text[], boolean, uuid,
-    boolean, integer[], integer[]) FROM PUBLIC;
+    boolean, integer[], integer[], bigint[]) FROM PUBLIC;

@@ -1,0 +1,50 @@
+/*
+ * Completes the leased messages of one partition up to an offset, or fails. Because a failure aborts the caller's
+ * transaction, the other changes in that transaction are committed at most once per message.
+ *
+ * Locks:     the cursor, FOR UPDATE; waits as ack_v1.
+ * Isolation: READ COMMITTED only.
+ * Raises:    QN400 for a NULL argument or another isolation level; QN409 if the lease is not active, or the offset is
+ *            already completed or beyond the lease.
+ */
+CREATE OR REPLACE FUNCTION queen.ack_offset_v1(
+    p_partition_id uuid,
+    p_offset bigint,
+    p_lease_id text,
+    p_group text DEFAULT NULL
+) RETURNS boolean
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_sort = off
+SET jit = off
+SET enable_bitmapscan = off
+AS $$
+DECLARE
+    r_result queen.completion_row;
+    v_timeout text := queen._limit_lock_wait();
+    v_missing text := CASE WHEN p_partition_id IS NULL THEN 'p_partition_id' WHEN p_offset IS NULL THEN 'p_offset'
+        WHEN p_lease_id IS NULL THEN 'p_lease_id' END;
+BEGIN
+    PERFORM queen._require_read_committed();
+    IF v_missing IS NOT NULL THEN
+        PERFORM queen._raise('QN400', v_missing || ' must not be null', v_missing);
+    END IF;
+    r_result := (queen._complete_leases(queen._current_tenant(), ARRAY[p_partition_id],
+        ARRAY[coalesce(left(p_group, 256), '__QUEUE_MODE__')], -- a longer name matches no group either
+        ARRAY[p_lease_id], ARRAY[p_offset], false))[1];
+    IF r_result.noop THEN
+        PERFORM queen._raise('QN409', format('the message at offset %s is already acknowledged', p_offset));
+    ELSIF r_result.error = 'position beyond leased batch' THEN
+        PERFORM queen._raise('QN409', format('offset %s is beyond the leased batch', p_offset));
+    ELSIF r_result.error IS NOT NULL THEN
+        PERFORM queen._raise('QN409', 'invalid or expired lease');
+    END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN r_result.lease_released;
+END $$;
+COMMENT ON FUNCTION queen.ack_offset_v1(uuid, bigint, text, text) IS
+'Completes the leased messages of a partition up to an offset, and returns whether that ended the lease. Raises QN409, '
+'which aborts the transaction, if the lease is lost or the message is already acknowledged.';
+REVOKE ALL ON FUNCTION queen.ack_offset_v1(uuid, bigint, text, text) FROM PUBLIC;
