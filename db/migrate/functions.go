@@ -178,10 +178,8 @@ func (s *session) runFiles(ctx context.Context, t target, changed []string) (lef
 		if err := retireHelpers(ctx, tx, changed); err != nil {
 			return err
 		}
-		for _, f := range t.files {
-			if err := f.apply(ctx, tx); err != nil {
-				return err
-			}
+		if err := applyFiles(ctx, tx, t.files, func(file) string { return "" }); err != nil {
+			return err
 		}
 		if leftovers, err = checkLeftovers(ctx, tx); err != nil {
 			return fmt.Errorf("drop functions and views that no file defines: %w", err)
@@ -197,9 +195,17 @@ func (s *session) runFiles(ctx context.Context, t target, changed []string) (lef
 	return leftovers, err
 }
 
-func (f file) apply(ctx context.Context, tx pgx.Tx) error {
-	if _, err := tx.Exec(ctx, f.text); err != nil {
-		return fmt.Errorf("apply functions/%s: %w", locate(f, err), err)
+// applyFiles runs each file in a block, to which handler adds an EXCEPTION clause or nothing. All files are sent at once,
+// because pushes and pops wait while the views are locked, and a round trip for each file would add seconds to that.
+func applyFiles(ctx context.Context, tx pgx.Tx, files []file, handler func(file) string) error {
+	var batch pgconn.Batch
+	for _, f := range files {
+		batch.ExecParams("DO $file$ DECLARE v_text text := $text$"+f.text+"$text$; BEGIN EXECUTE v_text; "+handler(f)+" END $file$",
+			nil, nil, nil, nil)
+	}
+	results, err := tx.Conn().PgConn().ExecBatch(ctx, &batch).ReadAll()
+	if err != nil {
+		return fmt.Errorf("apply functions/%s: %w", locate(files[min(len(results), len(files)-1)], err), err)
 	}
 	return nil
 }
@@ -207,10 +213,10 @@ func (f file) apply(ctx context.Context, tx pgx.Tx) error {
 // locate names a file with the line that PostgreSQL complains about.
 func locate(f file, err error) string {
 	var pg *pgconn.PgError
-	if !errors.As(err, &pg) || pg.Position < 1 {
+	if !errors.As(err, &pg) || pg.InternalPosition < 1 || pg.InternalQuery != f.text {
 		return f.path
 	}
 	runes := []rune(f.text)
-	end := min(int(pg.Position)-1, len(runes))
+	end := min(int(pg.InternalPosition)-1, len(runes))
 	return fmt.Sprintf("%s:%d", f.path, 1+strings.Count(string(runes[:end]), "\n"))
 }

@@ -94,6 +94,7 @@ func TestBadFunctionRollsEverythingBack(t *testing.T) {
 			require.NoError(t, up(t.Context(), b.dsn, nil, small(1, 1)))
 			bad := small(2, 2)
 			bad.functions.(fstest.MapFS)["010/z.sql"] = &fstest.MapFile{Data: []byte(tc.text)}
+			bad.functions.(fstest.MapFS)["020/later.sql"] = &fstest.MapFile{Data: []byte("SELECT $$1$$;")}
 			err := up(t.Context(), b.dsn, nil, bad)
 			require.ErrorContains(t, err, tc.want)
 			require.Equal(t, "queen.f()", routines(t, b))

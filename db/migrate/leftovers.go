@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -198,27 +199,28 @@ func (s *session) findChangedHelpers(ctx context.Context, t target) (changed []s
 	if _, err := tx.Exec(ctx, sqlBeforeFiles); err != nil {
 		return nil, fmt.Errorf("prepare function transaction: %w", err)
 	}
-	for _, f := range t.files {
-		err := pgx.BeginFunc(ctx, tx, func(savepoint pgx.Tx) error { return f.apply(ctx, savepoint) })
-		if isRedefinition(err) {
-			helpers := f.helpers()
-			changed = append(changed, helpers...)
-			if err = retireHelpers(ctx, tx, helpers); err == nil {
-				err = f.apply(ctx, tx)
-			}
-		}
-		if err != nil {
-			return nil, err
-		}
+	if err := applyFiles(ctx, tx, t.files, onRedefinition); err != nil {
+		return nil, err
 	}
-	return changed, nil
+	return texts(ctx, tx, `SELECT pg_catalog.string_to_table(pg_catalog.current_setting('regent.changed', true), ',')`)
 }
+
+// onRedefinition returns the EXCEPTION clause that retires the file's helpers, notes their names and tries again.
+func onRedefinition(f file) string {
+	return fmt.Sprintf(`EXCEPTION WHEN invalid_function_definition THEN
+    PERFORM pg_catalog.set_config('regent.list', '{%[1]s}', true), pg_catalog.set_config('regent.changed',
+        concat_ws(',', pg_catalog.current_setting('regent.changed', true), '%[1]s'), true);
+    %[2]s
+    EXECUTE v_text;`, strings.Join(f.helpers(), ","), sqlDrop(sqlRetireListed))
+}
+
+const sqlRetireListed = sqlSelectRetire + sqlOwnRoutines + ` AND p.proname = ANY (` + sqlList + `)`
 
 func retireHelpers(ctx context.Context, tx pgx.Tx, names []string) error {
 	if len(names) == 0 {
 		return nil
 	}
-	if err := dropWith(ctx, tx, sqlSelectRetire+sqlOwnRoutines+` AND p.proname = ANY (`+sqlList+`)`, names); err != nil {
+	if err := dropWith(ctx, tx, sqlRetireListed, names); err != nil {
 		return fmt.Errorf("rename private functions: %w", err)
 	}
 	return nil

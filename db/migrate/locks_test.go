@@ -1,8 +1,12 @@
 package migrate
 
 import (
+	"fmt"
+	"log/slog"
+	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5/pgproto3"
 	"github.com/stretchr/testify/require"
 )
 
@@ -33,4 +37,28 @@ func TestLockAttemptsGiveUp(t *testing.T) {
 	execSQL(t, openConn(t, b.dsn), `BEGIN; SELECT FROM a`)
 	_, err := b.conn.Exec(t.Context(), withLockAttempts(`ALTER TABLE a ADD n int;`, 2))
 	require.ErrorContains(t, err, "migrate again when they have ended (SQLSTATE 55P03)")
+}
+
+// Calls wait while the function files are applied, so that must not take a round trip for each file.
+func TestFunctionFilesShareOneRoundTrip(t *testing.T) {
+	t.Parallel()
+	const count = 200
+	returning := func(release int, result string) source {
+		files := map[string]string{"00001_a.sql": "-- +goose Up\nCREATE TABLE queen.a (id int);\n"}
+		for i := range count {
+			files[fmt.Sprintf("010/f%d.sql", i)] = fmt.Sprintf("CREATE OR REPLACE FUNCTION queen._f%d() RETURNS %s LANGUAGE sql AS 'SELECT 1';", i, result)
+		}
+		return newSource(release, files)
+	}
+	b := setup(t)
+	require.NoError(t, up(t.Context(), b.dsn, nil, returning(1, "int")))
+	changed, err := returning(2, "bigint").read() // a new result type needs the most passes
+	require.NoError(t, err)
+
+	conn := openConn(t, b.dsn)
+	var trace strings.Builder
+	conn.PgConn().Frontend().Trace(&trace, pgproto3.TracerOptions{SuppressTimestamps: true})
+	require.NoError(t, (&session{conn: conn}).applyFunctions(t.Context(), slog.New(slog.DiscardHandler), changed))
+	require.Less(t, strings.Count(trace.String(), "ReadyForQuery"), count)
+	require.Equal(t, "bigint", scalar[string](t, b.conn, `SELECT pg_typeof(queen._f199())::text`))
 }

@@ -15,8 +15,10 @@ var frequentLoops = [][]string{
 
 // During a rolling upgrade, a released server keeps running on the new schema. It does all its work before the
 // migration too, so that its connections hold statements that were prepared for the old functions.
+//
+// Calls wait while the functions are replaced, and the worker's leases must outlast that. The test therefore does not
+// share the processors with the other tests.
 func TestReleasedServerSurvivesMigration(t *testing.T) {
-	t.Parallel()
 	forEachRelease(t, func(t *testing.T, released *tree) {
 		in := install(t, released)
 		in.runFixtures(released, "before.sql") // gives maintenance something to do
