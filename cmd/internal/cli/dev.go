@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"fmt"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -9,8 +11,8 @@ import (
 
 func newDevCmd() *cobra.Command {
 	var listen listenFlags
-	var dataDir, binDir string
-	var demo, temporary bool
+	var options daemon.DevOptions
+	var temporary bool
 	cmd := &cobra.Command{
 		Use:   "dev",
 		Short: "Run the server with a private PostgreSQL",
@@ -21,7 +23,8 @@ PostgreSQL.
 The data directory contains the cluster, its log, the generated password and the
 file dsn with the connection string (mode 0600). Delete the directory to start
 over. PostgreSQL listens on a free port of 127.0.0.1 and on a socket in that
-directory. When started as root, it runs as another user.
+directory. With --pg-port, its port and so the connection string are the same at
+every start. When started as root, it runs as another user.
 
 Dev looks for PostgreSQL in --pg-bin, PG_BINDIR, PATH, pg_config and the usual
 package directories. If it finds none and runs as root on Debian or Ubuntu, it
@@ -41,19 +44,26 @@ input is closed, it stops and deletes its data.
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if temporary {
-				return daemon.Temporary(cmd, build().Version, binDir)
+				return daemon.Temporary(cmd, build().Version, options.BinDir)
 			}
 			cfg, err := listen.config(cmd)
 			if err != nil {
 				return err
 			}
-			return daemon.Dev(cmd, cfg, dataDir, binDir, demo)
+			switch port := options.DatabasePort; {
+			case port < 0 || port > 65535:
+				return fmt.Errorf("--pg-port must be between 0 and 65535, got %d", port)
+			case port != 0 && port == cfg.Port:
+				return fmt.Errorf("--pg-port %d is also the HTTP port: choose another", port)
+			}
+			return daemon.Dev(cmd, cfg, options)
 		},
 	}
 	listen.addFlags(cmd)
-	cmd.Flags().StringVar(&dataDir, "data-dir", daemon.DefaultDataDir, "directory for the database and its files")
-	cmd.Flags().StringVar(&binDir, "pg-bin", "", "directory that contains postgres and initdb (default: PG_BINDIR, else detected)")
-	cmd.Flags().BoolVar(&demo, "demo", false, "run a sample workload to explore in the console")
+	cmd.Flags().StringVar(&options.DataDir, "data-dir", daemon.DefaultDataDir, "directory for the database and its files")
+	cmd.Flags().StringVar(&options.BinDir, "pg-bin", "", "directory that contains postgres and initdb (default: PG_BINDIR, else detected)")
+	cmd.Flags().IntVar(&options.DatabasePort, "pg-port", 0, "PostgreSQL's port on 127.0.0.1 (default: a free one at each start)")
+	cmd.Flags().BoolVar(&options.Demo, "demo", false, "run a sample workload to explore in the console")
 	cmd.Flags().BoolVar(&temporary, "temporary", false, "run a disposable server for tests until standard input is closed")
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Name != "temporary" && f.Name != "pg-bin" {

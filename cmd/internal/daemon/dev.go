@@ -42,9 +42,21 @@ type database struct {
 	server *embedded.Server
 }
 
-// Dev runs the server on a private PostgreSQL in dataDir until cmd's context ends. withDemo adds a sample workload.
-func Dev(cmd *cobra.Command, cfg api.Config, dataDir, binDir string, withDemo bool) error {
-	if withDemo {
+// DevOptions are the settings of Dev beside those of the server.
+type DevOptions struct {
+	// DataDir holds the cluster and its files.
+	DataDir string
+	// BinDir contains postgres and initdb. If it is empty, Dev looks for them.
+	BinDir string
+	// DatabasePort is PostgreSQL's port. Zero takes a free one.
+	DatabasePort int
+	// Demo adds a sample workload.
+	Demo bool
+}
+
+// Dev runs the server on a private PostgreSQL until cmd's context ends.
+func Dev(cmd *cobra.Command, cfg api.Config, o DevOptions) error {
+	if o.Demo {
 		if err := configureDemo(&cfg); err != nil {
 			return err
 		}
@@ -59,17 +71,22 @@ func Dev(cmd *cobra.Command, cfg api.Config, dataDir, binDir string, withDemo bo
 		return err
 	}
 	_ = probe.Close()
-	dataDir, err = filepath.Abs(dataDir)
+	dataDir, err := filepath.Abs(o.DataDir)
 	if err != nil {
 		return fmt.Errorf("resolve --data-dir: %w", err)
 	}
-	d := newDatabase(embedded.Options{DataDir: dataDir, BinDir: binDir, Durable: true, Install: true, TCP: true, Log: log})
-	return d.serve(cmd.Context(), cfg, func(ctx context.Context, address string) error {
-		if withDemo {
+	d := newDatabase(embedded.Options{
+		DataDir: dataDir, BinDir: o.BinDir, Port: o.DatabasePort, Durable: true, Install: true, TCP: true, Log: log})
+	err = d.serve(cmd.Context(), cfg, func(ctx context.Context, address string) error {
+		if o.Demo {
 			go runDemo(ctx, address, log) // Shutdown does not wait for it: unacknowledged messages are redelivered.
 		}
 		return term.WriteAll(cmd.OutOrStdout(), []byte(readyBanner(cfg, address)+d.banner()))
 	})
+	if errors.Is(err, embedded.ErrPort) {
+		return term.WithCode(term.ExitUser, fmt.Errorf("choose another --pg-port: %w", err))
+	}
+	return err
 }
 
 func newDatabase(options embedded.Options) *database {
