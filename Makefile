@@ -15,6 +15,8 @@ RACE_PACKAGES := ./api/... ./cmd/... ./workers/... ./db/embedded ./db/session
 RACE_SKIP := TestScenarios//(TypeScript|Python|asyncio)|TestTypeScript|TestPython|TestQueenMQClient
 PREFIX  ?= $(HOME)/.local
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
+# The architecture of the image; empty means this machine's. A variable of this name in the environment is ignored.
+ARCH    :=
 # Modules beside the root one.
 MODULES := $(patsubst %/go.mod,%,$(wildcard cmd/peers/go.mod .tools/image/go.mod))
 # The pattern ./... leaves out testdata.
