@@ -26,7 +26,7 @@ type request struct {
 //
 //	request PATH       for each request
 //	pop N [ahead]      for a pop of N leases
-//	acks ID=STATUS...  for an ack request; STATUS is upto for a completion by offset, or unstarted
+//	acks ID=STATUS...  for an ack request; STATUS is upto for a lease's only item that completes by offset, or unstarted
 //	delay MS           for the back-off that a failed ack asks for
 //	extend N           for an extension of N leases
 func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Request) {
@@ -83,9 +83,13 @@ func (r *request) isPop() bool { return strings.HasPrefix(r.URL.Path, "/api/v1/p
 
 func (r *request) acks() string {
 	var items []string
+	perLease := map[string]int{}
+	for _, ack := range r.Acknowledgments {
+		perLease[*ack.LeaseID]++
+	}
 	for _, ack := range r.Acknowledgments {
 		status := *ack.Status
-		if ack.Offset != nil {
+		if status == "completed" && ack.Offset != nil && perLease[*ack.LeaseID] == 1 {
 			status = "upto"
 		} else if ack.Unstarted != nil {
 			status = "unstarted"

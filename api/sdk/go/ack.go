@@ -122,22 +122,22 @@ func unsentAcks(l *lease) (items []rest.AckItem) {
 	if l.abandoned {
 		return nil
 	}
-	completed := l.messages[l.sent:l.completed]
-	if l.selfAcked {
-		completed = nil
+	first := l.sent
+	switch {
+	case l.selfAcked:
+		first = l.completed
+	case l.separate && l.distinct && l.ending == nil:
+		// The last offset is enough. An older server ignores it and finds the same message by its id.
+		first = max(first, l.completed-1)
 	}
-	// An older server ignores the offset and finds the same message by its id.
-	if len(completed) > 0 && l.separate && l.distinct && l.ending == nil {
-		last := &completed[len(completed)-1]
-		ack := newAck(last, "completed")
-		ack.Offset = last.Offset
-		return []rest.AckItem{*ack}
-	}
-	for i := range completed {
-		items = append(items, *newAck(&completed[i], "completed"))
+	for i := first; i < l.completed; i++ {
+		items = append(items, *l.newAck(i, "completed"))
 	}
 	if l.ending != nil {
 		items = append(items, *l.ending)
+		if release := l.releaseAfterOwnAcks(); release != nil {
+			items = append(items, *release)
+		}
 	}
 	return items
 }
@@ -236,9 +236,19 @@ func newAck(m *rest.PoppedMessage, status string) *rest.AckItem {
 	return &rest.AckItem{TransactionID: &m.TransactionID, PartitionID: new(m.PartitionID.String()), LeaseID: &m.LeaseID, Status: &status}
 }
 
+// newAck returns the item for a message of the lease. It has the offset if the server accepts that, because an id is
+// ambiguous when it occurs twice in a batch and a handler has acknowledged the first occurrence itself.
+func (l *lease) newAck(i int, status string) *rest.AckItem {
+	ack := newAck(&l.messages[i], status)
+	if l.separate {
+		ack.Offset = l.messages[i].Offset
+	}
+	return ack
+}
+
 // unstartedAck releases a whole lease without counting a delivery attempt.
 func unstartedAck(l *lease) *rest.AckItem {
-	ack := newAck(&l.messages[0], "retry")
+	ack := l.newAck(0, "retry")
 	ack.Unstarted = new(true)
 	return ack
 }

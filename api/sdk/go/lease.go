@@ -39,6 +39,8 @@ type lease struct {
 	superseded bool
 	// selfAcked means that the handler commits the acks of the messages that it completes.
 	selfAcked bool
+	// ownAcks is the number of messages up to the last one that the handler has tried to acknowledge in a transaction.
+	ownAcks int
 
 	sent     int           // the number of completed messages that have been put in a request
 	due      bool          // there may be more to send
@@ -84,7 +86,7 @@ func (l *lease) follows(earlier *lease) bool {
 // next lease before its ack of the first arrives. Nothing is lost then, so nothing is reported.
 func (w *worker) lose(l *lease, reason string) {
 	w.mu.Lock()
-	silent := l.abandoned || l.superseded
+	silent := l.abandoned || l.superseded || l.passedByOwnAcks()
 	l.abandoned = true
 	w.mu.Unlock()
 	if !silent {

@@ -14,8 +14,9 @@ type Outgoing struct {
 	Headers              Headers
 }
 
-// PushMiddleware surrounds each call that sends messages: a push, a batcher's push, a timer, and the commit of a
-// transaction or a stream cycle. It must call next once or return an error. next includes the retries.
+// PushMiddleware surrounds each call that sends messages: a push, a batcher's push, a timer, the commit of a
+// transaction or a stream cycle, and the Push and Schedule of a DatabaseTransaction. It must call next once or return an
+// error. next includes the retries.
 type PushMiddleware func(ctx context.Context, messages []Outgoing, next func(context.Context) error) error
 
 // Delivery describes one call of a handler.
@@ -54,16 +55,20 @@ func chain[A any, M ~func(context.Context, A, func(context.Context) error) error
 
 // sending calls send inside the push middleware, unless the server would lose the headers of the messages.
 func (c *Client) sending(ctx context.Context, messages []outgoing, send func(context.Context) error) error {
-	checked := func(ctx context.Context) error {
+	return c.throughMiddleware(ctx, messages, func(ctx context.Context) error {
 		if slices.ContainsFunc(messages, func(m outgoing) bool { return *m.headers != nil }) {
 			if err := c.requireHeaders(ctx); err != nil {
 				return err
 			}
 		}
 		return send(ctx)
-	}
+	})
+}
+
+// throughMiddleware calls send inside the push middleware, after giving the messages the headers that it has set.
+func (c *Client) throughMiddleware(ctx context.Context, messages []outgoing, send func(context.Context) error) error {
 	if c.middleware == nil || len(c.middleware.push) == 0 || len(messages) == 0 {
-		return checked(ctx)
+		return send(ctx)
 	}
 	visible := make([]Outgoing, len(messages))
 	for i, m := range messages {
@@ -77,7 +82,7 @@ func (c *Client) sending(ctx context.Context, messages []outgoing, send func(con
 				return err
 			}
 		}
-		return checked(ctx)
+		return send(ctx)
 	})
 }
 

@@ -5,6 +5,8 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+
+	"regent.local/regent/api/sdk/go/rest"
 )
 
 // pushStatement takes and returns JSON text, because database/sql has no array types.
@@ -19,7 +21,7 @@ SELECT coalesce(json_agg(pushed ORDER BY pushed.item), '[]')::text
 FROM json_to_record($2::text::json) AS i (payloads text[], partitions text[], ids text[], keys text[], headers text[]),
      queen.push_many_v2($1, i.payloads::json[], i.partitions, i.ids, i.keys, i.headers::jsonb[]) AS pushed`
 
-// Pushed is the result for one item of PushPgx or PushSQL.
+// Pushed is the result for one item that is pushed in a database transaction.
 type Pushed struct {
 	// Status is "queued", or "duplicate" if the item's ID was pushed before.
 	Status string `json:"status"`
@@ -51,6 +53,8 @@ type SQLTx interface {
 
 // PushPgx pushes messages inside a pgx transaction on Regent's database. They commit or roll back
 // with it. It returns one result per item, or the driver's error, and does not retry.
+//
+// WithinPgx does the same through a client's middleware, and does not accept a pool.
 func PushPgx[T any, R Row](ctx context.Context, tx PgxTx[R], queue string, items ...Item[T]) ([]Pushed, error) {
 	return pushWith(ctx, tx.QueryRow, queue, items)
 }
@@ -61,32 +65,47 @@ func PushSQL[T any](ctx context.Context, tx SQLTx, queue string, items ...Item[T
 }
 
 func pushWith[T any, R Row](ctx context.Context, query func(context.Context, string, ...any) R, queue string, items []Item[T]) ([]Pushed, error) {
+	encoded, err := encodeWithoutIDs(queue, items)
+	if err != nil {
+		return nil, err
+	}
+	return newQuerier(query).push(ctx, queue, encoded)
+}
+
+// A querier runs a statement that returns one value.
+type querier func(ctx context.Context, statement string, args ...any) Row
+
+func newQuerier[R Row](query func(context.Context, string, ...any) R) querier {
+	return func(ctx context.Context, statement string, args ...any) Row { return query(ctx, statement, args...) }
+}
+
+// call runs a statement that takes a queue and JSON text, and decodes the JSON text that it returns.
+func (q querier) call(ctx context.Context, statement, queue string, argument, result any) error {
+	encoded, err := encodeJSON(argument)
+	if err != nil {
+		return err
+	}
+	var text string
+	if err := q(ctx, statement, queue, string(encoded)).Scan(&text); err != nil {
+		return err
+	}
+	return json.Unmarshal([]byte(text), result)
+}
+
+func (q querier) push(ctx context.Context, queue string, items []rest.PushItem) (pushed []Pushed, err error) {
 	columns, statement := map[string][]*string{}, pushStatement
-	for i, item := range items {
-		payload, err := item.payload(queue, i)
-		if err != nil {
-			return nil, err
-		}
-		columns["payloads"] = append(columns["payloads"], new(string(payload)))
-		columns["partitions"] = append(columns["partitions"], new(cmp.Or(item.Partition, "Default")))
-		columns["ids"] = append(columns["ids"], optional(item.ID))
-		columns["keys"] = append(columns["keys"], optional(item.Key))
+	for _, item := range items {
+		columns["payloads"] = append(columns["payloads"], new(string(item.Payload)))
+		columns["partitions"] = append(columns["partitions"], cmp.Or(item.Partition, new("Default")))
+		columns["ids"] = append(columns["ids"], item.TransactionID)
+		columns["keys"] = append(columns["keys"], item.Key)
 		var headers []byte
-		if copyHeaders(item.Headers) != nil {
+		if item.Headers != nil {
 			statement = pushHeadersStatement
 			headers, _ = json.Marshal(item.Headers) // strings can always be encoded
 		}
 		columns["headers"] = append(columns["headers"], optional(string(headers)))
 	}
-	argument, err := json.Marshal(columns)
-	if err != nil {
-		return nil, err
-	}
-	var result string
-	if err := query(ctx, statement, queue, string(argument)).Scan(&result); err != nil {
-		return nil, err
-	}
-	var pushed []Pushed
-	err = json.Unmarshal([]byte(result), &pushed)
+	err = q.call(ctx, statement, queue, columns, &pushed)
 	return pushed, err
 }

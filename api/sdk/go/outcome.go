@@ -44,6 +44,12 @@ func RetryAfter(delay time.Duration, err error) error {
 // no failure is counted. The rest of its partition waits too.
 func Postpone(delay time.Duration) error { return &delayError{delay: delay} }
 
+// IsPostponed reports whether err comes from Postpone, and so is not a failure.
+func IsPostponed(err error) bool {
+	request, delayed := errors.AsType[*delayError](err)
+	return delayed && request.cause == nil
+}
+
 // withTimeout cancels h's context after limit. It still waits for h, so that the partition stays in order.
 func withTimeout(h handler, limit time.Duration) handler {
 	return func(ctx context.Context, d delivery) error {

@@ -43,18 +43,26 @@ func Push[T any](ctx context.Context, c *Client, queue string, items ...Item[T])
 
 // encodeItems encodes the payloads and gives every item an ID.
 func encodeItems[T any](queue string, items []Item[T]) ([]rest.PushItem, error) {
+	encoded, err := encodeWithoutIDs(queue, items)
+	for i := range encoded {
+		if encoded[i].TransactionID == nil {
+			encoded[i].TransactionID = new(uuid.Must(uuid.NewV7()).String())
+		}
+	}
+	return encoded, err
+}
+
+// encodeWithoutIDs leaves missing IDs to the database, for pushes that are never retried.
+func encodeWithoutIDs[T any](queue string, items []Item[T]) ([]rest.PushItem, error) {
 	encoded := make([]rest.PushItem, len(items))
 	for i, item := range items {
 		payload, err := item.payload(queue, i)
 		if err != nil {
 			return nil, err
 		}
-		id := item.ID
-		if id == "" {
-			id = uuid.Must(uuid.NewV7()).String()
-		}
 		encoded[i] = rest.PushItem{
-			Queue: queue, Payload: payload, TransactionID: &id, Partition: optional(item.Partition), Key: optional(item.Key), Headers: copyHeaders(item.Headers),
+			Queue: queue, Payload: payload, TransactionID: optional(item.ID), Partition: optional(item.Partition), Key: optional(item.Key),
+			Headers: copyHeaders(item.Headers),
 		}
 	}
 	return encoded, nil

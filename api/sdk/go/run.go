@@ -24,7 +24,7 @@ func (w *worker) runLease(l *lease) {
 	defer func() {
 		if !returned { // a handler called runtime.Goexit, as testing.T.FailNow does
 			w.stop()
-			ending = newAck(&l.messages[l.completed], "retry")
+			ending = l.newAck(l.completed, "retry")
 		}
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -53,7 +53,7 @@ func (w *worker) handleAll(l *lease) *rest.AckItem {
 			return ending
 		}
 		if !w.acker.progress(l) || w.stopping.Err() != nil {
-			return newAck(&l.messages[i+1], "retry")
+			return l.newAck(i+1, "retry")
 		}
 	}
 }
@@ -66,12 +66,12 @@ func (w *worker) handleBatch(l *lease) (ending *rest.AckItem, decided bool) {
 		return nil, true
 	}
 	if _, delayed := errors.AsType[*delayError](err); delayed || w.canceled.Err() != nil {
-		return w.failureAck(err, &l.messages[0], 1), true
+		return w.failureAck(err, l, 0, 1), true
 	}
 	w.report("batch failed, handling its messages one at a time", err, &l.messages[0])
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return newAck(&l.messages[0], "retry"), l.abandoned || w.stopping.Err() != nil
+	return l.newAck(0, "retry"), l.abandoned || w.stopping.Err() != nil
 }
 
 // handleOne returns nil if the handler succeeds, and otherwise the message's ack.
@@ -81,24 +81,25 @@ func (w *worker) handleOne(l *lease, i int) *rest.AckItem {
 		attempt = int(m.DeliveryAttempt)
 	}
 	if err := w.handle(w.canceled, delivery{l, i, i + 1, attempt}); err != nil {
-		return w.failureAck(err, m, attempt)
+		return w.failureAck(err, l, i, attempt)
 	}
 	return nil
 }
 
-func (w *worker) failureAck(err error, m *rest.PoppedMessage, attempt int) *rest.AckItem {
+func (w *worker) failureAck(err error, l *lease, i, attempt int) *rest.AckItem {
+	m := &l.messages[i]
 	request, delayed := errors.AsType[*delayError](err)
-	if delayed && request.cause == nil {
-		ack := newAck(m, "retry")
+	if IsPostponed(err) {
+		ack := l.newAck(i, "retry")
 		ack.Unstarted, ack.RetryAfterMs = new(true), request.ms()
 		return ack
 	}
 	if w.canceled.Err() != nil {
 		w.report("handler canceled", err, m, "attempt", attempt)
-		return newAck(m, "retry")
+		return l.newAck(i, "retry")
 	}
 	w.report("handler failed", err, m, "attempt", attempt)
-	ack := newAck(m, "failed")
+	ack := l.newAck(i, "failed")
 	ack.Error = new(errorText(err))
 	switch {
 	case errors.Is(err, ErrDead):

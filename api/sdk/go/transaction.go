@@ -23,6 +23,7 @@ type Transaction struct {
 	operations []rest.TransactionOperation
 	kv         []any
 	timers     []rest.TimerOperation
+	acked      []rest.PoppedMessage
 	err        error
 }
 
@@ -39,6 +40,7 @@ func (t *Transaction) Push(queue string, items ...Item[any]) {
 
 // Ack completes a delivered message. A lost lease rolls the transaction back.
 func (t *Transaction) Ack(m rest.PoppedMessage) {
+	t.acked = append(t.acked, m)
 	t.operations = append(t.operations, rest.TransactionOperation{
 		Type: "ack", TransactionID: &m.TransactionID, PartitionID: new(m.PartitionID.String()), ConsumerGroup: &m.ConsumerGroup, LeaseID: &m.LeaseID,
 	})
@@ -95,6 +97,9 @@ func (c *Client) Commit(ctx context.Context, t *Transaction) ([]rest.Transaction
 		if op := &operations[i]; op.Type == "push" {
 			messages = append(messages, outgoing{op.Queue, op.Partition, op.TransactionID, &op.Headers})
 		}
+	}
+	for i := range t.acked {
+		noteOwnAck(ctx, &t.acked[i])
 	}
 	var r rest.TransactionResponse
 	err := c.sending(ctx, append(messages, scheduled(timers)...), func(ctx context.Context) (err error) {

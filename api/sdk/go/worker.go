@@ -42,7 +42,7 @@ type worker struct {
 func newWorker(ctx context.Context, c *Client, queue string, o Consumer) *worker {
 	w := &worker{Consumer: o, client: c, queue: queue}
 	w.stopping, w.stop = context.WithCancel(ctx)
-	w.canceled, w.cancel = outlive(w.stopping, o.Grace)
+	w.canceled, w.cancel = outlive(context.WithValue(w.stopping, workerKey{}, w), o.Grace)
 	w.fetcher, w.scheduler, w.acker, w.renewer = newFetcher(w), newScheduler(w), newAcker(w), &renewer{w}
 	return w
 }

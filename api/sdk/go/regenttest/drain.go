@@ -1,0 +1,124 @@
+package regenttest
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	regent "regent.local/regent/api/sdk/go"
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+// pollInterval is how often the pending messages are counted.
+const pollInterval = 20 * time.Millisecond
+
+// errDrained ends the consume loop when nothing is left.
+var errDrained = errors.New("drained")
+
+// DrainOptions holds the options of Drain. The zero value is valid.
+type DrainOptions struct {
+	// Consumer has two other defaults: no back-off, and a grace period of one second.
+	regent.Consumer
+	// GiveUpAfter limits the whole call. The default is 30 seconds.
+	GiveUpAfter time.Duration
+}
+
+// Drain runs regent.Consume until the group has nothing pending, and returns the number of messages that were handled
+// successfully. This includes what the handler pushes to the same queue, but no timer that has not fired.
+//
+// The first error of a handler ends the test. If OnError is set, it receives the errors instead, and messages are
+// retried and dead-lettered as usual.
+func Drain[T any](t testing.TB, c *regent.Client, queue string, o DrainOptions, handle func(context.Context, regent.Message[T]) error) int {
+	t.Helper()
+	d := &drain{client: c, queue: queue, DrainOptions: o}
+	return d.run(t, func(ctx context.Context) error {
+		return regent.Consume(ctx, c, queue, d.Consumer, func(ctx context.Context, m regent.Message[T]) error {
+			return d.count(1, func() error { return handle(ctx, m) })
+		})
+	})
+}
+
+// DrainBatch is Drain for a handler of regent.ConsumeBatch.
+func DrainBatch[T any](t testing.TB, c *regent.Client, queue string, o DrainOptions, handle func(context.Context, []regent.Message[T]) error) int {
+	t.Helper()
+	d := &drain{client: c, queue: queue, DrainOptions: o}
+	return d.run(t, func(ctx context.Context) error {
+		return regent.ConsumeBatch(ctx, c, queue, d.Consumer, func(ctx context.Context, messages []regent.Message[T]) error {
+			return d.count(len(messages), func() error { return handle(ctx, messages) })
+		})
+	})
+}
+
+type drain struct {
+	DrainOptions
+	client *regent.Client
+	queue  string
+	// started and ended count the calls of the handler, and handled the messages of its successful calls.
+	started, ended, handled atomic.Int64
+}
+
+func (d *drain) run(t testing.TB, consume func(context.Context) error) int {
+	t.Helper()
+	ctx, stop := context.WithCancelCause(t.Context())
+	defer stop(nil)
+	d.Backoff, d.Grace, d.GiveUpAfter = cmp.Or(d.Backoff, -1), cmp.Or(d.Grace, time.Second), cmp.Or(d.GiveUpAfter, 30*time.Second)
+	d.Wait = pollInterval // a stop lets a waiting pop continue for a while
+	var failure atomic.Pointer[error] // not the cause of ctx, which can be errDrained already
+	if d.OnError == nil {
+		d.OnError = regent.ErrorHandlerFunc(func(err error, m *rest.PoppedMessage) {
+			if m != nil {
+				failure.CompareAndSwap(nil, new(fmt.Errorf("the handler failed for message %s in partition %q: %w", m.Data, m.Partition, err)))
+				stop(nil)
+			}
+		})
+	}
+	go func() { stop(d.watch(ctx)) }()
+	err := consume(ctx)
+	if failed := failure.Load(); failed != nil {
+		err = *failed
+	}
+	if err = cmp.Or(err, context.Cause(ctx)); err != errDrained {
+		t.Fatalf("drain queue %q: %v", d.queue, err)
+	}
+	return int(d.handled.Load())
+}
+
+func (d *drain) count(messages int, handle func() error) error {
+	d.started.Add(1)
+	defer d.ended.Add(1)
+	err := handle()
+	if err == nil {
+		d.handled.Add(int64(messages))
+	}
+	return err
+}
+
+// watch returns errDrained when nothing is left, or the reason to give up.
+func (d *drain) watch(ctx context.Context) error {
+	for deadline := time.Now().Add(d.GiveUpAfter); ; {
+		time.Sleep(pollInterval)
+		ended := d.ended.Load()
+		partitions, err := depth(ctx, d.client, d.queue, cmp.Or(d.Group, queueMode))
+		if err != nil {
+			return err
+		}
+		// A handler that has committed its own ack is no longer pending, but can still push or fail.
+		running := d.started.Load() - ended
+		var left []string
+		for _, p := range partitions {
+			if p.Pending > 0 {
+				left = append(left, fmt.Sprintf("partition %q: %d pending, %d leased", p.Partition, p.Pending, p.Processing))
+			}
+		}
+		if len(left) == 0 && running == 0 {
+			return errDrained
+		}
+		if time.Now().After(deadline) {
+			return fmt.Errorf("not empty after %v (handled: %d, running handlers: %d)%s", d.GiveUpAfter, d.handled.Load(), running, indent(left))
+		}
+	}
+}

@@ -1,0 +1,117 @@
+package regent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+const (
+	scheduleFrom = `
+SELECT row_to_json(scheduled)::text
+FROM json_to_record($2::text::json) AS t (payload text, seconds float8, key text, partition text, id text, headers jsonb),
+     queen.`
+	// The delay counts from the call, because now() would be the start of the transaction.
+	scheduleArguments = `$1, t.payload::json, clock_timestamp() + make_interval(secs => t.seconds), t.key, coalesce(t.partition, 'Default'), t.id`
+	scheduleStatement = scheduleFrom + `schedule_v1(` + scheduleArguments + `) AS scheduled`
+	// scheduleHeadersStatement is used only for a timer with headers, because an older database does not have its function.
+	scheduleHeadersStatement = scheduleFrom + `schedule_v2(` + scheduleArguments + `, t.headers) AS scheduled`
+
+	cancelStatement = `SELECT status = 'cancelled' FROM queen.cancel_timer_v1($1, $2)`
+	ackStatement    = `SELECT queen.ack_offset_v1($1::text::uuid, $2, $3, $4)`
+)
+
+// DatabaseTransaction pushes, schedules and acknowledges inside the application's own transaction on Regent's database.
+// Everything commits or rolls back with that transaction. It makes no HTTP request, returns the driver's errors and does
+// not retry.
+type DatabaseTransaction struct {
+	client *Client
+	query  querier
+}
+
+// PgxTransaction is implemented by pgx.Tx, but not by a connection or a pool.
+type PgxTransaction[R Row] interface {
+	PgxTx[R]
+	Commit(ctx context.Context) error
+}
+
+// SQLTransaction is implemented by *sql.Tx, but not by *sql.Conn or *sql.DB.
+type SQLTransaction interface {
+	SQLTx
+	Commit() error
+}
+
+// WithinPgx returns the operations of c inside a pgx transaction.
+func WithinPgx[R Row](c *Client, tx PgxTransaction[R]) *DatabaseTransaction {
+	return &DatabaseTransaction{c, newQuerier(tx.QueryRow)}
+}
+
+// WithinSQL returns the operations of c inside a database/sql transaction. For GORM, see package regentgorm.
+func WithinSQL(c *Client, tx SQLTransaction) *DatabaseTransaction {
+	return &DatabaseTransaction{c, newQuerier(tx.QueryRowContext)}
+}
+
+// Push stores messages in one queue, in order, and returns one result per item.
+func (t *DatabaseTransaction) Push(ctx context.Context, queue string, items ...Item[any]) (results []Pushed, err error) {
+	encoded, err := encodeWithoutIDs(queue, items)
+	if err != nil {
+		return nil, err
+	}
+	err = t.client.throughMiddleware(ctx, pushed(encoded), func(ctx context.Context) (err error) {
+		results, err = t.query.push(ctx, queue, encoded)
+		return err
+	})
+	return results, err
+}
+
+// Scheduled is a timer that was set in a database transaction, with the ids that its message will have.
+type Scheduled struct {
+	// Status is "scheduled", or "rescheduled" if a pending timer was replaced.
+	Status        string    `json:"status"`
+	Key           string    `json:"timer_key"`
+	MessageID     string    `json:"message_id"`
+	TransactionID string    `json:"transaction_id"`
+	DeliverAt     time.Time `json:"deliver_at"`
+}
+
+// Schedule creates a timer, or replaces the pending one with its key.
+func (t *DatabaseTransaction) Schedule(ctx context.Context, queue string, timer Timer) (result Scheduled, err error) {
+	payload, err := encodeJSON(timer.Value)
+	if err != nil {
+		return result, fmt.Errorf("encode timer %q: %w", timer.Key, err)
+	}
+	partition, id, headers := optional(timer.Partition), optional(timer.ID), copyHeaders(timer.Headers)
+	err = t.client.throughMiddleware(ctx, []outgoing{{&queue, partition, id, &headers}}, func(ctx context.Context) error {
+		statement := scheduleStatement
+		if headers != nil {
+			statement = scheduleHeadersStatement
+		}
+		return t.query.call(ctx, statement, queue, map[string]any{
+			"payload": string(payload), "seconds": timer.Delay.Seconds(), "key": timer.Key, "partition": partition, "id": id, "headers": headers,
+		}, &result)
+	})
+	return result, err
+}
+
+// Cancel deletes a timer. It returns false if the timer does not exist, which includes that it has fired.
+func (t *DatabaseTransaction) Cancel(ctx context.Context, queue, key string) (cancelled bool, err error) {
+	err = t.query(ctx, cancelStatement, queue, key).Scan(&cancelled)
+	return cancelled, err
+}
+
+// Ack completes a delivered message and those before it in its batch, so that the transaction's other changes are made
+// exactly once. If the lease is lost or the message is already acknowledged, it fails with SQLSTATE QN409 and the
+// transaction cannot commit. ctx should be the handler's context, or derived from it.
+func (t *DatabaseTransaction) Ack(ctx context.Context, m rest.PoppedMessage) error {
+	if m.Offset == nil {
+		return errors.New("the message has no Offset, so it cannot be acknowledged in a database transaction")
+	}
+	if err := t.query(ctx, ackStatement, m.PartitionID.String(), *m.Offset, m.LeaseID, m.ConsumerGroup).Scan(new(bool)); err != nil {
+		return err
+	}
+	noteOwnAck(ctx, &m)
+	return nil
+}
