@@ -18,7 +18,8 @@ PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 # The architecture of the image; empty means this machine's. A variable of this name in the environment is ignored.
 ARCH    :=
 # Modules beside the root one.
-MODULES := $(patsubst %/go.mod,%,$(wildcard cmd/peers/go.mod .tools/image/go.mod))
+SDK_MODULES := api/sdk/go/regentgorm api/sdk/go/regentotel
+MODULES := cmd/peers .tools/image $(SDK_MODULES)
 # The pattern ./... leaves out testdata.
 COMPAT_PROGRAMS := $(dir $(wildcard ./testdata/compat/*/*/main.go))
 SPECTRAL := @stoplight/spectral-cli@6.16.3
@@ -55,7 +56,7 @@ test test-race test-compat test-cluster test-deploy test-browser test-long test-
 
 test: ## Run the tests; they start their own PostgreSQL
 	$(TEST) -timeout 40m ./...
-	cd cmd/peers && $(TEST) .
+	for m in cmd/peers $(SDK_MODULES); do (cd $$m && $(TEST) .) || exit 1; done
 
 test-race: ## Run the tests of concurrent Go code with the race detector
 	$(if $(RACE),$(TEST) -race -timeout 40m -skip '$(RACE_SKIP)' $(RACE_PACKAGES),@.tools/missing 'the race detector needs a C compiler')
