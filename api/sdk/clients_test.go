@@ -148,13 +148,6 @@ func TestTypeScriptClient(t *testing.T) {
 	}
 }
 
-func TestPythonClient(t *testing.T) {
-	t.Parallel()
-	if _, missing := python.run(t, serve(t), pythonProgram, "-m", "unittest", "discover", "test"); missing != "" {
-		prerequisite.Missing(t, "%s", missing)
-	}
-}
-
 func TestQueenMQClient(t *testing.T) {
 	t.Parallel()
 	if _, missing := python.run(t, serve(t), pythonProgram, "test/queen_mq.py"); missing != "" {

@@ -17,16 +17,18 @@ from ._calls import Calls
 from ._kv import KV, AsyncKV, Entry, WriteResult
 from ._middleware import Delivery, HandlerMiddleware, Middleware, Outgoing, PushMiddleware
 from ._options import ConsumeOptions, Options
-from ._outbox import Pushed, push_in_transaction, push_in_transaction_async
+from ._outbox import push_in_transaction, push_in_transaction_async
 from ._outcome import HandlerTimeout, Postpone, RetryAfter
 from ._periodic import AsyncSchedules, Schedules
 from ._queues import AsyncGroup, AsyncQueue, Group, Queue
+from ._statements import Pushed, Scheduled
 from ._stream_loop import AsyncStream, Stream
 from ._streams import Cycle
 from ._threads import BlockingWorker
 from ._timers import AsyncTimers, Timers
 from ._transaction import Transaction
 from ._types import DeadLetter, ErrorHook, Handler, Item, LeaseLost, Message, RegentError, RolledBack
+from ._within import AsyncDatabaseTransaction, DatabaseTransaction
 from ._worker import canceled
 from .rest.models.configure_options import ConfigureOptions
 from .rest.models.popped_message import PoppedMessage
@@ -38,7 +40,7 @@ __all__ = [
     "KV", "AsyncKV", "Entry", "WriteResult", "Timers", "AsyncTimers", "Stream", "AsyncStream", "Cycle", "Transaction",
     "RolledBack", "Schedules", "AsyncSchedules",
     "Queue", "AsyncQueue", "Group", "AsyncGroup", "ConfigureOptions", "Delivery", "Outgoing", "HandlerTimeout",
-    "Postpone", "RetryAfter",
+    "Postpone", "RetryAfter", "DatabaseTransaction", "AsyncDatabaseTransaction", "Scheduled",
 ]
 
 
@@ -128,6 +130,15 @@ class Regent:
         settings = Options(queue=queue, handle=handle, tries=self._tries, middleware=middleware, **options)
         calls = Calls(settings, batches=True)
         BlockingWorker(settings, self.rest.get_httpx_client(), calls).run_blocking()
+
+    def within(self, handle: object) -> DatabaseTransaction:
+        """Return operations that run in the application's transaction on Regent's database, without HTTP requests.
+
+        handle is a SQLAlchemy Session, scoped_session or Connection, django.db.connection or connections[alias], or a
+        connection or cursor of psycopg or psycopg2. Anything else raises TypeError. An operation raises ValueError if
+        it would commit on its own. Other errors are the library's and are not retried.
+        """
+        return DatabaseTransaction(self, handle)
 
     def queue(self, name: str) -> Queue:
         """Return the administration of one queue and its groups. It makes no request."""

@@ -148,5 +148,11 @@ def _unsent_acks(lease: Lease) -> list[Ack]:
     completed = range(lease.completed if lease.self_acked else lease.sent, lease.completed)
     if completed and lease.separate and lease.distinct and not lease.ending:
         # An older server ignores the offset and finds the same message by its id.
-        return [lease.ack(completed[-1], "completed", offset=lease.messages[completed[-1]]["offset"])]
-    return [lease.ack(i, "completed") for i in completed] + ([lease.ending] if lease.ending else [])
+        return [lease.ack(completed[-1], "completed")]
+    items = [lease.ack(i, "completed") for i in completed]
+    if lease.ending:
+        items.append(lease.ending)
+        if lease.completed < lease.own_acks < len(lease.messages):
+            # If the handler's ack has committed, the ending refers to a completed message and releases nothing.
+            items.append(lease.ack(lease.own_acks, "retry"))
+    return items

@@ -16,6 +16,7 @@ from ._queues import AsyncQueue
 from ._stream_loop import AsyncStream
 from ._timers import AsyncTimers
 from ._types import ErrorHook, Handler, Item, Message
+from ._within import AsyncDatabaseTransaction
 from ._worker import Worker
 from .rest.models.push_result import PushResult
 
@@ -120,6 +121,15 @@ class AsyncRegent:
         settings = Options(queue=queue, handle=handle, tries=self._tries, middleware=middleware, **options)
         calls = Calls(settings, batches=True)
         await Worker(settings, self.rest.get_async_httpx_client().request, calls).run()
+
+    def within(self, handle: object) -> AsyncDatabaseTransaction:
+        """Return operations that run in the application's transaction on Regent's database, without HTTP requests.
+
+        handle is a SQLAlchemy AsyncSession, async_scoped_session or AsyncConnection, an asyncpg connection, or an
+        AsyncConnection or AsyncCursor of psycopg. Anything else raises TypeError. An operation raises ValueError if it
+        would commit on its own. Other errors are the library's and are not retried.
+        """
+        return AsyncDatabaseTransaction(self, handle)
 
     def queue(self, name: str) -> AsyncQueue:
         """Return the administration of one queue and its groups. It makes no request."""

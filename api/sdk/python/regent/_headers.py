@@ -1,20 +1,31 @@
 """Message headers, and the check that a server stores them."""
 
 import contextlib
+from collections.abc import Generator
+from typing import Any
 
 from ._items import Encoded, copy_headers
 from ._middleware import Outgoing
-from ._steps import Caller, Request, Steps, T
+from ._steps import Caller, R, Request, Steps, T
 from ._types import RegentError
 
 
 def sending(caller: Caller, messages: list[Encoded], send: Steps[T]) -> Steps[T]:
     """Run send inside the push middleware, unless the server would lose the headers of the messages."""
+
+    def check_and_send() -> Steps[T]:
+        if not caller._checks.headers and any("headers" in message for message in messages):
+            yield from require_support(caller, "headers")
+        return (yield from send)
+
+    return with_middleware(caller, messages, check_and_send())
+
+
+def with_middleware(caller: Caller, messages: list[Encoded], send: Generator[R, Any, T]) -> Generator[R, Any, T]:
+    """Run send inside the push middleware, which can change the headers of the messages."""
     with contextlib.ExitStack() as stack:
         if caller._middleware.push and messages:
             _enter_middleware(stack, caller, messages)
-        if not caller._checks.headers and any("headers" in message for message in messages):
-            yield from require_support(caller, "headers")
         return (yield from send)
     raise RuntimeError("push middleware has suppressed an error, so the call has no result")
 

@@ -40,6 +40,7 @@ class Lease:
         self.abandoned = False  # the lease is lost or an ack has failed; nothing more is started or sent
         self.superseded = False  # a later lease has shown all these messages to be done
         self.self_acked = False  # the handler commits the acks of the messages that it completes
+        self.own_acks = 0  # the number of messages that the handler has acknowledged, perhaps without committing
 
         self.sent = 0  # the number of completed messages that have been put in a request
         self.due = False  # there may be more to send
@@ -56,9 +57,15 @@ class Lease:
         first, last = self.messages[0].get("offset"), earlier.messages[-1].get("offset")
         return first is not None and last is not None and first > last
 
+    def passed_by_own_ack(self) -> bool:
+        """Report whether the handler's own ack can be the reason why the server no longer accepts the lease."""
+        return self.own_acks == len(self.messages) or self.own_acks > self.completed
+
     def ack(self, index: int, status: str, **members: object) -> Ack:
         """Return an ack for one of the messages."""
         ids = {"transactionId": self.messages[index]["transactionId"], "partitionId": self.partition}
+        if self.separate:  # after a handler's own ack, a repeated id would match the wrong message
+            ids["offset"] = self.messages[index]["offset"]
         return {**ids, "leaseId": self.id, "status": status, **members}
 
     def unstarted_ack(self) -> Ack:

@@ -28,7 +28,7 @@ class Delivery:
 
 
 PushMiddleware = Callable[[list[Outgoing]], AbstractContextManager[object]]
-"""Surrounds a push, a batcher's push, a timer, and the commit of a transaction or a stream cycle."""
+"""Surrounds a push or a timer, also by a batcher or within, and the commit of a transaction or a stream cycle."""
 
 HandlerMiddleware = Callable[[Delivery], AbstractContextManager[object]]
 """Surrounds each call of a handler, in the handler's thread."""

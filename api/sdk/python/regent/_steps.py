@@ -7,7 +7,7 @@ import asyncio
 import functools
 import json
 import time
-from collections.abc import Callable, Coroutine, Generator
+from collections.abc import Awaitable, Callable, Coroutine, Generator
 from dataclasses import dataclass
 from typing import Any, Concatenate, ParamSpec, Protocol, TypeVar, cast
 from urllib.parse import quote
@@ -73,6 +73,7 @@ class Resource:
 
 C = TypeVar("C", bound=Caller)
 P = ParamSpec("P")
+R = TypeVar("R")
 T = TypeVar("T")
 Steps = Generator[Request, Any, T]
 
@@ -99,11 +100,21 @@ def awaitable(operation: Callable[Concatenate[C, P], Steps[T]]) -> Callable[Conc
 
 def run(caller: Caller, steps: Steps[T]) -> T:
     """Make an operation's requests and return its result."""
+    return drive(steps, functools.partial(_send, caller))
+
+
+async def run_async(caller: Caller, steps: Steps[T]) -> T:
+    """Do the same as run with asyncio."""
+    return await drive_async(steps, functools.partial(_send_async, caller))
+
+
+def drive(steps: Generator[R, Any, T], send: Callable[[R], object]) -> T:
+    """Answer everything that steps yields with the result or the error of send, and return its result."""
     try:
         request = next(steps)
         while True:
             try:
-                response = _send(caller, request)
+                response = send(request)
             except BaseException as error:
                 request = steps.throw(error)
             else:
@@ -112,13 +123,13 @@ def run(caller: Caller, steps: Steps[T]) -> T:
         return cast(T, done.value)
 
 
-async def run_async(caller: Caller, steps: Steps[T]) -> T:
-    """Do the same as run with asyncio."""
+async def drive_async(steps: Generator[R, Any, T], send: Callable[[R], Awaitable[object]]) -> T:
+    """Do the same as drive with asyncio."""
     try:
         request = next(steps)
         while True:
             try:
-                response = await _send_async(caller, request)
+                response = await send(request)
             except BaseException as error:
                 request = steps.throw(error)
             else:

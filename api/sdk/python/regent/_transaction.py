@@ -7,9 +7,11 @@ from ._encoding import to_text
 from ._headers import sending
 from ._items import encode_items
 from ._kv import expiry
+from ._own_ack import note_own_ack
 from ._steps import Caller, Request, Steps, members
 from ._timers import schedule_operation
 from ._types import Item, Message, RolledBack
+from .rest.models.popped_message import PoppedMessage
 from .rest.models.transaction_result import TransactionResult
 
 
@@ -21,6 +23,7 @@ class Transaction:
 
     def __init__(self) -> None:
         self._body: dict[str, list[dict[str, Any]]] = {"operations": [], "kv": [], "timers": []}
+        self._acked: list[PoppedMessage] = []
 
     def push(self, queue: str, *items: Item) -> Self:
         """Push messages. An id that is already stored rolls the transaction back."""
@@ -29,6 +32,7 @@ class Transaction:
     def ack(self, message: Message) -> Self:
         """Complete a delivered message. A lost lease rolls the transaction back."""
         info = message.info
+        self._acked.append(info)
         operation = members(type="ack", transactionId=info.transaction_id, partitionId=str(info.partition_id))
         return self._add("operations", operation | members(consumerGroup=info.consumer_group, leaseId=info.lease_id))
 
@@ -84,10 +88,12 @@ def commit(self: Caller, transaction: Transaction) -> Steps[list[TransactionResu
     operations = [op | {"items": list(map(dict, op["items"]))} if "items" in op else op for op in body["operations"]]
     timers = list(map(dict, body["timers"]))
     messages = [m for op in operations for m in op.get("items", ())] + [t for t in timers if t["op"] == "schedule"]
-    return sending(self, messages, _send(body | {"operations": operations, "timers": timers}))
+    return sending(self, messages, _send(body | {"operations": operations, "timers": timers}, transaction._acked))
 
 
-def _send(body: object) -> Steps[list[TransactionResult]]:
+def _send(body: object, acked: list[PoppedMessage]) -> Steps[list[TransactionResult]]:
+    for message in acked:
+        note_own_ack(message)
     response = yield Request("/api/v1/transaction", body)
     if not response["success"]:
         raise RolledBack(response["error"], response["reason"])

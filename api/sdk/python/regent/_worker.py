@@ -17,6 +17,7 @@ from ._http import response_error, retry_delay, transient
 from ._lease import Lease
 from ._options import Options
 from ._outcome import deadline
+from ._own_ack import schedulers
 from ._renew import Renewer
 from ._run import Runner
 from ._schedule import Scheduler
@@ -75,6 +76,7 @@ class Worker:
 
     async def run(self) -> None:
         """Return when the worker has stopped and all its leases have ended."""
+        schedulers.add(self.scheduler)
         self.renewer.start()
         self.fetcher.reconsider()
         try:
@@ -86,6 +88,7 @@ class Worker:
             await self._close()
             raise
         finally:
+            schedulers.discard(self.scheduler)
             self.renewer.close()
         if self._failure:
             raise self._failure
@@ -141,7 +144,7 @@ class Worker:
         A handler that commits its own ack can end its lease, and this worker can complete the partition's next lease
         before its ack of the first arrives. Nothing is lost then, so nothing is reported.
         """
-        silent, lease.abandoned = lease.abandoned or lease.superseded, True
+        silent, lease.abandoned = lease.abandoned or lease.superseded or lease.passed_by_own_ack(), True
         if not silent:
             text = f"lease lost on partition {lease.messages[0]['partition']!r}: {reason}{self.renewer.stall()}"
             await self.report("lease lost", LeaseLost(text))

@@ -1,0 +1,16 @@
+"""Tells a worker that a handler has acknowledged a message itself, in a transaction that may or may not commit."""
+
+from ._schedule import Scheduler
+from .rest.models.popped_message import PoppedMessage
+
+schedulers: set[Scheduler] = set()
+"""Those of the running workers. A context variable would not reach the threads that a handler starts."""
+
+
+def note_own_ack(message: PoppedMessage) -> None:
+    """Record the ack in the message's lease, if a worker of this process is running it."""
+    for scheduler in schedulers.copy():
+        lease = scheduler.running.get(str(message.partition_id))
+        if lease and lease.id == message.lease_id:
+            ids = [m["id"] for m in lease.messages]
+            lease.own_acks = max(lease.own_acks, ids.index(str(message.id)) + 1)

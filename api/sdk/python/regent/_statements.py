@@ -1,0 +1,147 @@
+"""The SQL that runs in an application's transaction.
+
+Each statement takes one JSON text, $1, and returns one JSON text. Its result thus depends on none of the application's
+settings for rows and types, and a payload reaches the database as it was encoded.
+"""
+
+import json
+from collections.abc import Generator, Iterable
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from typing import Any, NamedTuple, TypeVar
+
+from ._encoding import encode_json, to_text
+from ._items import Encoded, copy_headers
+from ._types import Item, Message
+
+T = TypeVar("T")
+
+_PUSH = """
+SELECT coalesce(json_agg(json_build_array(p.status, p.message_id, p.transaction_id, p.partition, p."offset")
+                         ORDER BY p.item), '[]')::text AS pushed
+FROM json_to_record(CAST($1 AS text)::json)
+         AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[]),
+     queen.push_many_{version}(i.queue, i.payloads::json[], i.partitions, i.ids, i.keys{headers}) AS p"""
+
+_SCHEDULE = """
+SELECT json_build_array(s.status, s.timer_key, s.message_id, s.transaction_id, s.deliver_at)::text
+FROM json_to_record(CAST($1 AS text)::json)
+         AS i (queue text, key text, payload text, delay float8, partition text, id text, headers jsonb),
+     queen.schedule_{version}(i.queue, i.payload::json, clock_timestamp() + make_interval(secs => i.delay), i.key,
+                              i.partition, i.id{headers}) AS s"""
+
+_CANCEL = """
+SELECT to_json(c.status = 'cancelled')::text
+FROM json_to_record(CAST($1 AS text)::json) AS i (queue text, key text), queen.cancel_timer_v1(i.queue, i.key) AS c"""
+
+_ACK = """
+SELECT count(*)::text
+FROM json_to_record(CAST($1 AS text)::json) AS i (partition uuid, position bigint, lease text, consumers text),
+     queen.ack_offset_v1(i.partition, i.position, i.lease, i.consumers)"""
+
+
+class Statement(NamedTuple):
+    """SQL and the value of its parameter."""
+
+    sql: str
+    argument: str
+
+    def sql_with(self, placeholder: str) -> str:
+        """Return the SQL in a driver's notation for parameters."""
+        return self.sql.replace("$1", placeholder)
+
+
+Operation = Generator[Statement, str, T]
+"""Yields a statement and receives its only value, or its error."""
+
+
+@dataclass(frozen=True)
+class Pushed:
+    """The result for one item. status is "queued", or "duplicate" with the original's id and offset."""
+
+    status: str
+    message_id: str
+    transaction_id: str
+    partition: str
+    offset: int
+
+
+@dataclass(frozen=True)
+class Scheduled:
+    """A timer, with the ids that its message will have. status is "scheduled", or "rescheduled" if it replaced one."""
+
+    status: str
+    key: str
+    message_id: str
+    transaction_id: str
+    deliver_at: datetime
+
+
+def encode_messages(queue: str, items: Iterable[Item]) -> list[Encoded]:
+    """Return items in the form that push middleware works on. The database generates missing ids."""
+    return [
+        {
+            "queue": queue,
+            "payload": encode_json(item.value).decode(),
+            "partition": to_text("partition", item.partition),
+            "transactionId": to_text("id", item.id) or None,
+            "key": to_text("key", item.key),
+            "headers": copy_headers(item.headers) or {},
+        }
+        for item in items
+    ]
+
+
+def push(queue: str, messages: list[Encoded]) -> Operation[list[Pushed]]:
+    headers = [encode_json(m["headers"]).decode() if m.get("headers") else None for m in messages]
+    rows = yield from _query(
+        _versioned(_PUSH, ", i.headers::jsonb[]" if any(headers) else ""),
+        queue=queue,
+        payloads=[m["payload"] for m in messages],
+        partitions=[_partition(m) for m in messages],
+        ids=[m["transactionId"] for m in messages],
+        keys=[m["key"] for m in messages],
+        headers=headers,
+    )
+    return [Pushed(*row) for row in rows]
+
+
+def schedule(key: str, message: Encoded, delay: float) -> Operation[Scheduled]:
+    status, key, message_id, transaction_id, deliver_at = yield from _query(
+        _versioned(_SCHEDULE, ", i.headers" if message.get("headers") else ""),
+        queue=message["queue"],
+        key=to_text("key", key) or "",  # for NULL, the function would invent a key instead of rejecting it
+        payload=message["payload"],
+        delay=delay,
+        partition=_partition(message),
+        id=message["transactionId"],
+        headers=message.get("headers"),
+    )
+    return Scheduled(status, key, message_id, transaction_id, datetime.fromisoformat(deliver_at).astimezone(UTC))
+
+
+def cancel(queue: str, key: str) -> Operation[bool]:
+    return bool((yield from _query(_CANCEL, queue=queue, key=to_text("key", key))))
+
+
+def ack(message: Message) -> Operation[None]:
+    info = message.info
+    if not isinstance(info.offset, int):
+        raise ValueError("the message has no offset, because its server is too old to acknowledge it in a transaction")
+    yield from _query(
+        _ACK, partition=info.partition_id, position=info.offset, lease=info.lease_id, consumers=info.consumer_group
+    )
+
+
+def _query(sql: str, **members: object) -> Operation[Any]:
+    return json.loads((yield Statement(sql, encode_json(members).decode())))
+
+
+def _versioned(template: str, headers: str) -> str:
+    """Use the function that takes headers only if there are any, because an older database does not have it."""
+    return template.format(version="v2" if headers else "v1", headers=headers)
+
+
+def _partition(message: Encoded) -> str:
+    partition: str | None = message["partition"]
+    return "Default" if partition is None else partition

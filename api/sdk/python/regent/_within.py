@@ -1,0 +1,101 @@
+"""Pushes, timers and acks inside the application's own database transaction."""
+
+import functools
+import math
+from collections.abc import Callable, Coroutine, Mapping
+from typing import Any, Concatenate
+
+from . import _drivers, _statements
+from ._headers import with_middleware
+from ._own_ack import note_own_ack
+from ._statements import Operation, Pushed, Scheduled, Statement
+from ._steps import Caller, P, T, drive, drive_async
+from ._types import Item, Message
+
+
+class _Within:
+    def __init__(self, client: Caller, execute: Callable[[Statement], Any]):
+        self._client, self._execute = client, execute
+
+
+def _push(self: _Within, queue: str, *items: Item) -> Operation[list[Pushed]]:
+    """Store messages in one queue, in order. Their partitions are locked against other pushes until the commit."""
+    messages = _statements.encode_messages(queue, items)
+    return with_middleware(self._client, messages, _statements.push(queue, messages))
+
+
+def _schedule(
+    self: _Within,
+    queue: str,
+    key: str,
+    value: Any,
+    *,
+    delay: float,
+    partition: str | None = None,
+    id: str | None = None,
+    headers: Mapping[str, str] | None = None,
+) -> Operation[Scheduled]:
+    """Push value delay seconds after this call, with id as its transaction id. Replaces a timer with this key."""
+    if not isinstance(delay, int | float):
+        raise TypeError(f"delay must be a number of seconds, not {type(delay).__name__}")
+    if not math.isfinite(delay):
+        raise ValueError("delay must be finite")
+    messages = _statements.encode_messages(queue, [Item(value, partition, id, headers=headers)])
+    return with_middleware(self._client, messages, _statements.schedule(key, messages[0], delay))
+
+
+def _cancel(self: _Within, queue: str, key: str) -> Operation[bool]:
+    """Cancel a timer. Return False if it does not exist, which includes that it has fired."""
+    return _statements.cancel(queue, key)
+
+
+def _ack(self: _Within, message: Message) -> Operation[None]:
+    """Complete a message and those before it in its batch, so that the transaction takes effect exactly once.
+
+    If the lease is lost or the message is already completed, the driver raises SQLSTATE QN409 and the transaction
+    cannot commit.
+    """
+    yield from _statements.ack(message)
+    note_own_ack(message.info)
+
+
+def _blocking(operation: Callable[Concatenate[_Within, P], Operation[T]]) -> Callable[Concatenate[_Within, P], T]:
+    @functools.wraps(operation)
+    def method(self: _Within, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        return drive(operation(self, *args, **kwargs), self._execute)
+
+    return method
+
+
+def _awaitable(
+    operation: Callable[Concatenate[_Within, P], Operation[T]],
+) -> Callable[Concatenate[_Within, P], Coroutine[Any, Any, T]]:
+    @functools.wraps(operation)
+    async def method(self: _Within, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        return await drive_async(operation(self, *args, **kwargs), self._execute)
+
+    return method
+
+
+class DatabaseTransaction(_Within):
+    """Operations that commit or roll back with the application's transaction; see Regent.within."""
+
+    def __init__(self, client: Caller, handle: object):
+        super().__init__(client, _drivers.synchronous(handle))
+
+    push = _blocking(_push)
+    schedule = _blocking(_schedule)
+    cancel = _blocking(_cancel)
+    ack = _blocking(_ack)
+
+
+class AsyncDatabaseTransaction(_Within):
+    """Operations that commit or roll back with the application's transaction; see AsyncRegent.within."""
+
+    def __init__(self, client: Caller, handle: object):
+        super().__init__(client, _drivers.asynchronous(handle))
+
+    push = _awaitable(_push)
+    schedule = _awaitable(_schedule)
+    cancel = _awaitable(_cancel)
+    ack = _awaitable(_ack)
