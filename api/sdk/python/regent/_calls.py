@@ -2,9 +2,10 @@
 
 import asyncio
 import contextlib
+import contextvars
 import inspect
 import time
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Coroutine
 from typing import TYPE_CHECKING, Any
 
 from ._decoders import decoder, handler_value_type
@@ -54,7 +55,7 @@ class Calls:
                 async with asyncio.timeout(None if end is None else end - time.monotonic()):
                     await worker.canceled.limit(result)
 
-        def start() -> Awaitable[None] | None:
+        def start() -> Coroutine[Any, Any, None] | None:
             with contextlib.ExitStack() as stack:
                 for layer in options.middleware:
                     stack.enter_context(layer(delivery))
@@ -63,7 +64,11 @@ class Calls:
                     return finish(result, stack.pop_all(), end)
             return None
 
-        # The middleware of an async handler must begin and end in the same task.
-        rest = start() if inspect.iscoroutinefunction(options.handle) else await worker.call_handler(start)
-        if rest is not None:
-            await rest
+        # Middleware must begin and end in one context, and the handler must see the variables that it sets there.
+        if inspect.iscoroutinefunction(options.handle):
+            if rest := start():
+                await rest
+        else:  # it can still return an awaitable, as a lambda around an async function does
+            context = contextvars.copy_context()
+            if rest := await worker.call_handler(context.run, start):
+                await asyncio.create_task(rest, context=context)
