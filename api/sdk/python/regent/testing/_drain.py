@@ -1,0 +1,173 @@
+"""Runs the consume loop until its group has nothing pending."""
+
+import asyncio
+import contextlib
+import copy
+import dataclasses
+import threading
+import time
+from collections.abc import Callable, Coroutine, Iterator
+from typing import Any, TypedDict, Unpack, overload
+
+from .. import AsyncRegent, Regent
+from .._middleware import Delivery
+from .._steps import Request, Steps, run, run_async, segment
+from .._types import ErrorHook, Handler, Message
+from ..rest.models.popped_message import PoppedMessage
+
+_INTERVAL = 0.02  # how often the pending messages are counted, and how long a pop waits
+_SHOWN = 10  # the number of partitions in a failure
+
+BatchHandler = Callable[[list[Message]], object]
+
+
+class DrainOptions(TypedDict, total=False):
+    """give_up_after, and the options of consume except stop and wait."""
+
+    give_up_after: float
+    group: str | None
+    start: str
+    batch: int
+    lease: float
+    concurrency: int
+    backoff: float
+    grace: float
+    on_error: ErrorHook | None
+    timeout: float | None
+    value_type: Any
+
+
+@overload
+def drain(client: Regent, queue: str, handle: Handler, **options: Unpack[DrainOptions]) -> int: ...
+@overload
+def drain(
+    client: AsyncRegent, queue: str, handle: Handler, **options: Unpack[DrainOptions]
+) -> Coroutine[Any, Any, int]: ...
+def drain(client: Regent | AsyncRegent, queue: str, handle: Handler, **options: Unpack[DrainOptions]) -> object:
+    """Consume until the group has nothing pending, and return the number of messages that were handled successfully.
+
+    This includes what the handler pushes to the same queue, but no timer that has not fired. With an AsyncRegent,
+    await the result.
+
+    The first error of a handler is raised. If on_error is given, it receives the errors instead, and messages are
+    retried without back-off and dead-lettered as usual. After give_up_after seconds, 30 by default, a TimeoutError
+    says what is left.
+    """
+    return _Drain(client, queue, **options).start("consume", handle)
+
+
+@overload
+def drain_batch(client: Regent, queue: str, handle: BatchHandler, **options: Unpack[DrainOptions]) -> int: ...
+@overload
+def drain_batch(
+    client: AsyncRegent, queue: str, handle: BatchHandler, **options: Unpack[DrainOptions]
+) -> Coroutine[Any, Any, int]: ...
+def drain_batch(
+    client: Regent | AsyncRegent, queue: str, handle: BatchHandler, **options: Unpack[DrainOptions]
+) -> object:
+    """Do the same as drain with a handler for consume_batch."""
+    return _Drain(client, queue, **options).start("consume_batch", handle)
+
+
+class _Drain:
+    """The loop runs in the caller's thread or task, as in the application. A second one decides when to stop."""
+
+    def __init__(self, client: Regent | AsyncRegent, queue: str, *, give_up_after: float = 30, **options: Any):
+        if not give_up_after > 0:
+            raise ValueError("give_up_after must be more than 0")
+        self._queue, self._limit, self._stop = queue, give_up_after, threading.Event()
+        self._options = {"backoff": 0, "grace": 1} | options | {"on_error": options.get("on_error") or self._on_error}
+        self._client = copy.copy(client)
+        self._client._middleware = dataclasses.replace(
+            client._middleware, handler=(self._count, *client._middleware.handler)
+        )
+        # Handler threads only append to these lists, which needs no lock.
+        self._started: list[None] = []
+        self._ended: list[int] = []  # for each call, the number of messages that it has completed
+        self._errors: list[BaseException] = []
+
+    def start(self, method: str, handle: object) -> object:
+        def consume() -> Any:
+            self._deadline = time.monotonic() + self._limit
+            return getattr(self._client, method)(self._queue, handle, stop=self._stop, wait=_INTERVAL, **self._options)
+
+        return self._run_async(consume) if isinstance(self._client, AsyncRegent) else self._run(consume)
+
+    def _run(self, consume: Callable[[], None]) -> int:
+        def watch() -> None:
+            while not self._stop.wait(_INTERVAL):
+                run(self._client, self._check())
+
+        watcher = threading.Thread(target=watch, name="regent", daemon=True)
+        watcher.start()
+        try:
+            consume()
+        finally:
+            self._stop.set()
+        watcher.join()
+        return self._result()
+
+    async def _run_async(self, consume: Callable[[], Coroutine[Any, Any, None]]) -> int:
+        async def watch() -> None:
+            while not self._stop.is_set():
+                await asyncio.sleep(_INTERVAL)
+                await run_async(self._client, self._check())
+
+        watcher = asyncio.create_task(watch())
+        try:
+            await consume()
+        finally:
+            watcher.cancel()
+            await asyncio.wait([watcher])
+        return self._result()
+
+    def _result(self) -> int:
+        if self._errors:
+            raise self._errors[0]
+        return sum(self._ended)
+
+    @contextlib.contextmanager
+    def _count(self, delivery: Delivery) -> Iterator[None]:
+        self._started.append(None)
+        completed = 0
+        try:
+            yield
+            completed = len(delivery.messages)
+        finally:
+            self._ended.append(completed)
+
+    def _on_error(self, error: BaseException, message: PoppedMessage | None) -> None:
+        if message is not None:
+            self._fail(error)
+
+    def _fail(self, error: BaseException) -> None:
+        self._errors.append(error)
+        self._stop.set()
+
+    def _check(self) -> Steps[None]:
+        ended, group = len(self._ended), self._options.get("group") or "__QUEUE_MODE__"
+        path = f"/api/v1/resources/queues/{segment(self._queue)}/depth"
+        try:
+            depth = yield Request(path, params={"group": group}, repeatable=True, missing_ok=True)
+        except Exception as error:
+            return self._fail(error)
+        # A handler that has committed its own ack is no longer pending, but can still push or fail.
+        running = len(self._started) - ended
+        left = [p for p in depth["partitions"] if p["pending"]] if depth else []
+        if not left and not running:
+            self._stop.set()
+        elif time.monotonic() >= self._deadline:
+            self._fail(TimeoutError(self._describe(left, running)))
+
+    def _describe(self, left: list[dict[str, Any]], running: int) -> str:
+        lines = [
+            f"queue {self._queue!r} is not drained after {self._limit:g} s "
+            f"(handled: {sum(self._ended)}, pending: {sum(p['pending'] for p in left)}, running handlers: {running})",
+            *(
+                f"  partition {p['partition']!r}: {p['pending']} pending, {p['processing']} leased"
+                for p in left[:_SHOWN]
+            ),
+        ]
+        if len(left) > _SHOWN:
+            lines.append(f"  and {len(left) - _SHOWN} more partitions")
+        return "\n".join(lines)
