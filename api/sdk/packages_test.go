@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -71,7 +72,10 @@ func TestPackages(t *testing.T) {
 			}
 			require.NoError(t, shell(p.create).Run())
 			require.NoError(t, shell(codeBlocks(t, readme, "sh")[0]).Run())
-			for i, program := range codeBlocks(t, readme, p.dir) {
+			// The other examples need further libraries, and each language's own tests run them.
+			consumers := slices.DeleteFunc(codeBlocks(t, readme, p.dir), func(block string) bool { return !strings.Contains(block, "billing order") })
+			require.NotEmpty(t, consumers)
+			for i, program := range consumers {
 				start(program)
 				f.await(i+1, "billing order 17")
 				f.terminate()

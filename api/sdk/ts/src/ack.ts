@@ -155,20 +155,20 @@ export class Acker {
 }
 
 /** Returns the items for a lease's new results. */
-function unsentAcks({ messages, sent, completed, ending, abandoned, separate, distinct, selfAcked }: Lease): AckItem[] {
+function unsentAcks({ messages, sent, completed, ending, abandoned, separate, distinct, selfAcked, ownAcks }: Lease): AckItem[] {
   if (abandoned) return [];
-  if (selfAcked) return ending ? [ending] : [];
-  if (completed > sent && separate && distinct && !ending) {
-    // An older server ignores the offset and finds the same message by its id.
-    const last = messages[completed - 1];
-    return [newAck(last, 'completed', last.offset)];
-  }
-  const items = messages.slice(sent, completed).map((m) => newAck(m, 'completed'));
-  return ending ? [...items, ending] : items;
+  // The last completion implies the others. An older server ignores its offset and finds the same message by its id.
+  const first = separate && distinct && !ending ? Math.max(sent, completed - 1) : sent;
+  const items = selfAcked ? [] : messages.slice(first, completed).map((m) => newAck(m, 'completed'));
+  if (ending) items.push(ending);
+  // If the handler's own ack has committed, the ending no longer applies, and this releases the rest of the batch.
+  if (ending && completed < ownAcks && ownAcks < messages.length) items.push(newAck(messages[ownAcks], 'retry'));
+  return separate ? items : items.map((item) => ({ ...item, offset: undefined }));
 }
 
-export function newAck(m: PoppedMessage, status: string, offset?: number): AckItem {
-  return { transactionId: m.transactionId, partitionId: m.partitionId, leaseId: m.leaseId, status, offset };
+/** The offset identifies the message even if its id occurs twice in the batch. */
+export function newAck(m: PoppedMessage, status: string): AckItem {
+  return { transactionId: m.transactionId, partitionId: m.partitionId, leaseId: m.leaseId, status, offset: m.offset };
 }
 
 /** Returns the ack that releases a whole lease without counting a delivery attempt. */

@@ -1,4 +1,4 @@
-import type { ConsumeHandler } from './consumer.js';
+import type { BatchHandler, ConsumeHandler } from './consumer.js';
 import type { PoppedMessage } from './gen/types.gen.js';
 import type { Message } from './index.js';
 import type { Lease } from './lease.js';
@@ -36,6 +36,11 @@ export function singleCalls(handle: ConsumeHandler<unknown>): Calls {
   };
 }
 
+/** Returns the calls of a batch handler. */
+export function batchCalls(handle: BatchHandler<unknown>): Calls {
+  return { batches: true, handle: (worker, span) => surround(worker, span, handle) };
+}
+
 /** Calls handle inside the handler middleware and the timeout. */
 export async function surround(worker: Worker, span: Span, handle: (messages: Delivered<unknown>[]) => Promise<void> | void): Promise<void> {
   const { queue, options, caller, canceled } = worker;
@@ -70,7 +75,7 @@ async function withTimeout(limitMs: number, controller: AbortController, handle:
   if (expired()) throw timeout();
 }
 
-function toMessage({ data, ...fields }: PoppedMessage, attempt: number, signal: AbortSignal): Delivered<unknown> {
+export function toMessage({ data, ...fields }: PoppedMessage, attempt: number, signal: AbortSignal): Delivered<unknown> {
   const message = Object.assign(fields, { value: data, attempt });
   // The signal is not enumerable, which keeps the message serializable.
   return Object.defineProperty(message, 'signal', { value: signal, writable: true, configurable: true }) as Delivered<unknown>;

@@ -62,8 +62,13 @@ export function errorText(error: unknown): string {
   return Buffer.from(describe(error).slice(0, MAX_ERROR_LENGTH)).toString().replaceAll('\0', '\uFFFD');
 }
 
+/** Returns the name of an error, or that of its class if the class has not set one. */
+export function errorType(error: Error): string {
+  return error.name === 'Error' ? error.constructor.name : error.name;
+}
+
 function describe(error: unknown): string {
   if (error instanceof DeadLetter) return error.message;
-  if (error instanceof Error) return `${error.name === 'Error' ? error.constructor.name : error.name}: ${error.message}`;
+  if (error instanceof Error) return `${errorType(error)}: ${error.message}`;
   return typeof error === 'string' ? error : inspect(error);
 }

@@ -32,20 +32,24 @@ export interface Unsent {
 }
 
 /** Calls send inside the push middleware, unless the server would lose the headers of the messages. */
-export async function sending<R>(caller: Caller, messages: Unsent[], send: () => Promise<R>): Promise<R> {
-  const checked = async () => {
+export function sending<R>(caller: Caller, messages: Unsent[], send: () => Promise<R>): Promise<R> {
+  return throughMiddleware(caller, messages, async () => {
     if (!caller.checks.headers && messages.some((m) => m.headers)) await requireSupport(caller, 'headers');
     return send();
-  };
+  });
+}
+
+/** Calls send inside the push middleware, after storing in the messages the headers that it has given them. */
+export async function throughMiddleware<R>(caller: Caller, messages: Unsent[], send: () => Promise<R>): Promise<R> {
   const { pushMiddleware = [] } = caller.middleware;
-  if (pushMiddleware.length === 0 || messages.length === 0) return checked();
+  if (pushMiddleware.length === 0 || messages.length === 0) return send();
   const visible = messages.map(({ queue = '', partition, transactionId, txn, headers }) => ({
     queue, partition: partition ?? undefined, id: transactionId ?? txn ?? undefined, headers: { ...headers },
   }));
   let result: R;
   await chain(pushMiddleware, visible, async () => {
     for (const [i, m] of messages.entries()) m.headers = copyHeaders(visible[i].headers);
-    result = await checked();
+    result = await send();
   });
   return result!;
 }

@@ -6,7 +6,8 @@
  */
 import { createClient, createConfig, type Client } from './gen/client/index.js';
 import type { PoppedMessage, PushResult, TransactionResult } from './gen/types.gen.js';
-import { singleCalls, surround, type Calls } from './calls.js';
+import type { TransactionHandle } from './adapters.js';
+import { batchCalls, singleCalls } from './calls.js';
 import { requireFunction, type BatchHandler, type ConsumeHandler, type WorkerOptions } from './consumer.js';
 import { Caller } from './caller.js';
 import { sending, type MessageHeaders } from './headers.js';
@@ -18,10 +19,12 @@ import { Queue } from './queue.js';
 import { Stream, type StreamOptions } from './stream.js';
 import { Timers } from './timers.js';
 import { commit, type Transaction } from './transaction.js';
+import { DatabaseTransaction } from './within.js';
 import { Worker } from './worker.js';
 
 export * as api from './gen/sdk.gen.js';
 export type * from './gen/types.gen.js';
+export type { TransactionHandle } from './adapters.js';
 export { Batcher } from './batcher.js';
 export type { BatchHandler, ConsumeHandler, ConsumeOptions, Handler, WorkerOptions } from './consumer.js';
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './errors.js';
@@ -36,6 +39,7 @@ export type { Schedules, SetScheduleOptions } from './periodic.js';
 export type { Cycle, Stream, StreamOptions } from './stream.js';
 export type { ScheduleOptions, Timers } from './timers.js';
 export { Transaction } from './transaction.js';
+export type { DatabaseTransaction, Scheduled } from './within.js';
 
 export interface RegentOptions extends MiddlewareOptions {
   /** A JWT or an API key, sent with every call. */
@@ -105,9 +109,7 @@ export class Regent {
    * redelivered is also handled one message at a time. RetryAfter and Postpone apply to the first message.
    */
   async consumeBatch<T>(queue: string, options: WorkerOptions, handle: BatchHandler<T>): Promise<void> {
-    const untyped = requireFunction(handle) as BatchHandler<unknown>;
-    const calls: Calls = { batches: true, handle: (worker, span) => surround(worker, span, untyped) };
-    await new Worker(this.caller, queue, { ...options }, calls).run();
+    await new Worker(this.caller, queue, { ...options }, batchCalls(requireFunction(handle) as BatchHandler<unknown>)).run();
   }
 
   /** Returns the administration of one queue and its groups. It makes no request. */
@@ -133,6 +135,14 @@ export class Regent {
   /** Returns a stream query that consumes source from its start. It is registered on its first use. */
   stream<T = unknown, S = unknown>(name: string, source: string, options: StreamOptions = {}): Stream<T, S> {
     return new Stream(this.caller, name, source, options);
+  }
+
+  /**
+   * Returns the operations that run in the application's own transaction on Regent's database. They make no HTTP
+   * request. It throws for a pool or a top-level client, and the operations throw if the transaction is not open.
+   */
+  within(handle: TransactionHandle): DatabaseTransaction {
+    return new DatabaseTransaction(this.caller, handle);
   }
 
   /** Commits all operations, or throws RolledBack. Results are ordered: pushes and acks, then keys, then timers. */

@@ -27,6 +27,8 @@ export class Lease {
   superseded = false;
   /** The handler commits the acks of the messages that it completes. */
   selfAcked = false;
+  /** The number of messages up to the last one that the handler has acknowledged in a transaction, which may roll back. */
+  ownAcks = 0;
 
   /** The number of completed messages that have been put in a request. */
   sent = 0;

@@ -10,8 +10,9 @@ export interface Outgoing {
 }
 
 /**
- * Surrounds each call that sends messages: a push, a batcher's push, a timer, and the commit of a transaction or a
- * stream cycle. It must call next once or throw. next includes the retries.
+ * Surrounds each call that sends messages: a push, a batcher's push, a timer, the commit of a transaction or a
+ * stream cycle, and a push or timer in a database transaction. It must call next once or throw. next includes
+ * the retries.
  */
 export type PushMiddleware = (messages: readonly Outgoing[], next: () => Promise<void>) => Promise<void>;
 

@@ -1,4 +1,5 @@
 import { encodeValue, toText } from './encoding.js';
+import type { MessageHeaders } from './headers.js';
 import type { Item } from './index.js';
 import { members } from './items.js';
 
@@ -7,7 +8,7 @@ export interface Queryable {
   query(text: string, values: unknown[]): Promise<{ rows: unknown[] }>;
 }
 
-/** The result for one item of pushInTransaction. A duplicate has the original's id and offset. */
+/** The result for one item that was pushed in a database transaction. A duplicate has the original's id and offset. */
 export interface Pushed {
   status: 'queued' | 'duplicate';
   messageId: string;
@@ -16,24 +17,59 @@ export interface Pushed {
   offset: number;
 }
 
-const SELECT = 'SELECT status, message_id AS "messageId", transaction_id AS "transactionId", partition, "offset"::float8';
-const ARGUMENTS = '$1, $2::text[]::json[], $3::text[], $4::text[], $5::text[]';
-const STATEMENT = `${SELECT} FROM queen.push_many_v1(${ARGUMENTS}) ORDER BY item`;
-/** Used only for items with headers, because an older database does not have its function. */
-const HEADERS_STATEMENT = `${SELECT} FROM queen.push_many_v2(${ARGUMENTS}, $6::text[]::jsonb[]) ORDER BY item`;
+/** A query whose only parameter is JSON text, because the libraries disagree on how to pass anything else. */
+export interface Statement {
+  text: string;
+  argument: string;
+}
+
+/** A message for pushStatement. Its payload is JSON text. */
+interface Row {
+  queue: string;
+  payload: string;
+  partition?: string;
+  transactionId?: string;
+  key?: string;
+  headers?: MessageHeaders;
+}
+
+/** Encodes items now, so that later changes to their values have no effect. */
+export function toRows<T>(queue: string, items: Item<T>[]): Row[] {
+  return items.map((item, i) => {
+    const payload = encodeValue(item.value, `items[${i}].value`);
+    const { id, ...others } = members(item);
+    return { ...others, queue, payload, transactionId: id };
+  });
+}
+
+/** Returns the query that pushes rows and selects a Pushed for each. */
+export function pushStatement(queue: string, rows: Row[]): Statement {
+  const common = 'i.queue, i.payloads::json[], i.partitions, i.ids, i.keys';
+  // An older database does not have the function that takes headers.
+  const call = rows.some((row) => row.headers) ? `push_many_v2(${common}, i.headers::jsonb[])` : `push_many_v1(${common})`;
+  return {
+    text: `SELECT p.status, p.message_id AS "messageId", p.transaction_id AS "transactionId", p.partition, p."offset"::float8
+      FROM json_to_record($1::text::json) AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[]),
+        queen.${call} AS p
+      ORDER BY p.item`,
+    argument: JSON.stringify({
+      queue,
+      payloads: rows.map((row) => row.payload),
+      partitions: rows.map((row) => row.partition ?? 'Default'),
+      ids: rows.map((row) => row.transactionId),
+      keys: rows.map((row) => row.key),
+      headers: rows.map((row) => row.headers && JSON.stringify(row.headers)),
+    }),
+  };
+}
 
 /**
  * Pushes messages inside a node-postgres transaction on Regent's database. They commit or roll back
  * with it. Pass the client that ran BEGIN, not its pool. Errors are the driver's and are not retried.
+ * Regent.within does the same for more libraries, and checks that there is a transaction.
  */
 export async function pushInTransaction<T>(client: Queryable, queue: string, ...items: Item<T>[]): Promise<Pushed[]> {
-  const payloads = items.map((item, i) => encodeValue(item.value, `items[${i}].value`));
-  const messages = items.map(members);
-  const partitions = messages.map((m) => m.partition ?? 'Default');
-  const ids = messages.map((m) => m.id ?? null);
-  const keys = messages.map((m) => m.key ?? null);
-  const headers = messages.map((m) => (m.headers ? JSON.stringify(m.headers) : null));
-  const values = [toText('queue', queue), payloads, partitions, ids, keys];
-  const { rows } = await (headers.some(Boolean) ? client.query(HEADERS_STATEMENT, [...values, headers]) : client.query(STATEMENT, values));
-  return rows as Pushed[];
+  const name = toText('queue', queue);
+  const { text, argument } = pushStatement(name, toRows(name, items));
+  return (await client.query(text, [argument])).rows as Pushed[];
 }

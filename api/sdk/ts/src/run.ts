@@ -3,6 +3,7 @@ import { DeadLetter, errorText } from './errors.js';
 import type { AckItem, PoppedMessage } from './gen/types.gen.js';
 import type { Lease } from './lease.js';
 import { delayMs, Postpone, RetryAfter } from './outcome.js';
+import { runningLeases } from './own-ack.js';
 import { TimeSlice } from './waiting.js';
 import type { Worker } from './worker.js';
 
@@ -19,12 +20,14 @@ export class Runner {
     const { scheduler } = this.worker;
     const started = performance.now();
     await Promise.resolve(); // no handler may run inside the scheduler
+    runningLeases.set(lease.id, lease);
     try {
       lease.ending = await this.handleAll(lease);
     } catch (error) {
       this.worker.fail(error);
       lease.ending = newAck(lease.messages[lease.completed], 'retry');
     }
+    runningLeases.delete(lease.id);
     if (!lease.ending) lease.completed = lease.messages.length;
     scheduler.pace.observe(performance.now() - started);
     scheduler.finish(lease);

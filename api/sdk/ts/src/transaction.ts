@@ -6,7 +6,11 @@ import { sending } from './headers.js';
 import type { Item, Message } from './index.js';
 import { pushItems } from './items.js';
 import { withExpiry, type DeleteOptions, type IncrementOptions, type PutOptions } from './kv.js';
+import { noteOwnAck } from './own-ack.js';
 import { scheduleOperation, type ScheduleOptions } from './timers.js';
+
+/** The message of each ack operation, whose offset is not part of the request. */
+const acknowledged = new WeakMap<TransactionOperation, Message<unknown>>();
 
 /**
  * Collects operations for Regent.commit. The arguments are those of the separate calls. A key-value
@@ -23,8 +27,11 @@ export class Transaction {
   }
 
   /** Completes a delivered message. A lost lease rolls the transaction back. */
-  ack({ transactionId, partitionId, consumerGroup, leaseId }: Message<unknown>): this {
-    this.body.operations.push({ type: 'ack', transactionId, partitionId, consumerGroup, leaseId });
+  ack(message: Message<unknown>): this {
+    const { transactionId, partitionId, consumerGroup, leaseId } = message;
+    const operation: TransactionOperation = { type: 'ack', transactionId, partitionId, consumerGroup, leaseId };
+    acknowledged.set(operation, message);
+    this.body.operations.push(operation);
     return this;
   }
 
@@ -65,6 +72,7 @@ export function commit(caller: Caller, { body }: Transaction): Promise<Transacti
   const timers = body.timers.map((timer) => ({ ...timer }));
   const pushes = operations.flatMap((op) => (op.type === 'push' ? (op.items ?? [op]) : []));
   return sending(caller, [...pushes, ...timers.filter((timer) => timer.op !== 'cancel')], async () => {
+    for (const operation of body.operations) noteOwnAck(acknowledged.get(operation) ?? {});
     const response = await caller.write((client) => transaction({ client, body: { ...body, operations, timers } }));
     if (!response.success) throw new RolledBack(response.error, response.reason);
     return response.results;

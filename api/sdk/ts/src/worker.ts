@@ -33,7 +33,8 @@ export class Worker {
   readonly runner = new Runner(this);
   readonly renewer = new Renewer(this);
   readonly acker = new Acker(this);
-  private failure?: { error: unknown };
+  /** The error that run is going to throw. */
+  failure?: { error: unknown };
 
   constructor(
     readonly caller: Caller,
@@ -77,11 +78,11 @@ export class Worker {
   /**
    * Abandons a lease that the server no longer accepts.
    *
-   * A handler that commits its own ack can end its lease, and this worker can complete the partition's next lease
-   * before its ack of the first arrives. Nothing is lost then, so nothing is reported.
+   * A handler that commits its own ack can end its lease or pass the worker's acks. If the worker does not know of that
+   * ack, the partition's next lease shows it. Nothing is lost then, so nothing is reported.
    */
   lose(lease: Lease, reason: string): void {
-    const silent = lease.abandoned || lease.superseded;
+    const silent = lease.abandoned || lease.superseded || lease.ownAcks === lease.messages.length || lease.ownAcks > lease.completed;
     lease.abandoned = true;
     if (silent) return;
     this.report('lease lost', new LeaseLost(`lease lost on partition ${JSON.stringify(lease.messages[0].partition)}: ${reason}${this.renewer.stall()}`));

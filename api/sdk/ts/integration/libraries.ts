@@ -1,0 +1,149 @@
+// Each supported library behind one interface. This file has no casts, so tsc checks that within accepts the real types.
+// The libraries are configured to rename columns and convert values, which must not affect within.
+import { PrismaPg } from '@prisma/adapter-pg';
+import { sql as drizzleSQL } from 'drizzle-orm';
+import { drizzle as drizzleOnPg } from 'drizzle-orm/node-postgres';
+import type { PgDatabase, PgQueryResultHKT } from 'drizzle-orm/pg-core';
+import { drizzle as drizzleOnPostgresJs } from 'drizzle-orm/postgres-js';
+import createKnex, { type Knex } from 'knex';
+import { CamelCasePlugin, Kysely, ParseJSONResultsPlugin, PostgresDialect, sql as kyselySQL, type Transaction } from 'kysely';
+import pg from 'pg';
+import postgres from 'postgres';
+import postgres3 from 'postgres3';
+import type { TransactionHandle } from 'regent-client';
+import { PrismaClient } from './generated/prisma/client.js';
+
+/** An open transaction. */
+export interface Open {
+  handle: TransactionHandle;
+  execute: (text: string) => PromiseLike<unknown>;
+  /** Runs body in a savepoint, which is rolled back if it throws. */
+  savepoint: (body: Body) => Promise<unknown>;
+}
+
+type Body = (open: Open) => Promise<unknown>;
+
+export interface Library {
+  /** Runs body in a transaction, which is rolled back if it throws. */
+  transaction: (body: Body) => Promise<unknown>;
+  /** The pool or client, and what the refusal of it must recommend. */
+  topLevel: [unknown, RegExp];
+  close: () => Promise<unknown>;
+}
+
+const connectionString = process.env.DATABASE_URL ?? '';
+const convertingTypes = { getTypeParser: () => (text: string) => ({ converted: text }) };
+
+/** For the libraries that have no call for a savepoint. */
+function withSavepointsInSQL(handle: TransactionHandle, execute: Open['execute']): Open {
+  const open: Open = {
+    handle,
+    execute,
+    async savepoint(body) {
+      await execute('SAVEPOINT s');
+      await body(open).catch(async (error: unknown) => {
+        await execute('ROLLBACK TO s');
+        throw error;
+      });
+    },
+  };
+  return open;
+}
+
+function nodePostgres(): Library {
+  const pool = new pg.Pool({ connectionString, types: convertingTypes });
+  return {
+    async transaction(body) {
+      const client = await pool.connect();
+      try {
+        await client.query('BEGIN');
+        await body(withSavepointsInSQL(client, (text) => client.query(text)));
+        await client.query('COMMIT');
+      } catch (error) {
+        await client.query('ROLLBACK');
+        throw error;
+      } finally {
+        client.release();
+      }
+    },
+    topLevel: [pool, /pool\.connect\(\)/],
+    close: () => pool.end(),
+  };
+}
+
+const transform = { column: { from: (name: string) => name.toUpperCase() }, value: { from: (converted: unknown) => ({ converted }) } };
+
+function postgresJs4(): Library {
+  const sql = postgres(connectionString, { transform });
+  const open = (tx: postgres.TransactionSql): Open => ({
+    handle: tx, execute: (text) => tx.unsafe(text), savepoint: (body) => tx.savepoint((inner) => body(open(inner))),
+  });
+  return { transaction: (body) => sql.begin((tx) => body(open(tx))), topLevel: [sql, /sql\.begin\(\)/], close: () => sql.end() };
+}
+
+function postgresJs3(): Library {
+  const sql = postgres3(connectionString, { transform });
+  const open = (tx: postgres3.TransactionSql): Open => ({
+    handle: tx, execute: (text) => tx.unsafe(text), savepoint: (body) => tx.savepoint((inner) => body(open(inner))),
+  });
+  return { transaction: (body) => sql.begin((tx) => body(open(tx))), topLevel: [sql, /sql\.begin\(\)/], close: () => sql.end() };
+}
+
+function knex(config: Knex.Config): Library {
+  const db = createKnex({ client: 'pg', connection: connectionString, ...config });
+  const open = (trx: Knex.Transaction): Open => ({
+    handle: trx, execute: (text) => trx.raw(text), savepoint: (body) => trx.transaction((inner) => body(open(inner))),
+  });
+  return { transaction: (body) => db.transaction((trx) => body(open(trx))), topLevel: [db, /knex\.transaction\(\)/], close: () => db.destroy() };
+}
+
+function kysely(controlled: boolean): Library {
+  const dialect = new PostgresDialect({ pool: new pg.Pool({ connectionString }) });
+  const db = new Kysely<object>({ dialect, plugins: [new ParseJSONResultsPlugin(), new CamelCasePlugin({ upperCase: true })] });
+  const execute = (trx: Transaction<object>) => (text: string) => kyselySQL.raw(text).execute(trx);
+  return {
+    async transaction(body) {
+      if (!controlled) return db.transaction().execute((trx) => body(withSavepointsInSQL(trx, execute(trx))));
+      const trx = await db.startTransaction().execute();
+      try {
+        await body(withSavepointsInSQL(trx, execute(trx)));
+      } catch (error) {
+        await trx.rollback().execute();
+        throw error;
+      }
+      return trx.commit().execute();
+    },
+    topLevel: [db, /db\.transaction\(\)/],
+    close: () => db.destroy(),
+  };
+}
+
+function drizzle(db: PgDatabase<PgQueryResultHKT> & { $client: { end(): Promise<void> } }): Library {
+  const run = (on: PgDatabase<PgQueryResultHKT>, body: Body): Promise<unknown> =>
+    on.transaction((tx) => body({ handle: tx, execute: (text) => tx.execute(drizzleSQL.raw(text)), savepoint: (inner) => run(tx, inner) }));
+  return { transaction: (body) => run(db, body), topLevel: [db, /db\.transaction\(\)/], close: () => db.$client.end() };
+}
+
+function prisma(): Library {
+  const client = new PrismaClient({ adapter: new PrismaPg({ connectionString }) });
+  const limits = { maxWait: 60_000, timeout: 60_000 };
+  return {
+    transaction: (body) => client.$transaction((tx) => body(withSavepointsInSQL(tx, (text) => tx.$executeRawUnsafe(text))), limits),
+    topLevel: [client, /prisma\.\$transaction\(\)/],
+    close: () => client.$disconnect(),
+  };
+}
+
+export const libraries: Record<string, () => Library> = {
+  'node-postgres': nodePostgres,
+  'postgres.js 4': postgresJs4,
+  'postgres.js 3': postgresJs3,
+  'Knex': () => knex({ version: '15', connection: { connectionString, types: convertingTypes } }),
+  'Knex with postProcessResponse': () =>
+    knex({ postProcessResponse: (result: { rows: { result: unknown }[] }) => result.rows.map((row) => ({ RESULT: row.result })) }),
+  'Kysely': () => kysely(false),
+  'Kysely with startTransaction': () => kysely(true),
+  'Drizzle on node-postgres': () => drizzle(drizzleOnPg(connectionString, { casing: 'snake_case' })),
+  'Drizzle on postgres.js': () => drizzle(drizzleOnPostgresJs(postgres(connectionString, { transform }))),
+  'Prisma': prisma,
+};

@@ -1,0 +1,154 @@
+// The libraries are recognized by the shape of their objects, so that neither they nor their types need be installed.
+
+/** A method whose signature does not matter to the caller of within. */
+type Method = (...args: never[]) => unknown;
+
+/** A node-postgres Client, or the result of pool.connect(), that has run BEGIN. */
+interface NodePostgresClient {
+  query: Method;
+  escapeLiteral: Method;
+}
+
+/** The argument of the callback of sql.begin(). */
+interface PostgresJsTransaction {
+  unsafe: Method;
+  savepoint: Method;
+}
+
+/** A transaction from knex.transaction(). */
+interface KnexTransaction {
+  raw: Method;
+  isCompleted: Method;
+}
+
+/** A transaction from db.transaction() or db.startTransaction(). */
+interface KyselyTransaction {
+  isTransaction: true;
+  withoutPlugins: Method;
+}
+
+/** The argument of the callback of db.transaction(), on node-postgres or postgres.js. */
+interface DrizzleTransaction {
+  rollback: Method;
+  setTransaction: Method;
+}
+
+/** The argument of the callback of prisma.$transaction(). */
+interface PrismaTransaction {
+  $queryRawUnsafe: Method;
+  $connect?: undefined;
+}
+
+/** An open transaction of one of the supported libraries. */
+export type TransactionHandle =
+  | NodePostgresClient
+  | PostgresJsTransaction
+  | KnexTransaction
+  | KyselyTransaction
+  | DrizzleTransaction
+  | PrismaTransaction;
+
+/** Runs queries through the application's library. */
+export interface Adapter {
+  /** Returns the rows, as objects or arrays. The text has each of $1, $2 and so on once, in this order. */
+  query(text: string, values: string[]): PromiseLike<readonly object[]>;
+  /** Whether the handle is a connection, which can run one transaction after another. */
+  reusable?: boolean;
+  /** What to pass to within, for an error message. */
+  expected: string;
+}
+
+type Rows = { rows: object[] };
+
+/** What the adapters call. A handle has only the members of its own library. */
+interface Members {
+  query(config: object): Promise<Rows>;
+  unsafe(text: string, values: string[]): { raw(): PromiseLike<object[]> };
+  raw(text: string, values: string[]): { options(options: object): PromiseLike<Rows | object[]> };
+  withoutPlugins(): { executeQuery(query: object): Promise<Rows> };
+  $queryRawUnsafe(text: string, ...values: string[]): PromiseLike<object[]>;
+  $connect?: unknown;
+  isTransaction?: boolean;
+  session: { client?: unknown };
+}
+
+/** Makes node-postgres ignore the application's type parsers. */
+const UNPARSED = { types: { getTypeParser: () => String } };
+
+/** Returns the adapter for a handle, or throws an error that says what to pass instead. */
+export function adapt(handle: unknown): Adapter {
+  const adapter = recognize(handle);
+  if (adapter) return adapter;
+  const hint = has(handle, 'then') ? '; await the promise first' : '';
+  throw new TypeError(`within needs a transaction of node-postgres, postgres.js, Knex, Kysely, Drizzle or Prisma${hint}`);
+}
+
+function recognize(handle: unknown): Adapter | undefined {
+  if (has(handle, '$queryRawUnsafe')) return prisma(handle);
+  if (has(handle, 'unsafe', 'typed')) return postgresJs(handle);
+  if (has(handle, 'raw', 'queryBuilder')) return knex(handle);
+  if (has(handle, 'withoutPlugins', 'executeQuery')) return kysely(handle);
+  if (has(handle, 'selectDistinctOn', 'transaction')) return drizzle(handle);
+  if (has(handle, 'query', 'connect') && ('connectionParameters' in handle || 'totalCount' in handle)) return nodePostgres(handle);
+  return undefined;
+}
+
+function nodePostgres(client: Members): Adapter {
+  const expected = 'a client from pool.connect() that has run BEGIN';
+  if ('totalCount' in client) refuse('a node-postgres pool', expected);
+  return { expected, reusable: true, query: async (text, values) => (await client.query({ text, values, ...UNPARSED })).rows };
+}
+
+function postgresJs(sql: Members): Adapter {
+  const expected = 'the argument of the callback of sql.begin()';
+  if (!('savepoint' in sql)) refuse('a postgres.js pool or reserved connection', expected);
+  return { expected, query: (text, values) => sql.unsafe(text, values).raw() };
+}
+
+function knex(trx: Members): Adapter {
+  const expected = 'the transaction from knex.transaction()';
+  if (!trx.isTransaction) refuse('a Knex instance', expected);
+  return {
+    expected,
+    async query(text, values) {
+      const result = await trx.raw(text.replace(/\$\d/g, '?'), values).options(UNPARSED);
+      return Array.isArray(result) ? result : result.rows; // postProcessResponse often unwraps the rows
+    },
+  };
+}
+
+function kysely(trx: Members): Adapter {
+  const expected = 'the transaction from db.transaction() or db.startTransaction()';
+  if (!trx.isTransaction) refuse('a Kysely instance', expected);
+  return {
+    expected,
+    async query(sql, parameters) {
+      // This is the result of CompiledQuery.raw, which cannot be imported here.
+      const query = { sql, parameters, query: { kind: 'RawNode', sqlFragments: [sql], parameters: [] }, queryId: { queryId: 'regent' } };
+      return (await trx.withoutPlugins().executeQuery(query)).rows;
+    },
+  };
+}
+
+function drizzle(tx: Members): Adapter {
+  const expected = 'the argument of the callback of db.transaction()';
+  if (!('rollback' in tx)) refuse('a Drizzle database', expected);
+  // Drizzle's own methods take parameters only through its sql tag, which cannot be imported here.
+  const driver = recognize(tx.session.client);
+  if (!driver) throw new TypeError('within supports Drizzle only on node-postgres and postgres.js');
+  return { ...driver, expected, reusable: false };
+}
+
+function prisma(tx: Members): Adapter {
+  const expected = 'the argument of the callback of prisma.$transaction()';
+  if (tx.$connect) refuse('a Prisma client', expected);
+  return { expected, query: (text, values) => tx.$queryRawUnsafe(text, ...values) };
+}
+
+function refuse(given: string, expected: string): never {
+  throw new TypeError(`within needs a transaction, not ${given}: pass ${expected}`);
+}
+
+function has(handle: unknown, ...methods: string[]): handle is Members {
+  return methods.every((name) => typeof (handle as Record<string, unknown> | undefined)?.[name] === 'function');
+}

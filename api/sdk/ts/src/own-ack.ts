@@ -1,0 +1,10 @@
+import type { Lease } from './lease.js';
+
+/** The leases of this process whose handlers are running, by id. A handler may pass a copy of its message to ack. */
+export const runningLeases = new Map<string, Lease>();
+
+/** Tells the worker that holds a message's lease, if any, that the handler is acknowledging the message itself. */
+export function noteOwnAck({ leaseId, offset }: { leaseId?: string | null; offset?: number }): void {
+  const lease = runningLeases.get(leaseId ?? '');
+  if (lease) lease.ownAcks = Math.max(lease.ownAcks, lease.messages.findIndex((m) => m.offset === offset) + 1);
+}

@@ -1,0 +1,113 @@
+import { batchCalls, singleCalls, type Calls } from '../calls.js';
+import { requireFunction, type BatchHandler, type ConsumeHandler, type WorkerOptions } from '../consumer.js';
+import { getQueueDepth } from '../gen/sdk.gen.js';
+import type { PartitionDepth } from '../gen/types.gen.js';
+import type { Regent } from '../index.js';
+import { QUEUE_MODE } from '../queue.js';
+import { sleep } from '../retry.js';
+import { waitAtMost } from '../waiting.js';
+import { Worker } from '../worker.js';
+import { ignoreMissing } from './missing.js';
+
+/** The options of consume, with no back-off by default. With onError, a handler's error does not end the call. */
+export interface DrainOptions extends Omit<WorkerOptions, 'signal'> {
+  /** How long to wait for the queue to become empty. Default 30000. */
+  giveUpAfterMs?: number;
+}
+
+/** How often the backlog is read, and how long a pop waits. */
+const POLL_MS = 25;
+/** How long canceled handlers have to end after drain has given up. */
+const CANCEL_MS = 1000;
+/** How many partitions the error lists. */
+const MAX_LISTED = 10;
+
+/**
+ * Consumes a queue until the group has nothing pending, including what the handler pushes to it, and returns the number
+ * of messages that were handled successfully. It throws the handler's first error, unless there is an onError.
+ */
+export async function drain<T>(regent: Regent, queue: string, handle: ConsumeHandler<T>, options: DrainOptions = {}): Promise<number> {
+  return new Drain(regent, queue, singleCalls(requireFunction(handle) as ConsumeHandler<unknown>), options).run();
+}
+
+/** Is drain for a handler of consumeBatch. */
+export async function drainBatch<T>(regent: Regent, queue: string, handle: BatchHandler<T>, options: DrainOptions = {}): Promise<number> {
+  return new Drain(regent, queue, batchCalls(requireFunction(handle) as BatchHandler<unknown>), options).run();
+}
+
+class Drain {
+  private readonly giveUpAfterMs: number;
+  private readonly deadline: number;
+  private handled = 0;
+
+  constructor(
+    private readonly regent: Regent,
+    private readonly queue: string,
+    private readonly calls: Calls,
+    private readonly options: DrainOptions,
+  ) {
+    this.giveUpAfterMs = options.giveUpAfterMs ?? 30_000;
+    if (!(this.giveUpAfterMs > 0)) throw new RangeError('giveUpAfterMs must be positive');
+    this.deadline = performance.now() + this.giveUpAfterMs;
+  }
+
+  async run(): Promise<number> {
+    // A handler that has committed its own ack can still push after the backlog was seen to be empty.
+    for (let worker = this.newWorker(); (await this.backlog()).length > 0; worker = this.newWorker()) await this.consume(worker);
+    return this.handled;
+  }
+
+  private newWorker(): Worker {
+    const { calls, options } = this;
+    const counting: Calls = {
+      batches: calls.batches,
+      handle: async (worker, span) => {
+        await calls.handle(worker, span);
+        this.handled += span.end - span.start;
+      },
+    };
+    const worker: Worker = new Worker(this.regent['caller'], this.queue, {
+      ...options,
+      backoffMs: options.backoffMs ?? 0,
+      waitMs: options.waitMs ?? POLL_MS,
+      onError: options.onError ?? ((error, message) => message && !worker.canceled.signal.aborted && worker.fail(error)),
+    }, counting);
+    return worker;
+  }
+
+  /** Runs a worker until nothing is pending, it fails, or the time is up. */
+  private async consume(worker: Worker): Promise<void> {
+    let ended = false;
+    const running = worker.run();
+    const settled = running.catch(() => {}).then(() => void (ended = true));
+    try {
+      while (!ended) {
+        const left = await this.backlog();
+        if (left.length === 0) worker.stopping.abort();
+        if (!ended && performance.now() >= this.deadline) throw worker.failure ? worker.failure.error : this.timeout(left);
+        await Promise.race([settled, sleep(POLL_MS)]);
+      }
+    } catch (error) {
+      worker.stopping.abort();
+      worker.canceled.abort();
+      await waitAtMost(settled, CANCEL_MS);
+      throw error;
+    }
+    await running;
+  }
+
+  /** Returns the partitions in which the group has pending messages. */
+  private async backlog(): Promise<PartitionDepth[]> {
+    const request = { path: { queue: this.queue }, query: { group: this.options.group || QUEUE_MODE } };
+    const depth = await this.regent['caller'].read((client) => getQueueDepth({ client, ...request })).catch(ignoreMissing);
+    return depth?.partitions.filter((p) => p.pending > 0) ?? [];
+  }
+
+  private timeout(left: PartitionDepth[]): Error {
+    const lines = left.slice(0, MAX_LISTED).map((p) => `partition ${JSON.stringify(p.partition)} has ${p.pending} pending, ${p.processing} of them leased`);
+    if (left.length > MAX_LISTED) lines.push(`and ${left.length - MAX_LISTED} more partitions`);
+    if (left.length === 0) lines.push('nothing is pending, but the worker has not stopped');
+    const summary = `queue ${JSON.stringify(this.queue)} was not drained after ${this.giveUpAfterMs} ms, with ${this.handled} messages handled:`;
+    return new Error([summary, ...lines].join('\n  '));
+  }
+}

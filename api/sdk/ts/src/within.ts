@@ -1,0 +1,119 @@
+import { adapt, type Adapter, type TransactionHandle } from './adapters.js';
+import type { Caller } from './caller.js';
+import { encodeValue, toText } from './encoding.js';
+import { throughMiddleware } from './headers.js';
+import type { Item, Message } from './index.js';
+import { members } from './items.js';
+import { pushStatement, toRows, type Pushed, type Statement } from './outbox.js';
+import { noteOwnAck } from './own-ack.js';
+import type { ScheduleOptions } from './timers.js';
+
+/** The result of DatabaseTransaction.schedule. */
+export interface Scheduled {
+  /** rescheduled if it has replaced a pending timer. */
+  status: 'scheduled' | 'rescheduled';
+  key: string;
+  /** The ids that the message will have. */
+  messageId: string;
+  transactionId: string;
+  /** The message is not pushed before this time. UTC, with microseconds. */
+  deliverAt: string;
+}
+
+/**
+ * Sends messages in the application's transaction on Regent's database; see Regent.within. Its operations commit or
+ * roll back with that transaction. Errors are the library's and are not retried.
+ */
+export class DatabaseTransaction {
+  private readonly adapter: Adapter;
+  /** PostgreSQL's id of the transaction in which the previous operation ran. */
+  private xid?: string;
+
+  constructor(
+    private readonly caller: Caller,
+    handle: TransactionHandle,
+  ) {
+    this.adapter = adapt(handle);
+  }
+
+  /** Pushes messages, and locks their partitions against other pushes until the transaction ends. */
+  async push<T>(queue: string, ...items: Item<T>[]): Promise<Pushed[]> {
+    const name = required('queue', queue);
+    const rows = toRows(name, items);
+    return throughMiddleware(this.caller, rows, () => this.run<Pushed>(pushStatement(name, rows)));
+  }
+
+  /** Schedules or replaces a timer. The delay counts from this call, not from the start of the transaction. */
+  async schedule(queue: string, key: string, value: unknown, options: ScheduleOptions): Promise<Scheduled> {
+    if (!Number.isFinite(options?.delayMs)) throw new TypeError('delayMs must be a finite number');
+    const { partition, id, headers } = members(options);
+    const timer = {
+      queue: required('queue', queue), key: required('key', key), payload: encodeValue(value), delay: options.delayMs,
+      partition, txn: id, headers,
+    };
+    const [scheduled] = await throughMiddleware(this.caller, [timer], () => {
+      const common = `i.queue, i.payload::json, clock_timestamp() + i.delay * interval '1 millisecond', i.key, coalesce(i.partition, 'Default'), i.txn`;
+      // An older database does not have the function that takes headers.
+      const call = timer.headers ? `schedule_v2(${common}, i.headers)` : `schedule_v1(${common})`;
+      return this.run<Scheduled>({
+        text: `SELECT t.status, t.timer_key AS key, t.message_id AS "messageId", t.transaction_id AS "transactionId",
+            to_char(t.deliver_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS "deliverAt"
+          FROM json_to_record($1::text::json) AS i (queue text, key text, payload text, delay float8, partition text, txn text, headers jsonb),
+            queen.${call} AS t`,
+        argument: JSON.stringify(timer),
+      });
+    });
+    return scheduled;
+  }
+
+  /** Cancels a timer. Resolves to false if it does not exist, which includes that it has fired. */
+  async cancel(queue: string, key: string): Promise<boolean> {
+    const [{ status }] = await this.run<{ status: string }>({
+      text: 'SELECT t.status FROM json_to_record($1::text::json) AS i (queue text, key text), queen.cancel_timer_v1(i.queue, i.key) AS t',
+      argument: JSON.stringify({ queue: required('queue', queue), key: required('key', key) }),
+    });
+    return status === 'cancelled';
+  }
+
+  /**
+   * Completes a delivered message and those before it in its batch, so that the handler's changes happen exactly once.
+   * If the lease is lost or the message is already completed, it fails with SQLSTATE QN409, which aborts the transaction.
+   */
+  async ack(message: Message<unknown>): Promise<void> {
+    const { partitionId, offset, leaseId, consumerGroup } = message;
+    if (!Number.isSafeInteger(offset)) throw new TypeError('ack needs a delivered message whose offset is an integer below 2^53');
+    await this.run({
+      text: `SELECT queen.ack_offset_v1(i.partition_id, i."offset", i.lease_id, i.consumer_group)::text
+        FROM json_to_record($1::text::json) AS i (partition_id uuid, "offset" bigint, lease_id text, consumer_group text)`,
+      argument: JSON.stringify({ partition_id: partitionId, offset, lease_id: leaseId, consumer_group: consumerGroup }),
+    });
+    noteOwnAck(message);
+  }
+
+  /**
+   * Runs a statement, unless the handle is outside a transaction, and returns its rows.
+   *
+   * Several libraries go on executing queries after their transaction has ended, and do not tell. So the database
+   * decides: two statements see the same transaction id only inside one transaction block. The rows come back as one
+   * JSON text, which the application's type parsers and name mappings leave alone.
+   */
+  private async run<R>({ text, argument }: Statement): Promise<R[]> {
+    if (this.xid === undefined || this.adapter.reusable) this.xid = await this.value('SELECT pg_current_xact_id()::text AS result');
+    const guarded = `SELECT (SELECT coalesce(json_agg(r), '[]') FROM (${text}) AS r)::text AS result WHERE pg_current_xact_id()::text = $2::text`;
+    const rows = await this.value(guarded, argument, this.xid ?? '');
+    if (rows === undefined) throw new Error(`the transaction has ended or has not begun: pass ${this.adapter.expected}, and await each call before it ends`);
+    return JSON.parse(rows) as R[];
+  }
+
+  /** Returns the only column of a query's row, whatever name the library has given it, or undefined without a row. */
+  private async value(text: string, ...values: string[]): Promise<string | undefined> {
+    const [row] = await this.adapter.query(text, values);
+    return row && String(Object.values(row)[0]);
+  }
+}
+
+/** Returns a name as text. SQL would replace a missing timer key with a random one. */
+function required(field: string, name: string): string {
+  if (name === undefined || name === null) throw new TypeError(`${field} must be a string`);
+  return toText(field, name);
+}
