@@ -28,8 +28,8 @@ type shop struct {
 	output    transcript
 }
 
-// TestShopExample follows the README of the example application from top to bottom.
-func TestShopExample(t *testing.T) {
+// TestPythonShopExample follows the README of the example application from top to bottom.
+func TestPythonShopExample(t *testing.T) {
 	t.Parallel()
 	if missing := python.ready(t); missing != "" {
 		prerequisite.Missing(t, "%s", missing)
