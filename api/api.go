@@ -29,6 +29,7 @@ import (
 	"regent.local/regent/api/internal/quota"
 	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/api/internal/spool"
+	"regent.local/regent/api/internal/transact"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
@@ -52,6 +53,7 @@ type Server struct {
 	watcher     *longpoll.Watcher
 	notifier    *notify.Notifier
 	producer    *produce.Producer
+	committer   *transact.Committer
 	consumer    *consume.Consumer
 	quota       *quota.Gate
 	kv          *kv.Store
@@ -111,7 +113,7 @@ func (s *Server) DrainSpool(ctx context.Context) (worked int, done bool, err err
 }
 
 // TimersFired counts the results of a step of workers.Timers and wakes the pops that wait for its messages.
-func (s *Server) TimersFired(rows []db.TimerFireRow) { s.producer.TimersFired(rows) }
+func (s *Server) TimersFired(rows []db.TimerFireRow) { s.committer.TimersFired(rows) }
 
 // TakeMetrics returns what the server counted since the previous flush. Until MetricsStored is
 // called, it returns the same flush with again set, so that a retry counts once. Calls must not overlap.

@@ -17,6 +17,7 @@ import (
 	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/api/internal/spool"
+	"regent.local/regent/api/internal/transact"
 )
 
 // openResources creates the components that can fail or must be closed.
@@ -78,15 +79,19 @@ func (s *Server) buildMessagePath() {
 		Traffic: batch.NewTraffic(max(c.Flushers, runtime.GOMAXPROCS(0))), Tasks: &s.tasks,
 	}
 	s.producer = produce.New(produce.Config{
-		AcquireTimeout: c.AcquireTimeout, ReplayBatch: c.BufferBatch,
-		BehindPooler: c.ExecMode != "cache_statement", AckRequireLease: c.AckRequireLease,
-		Timers: produce.TimerLimits{
+		AcquireTimeout: c.AcquireTimeout, ReplayBatch: c.BufferBatch, BehindPooler: c.ExecMode != "cache_statement",
+	}, produce.Deps{
+		Pool: s.pool, Batch: batching, Keyring: s.keyring, Spool: s.spool, Pause: s.pause, Waiters: s.waiters,
+		Ready: s.ready, Notifier: s.notifier, Counters: s.counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping,
+	})
+	s.committer = transact.New(transact.Config{
+		AckRequireLease: c.AckRequireLease,
+		Timers: transact.TimerLimits{
 			MaxOperations: c.TimerMaxOps, MaxPayloadBytes: c.TimerMaxPayloadBytes, MaxTotalBytes: c.MaxBodyBytes, Horizon: c.TimerHorizon,
 		},
-	}, produce.Deps{
-		KV: s.kv, Quota: s.quota, Ready: s.ready,
-		Pool: s.pool, Batch: batching, Keyring: s.keyring, Spool: s.spool, Pause: s.pause, Waiters: s.waiters,
-		Notifier: s.notifier, Counters: s.counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping,
+	}, transact.Deps{
+		Pool: s.pool, Producer: s.producer, Keyring: s.keyring, KV: s.kv, Quota: s.quota, Waiters: s.waiters,
+		Ready: s.ready, Counters: s.counters,
 	})
 	s.consumer = consume.New(consume.Config{AcquireTimeout: c.AcquireTimeout, AckRequireLease: c.AckRequireLease}, consume.Deps{
 		Pool: s.pool, Batch: batching, Keyring: s.keyring, Pause: s.pause, Waiters: s.waiters,
@@ -112,7 +117,7 @@ func (s *Server) buildHandler() (err error) {
 		CORSOrigins: c.CORSOrigins, AuthRequired: c.Guarded(), Loopback: c.local(), ReadOnly: c.ReadOnly, MaxReplicaLag: c.MaxReplicaLag,
 	}, httpapi.Deps{
 		KV: s.kv, Quota: s.quota,
-		Pool: s.pool, Auth: s.auth, Producer: s.producer, Consumer: s.consumer, Keyring: s.keyring, Spool: s.spool,
+		Pool: s.pool, Auth: s.auth, Producer: s.producer, Committer: s.committer, Consumer: s.consumer, Keyring: s.keyring, Spool: s.spool,
 		Pause: s.pause, Waiters: s.waiters, Notifier: s.notifier, Collector: s.collector, Exporter: s.exporter,
 		Budget: s.budget, Counters: s.counters, Log: s.log, Stopping: s.stopping,
 	})

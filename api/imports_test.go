@@ -18,7 +18,8 @@ func TestImportRules(t *testing.T) {
 	components := map[string]string{
 		"quota": "pool", "ready": "pool metrics", "kv": "codec pool quota",
 		"longpoll": "pool", "notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
-		"consume": services, "produce": services + " spool", "httpapi": services + " spool auth admission produce consume",
+		"consume": services, "produce": services + " spool", "transact": services + " produce",
+		"httpapi": services + " spool auth admission produce transact consume",
 	}
 	list := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../...")
 	out, err := list.Output()

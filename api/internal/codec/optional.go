@@ -107,3 +107,13 @@ func Deref(text *string) string {
 	}
 	return *text
 }
+
+// NilIfAllNil returns nil if all elements are nil, which is how the database stores such an array.
+func NilIfAllNil(texts []*string) []*string {
+	for _, text := range texts {
+		if text != nil {
+			return texts
+		}
+	}
+	return nil
+}

@@ -28,6 +28,7 @@ import (
 	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/internal/quota"
 	"regent.local/regent/api/internal/spool"
+	"regent.local/regent/api/internal/transact"
 )
 
 // Config configures the handlers.
@@ -52,6 +53,7 @@ type Deps struct {
 	Auth      *auth.Authenticator
 	Budget    *admission.Budget
 	Producer  *produce.Producer
+	Committer *transact.Committer
 	Consumer  *consume.Consumer
 	KV        *kv.Store
 	Quota     *quota.Gate
@@ -100,9 +102,9 @@ func resources(b *base, d Deps) []resource {
 		&popHandler{b, d.Consumer},
 		&ackHandler{b, d.Consumer},
 		&leaseHandler{b, d.Consumer},
-		&transactionHandler{b, d.Producer},
-		&timerHandler{b, d.Producer, d.Counters},
-		&scheduleHandler{b, d.Producer, d.Keyring},
+		&transactionHandler{b, d.Committer},
+		&timerHandler{b, d.Committer, d.Counters},
+		&scheduleHandler{b, d.Committer, d.Keyring},
 		&healthHandler{b, d.Producer, d.Stopping},
 		&metricsHandler{d.Collector, d.Exporter},
 		&analyticsHandler{b},
@@ -123,7 +125,7 @@ func resources(b *base, d Deps) []resource {
 		&fetchHandler{b, d.Keyring, d.Stopping},
 		&changedHandler{b},
 		&streamQueryHandler{b},
-		&streamHandler{b, d.Producer},
+		&streamHandler{b, d.Committer},
 		&groupHandler{b, d.Waiters, d.Notifier},
 		&controlHandler{b, d.Waiters},
 		&traceHandler{b},

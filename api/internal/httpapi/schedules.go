@@ -10,15 +10,15 @@ import (
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
-	"regent.local/regent/api/internal/produce"
+	"regent.local/regent/api/internal/transact"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
 type scheduleHandler struct {
 	*base
-	producer *produce.Producer
-	keyring  *encryption.Keyring
+	committer *transact.Committer
+	keyring   *encryption.Keyring
 }
 
 // SchedulePath holds the path parameters that name a schedule. Huma reads only exported embedded types.
@@ -53,12 +53,12 @@ func (h *scheduleHandler) set(ctx context.Context, in *setScheduleInput) (*rawRe
 	if err := in.check(); err != nil {
 		return nil, err
 	}
-	args, err := h.producer.ParseSchedule(in.RawBody)
+	args, err := h.committer.ParseSchedule(in.RawBody)
 	if err != nil {
 		return nil, err
 	}
 	args.Queue, args.Name, args.TenantID, args.ProducerSub = in.Queue, in.Name, auth.Tenant(ctx), auth.Subject(ctx)
-	row, err := h.producer.SetSchedule(ctx, args)
+	row, err := h.committer.SetSchedule(ctx, args)
 	return h.withPayload(ctx, row, err)
 }
 
@@ -131,7 +131,7 @@ func (h *scheduleHandler) fire(ctx context.Context, in *SchedulePath) (*typedRep
 	if err := in.check(); err != nil {
 		return nil, err
 	}
-	row, err := h.producer.FireSchedule(ctx, auth.Tenant(ctx), in.Queue, in.Name)
+	row, err := h.committer.FireSchedule(ctx, auth.Tenant(ctx), in.Queue, in.Name)
 	if err != nil {
 		return nil, h.fail(ctx, "schedules", err)
 	}

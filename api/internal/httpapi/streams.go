@@ -12,7 +12,7 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
-	"regent.local/regent/api/internal/produce"
+	"regent.local/regent/api/internal/transact"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
@@ -22,7 +22,7 @@ var errNoStreamPartition = wire.NewError(http.StatusNotFound, "", "not found")
 
 type streamHandler struct {
 	*base
-	producer *produce.Producer
+	committer *transact.Committer
 }
 
 type (
@@ -127,11 +127,11 @@ func (h *streamHandler) commitCycle(ctx context.Context, in *streamCycleInput) (
 	if err != nil {
 		return nil, err
 	}
-	cycle, err := produce.NewCycle(query, partition, &r, h.cfg.MaxItems)
+	cycle, err := transact.NewCycle(query, partition, &r, h.cfg.MaxItems)
 	if err != nil {
 		return nil, err
 	}
-	result, err := h.producer.CommitCycle(ctx, cycle, auth.Tenant(ctx), auth.Subject(ctx))
+	result, err := h.committer.CommitCycle(ctx, cycle, auth.Tenant(ctx), auth.Subject(ctx))
 	if err == nil {
 		return &streamCycleOutput{*result}, nil
 	}

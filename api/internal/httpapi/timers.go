@@ -12,7 +12,7 @@ import (
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/metrics"
-	"regent.local/regent/api/internal/produce"
+	"regent.local/regent/api/internal/transact"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
@@ -25,8 +25,8 @@ const (
 
 type timerHandler struct {
 	*base
-	producer *produce.Producer
-	counters *metrics.Counters
+	committer *transact.Committer
+	counters  *metrics.Counters
 }
 
 type applyTimersInput struct {
@@ -41,7 +41,7 @@ type TimerPath struct {
 }
 
 func (p *TimerPath) check() error {
-	return cmp.Or(produce.CheckTimerName("queue", p.Queue, codec.CheckName), produce.CheckTimerName("timerKey", p.TimerKey, codec.CheckKey))
+	return cmp.Or(transact.CheckTimerName("queue", p.Queue, codec.CheckName), transact.CheckTimerName("timerKey", p.TimerKey, codec.CheckKey))
 }
 
 type cancelTimerInput struct {
@@ -103,10 +103,10 @@ func (h *timerHandler) failTimers(ctx context.Context, err error) *wire.Error {
 
 func (h *timerHandler) apply(ctx context.Context, in *applyTimersInput) (*timerReply[wire.TimersResponse], error) {
 	reply := &timerReply[wire.TimersResponse]{}
-	t, err := h.producer.ParseTimers(in.RawBody)
+	t, err := h.committer.ParseTimers(in.RawBody)
 	if err == nil {
-		in.warnOf(t.Unknown, produce.TimerMembers)
-		reply.Body.Results, err = h.producer.ApplyTimers(ctx, t, auth.Tenant(ctx), auth.Subject(ctx))
+		in.warnOf(t.Unknown, transact.TimerMembers)
+		reply.Body.Results, err = h.committer.ApplyTimers(ctx, t, auth.Tenant(ctx), auth.Subject(ctx))
 	}
 	if err == nil {
 		return reply, nil
@@ -126,9 +126,9 @@ func (h *timerHandler) cancel(ctx context.Context, in *cancelTimerInput) (*timer
 		return nil, err
 	}
 	if reason := codec.CheckID(in.Txn); reason != "" {
-		return nil, produce.BadTimer("txn", reason)
+		return nil, transact.BadTimer("txn", reason)
 	}
-	results, err := h.producer.ApplyTimers(ctx, produce.CancelTimer(in.Queue, in.TimerKey, codec.NilIfEmpty(in.Txn)), auth.Tenant(ctx), nil)
+	results, err := h.committer.ApplyTimers(ctx, transact.CancelTimer(in.Queue, in.TimerKey, codec.NilIfEmpty(in.Txn)), auth.Tenant(ctx), nil)
 	if err != nil {
 		return nil, h.failTimers(ctx, err)
 	}
@@ -162,13 +162,13 @@ func (h *timerHandler) get(ctx context.Context, in *TimerPath) (*timerReply[wire
 func (in *listTimersInput) check() error {
 	for _, text := range [][2]string{{"prefix", in.Prefix}, {"after", in.After}} {
 		if reason := codec.CheckKey(text[1]); reason != "" {
-			return produce.BadTimer(text[0], reason)
+			return transact.BadTimer(text[0], reason)
 		}
 	}
 	bad := func(code, detail string) error { return wire.CodedError(http.StatusBadRequest, code, "", detail) }
 	switch {
 	case in.Limit < 0:
-		return produce.BadTimer("limit", "must not be negative")
+		return transact.BadTimer("limit", "must not be negative")
 	case in.Mode == "" || in.Mode == "list":
 	case in.Mode != "count":
 		return bad("timers_read_mode_unknown", "mode must be list or count")
@@ -179,7 +179,7 @@ func (in *listTimersInput) check() error {
 	case in.After != "" || in.Limit != 0:
 		return bad("timers_count_not_paged", "after and limit cannot be used with mode=count")
 	}
-	return produce.CheckTimerName("queue", in.Queue, codec.CheckName)
+	return transact.CheckTimerName("queue", in.Queue, codec.CheckName)
 }
 
 func (h *timerHandler) list(ctx context.Context, in *listTimersInput) (*timerReply[wire.TimerList], error) {

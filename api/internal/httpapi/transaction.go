@@ -13,13 +13,13 @@ import (
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/kv"
 	"regent.local/regent/api/internal/pool"
-	"regent.local/regent/api/internal/produce"
+	"regent.local/regent/api/internal/transact"
 	"regent.local/regent/api/wire"
 )
 
 type transactionHandler struct {
 	*base
-	producer *produce.Producer
+	committer *transact.Committer
 }
 
 type transactionInput struct {
@@ -54,14 +54,14 @@ func (h *transactionHandler) transaction(ctx context.Context, in *transactionInp
 	if err != nil {
 		return nil, h.fail(ctx, "transaction", err)
 	}
-	t, err := produce.ParseTransaction(in.RawBody, h.cfg.MaxItems)
+	t, err := transact.ParseTransaction(in.RawBody, h.cfg.MaxItems)
 	if err != nil {
 		return nil, newTransactionError(id, h.fail(ctx, "transaction", err))
 	}
-	err = h.producer.Transact(ctx, t, auth.Tenant(ctx), auth.Subject(ctx))
+	err = h.committer.Transact(ctx, t, auth.Tenant(ctx), auth.Subject(ctx))
 	in.warnOf(t.Unknown, codec.RequestMembers)
 	in.warnOf(t.UnknownInKV, kv.Members)
-	in.warnOf(t.UnknownInTimers, produce.TimerMembers)
+	in.warnOf(t.UnknownInTimers, transact.TimerMembers)
 	if failed := t.Precondition(err); failed != nil {
 		return preconditionFailed(id, failed)
 	}
@@ -106,7 +106,7 @@ func preconditionFailed(id uuid.UUID, failed *wire.KVPrecondition) (*rawReply, e
 
 // rolledBack responds to a failed transaction. If the request was valid and within its limits, a rejection that a retry
 // would repeat is a 200 with success false.
-func (h *transactionHandler) rolledBack(ctx context.Context, id uuid.UUID, t *produce.Transaction, err error) (*rawReply, error) {
+func (h *transactionHandler) rolledBack(ctx context.Context, id uuid.UUID, t *transact.Transaction, err error) (*rawReply, error) {
 	e := newTransactionError(id, h.fail(ctx, "transaction", err))
 	if !pool.NotCommitted(err) || e.Retryable || e.Reason != "db_error" {
 		return nil, e

@@ -35,35 +35,6 @@ func (p *Producer) countPushed(b *pushBatch) {
 	}
 }
 
-// countTransaction counts a committed transaction.
-func (p *Producer) countTransaction(t *Transaction) {
-	p.counters.Add(metrics.Transactions, 1)
-	stored, acked := map[metrics.Key]int{}, map[metrics.Key]*metrics.AckTotals{}
-	for i := range t.operations {
-		r := &t.operations[i]
-		switch {
-		case r.ack == nil && !r.row.Duplicate:
-			stored[metrics.ByName(ident.QueueKey{Tenant: t.tenant, Queue: r.push.queue})]++
-		case r.ack != nil:
-			key := metrics.ByPartition(p.waiters.Owner, t.tenant, r.ack.partition)
-			if acked[key] == nil {
-				acked[key] = &metrics.AckTotals{}
-			}
-			acked[key].Add(r.row.Success && r.status == "completed", r.row.Dlq)
-		}
-	}
-	for key, n := range stored {
-		p.counters.AddPushed(key, n)
-		p.counters.Queue(key).Add(metrics.QueueTransactions, 1)
-	}
-	for key, v := range acked {
-		p.counters.AddAcks(key, *v)
-		if stored[key] == 0 {
-			p.counters.Queue(key).Add(metrics.QueueTransactions, 1)
-		}
-	}
-}
-
 // countReplayed counts the messages that a replay stored.
 func (p *Producer) countReplayed(records []*spool.Record, row *db.SpoolStepRow) {
 	for i, at := range row.Groups {

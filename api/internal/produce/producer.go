@@ -1,5 +1,5 @@
-// Package produce stores messages: batched pushes, timers, transactions and the replay of the spool. It
-// keeps the order within a partition and never stores a push twice, even if a response is lost.
+// Package produce stores pushed messages: it combines them into batches, spools them during an outage and replays the
+// spool. It keeps the order within a partition and never stores a push twice, even if a response is lost.
 package produce
 
 import (
@@ -9,29 +9,23 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/google/uuid"
-
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
-	"regent.local/regent/api/internal/kv"
 	"regent.local/regent/api/internal/longpoll"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/internal/pause"
 	"regent.local/regent/api/internal/pool"
-	"regent.local/regent/api/internal/quota"
 	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/api/internal/spool"
 )
 
 // Config configures a Producer.
 type Config struct {
-	AcquireTimeout  time.Duration // longest wait for a backlog, or to resolve an unknown outcome
-	ReplayBatch     int           // spooled messages per database call
-	BehindPooler    bool          // connections go through a transaction pooler
-	AckRequireLease bool          // acknowledgments in transactions must name their lease
-	Timers          TimerLimits
+	AcquireTimeout time.Duration // longest wait for a backlog, or to resolve an unknown outcome
+	ReplayBatch    int           // spooled messages per database call
+	BehindPooler   bool          // connections go through a transaction pooler
 }
 
 // Deps holds the components that a Producer uses. Only Spool may be nil.
@@ -39,8 +33,6 @@ type Deps struct {
 	Pool     *pool.Pool
 	Batch    batch.Config
 	Keyring  *encryption.Keyring
-	KV       *kv.Store
-	Quota    *quota.Gate
 	Spool    *spool.Spool
 	Pause    *pause.Flags
 	Waiters  *longpoll.Registry
@@ -57,8 +49,6 @@ type Producer struct {
 	cfg      Config
 	pool     *pool.Pool
 	keyring  *encryption.Keyring
-	kv       *kv.Store
-	quota    *quota.Gate
 	spool    *spool.Spool
 	pause    *pause.Flags
 	waiters  *longpoll.Registry
@@ -82,7 +72,7 @@ func New(cfg Config, deps Deps) *Producer {
 	p := &Producer{
 		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, spool: deps.Spool, pause: deps.Pause, waiters: deps.Waiters,
 		notifier: deps.Notifier, counters: deps.Counters, log: deps.Log, tasks: deps.Tasks, stopping: deps.Stopping,
-		kv: deps.KV, ready: deps.Ready, quota: deps.Quota,
+		ready: deps.Ready,
 	}
 	p.pushes = batch.NewDispatcher(deps.Batch, batch.Handler[*pushGroup]{
 		Send: p.sendPush, CanJoin: canJoin, Divert: p.divertPushes, Fail: p.failPushes, Finished: p.countPushed,
@@ -106,6 +96,16 @@ func (p *Producer) CanSpool() bool {
 // Waiting returns the number of push groups that wait for a database call.
 func (p *Producer) Waiting() int { return len(p.pushes.Waiting()) }
 
+// WithWaitSlot runs a call that may wait for locks, in one of the slots that blocked pushes use. It returns
+// batch.ErrBusy if none becomes free in time.
+func (p *Producer) WithWaitSlot(call func() error) error {
+	if !p.pushes.AcquireWaitSlot() {
+		return batch.ErrBusy
+	}
+	defer p.pushes.ReleaseWaitSlot()
+	return call()
+}
+
 // ListenerConnected reloads the encrypted queues during an outage, since notifications were missed.
 func (p *Producer) ListenerConnected() {
 	p.keyring.Queues.ResetBackoff()
@@ -124,8 +124,8 @@ func (p *Producer) QueueEncrypted(ctx context.Context, hash string) {
 	p.tasks.Go(func() { p.pause.Refresh(ctx) })
 }
 
-// wake wakes the pops that wait for a partition whose id and new offset are not known here.
-func (p *Producer) wake(queue ident.QueueKey, partition string) {
+// Wake wakes the pops that wait for a partition whose id and new offset are not known here.
+func (p *Producer) Wake(queue ident.QueueKey, partition string) {
 	p.ready.Poke()
 	p.announce(queue, partition)
 }
@@ -134,10 +134,4 @@ func (p *Producer) wake(queue ident.QueueKey, partition string) {
 func (p *Producer) announce(queue ident.QueueKey, partition string) {
 	p.waiters.Pushed(queue.Tenant, queue.Queue, partition)
 	p.notifier.Pushed(queue.Tenant, queue.Queue)
-}
-
-// released wakes the pops that wait for a partition whose lease has ended.
-func (p *Producer) released(queue ident.QueueKey, group string, partition uuid.UUID) {
-	p.ready.Released(queue, group, partition, "", false)
-	p.waiters.Released(queue, group)
 }

@@ -103,7 +103,7 @@ func (p *Producer) pushArguments(batches []*pushBatch, skipLocked bool) (db.Push
 	for _, b := range batches {
 		items += b.Items
 	}
-	nonces, err := randomNonces(len(batches))
+	nonces, err := RandomNonces(len(batches))
 	args := db.PushParams{
 		Queues: make([]string, len(batches)), Partitions: make([]string, len(batches)), Counts: make([]int32, len(batches)),
 		Payloads: make([]string, 0, items), Nonces: nonces, Sealed: make([]bool, len(batches)),
@@ -144,9 +144,9 @@ func setOptional(values []*string, at int, value *string, size int) []*string {
 	return values
 }
 
-// randomNonces returns n values of 42 random bits. A nonce identifies a group in the log after a
+// RandomNonces returns n values of 42 random bits. A nonce identifies a group in the log after a
 // lost response.
-func randomNonces(n int) ([]int64, error) {
+func RandomNonces(n int) ([]int64, error) {
 	raw := make([]byte, 8*n)
 	if _, err := rand.Read(raw); err != nil {
 		return nil, fmt.Errorf("draw random bits: %w", err)

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/spool"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
@@ -153,7 +154,7 @@ func (p *Producer) storeAndAdvance(ctx context.Context, c *spool.Chunk, records 
 	p.countReplayed(records, &row)
 	for _, at := range row.Groups {
 		if int(at) < len(records) {
-			p.wake(records[at].Key().QueueKey, records[at].Partition)
+			p.Wake(records[at].Key().QueueKey, records[at].Partition)
 		}
 	}
 	if !row.Replayed && row.Position < c.From {
@@ -192,7 +193,7 @@ func (p *Producer) replayArguments(c *spool.Chunk, records []*spool.Record) db.R
 			keys, headers, producers = append(keys, item.Key), append(headers, item.Headers), append(producers, item.Producer)
 		}
 	}
-	args.Keys, args.Headers, args.ProducerSubs = nilIfAllNil(keys), nilIfAllNil(headers), nilIfAllNil(producers)
+	args.Keys, args.Headers, args.ProducerSubs = codec.NilIfAllNil(keys), codec.NilIfAllNil(headers), codec.NilIfAllNil(producers)
 	return args
 }
 

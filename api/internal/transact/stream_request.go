@@ -1,4 +1,4 @@
-package produce
+package transact
 
 import (
 	"cmp"
@@ -62,7 +62,7 @@ func (c *Cycle) addState(ops []wire.StreamStateOp) error {
 		c.args.StateKeys, c.args.StateValues = append(c.args.StateKeys, *op.Key), append(c.args.StateValues, value)
 		c.args.IfUpdatedAt = append(c.args.IfUpdatedAt, condition)
 	}
-	c.args.IfUpdatedAt = nilIfAllNil(c.args.IfUpdatedAt)
+	c.args.IfUpdatedAt = codec.NilIfAllNil(c.args.IfUpdatedAt)
 	return nil
 }
 

@@ -1,4 +1,4 @@
-package produce
+package transact
 
 import (
 	"bytes"
@@ -89,7 +89,7 @@ func CancelTimer(queue, key string, transactionID *string) *Timers {
 }
 
 // ParseTimers parses an array of operations, or an object that has one as its member operations.
-func (p *Producer) ParseTimers(body []byte) (*Timers, error) {
+func (c *Committer) ParseTimers(body []byte) (*Timers, error) {
 	request := struct{ Operations jsontext.Value }{body}
 	if request.Operations.Kind() == '{' {
 		request.Operations = nil
@@ -97,7 +97,7 @@ func (p *Producer) ParseTimers(body []byte) (*Timers, error) {
 			return nil, BadTimer("body", "must be valid JSON without repeated member names")
 		}
 	}
-	return parseTimers("operations", request.Operations, p.cfg.Timers)
+	return parseTimers("operations", request.Operations, c.cfg.Timers)
 }
 
 func parseTimers(list string, array jsontext.Value, limits TimerLimits) (*Timers, error) {

@@ -1,4 +1,4 @@
-package produce
+package transact
 
 import (
 	"errors"
@@ -11,6 +11,8 @@ import (
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
 )
+
+var errBadResults = errors.New("the database returned results that do not match the transaction")
 
 // applyRows stores the result of each operation. A missing result is an error.
 func (t *Transaction) applyRows(rows []db.TransactionResultRow) error {

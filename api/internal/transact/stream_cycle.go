@@ -1,4 +1,4 @@
-package produce
+package transact
 
 import (
 	"cmp"
@@ -21,17 +21,17 @@ import (
 )
 
 // CommitCycle commits a stream cycle. subject is stored as the producer of each message.
-func (p *Producer) CommitCycle(ctx context.Context, c *Cycle, tenant uuid.UUID, subject *string) (*wire.StreamCycleResult, error) {
-	c.args.TenantID, c.args.ProducerSub = tenant, subject
+func (c *Committer) CommitCycle(ctx context.Context, cycle *Cycle, tenant uuid.UUID, subject *string) (*wire.StreamCycleResult, error) {
+	cycle.args.TenantID, cycle.args.ProducerSub = tenant, subject
 	var document []byte
-	err := p.withEncryptionRetries(tenant, c.args.Queues, func() ([]bool, error) {
-		args := c.arguments(p.keyring)
-		return args.Sealed, p.withLockWait(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
+	err := c.withEncryptionRetries(tenant, cycle.args.Queues, func() ([]bool, error) {
+		args := cycle.arguments(c.keyring)
+		return args.Sealed, c.withLockWait(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.LockTimeoutMs = lockTimeoutMs
 			document, err = db.New(connect.UTF8(conn)).StreamCycle(ctx, args)
 			// A conflict may result from an earlier attempt that committed.
 			if err != nil && errors.Is(dberr.From(err), dberr.ErrConflict) {
-				return cmp.Or(p.pool.AwaitReplication(ctx, conn), err)
+				return cmp.Or(c.pool.AwaitReplication(ctx, conn), err)
 			}
 			return err
 		})
@@ -43,7 +43,7 @@ func (p *Producer) CommitCycle(ctx context.Context, c *Cycle, tenant uuid.UUID, 
 	if err := json.Unmarshal(document, &result); err != nil {
 		return nil, fmt.Errorf("decode cycle result: %w", err)
 	}
-	p.finishCycle(&c.args, &result)
+	c.finishCycle(&cycle.args, &result)
 	return &result, nil
 }
 
@@ -60,17 +60,17 @@ func (c *Cycle) arguments(keyring *encryption.Keyring) db.StreamCycleParams {
 			args.Keys, args.Headers = append(args.Keys, item.Key), append(args.Headers, item.headers)
 		}
 	}
-	args.TransactionIds, args.Keys, args.Headers = nilIfAllNil(args.TransactionIds), nilIfAllNil(args.Keys), nilIfAllNil(args.Headers)
+	args.TransactionIds, args.Keys, args.Headers = codec.NilIfAllNil(args.TransactionIds), codec.NilIfAllNil(args.Keys), codec.NilIfAllNil(args.Headers)
 	return args
 }
 
 // finishCycle counts a committed cycle and wakes the pops that wait for its messages or its lease.
-func (p *Producer) finishCycle(args *db.StreamCycleParams, result *wire.StreamCycleResult) {
+func (c *Committer) finishCycle(args *db.StreamCycleParams, result *wire.StreamCycleResult) {
 	for _, pushed := range result.PushResults {
 		if pushed.Count > 0 {
 			sink := ident.QueueKey{Tenant: args.TenantID, Queue: pushed.Queue}
-			p.wake(sink, pushed.Partition)
-			p.counters.AddPushed(metrics.ByName(sink), pushed.Count)
+			c.producer.Wake(sink, pushed.Partition)
+			c.counters.AddPushed(metrics.ByName(sink), pushed.Count)
 		}
 	}
 	if result.AckResult == nil {
@@ -84,8 +84,8 @@ func (p *Producer) finishCycle(args *db.StreamCycleParams, result *wire.StreamCy
 	if !args.AckOk {
 		acks.Add(false, false)
 	}
-	p.counters.AddAcks(metrics.ByName(source), acks)
+	c.counters.AddAcks(metrics.ByName(source), acks)
 	if result.AckResult.LeaseReleased {
-		p.released(source, args.ConsumerGroup, args.PartitionID)
+		c.released(source, args.ConsumerGroup, args.PartitionID)
 	}
 }

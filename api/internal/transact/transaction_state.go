@@ -1,4 +1,4 @@
-package produce
+package transact
 
 import (
 	"context"
@@ -51,23 +51,23 @@ func scanRawArray(s *codec.Scanner, name string, seen *bool, into *[]byte) error
 }
 
 // admitTransaction decodes the key-value and timer operations, and checks them against the limits and quotas.
-func (p *Producer) admitTransaction(ctx context.Context, t *Transaction) (refund func(), err error) {
+func (c *Committer) admitTransaction(ctx context.Context, t *Transaction) (refund func(), err error) {
 	var call quota.Call
 	if t.rawKV != nil {
-		if t.kv, err = p.kv.DecodeRider(t.rawKV); err != nil {
+		if t.kv, err = c.kv.DecodeRider(t.rawKV); err != nil {
 			return nil, err
 		}
 		call, t.UnknownInKV = t.kv.Cost, t.kv.Unknown
 	}
 	if t.rawTimers != nil {
-		timers, err := parseTimers("timers", t.rawTimers, p.cfg.Timers)
+		timers, err := parseTimers("timers", t.rawTimers, c.cfg.Timers)
 		if err != nil {
 			return nil, err
 		}
 		t.timers, t.UnknownInTimers = *timers, timers.Unknown
 	}
 	call.InTransaction = true
-	return p.admit(ctx, t.tenant, call, &t.timers)
+	return c.admit(ctx, t.tenant, call, &t.timers)
 }
 
 // applyStateRow stores the results in a row of kind kv or timer.

@@ -1,4 +1,4 @@
-package produce
+package transact
 
 import (
 	"context"
@@ -14,30 +14,30 @@ import (
 )
 
 // SetSchedule creates or replaces a schedule, and encrypts its payload if the queue requires it.
-func (p *Producer) SetSchedule(ctx context.Context, args db.StoreScheduleParams) (row db.ScheduleRow, err error) {
+func (c *Committer) SetSchedule(ctx context.Context, args db.StoreScheduleParams) (row db.ScheduleRow, err error) {
 	var existing []db.ScheduleRow
-	err = p.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
+	err = c.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		existing, err = q.GetSchedule(ctx, db.GetScheduleParams{Queue: args.Queue, Name: args.Name, TenantID: &args.TenantID})
 		return err
 	})
 	if err != nil {
 		return row, err
 	}
-	refund, err := p.admitSchedule(ctx, args.TenantID, len(existing) > 0)
+	refund, err := c.admitSchedule(ctx, args.TenantID, len(existing) > 0)
 	if err != nil {
 		return row, err
 	}
 	payload := string(args.Payload)
-	err = p.withEncryptionRetries(args.TenantID, []string{args.Queue}, func() ([]bool, error) {
-		args.Sealed = p.keyring.ShouldEncrypt(ident.QueueKey{Tenant: args.TenantID, Queue: args.Queue})
-		cipher := p.keyring.For(args.TenantID)
+	err = c.withEncryptionRetries(args.TenantID, []string{args.Queue}, func() ([]bool, error) {
+		args.Sealed = c.keyring.ShouldEncrypt(ident.QueueKey{Tenant: args.TenantID, Queue: args.Queue})
+		cipher := c.keyring.For(args.TenantID)
 		// Every envelope is different. Sending the stored one again lets the database see that nothing has changed.
 		if len(existing) > 0 && existing[0].Encrypted == args.Sealed && cipher.IsCurrentEnvelope(string(existing[0].Payload), payload) {
 			args.Payload = existing[0].Payload
 		} else {
 			args.Payload = []byte(cipher.Prepare(payload, args.Sealed))
 		}
-		return []bool{args.Sealed}, p.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		return []bool{args.Sealed}, c.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
 			row, err = q.StoreSchedule(ctx, args)
 			return err
 		})
@@ -50,8 +50,8 @@ func (p *Producer) SetSchedule(ctx context.Context, args db.StoreScheduleParams)
 
 // admitSchedule counts a schedule as one timer. One that exists needs no more room, so that the workers of a tenant
 // whose quota is full can still declare their schedules when they start.
-func (p *Producer) admitSchedule(ctx context.Context, tenant uuid.UUID, exists bool) (refund func(), err error) {
-	refund, err = p.quota.Admit(ctx, tenant, quota.Call{Timers: 1})
+func (c *Committer) admitSchedule(ctx context.Context, tenant uuid.UUID, exists bool) (refund func(), err error) {
+	refund, err = c.quota.Admit(ctx, tenant, quota.Call{Timers: 1})
 	if e, ok := errors.AsType[*wire.Error](err); ok && exists && e.Code == "timers_quota_exceeded" {
 		return func() {}, nil
 	}
@@ -59,12 +59,12 @@ func (p *Producer) admitSchedule(ctx context.Context, tenant uuid.UUID, exists b
 }
 
 // FireSchedule creates a timer with the message of a schedule, due now.
-func (p *Producer) FireSchedule(ctx context.Context, tenant uuid.UUID, queue, name string) (row db.TimerResultRow, err error) {
-	refund, err := p.quota.Admit(ctx, tenant, quota.Call{Timers: 1})
+func (c *Committer) FireSchedule(ctx context.Context, tenant uuid.UUID, queue, name string) (row db.TimerResultRow, err error) {
+	refund, err := c.quota.Admit(ctx, tenant, quota.Call{Timers: 1})
 	if err != nil {
 		return row, err
 	}
-	err = p.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
+	err = c.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		row, err = q.FireSchedule(ctx, db.FireScheduleParams{Queue: queue, Name: name, TenantID: &tenant})
 		return err
 	})

@@ -1,4 +1,4 @@
-package produce
+package transact
 
 import (
 	"context"
@@ -20,12 +20,12 @@ import (
 )
 
 // ApplyTimers schedules and cancels timers, all or nothing. subject becomes the producer of their messages.
-func (p *Producer) ApplyTimers(ctx context.Context, t *Timers, tenant uuid.UUID, subject *string) ([]wire.TimerResult, error) {
-	refund, err := p.admit(ctx, tenant, quota.Call{}, t)
+func (c *Committer) ApplyTimers(ctx context.Context, t *Timers, tenant uuid.UUID, subject *string) ([]wire.TimerResult, error) {
+	refund, err := c.admit(ctx, tenant, quota.Call{}, t)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := p.applyTimers(ctx, t, db.ApplyTimersParams{TenantID: tenant, ProducerSub: subject})
+	rows, err := c.applyTimers(ctx, t, db.ApplyTimersParams{TenantID: tenant, ProducerSub: subject})
 	if err != nil && pool.NotCommitted(err) {
 		refund()
 	}
@@ -37,28 +37,28 @@ func (p *Producer) ApplyTimers(ctx context.Context, t *Timers, tenant uuid.UUID,
 }
 
 // admit checks a call and its timers against the switches and the tenant's quota. Call refund if nothing is committed.
-func (p *Producer) admit(ctx context.Context, tenant uuid.UUID, call quota.Call, t *Timers) (refund func(), err error) {
+func (c *Committer) admit(ctx context.Context, tenant uuid.UUID, call quota.Call, t *Timers) (refund func(), err error) {
 	schedules, _ := t.Counts()
 	call.Timers = int64(schedules)
-	if refund, err = p.quota.Admit(ctx, tenant, call); err != nil || schedules == 0 {
+	if refund, err = c.quota.Admit(ctx, tenant, call); err != nil || schedules == 0 {
 		return refund, err
 	}
-	if err = t.checkHorizon(p.quota.Horizon(tenant)); err != nil {
+	if err = t.checkHorizon(c.quota.Horizon(tenant)); err != nil {
 		refund()
 	}
 	return refund, err
 }
 
-func (p *Producer) applyTimers(ctx context.Context, t *Timers, args db.ApplyTimersParams) (rows []db.TimerResultRow, err error) {
-	err = p.withEncryptionRetries(args.TenantID, t.queues(), func() (encrypted []bool, err error) {
-		if args.Operations, encrypted, err = t.argument(p.keyring, args.TenantID, 0); err != nil {
+func (c *Committer) applyTimers(ctx context.Context, t *Timers, args db.ApplyTimersParams) (rows []db.TimerResultRow, err error) {
+	err = c.withEncryptionRetries(args.TenantID, t.queues(), func() (encrypted []bool, err error) {
+		if args.Operations, encrypted, err = t.argument(c.keyring, args.TenantID, 0); err != nil {
 			return nil, err
 		}
-		err = p.withLockWait(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
+		err = c.withLockWait(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.LockTimeoutMs = lockTimeoutMs
 			rows, err = db.New(connect.UTF8(conn)).ApplyTimers(ctx, args)
 			if schedules, _ := t.Counts(); err == nil && schedules == 0 {
-				return p.pool.AwaitReplication(ctx, conn) // a repeated cancel writes nothing
+				return c.pool.AwaitReplication(ctx, conn) // a repeated cancel writes nothing
 			}
 			return err
 		})
@@ -110,11 +110,11 @@ func timerResult(row db.TimerResultRow) wire.TimerResult {
 }
 
 // TimersFired counts the results of a firing step and wakes the pops that wait for its messages.
-func (p *Producer) TimersFired(rows []db.TimerFireRow) {
+func (c *Committer) TimersFired(rows []db.TimerFireRow) {
 	for _, row := range rows {
-		p.counters.AddFired(row)
+		c.counters.AddFired(row)
 		if row.Result == "fired" {
-			p.wake(ident.QueueKey{Tenant: row.TenantID, Queue: row.Queue}, row.Partition)
+			c.producer.Wake(ident.QueueKey{Tenant: row.TenantID, Queue: row.Queue}, row.Partition)
 		}
 	}
 }

@@ -1,4 +1,4 @@
-package produce
+package transact
 
 import (
 	"github.com/google/uuid"

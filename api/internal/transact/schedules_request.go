@@ -1,4 +1,4 @@
-package produce
+package transact
 
 import (
 	"net/http"
@@ -28,7 +28,7 @@ type scheduleRequest struct {
 }
 
 // ParseSchedule parses the definition of a schedule. The database validates the expression and the zone.
-func (p *Producer) ParseSchedule(body []byte) (args db.StoreScheduleParams, err error) {
+func (c *Committer) ParseSchedule(body []byte) (args db.StoreScheduleParams, err error) {
 	var r scheduleRequest
 	s := codec.NewScanner(body)
 	switch err := s.Document(func(name string) error { return r.scan(s, name) }); {
@@ -38,8 +38,8 @@ func (p *Producer) ParseSchedule(body []byte) (args db.StoreScheduleParams, err 
 		return args, s.Missing("cron")
 	case !r.seenPayload:
 		return args, s.Missing("payload")
-	case len(r.payload) > p.cfg.Timers.MaxPayloadBytes:
-		return args, payloadTooLargeToSchedule(p.cfg.Timers.MaxPayloadBytes)
+	case len(r.payload) > c.cfg.Timers.MaxPayloadBytes:
+		return args, payloadTooLargeToSchedule(c.cfg.Timers.MaxPayloadBytes)
 	case !codec.IsJSON("[[[" + r.payload + "]]]"): // the levels around a payload in a pop response
 		return args, wire.BadField("payload", "is nested too deeply")
 	}
