@@ -35,6 +35,8 @@ type workerConfig struct {
 	Program string `json:"program,omitempty"`
 	// DSN without Program makes the worker push in transactions instead of consuming.
 	DSN string `json:"dsn,omitempty"`
+	// Database is where the actions that start with "own:" run their transactions.
+	Database string `json:"database,omitempty"`
 	// Callers makes the worker push instead: that many messages at once, in each of Rounds.
 	Callers     int `json:"callers,omitempty"`
 	Rounds      int `json:"rounds,omitempty"`
@@ -110,6 +112,9 @@ func runGoWorker(config string) error {
 
 func (cfg workerConfig) handle(ctx context.Context, c *regent.Client, m regent.Message[job]) error {
 	fmt.Println("run", m.Value.N, m.Attempt)
+	if strings.HasPrefix(m.Value.Do, "own:") {
+		return cfg.handleInTransaction(ctx, c, m)
+	}
 	gate := func() error { _, err := os.Stat(cfg.Gate); return err }
 	switch m.Value.Do {
 	case "fail":

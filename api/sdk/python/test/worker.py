@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import ctypes
+import dataclasses
 import json
 import os
 import signal
@@ -64,6 +65,8 @@ def handle(client: Regent, m: Message) -> None:
         time.sleep(0.3)
     if m.value["do"] == "commit":
         client.commit(Transaction().ack(m))
+    if m.value["do"].startswith("own:"):
+        handle_in_transaction(client, m)
     while must_wait(m):
         if regent.canceled() and m.value["do"] == "wait":
             raise InterruptedError
@@ -76,9 +79,43 @@ async def handle_async(client: AsyncRegent, m: Message) -> None:
         await asyncio.sleep(0.3)
     if m.value["do"] == "commit":
         await client.commit(Transaction().ack(m))
+    if m.value["do"].startswith("own:"):
+        await handle_in_transaction_async(client, m)
     while must_wait(m):
         with contextlib.suppress(asyncio.CancelledError) if m.value["do"] == "ignore" else contextlib.nullcontext():
             await asyncio.sleep(0.01)
+
+
+def actions(m: Message) -> list[Message]:
+    return [dataclasses.replace(m, value=m.value | {"do": action}) for action in m.value["do"].split(":")[1:]]
+
+
+def handle_in_transaction(client: Regent, m: Message) -> None:
+    import psycopg
+
+    before, inside, after = actions(m)
+    handle(client, before)
+    with psycopg.connect(CONFIG["database"]) as connection:
+        tx = client.within(connection)
+        tx.schedule("effects", str(m.value["n"]), None, delay=3600)
+        tx.push("effects", Item(m.value["n"]))
+        tx.ack(m)
+        handle(client, inside)
+    handle(client, after)
+
+
+async def handle_in_transaction_async(client: AsyncRegent, m: Message) -> None:
+    import psycopg
+
+    before, inside, after = actions(m)
+    await handle_async(client, before)
+    async with await psycopg.AsyncConnection.connect(CONFIG["database"]) as connection:
+        tx = client.within(connection)
+        await tx.schedule("effects", str(m.value["n"]), None, delay=3600)
+        await tx.push("effects", Item(m.value["n"]))
+        await tx.ack(m)
+        await handle_async(client, inside)
+    await handle_async(client, after)
 
 
 def begin_batch(batch: list[Message] | Cycle) -> list[Message]:

@@ -9,7 +9,7 @@ import { inputPrograms } from './input-programs.js';
 import { outcome, programs, say } from './programs.js';
 
 type Job = { n?: number; do: string };
-type Config = ConsumeOptions & { loop?: string; middleware?: boolean } & { url: string; gate: string; program?: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
+type Config = ConsumeOptions & { loop?: string; middleware?: boolean; database?: string } & { url: string; gate: string; program?: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
 const config = JSON.parse(process.env.REGENT_TEST_WORKER ?? '') as Config;
 const layers = config.middleware ? ['outer', 'inner'] : [];
 const pushMiddleware = layers.map((name): PushMiddleware => (messages, next) => {
@@ -31,6 +31,7 @@ function print(...words: (string | number)[]): void {
 const handle: ConsumeHandler<Job> = async (message) => {
   const { value, attempt, signal } = message;
   print('run', value.n ?? 0, attempt);
+  if (value.do.startsWith('own:')) return handleInTransaction(message);
   if (value.do === 'fail') statSync(config.gate);
   if (value.do === 'fail once' && mkdirSync(`${config.gate}${value.n}`, { recursive: true })) throw new Error('first attempt');
   if (value.do === 'bug') throw new TypeError('email');
@@ -45,6 +46,27 @@ const handle: ConsumeHandler<Job> = async (message) => {
   if (value.do === 'slow') await sleep(300);
   if (value.do === 'commit') await regent.commit(new Transaction().ack(message));
   while (value.do === 'wait' && !existsSync(config.gate)) await sleep(10, undefined, { signal });
+};
+
+const handleInTransaction: ConsumeHandler<Job> = async (message) => {
+  const [, before, inside, after] = message.value.do.split(':');
+  const perform = (action: string): ReturnType<typeof handle> => handle({ ...message, value: { ...message.value, do: action } });
+  await perform(before);
+  const { Client } = await import('pg');
+  const client = new Client(config.database);
+  await client.connect();
+  try {
+    await client.query('BEGIN');
+    const tx = regent.within(client);
+    await tx.schedule('effects', String(message.value.n), null, { delayMs: 3_600_000 });
+    await tx.push('effects', { value: message.value.n });
+    await tx.ack(message);
+    await perform(inside);
+    await client.query('COMMIT');
+  } finally {
+    await client.end();
+  }
+  await perform(after);
 };
 
 const handleAll: BatchHandler<Job> = async (messages) => {
