@@ -38,4 +38,6 @@ func (l *lease) releaseAfterOwnAcks() *rest.AckItem {
 }
 
 // passedByOwnAcks reports whether the handler's acks explain why the server rejects the worker's. The mutex must be held.
-func (l *lease) passedByOwnAcks() bool { return l.ownAcks == len(l.messages) || l.ownAcks > l.completed }
+func (l *lease) passedByOwnAcks() bool {
+	return l.ownAcks == len(l.messages) || l.ownAcks > l.completed
+}

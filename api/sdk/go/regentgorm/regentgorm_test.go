@@ -52,6 +52,12 @@ func TestGORM(t *testing.T) {
 		})
 	}
 
+	t.Run("example of the README", func(t *testing.T) {
+		require.NoError(t, db.Exec("CREATE TABLE customers (id serial, email text)").Error)
+		program.RunExample(t, "REGENT_URL="+server.URL, "DATABASE_URL="+server.DSN)
+		regenttest.RequirePushed(t, server.Client, "signups", map[string]any{"ID": 1, "Email": "user@example.com"}, "")
+	})
+
 	t.Run("hooks and savepoints", func(t *testing.T) {
 		require.NoError(t, db.AutoMigrate(&order{}))
 		create := func(db *gorm.DB, id int) error { return db.Create(&order{id, server.Client}).Error }

@@ -1,6 +1,7 @@
 package regentotel
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"maps"
@@ -21,15 +22,18 @@ const (
 )
 
 // PushMiddleware returns middleware that makes a producer span for each call, and puts its context in the headers of the
-// messages. A message that has a trace context already keeps it, and the span links to that.
+// messages. A message that has a trace context already keeps it, and the span links to that. List it after other
+// middleware that adds headers, so that it can keep them within the server's limits.
 func PushMiddleware(o Options) regent.PushMiddleware {
 	i := o.instruments("messaging.client.sent.messages", "messaging.client.operation.duration")
-	warn := sync.OnceFunc(func() { slog.Warn("regent: the trace context does not fit in the headers of a message, and is left out in part or whole") })
+	warn := sync.OnceFunc(func() {
+		slog.Warn("regent: the trace context does not fit in the headers of a message, and is left out in part or whole")
+	})
 	return func(ctx context.Context, messages []regent.Outgoing, next func(context.Context) error) (err error) {
 		queue := common(messages, func(m regent.Outgoing) string { return m.Queue })
 		attributes := operation("send", queue)
 		options := []trace.SpanStartOption{trace.WithSpanKind(trace.SpanKindProducer), trace.WithAttributes(attributes...)}
-		if partition := common(messages, func(m regent.Outgoing) string { return m.Partition }); partition != "" {
+		if partition := common(messages, func(m regent.Outgoing) string { return cmp.Or(m.Partition, "Default") }); partition != "" {
 			options = append(options, trace.WithAttributes(partitionKey.String(partition)))
 		}
 		if len(messages) > 1 {

@@ -66,7 +66,7 @@ func (d *drain) run(t testing.TB, consume func(context.Context) error) int {
 	ctx, stop := context.WithCancelCause(t.Context())
 	defer stop(nil)
 	d.Backoff, d.Grace, d.GiveUpAfter = cmp.Or(d.Backoff, -1), cmp.Or(d.Grace, time.Second), cmp.Or(d.GiveUpAfter, 30*time.Second)
-	d.Wait = pollInterval // a stop lets a waiting pop continue for a while
+	d.Wait = pollInterval             // a stop lets a waiting pop continue for a while
 	var failure atomic.Pointer[error] // not the cause of ctx, which can be errDrained already
 	if d.OnError == nil {
 		d.OnError = regent.ErrorHandlerFunc(func(err error, m *rest.PoppedMessage) {

@@ -1,4 +1,4 @@
-// Package program builds the regent command for the tests of the clients' test helpers, which start it.
+// Package program builds the programs that the clients' tests start: the regent command and the README's examples.
 package program
 
 import (
