@@ -103,6 +103,16 @@ func TestConsoleExamples(t *testing.T) {
 	}
 }
 
+// TestReadmeListsEveryPage keeps the README a complete index of the manual.
+func TestReadmeListsEveryPage(t *testing.T) {
+	readme := read(t, root+"README.md")
+	for _, path := range pages(t) {
+		if name := strings.TrimPrefix(path, root); name != "README.md" && !strings.Contains(readme, "]("+name+")") {
+			t.Errorf("README.md has no link to %s", name)
+		}
+	}
+}
+
 func TestLinks(t *testing.T) {
 	for _, path := range pages(t) {
 		for _, link := range regexp.MustCompile(`\]\(([\w./-]*)(?:#([\w-]+))?\)`).FindAllStringSubmatch(read(t, path), -1) {
