@@ -1962,6 +1962,12 @@ components:
           type:
             - string
             - "null"
+        forOtherGroup:
+          description: The message was redriven to another group alone, so this group never receives it.
+          type: boolean
+        lastError:
+          $ref: "#/components/schemas/DeliveryError"
+          description: Null unless the message is pending or processing, and is the last that failed in the partition.
         leaseExpiresAt:
           description: Set while the status is processing.
           format: date-time
@@ -1974,6 +1980,9 @@ components:
             - 1090
           format: int64
           type: integer
+        skipped:
+          description: The status is completed because a seek moved the group past the message.
+          type: boolean
         status:
           description: completed means that the group is past the message, by an ack, a seek or its subscription.
           enum:
@@ -3723,6 +3732,12 @@ components:
           type:
             - string
             - "null"
+        leasedAt:
+          description: When the active lease began; null without one.
+          format: date-time
+          type:
+            - string
+            - "null"
         logStart:
           description: First retained offset.
           examples:
@@ -3755,6 +3770,12 @@ components:
           description: Messages that the group has not completed.
           examples:
             - 310
+          format: int64
+          type: integer
+        processing:
+          description: Messages under the active lease.
+          examples:
+            - 10
           format: int64
           type: integer
         retryAt:
@@ -4902,42 +4923,42 @@ components:
     QueueOptions:
       properties:
         cleanupPolicy:
-          description: "compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete."
+          description: "delete: age and size limits apply. compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete."
           examples:
             - compact
           pattern: ^(delete|compact|compact,delete)$
           type: string
         completedRetentionSeconds:
-          description: Age in seconds at which messages that every group has consumed are deleted. Needs retentionEnabled.
+          description: Age at which messages that every group has consumed are deleted; 0 means never. Needs retentionEnabled. In seconds.
           examples:
             - 0
           format: int32
           type: integer
         deadLetterQueue:
-          description: Keep poison messages as dead letters. Off only when dlqAfterMaxRetries is off too.
+          description: Keeps the messages that are set aside as dead letters. Off only when dlqAfterMaxRetries is off too.
           examples:
             - true
           type: boolean
         deadLetterRetentionSeconds:
-          description: "Seconds after which a dead letter is deleted. Absent: never."
+          description: "Age at which a dead letter is deleted; 0 means never. In seconds. Absent: 0."
           examples:
             - 604800
           format: int32
           type: integer
         dedupWindowSeconds:
-          description: "Seconds in which a repeated transactionId is a duplicate. 0: no check."
+          description: Time in which a repeated transactionId is a duplicate; 0 turns the check off. In seconds.
           examples:
             - 3600
           format: int32
           type: integer
         delayedProcessing:
-          description: Seconds a message must age before it is delivered.
+          description: Age that a message must reach before it is delivered. In seconds.
           examples:
             - 0
           format: int32
           type: integer
         deleteRetentionSeconds:
-          description: "Seconds for which compaction keeps the message that deletes a key. Absent: 86400."
+          description: "Time for which compaction keeps the message that deletes a key. In seconds. Absent: 86400."
           examples:
             - 3600
           format: int32
@@ -4953,19 +4974,19 @@ components:
             - false
           type: boolean
         groupIdleSeconds:
-          description: "Seconds without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds. Absent: never."
+          description: "Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0."
           examples:
             - 604800
           format: int32
           type: integer
         leaseTime:
-          description: Seconds a consumer has for a batch before it is delivered again. 300 unless set; 60 when a push or pop made the queue.
+          description: Time that a consumer has for a batch before it is delivered again. A queue that a push or pop creates starts with one minute. In seconds.
           examples:
             - 120
           format: int32
           type: integer
         maxDeliveries:
-          description: "Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit."
+          description: "Deliveries ending in an expired lease after which a message is dead-lettered; 0 means no limit. Absent: 0."
           format: int32
           type: integer
         maxSize:
@@ -4975,19 +4996,19 @@ components:
           format: int32
           type: integer
         maxWaitTimeSeconds:
-          description: Age in seconds at which messages are deleted whatever else is set. This loses data by design.
+          description: Age at which messages are deleted, consumed or not, whatever else is set; 0 means never. In seconds.
           examples:
             - 0
           format: int32
           type: integer
         minCompactionLagSeconds:
-          description: "Age in seconds below which compaction leaves a message alone. Absent: 0."
+          description: "Age below which compaction leaves a message alone. In seconds. Absent: 0."
           examples:
             - 60
           format: int32
           type: integer
         minPopWaitTime:
-          description: Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
+          description: Time that a pop waits for a fuller batch, at most one minute. In milliseconds.
           examples:
             - 0
           format: int32
@@ -5004,7 +5025,7 @@ components:
           format: int32
           type: integer
         retentionBytes:
-          description: "Bytes a partition may keep, as sent, before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit."
+          description: "Size that a partition may reach before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. In bytes. Absent: 0."
           examples:
             - 1073741824
           format: int64
@@ -5015,13 +5036,13 @@ components:
             - false
           type: boolean
         retentionMessages:
-          description: "Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit."
+          description: "Messages that a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. Absent: 0."
           examples:
             - 1000000
           format: int64
           type: integer
         retentionSeconds:
-          description: Age in seconds at which messages are deleted, consumed or not. Needs retentionEnabled.
+          description: Age at which messages are deleted, consumed or not; 0 means never. Needs retentionEnabled. In seconds.
           examples:
             - 0
           format: int32
@@ -5032,33 +5053,33 @@ components:
             - ""
           type: string
         retentionSinkHoldMaxSeconds:
-          description: Longest time the sink may hold retention up, 60 to 31536000 seconds.
+          description: Longest time for which the sink may delay retention, from one minute to 365 days. In seconds.
           examples:
             - 604800
           format: int32
           type: integer
         retryBackoffMaxMs:
-          description: "Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000."
+          description: "Upper limit of the back-off; 0 means no limit. In milliseconds. Absent: 60000."
           format: int32
           type: integer
         retryBackoffMs:
-          description: "Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off."
+          description: "Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off."
           format: int32
           type: integer
         retryDelay:
-          description: Milliseconds. Stored but not enforced.
+          description: Stored but not enforced. In milliseconds.
           examples:
             - 1000
           format: int32
           type: integer
         retryLimit:
-          description: Failed deliveries of a batch before its poison message is set aside.
+          description: Redeliveries after a failed ack before the message is set aside.
           examples:
             - 3
           format: int32
           type: integer
         spreadPartitions:
-          description: "Number of partitions over which messages for the default partition are spread. Absent: 0, off."
+          description: "Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0."
           format: int32
           type: integer
         task:
@@ -5067,13 +5088,13 @@ components:
             - invoice
           type: string
         ttl:
-          description: Seconds. Stored but not enforced.
+          description: Stored but not enforced. In seconds.
           examples:
             - 3600
           format: int32
           type: integer
         windowBuffer:
-          description: Seconds a partition must be quiet before it is delivered.
+          description: Time for which a partition must be quiet before it is delivered. In seconds.
           examples:
             - 0
           format: int32
@@ -5188,42 +5209,42 @@ components:
     QueueSettings:
       properties:
         cleanupPolicy:
-          description: "compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete."
+          description: "delete: age and size limits apply. compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete."
           examples:
             - compact
           pattern: ^(delete|compact|compact,delete)$
           type: string
         completedRetentionSeconds:
-          description: Age in seconds at which messages that every group has consumed are deleted. Needs retentionEnabled.
+          description: Age at which messages that every group has consumed are deleted; 0 means never. Needs retentionEnabled. In seconds.
           examples:
             - 0
           format: int32
           type: integer
         deadLetterQueue:
-          description: Keep poison messages as dead letters. Off only when dlqAfterMaxRetries is off too.
+          description: Keeps the messages that are set aside as dead letters. Off only when dlqAfterMaxRetries is off too.
           examples:
             - true
           type: boolean
         deadLetterRetentionSeconds:
-          description: "Seconds after which a dead letter is deleted. Absent: never."
+          description: "Age at which a dead letter is deleted; 0 means never. In seconds. Absent: 0."
           examples:
             - 604800
           format: int32
           type: integer
         dedupWindowSeconds:
-          description: "Seconds in which a repeated transactionId is a duplicate. 0: no check."
+          description: Time in which a repeated transactionId is a duplicate; 0 turns the check off. In seconds.
           examples:
             - 3600
           format: int32
           type: integer
         delayedProcessing:
-          description: Seconds a message must age before it is delivered.
+          description: Age that a message must reach before it is delivered. In seconds.
           examples:
             - 0
           format: int32
           type: integer
         deleteRetentionSeconds:
-          description: "Seconds for which compaction keeps the message that deletes a key. Absent: 86400."
+          description: "Time for which compaction keeps the message that deletes a key. In seconds. Absent: 86400."
           examples:
             - 3600
           format: int32
@@ -5239,19 +5260,19 @@ components:
             - false
           type: boolean
         groupIdleSeconds:
-          description: "Seconds without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds. Absent: never."
+          description: "Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0."
           examples:
             - 604800
           format: int32
           type: integer
         leaseTime:
-          description: Seconds a consumer has for a batch before it is delivered again. 300 unless set; 60 when a push or pop made the queue.
+          description: Time that a consumer has for a batch before it is delivered again. A queue that a push or pop creates starts with one minute. In seconds.
           examples:
             - 120
           format: int32
           type: integer
         maxDeliveries:
-          description: "Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit."
+          description: "Deliveries ending in an expired lease after which a message is dead-lettered; 0 means no limit. Absent: 0."
           format: int32
           type: integer
         maxSize:
@@ -5261,19 +5282,19 @@ components:
           format: int32
           type: integer
         maxWaitTimeSeconds:
-          description: Age in seconds at which messages are deleted whatever else is set. This loses data by design.
+          description: Age at which messages are deleted, consumed or not, whatever else is set; 0 means never. In seconds.
           examples:
             - 0
           format: int32
           type: integer
         minCompactionLagSeconds:
-          description: "Age in seconds below which compaction leaves a message alone. Absent: 0."
+          description: "Age below which compaction leaves a message alone. In seconds. Absent: 0."
           examples:
             - 60
           format: int32
           type: integer
         minPopWaitTime:
-          description: Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
+          description: Time that a pop waits for a fuller batch, at most one minute. In milliseconds.
           examples:
             - 0
           format: int32
@@ -5285,7 +5306,7 @@ components:
           format: int32
           type: integer
         retentionBytes:
-          description: "Bytes a partition may keep, as sent, before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit."
+          description: "Size that a partition may reach before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. In bytes. Absent: 0."
           examples:
             - 1073741824
           format: int64
@@ -5296,13 +5317,13 @@ components:
             - false
           type: boolean
         retentionMessages:
-          description: "Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit."
+          description: "Messages that a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. Absent: 0."
           examples:
             - 1000000
           format: int64
           type: integer
         retentionSeconds:
-          description: Age in seconds at which messages are deleted, consumed or not. Needs retentionEnabled.
+          description: Age at which messages are deleted, consumed or not; 0 means never. Needs retentionEnabled. In seconds.
           examples:
             - 0
           format: int32
@@ -5313,43 +5334,43 @@ components:
             - ""
           type: string
         retentionSinkHoldMaxSeconds:
-          description: Longest time the sink may hold retention up, 60 to 31536000 seconds.
+          description: Longest time for which the sink may delay retention, from one minute to 365 days. In seconds.
           examples:
             - 604800
           format: int32
           type: integer
         retryBackoffMaxMs:
-          description: "Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000."
+          description: "Upper limit of the back-off; 0 means no limit. In milliseconds. Absent: 60000."
           format: int32
           type: integer
         retryBackoffMs:
-          description: "Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off."
+          description: "Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off."
           format: int32
           type: integer
         retryDelay:
-          description: Milliseconds. Stored but not enforced.
+          description: Stored but not enforced. In milliseconds.
           examples:
             - 1000
           format: int32
           type: integer
         retryLimit:
-          description: Failed deliveries of a batch before its poison message is set aside.
+          description: Redeliveries after a failed ack before the message is set aside.
           examples:
             - 3
           format: int32
           type: integer
         spreadPartitions:
-          description: "Number of partitions over which messages for the default partition are spread. Absent: 0, off."
+          description: "Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0."
           format: int32
           type: integer
         ttl:
-          description: Seconds. Stored but not enforced.
+          description: Stored but not enforced. In seconds.
           examples:
             - 3600
           format: int32
           type: integer
         windowBuffer:
-          description: Seconds a partition must be quiet before it is delivered.
+          description: Time for which a partition must be quiet before it is delivered. In seconds.
           examples:
             - 0
           format: int32
@@ -6983,7 +7004,7 @@ components:
           format: date-time
           type: string
         consumedPerSecond:
-          description: Summed over all groups.
+          description: Of the requested group, or summed over all groups.
           examples:
             - 40
           format: double
@@ -7784,6 +7805,27 @@ components:
         - type
         - key
       type: object
+    StreamStatePage:
+      properties:
+        nextStart:
+          description: The value of start for the next page, or null on the last.
+          type:
+            - string
+            - "null"
+        partition:
+          type: string
+        queue:
+          type: string
+        rows:
+          items:
+            $ref: "#/components/schemas/StreamStateRow"
+          type: array
+      required:
+        - queue
+        - partition
+        - rows
+        - nextStart
+      type: object
     StreamStateRequest:
       properties:
         key_prefix:
@@ -8402,6 +8444,54 @@ components:
         - op
         - queue
         - timerKey
+      type: object
+    TimerQueue:
+      properties:
+        capped:
+          description: Whether the queue has more timers than were counted.
+          type: boolean
+        failing:
+          description: Timers that have failed to fire. Null if capped.
+          examples:
+            - 0
+          format: int64
+          type:
+            - integer
+            - "null"
+        nextDeliverAt:
+          description: When the earliest timer is due. Null if capped.
+          format: date-time
+          type:
+            - string
+            - "null"
+        queue:
+          examples:
+            - reminders
+          type: string
+        timers:
+          description: Pending timers, up to 10000.
+          examples:
+            - 17
+          format: int64
+          type: integer
+      required:
+        - queue
+        - timers
+        - capped
+        - failing
+        - nextDeliverAt
+      type: object
+    TimerQueuePage:
+      properties:
+        next:
+          description: Pass as after to get the next page. Absent on the last page.
+          type: string
+        queues:
+          items:
+            $ref: "#/components/schemas/TimerQueue"
+          type: array
+      required:
+        - queues
       type: object
     TimerResult:
       properties:
@@ -17995,13 +18085,13 @@ paths:
           schema:
             description: Only names that start with this text.
             type: string
-        - description: name, or largest first by pending or age (the lag). lag is the same as pending.
+        - description: name, or largest first by pending or age (the lag). lag is the same as pending. With a group, leased lists the partitions that its consumers hold, oldest lease first.
           explode: false
           in: query
           name: sort
           schema:
             default: name
-            description: name, or largest first by pending or age (the lag). lag is the same as pending.
+            description: name, or largest first by pending or age (the lag). lag is the same as pending. With a group, leased lists the partitions that its consumers hold, oldest lease first.
             type: string
         - description: Page size.
           explode: false
@@ -18819,6 +18909,115 @@ paths:
       summary: List tasks
       tags:
         - numbers
+      x-access-level: read-only
+  /api/v1/resources/timers:
+    get:
+      description: Counts up to 10000 timers of each queue. The queues need not exist.
+      operationId: list-timer-queues
+      parameters:
+        - description: Page size.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Page size.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            maxLength: 4096
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queues:
+                  - queue: reminders
+                    timers: 17
+                    capped: false
+                    failing: 0
+                    nextDeliverAt: "2026-07-30T09:00:00Z"
+              schema:
+                $ref: "#/components/schemas/TimerQueuePage"
+          description: A page of queues by name.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List the queues that have pending timers
+      tags:
+        - timers
       x-access-level: read-only
   /api/v1/schedules:
     get:
@@ -20023,6 +20222,13 @@ paths:
           name: queue
           schema:
             description: Only this queue.
+            type: string
+        - description: The group whose consumption, pending messages and lag to return. Requires queue. An unknown group has no points.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: The group whose consumption, pending messages and lag to return. Requires queue. An unknown group has no points.
             type: string
         - description: How far to go back.
           explode: false
@@ -24041,6 +24247,142 @@ paths:
       security:
         - token: []
       summary: List the partitions in which a stream query has state
+      tags:
+        - streams
+      x-access-level: read-only
+  /streams/v1/queries/{name}/partitions/{partitionId}/state:
+    get:
+      description: A page ends after about 4 MiB of values. An unknown query or partition returns 404.
+      operationId: list-stream-state
+      parameters:
+        - description: Percent-encoded.
+          in: path
+          name: name
+          required: true
+          schema:
+            description: Percent-encoded.
+            examples:
+              - revenue
+            type: string
+        - description: Id of the source partition.
+          in: path
+          name: partitionId
+          required: true
+          schema:
+            description: Id of the source partition.
+            examples:
+              - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+            type: string
+        - description: The lowest key to return, such as the nextStart of the previous page.
+          explode: false
+          in: query
+          name: start
+          schema:
+            description: The lowest key to return, such as the nextStart of the previous page.
+            type: string
+        - description: Keys per page.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 100
+            description: Keys per page.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queue: orders
+                partition: shop-1
+                rows:
+                  - key: total
+                    value:
+                      sum: 42
+                    updated_at: "2026-07-30T09:00:00Z"
+                nextStart: null
+              schema:
+                $ref: "#/components/schemas/StreamStatePage"
+          description: A page of keys in byte order.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Page through the state of a stream query in one partition
       tags:
         - streams
       x-access-level: read-only

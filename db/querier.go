@@ -183,7 +183,7 @@ type Querier interface {
 	GetRetentionStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]RetentionStatusRow, error)
 	// GetSchedule returns a schedule with its payload, or no row.
 	GetSchedule(ctx context.Context, arg GetScheduleParams) ([]ScheduleRow, error)
-	// GetStatsHistory returns the recent traffic and backlog of a queue or tenant.
+	// GetStatsHistory returns the recent traffic and backlog of a group, queue or tenant.
 	GetStatsHistory(ctx context.Context, arg GetStatsHistoryParams) ([]byte, error)
 	// GetStatus returns server throughput over a time range and the state of queues, leases and dead letters, for
 	// all tenants.
@@ -264,8 +264,12 @@ type Querier interface {
 	ListStreamPartitions(ctx context.Context, arg ListStreamPartitionsParams) ([]StreamPartitionRow, error)
 	// ListStreamQueries returns a tenant's stream queries with the size of their state.
 	ListStreamQueries(ctx context.Context, tenantID uuid.UUID) ([]StreamQueryRow, error)
+	// ListStreamState returns a page of the state of a query in one partition, from the key Start on.
+	ListStreamState(ctx context.Context, arg ListStreamStateParams) ([]byte, error)
 	// ListTasks returns each task label with its queue, partition and message counts.
 	ListTasks(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
+	// ListTimerQueues returns a page of the queues that have pending timers.
+	ListTimerQueues(ctx context.Context, arg ListTimerQueuesParams) ([]byte, error)
 	// ListTimers returns a page of a queue's timers in key order, without payloads.
 	ListTimers(ctx context.Context, arg ListTimersParams) ([]TimerRow, error)
 	// ListTraceNames returns trace names with their trace and message counts, most recently used first.

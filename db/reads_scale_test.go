@@ -57,6 +57,8 @@ var administrativeReads = []string{
 	"list_group_stats_v1('q1')",
 	"list_group_pins_v1('q1')",
 	"get_stats_history_v1()",
+	"get_stats_history_v1('q1', p_consumer_group => 'g')",
+	"list_partitions_v1('q1', 'g', p_sort => 'leased')",
 	"list_partitions_v1('q1')",
 	"list_partitions_v1('q1', p_sort => 'lag')",
 	"list_partitions_v1('q1', 'g', p_sort => 'age')",
@@ -167,6 +169,8 @@ func checkReads(t *testing.T, dsn string, partitions int, statistics string) {
 	measure := rowMeter(t, dsn)
 	// The doctor also reads the system catalog, whose size does not depend on the partitions.
 	fixed := map[string]int{"doctor_v1()": rowMeter(t, dbtest.New(t).DSN)("SELECT * FROM queen.doctor_v1()")}
+	// The refresh also writes three steps of history for each group, and there may be one for every partition.
+	fixed["log_refresh_all_stats_v1()"] = 40 * partitions
 	for _, read := range administrativeReads {
 		if rows := measure("SELECT * FROM queen."+read) - fixed[read]; rows > rowsPerPartition*partitions {
 			t.Errorf("%s processed %d rows per partition with %s statistics", read, rows/partitions, statistics)

@@ -78,18 +78,25 @@ const getStatsHistory = `-- name: GetStatsHistory :one
 SELECT queen.get_stats_history_v1(
     p_queue => $1::text,
     p_seconds => $2::integer,
-    p_tenant_id => $3::uuid)::json AS result
+    p_tenant_id => $3::uuid,
+    p_consumer_group => $4::text)::json AS result
 `
 
 type GetStatsHistoryParams struct {
-	Queue    *string
-	Seconds  int32
-	TenantID uuid.UUID
+	Queue         *string
+	Seconds       int32
+	TenantID      uuid.UUID
+	ConsumerGroup *string
 }
 
-// GetStatsHistory returns the recent traffic and backlog of a queue or tenant.
+// GetStatsHistory returns the recent traffic and backlog of a group, queue or tenant.
 func (q *Queries) GetStatsHistory(ctx context.Context, arg GetStatsHistoryParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, getStatsHistory, arg.Queue, arg.Seconds, arg.TenantID)
+	row := q.db.QueryRow(ctx, getStatsHistory,
+		arg.Queue,
+		arg.Seconds,
+		arg.TenantID,
+		arg.ConsumerGroup,
+	)
 	var result []byte
 	err := row.Scan(&result)
 	return result, err

@@ -166,6 +166,37 @@ func (q *Queries) ListStreamQueries(ctx context.Context, tenantID uuid.UUID) ([]
 	return items, nil
 }
 
+const listStreamState = `-- name: ListStreamState :one
+SELECT queen.list_stream_state_v1(
+    p_name => $1::text,
+    p_partition_id => $2::uuid,
+    p_start => $3::text,
+    p_limit => $4::integer,
+    p_tenant_id => $5::uuid)::json AS result
+`
+
+type ListStreamStateParams struct {
+	Name        string
+	PartitionID uuid.UUID
+	Start       string
+	MaxRows     int32
+	TenantID    uuid.UUID
+}
+
+// ListStreamState returns a page of the state of a query in one partition, from the key Start on.
+func (q *Queries) ListStreamState(ctx context.Context, arg ListStreamStateParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listStreamState,
+		arg.Name,
+		arg.PartitionID,
+		arg.Start,
+		arg.MaxRows,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const registerStreamQuery = `-- name: RegisterStreamQuery :one
 SELECT query_id, fresh, reset FROM queen.register_stream_query_v1(
     p_name => $1::text,

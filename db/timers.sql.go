@@ -200,6 +200,27 @@ func (q *Queries) GetTimer(ctx context.Context, arg GetTimerParams) ([]TimerRow,
 	return items, nil
 }
 
+const listTimerQueues = `-- name: ListTimerQueues :one
+SELECT queen.list_timer_queues_v1(
+    p_limit => $1::integer,
+    p_after => $2::text,
+    p_tenant_id => $3::uuid)::json AS result
+`
+
+type ListTimerQueuesParams struct {
+	MaxRows  int32
+	After    *string
+	TenantID uuid.UUID
+}
+
+// ListTimerQueues returns a page of the queues that have pending timers.
+func (q *Queries) ListTimerQueues(ctx context.Context, arg ListTimerQueuesParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listTimerQueues, arg.MaxRows, arg.After, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const listTimers = `-- name: ListTimers :many
 SELECT queue, timer_key, partition, deliver_at, transaction_id, message_id, payload, encrypted, producer_sub, attempts, last_error, created_at, updated_at FROM queen.list_timers_v1(
     p_queue => $1::text,

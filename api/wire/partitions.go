@@ -30,4 +30,6 @@ type PartitionState struct {
 	LagSeconds      int64          `json:"lagSeconds" required:"false" doc:"Age of the oldest pending message; 0 if there is none." example:"12"`
 	Stuck           bool           `json:"stuck" required:"false" doc:"Whether the next message has been delivered five times or more."`
 	LastError       *DeliveryError `json:"lastError" required:"false" doc:"Null unless a pending message has failed."`
+	LeasedAt        *time.Time     `json:"leasedAt" required:"false" nullable:"true" doc:"When the active lease began; null without one."`
+	Processing      int64          `json:"processing" required:"false" doc:"Messages under the active lease." example:"10"`
 }

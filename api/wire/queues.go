@@ -6,35 +6,35 @@ import "time"
 // what is sent; a stored value may be outside of them.
 type QueueSettings struct {
 	Priority                    int32  `json:"priority" doc:"Stored but not enforced." example:"0"`
-	LeaseTime                   int32  `json:"leaseTime" doc:"Seconds a consumer has for a batch before it is delivered again. 300 unless set; 60 when a push or pop made the queue." example:"120"`
-	RetryLimit                  int32  `json:"retryLimit" doc:"Failed deliveries of a batch before its poison message is set aside." example:"3"`
-	RetryDelay                  int32  `json:"retryDelay" doc:"Milliseconds. Stored but not enforced." example:"1000"`
+	LeaseTime                   int32  `json:"leaseTime" doc:"Time that a consumer has for a batch before it is delivered again. A queue that a push or pop creates starts with one minute. In seconds." example:"120"`
+	RetryLimit                  int32  `json:"retryLimit" doc:"Redeliveries after a failed ack before the message is set aside." example:"3"`
+	RetryDelay                  int32  `json:"retryDelay" doc:"Stored but not enforced. In milliseconds." example:"1000"`
 	MaxSize                     int32  `json:"maxSize" doc:"Stored but not enforced." example:"0"`
-	TTL                         int32  `json:"ttl" doc:"Seconds. Stored but not enforced." example:"3600"`
-	DeadLetterQueue             bool   `json:"deadLetterQueue" doc:"Keep poison messages as dead letters. Off only when dlqAfterMaxRetries is off too." example:"true"`
+	TTL                         int32  `json:"ttl" doc:"Stored but not enforced. In seconds." example:"3600"`
+	DeadLetterQueue             bool   `json:"deadLetterQueue" doc:"Keeps the messages that are set aside as dead letters. Off only when dlqAfterMaxRetries is off too." example:"true"`
 	DLQAfterMaxRetries          bool   `json:"dlqAfterMaxRetries" doc:"As deadLetterQueue; either one switches dead letters on." example:"true"`
-	DelayedProcessing           int32  `json:"delayedProcessing" doc:"Seconds a message must age before it is delivered." example:"0"`
-	WindowBuffer                int32  `json:"windowBuffer" doc:"Seconds a partition must be quiet before it is delivered." example:"0"`
-	RetentionSeconds            int32  `json:"retentionSeconds" doc:"Age in seconds at which messages are deleted, consumed or not. Needs retentionEnabled." example:"0"`
-	CompletedRetentionSeconds   int32  `json:"completedRetentionSeconds" doc:"Age in seconds at which messages that every group has consumed are deleted. Needs retentionEnabled." example:"0"`
+	DelayedProcessing           int32  `json:"delayedProcessing" doc:"Age that a message must reach before it is delivered. In seconds." example:"0"`
+	WindowBuffer                int32  `json:"windowBuffer" doc:"Time for which a partition must be quiet before it is delivered. In seconds." example:"0"`
+	RetentionSeconds            int32  `json:"retentionSeconds" doc:"Age at which messages are deleted, consumed or not; 0 means never. Needs retentionEnabled. In seconds." example:"0"`
+	CompletedRetentionSeconds   int32  `json:"completedRetentionSeconds" doc:"Age at which messages that every group has consumed are deleted; 0 means never. Needs retentionEnabled. In seconds." example:"0"`
 	RetentionEnabled            bool   `json:"retentionEnabled" doc:"Enables the age and size limits." example:"false"`
 	EncryptionEnabled           bool   `json:"encryptionEnabled" doc:"Payloads are stored encrypted from now on." example:"false"`
-	MaxWaitTimeSeconds          int32  `json:"maxWaitTimeSeconds" doc:"Age in seconds at which messages are deleted whatever else is set. This loses data by design." example:"0"`
-	MinPopWaitTime              int32  `json:"minPopWaitTime" doc:"Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000." example:"0"`
-	DedupWindowSeconds          int32  `json:"dedupWindowSeconds" doc:"Seconds in which a repeated transactionId is a duplicate. 0: no check." example:"3600"`
+	MaxWaitTimeSeconds          int32  `json:"maxWaitTimeSeconds" doc:"Age at which messages are deleted, consumed or not, whatever else is set; 0 means never. In seconds." example:"0"`
+	MinPopWaitTime              int32  `json:"minPopWaitTime" doc:"Time that a pop waits for a fuller batch, at most one minute. In milliseconds." example:"0"`
+	DedupWindowSeconds          int32  `json:"dedupWindowSeconds" doc:"Time in which a repeated transactionId is a duplicate; 0 turns the check off. In seconds." example:"3600"`
 	RetentionSinkHold           string `json:"retentionSinkHold" doc:"Name of a sink that must have copied a message before retention deletes it: at most 64 letters, digits, dots, underscores or hyphens." example:""`
-	RetentionSinkHoldMaxSeconds int32  `json:"retentionSinkHoldMaxSeconds" doc:"Longest time the sink may hold retention up, 60 to 31536000 seconds." example:"604800"`
-	DeadLetterRetentionSeconds  int32  `json:"deadLetterRetentionSeconds,omitempty" doc:"Seconds after which a dead letter is deleted. Absent: never." example:"604800"`
-	RetentionBytes              int64  `json:"retentionBytes,omitempty" doc:"Bytes a partition may keep, as sent, before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit." example:"1073741824"`
-	RetentionMessages           int64  `json:"retentionMessages,omitempty" doc:"Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit." example:"1000000"`
-	CleanupPolicy               string `json:"cleanupPolicy,omitempty" pattern:"^(delete|compact|compact,delete)$" doc:"compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete." example:"compact"`
-	DeleteRetentionSeconds      *int32 `json:"deleteRetentionSeconds,omitempty" doc:"Seconds for which compaction keeps the message that deletes a key. Absent: 86400." example:"3600"`
-	MinCompactionLagSeconds     int32  `json:"minCompactionLagSeconds,omitempty" doc:"Age in seconds below which compaction leaves a message alone. Absent: 0." example:"60"`
-	GroupIdleSeconds            int32  `json:"groupIdleSeconds,omitempty" doc:"Seconds without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds. Absent: never." example:"604800"`
-	RetryBackoffMs              int32  `json:"retryBackoffMs,omitempty" doc:"Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off."`
-	RetryBackoffMaxMs           *int32 `json:"retryBackoffMaxMs,omitempty" doc:"Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000."`
-	MaxDeliveries               int32  `json:"maxDeliveries,omitempty" doc:"Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit."`
-	SpreadPartitions            int32  `json:"spreadPartitions,omitempty" doc:"Number of partitions over which messages for the default partition are spread. Absent: 0, off."`
+	RetentionSinkHoldMaxSeconds int32  `json:"retentionSinkHoldMaxSeconds" doc:"Longest time for which the sink may delay retention, from one minute to 365 days. In seconds." example:"604800"`
+	DeadLetterRetentionSeconds  int32  `json:"deadLetterRetentionSeconds,omitempty" doc:"Age at which a dead letter is deleted; 0 means never. In seconds. Absent: 0." example:"604800"`
+	RetentionBytes              int64  `json:"retentionBytes,omitempty" doc:"Size that a partition may reach before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. In bytes. Absent: 0." example:"1073741824"`
+	RetentionMessages           int64  `json:"retentionMessages,omitempty" doc:"Messages that a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. Absent: 0." example:"1000000"`
+	CleanupPolicy               string `json:"cleanupPolicy,omitempty" pattern:"^(delete|compact|compact,delete)$" doc:"delete: age and size limits apply. compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete." example:"compact"`
+	DeleteRetentionSeconds      *int32 `json:"deleteRetentionSeconds,omitempty" doc:"Time for which compaction keeps the message that deletes a key. In seconds. Absent: 86400." example:"3600"`
+	MinCompactionLagSeconds     int32  `json:"minCompactionLagSeconds,omitempty" doc:"Age below which compaction leaves a message alone. In seconds. Absent: 0." example:"60"`
+	GroupIdleSeconds            int32  `json:"groupIdleSeconds,omitempty" doc:"Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0." example:"604800"`
+	RetryBackoffMs              int32  `json:"retryBackoffMs,omitempty" doc:"Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off."`
+	RetryBackoffMaxMs           *int32 `json:"retryBackoffMaxMs,omitempty" doc:"Upper limit of the back-off; 0 means no limit. In milliseconds. Absent: 60000."`
+	MaxDeliveries               int32  `json:"maxDeliveries,omitempty" doc:"Deliveries ending in an expired lease after which a message is dead-lettered; 0 means no limit. Absent: 0."`
+	SpreadPartitions            int32  `json:"spreadPartitions,omitempty" doc:"Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0."`
 }
 
 // QueueOptions are all options of a queue, in the words that configure takes.

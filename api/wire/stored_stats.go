@@ -62,7 +62,7 @@ type GroupStats struct {
 	Controls          *GroupControls `json:"controls" required:"false" doc:"Null unless the group is paused or has a limit."`
 }
 
-// StatsHistory is the recent traffic and backlog of a queue or tenant.
+// StatsHistory is the recent traffic and backlog of a group, queue or tenant.
 type StatsHistory struct {
 	StepSeconds int32        `json:"stepSeconds" doc:"Resolution of the points." example:"10"`
 	Points      []StatsPoint `json:"points" doc:"Oldest first. A step without a statistics refresh has no point."`
@@ -72,7 +72,7 @@ type StatsHistory struct {
 type StatsPoint struct {
 	At                time.Time `json:"at" doc:"Time of the last refresh in the step."`
 	PushedPerSecond   float64   `json:"pushedPerSecond" example:"41.5"`
-	ConsumedPerSecond float64   `json:"consumedPerSecond" doc:"Summed over all groups." example:"40"`
+	ConsumedPerSecond float64   `json:"consumedPerSecond" doc:"Of the requested group, or summed over all groups." example:"40"`
 	Pending           int64     `json:"pending" example:"310"`
 	DeadLetters       int64     `json:"deadLetters" example:"0"`
 	LagSeconds        int64     `json:"lagSeconds" doc:"Age of the oldest pending message." example:"12"`

@@ -76,6 +76,14 @@ type StreamState struct {
 	Rows    []StreamStateRow `json:"rows"`
 }
 
+// StreamStatePage is a page of a query's state in one partition, in byte order of the keys.
+type StreamStatePage struct {
+	Queue     string           `json:"queue"`
+	Partition string           `json:"partition"`
+	Rows      []StreamStateRow `json:"rows" nullable:"false"`
+	NextStart *string          `json:"nextStart" nullable:"true" doc:"The value of start for the next page, or null on the last."`
+}
+
 // StreamStateRow is one key of the state.
 type StreamStateRow struct {
 	Key       string          `json:"key"`

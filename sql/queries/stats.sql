@@ -98,8 +98,9 @@ SELECT queen.list_group_pins_v1(
     p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: GetStatsHistory :one
--- GetStatsHistory returns the recent traffic and backlog of a queue or tenant.
+-- GetStatsHistory returns the recent traffic and backlog of a group, queue or tenant.
 SELECT queen.get_stats_history_v1(
     p_queue => sqlc.narg('queue')::text,
     p_seconds => @seconds::integer,
-    p_tenant_id => @tenant_id::uuid)::json AS result;
+    p_tenant_id => @tenant_id::uuid,
+    p_consumer_group => sqlc.narg('consumer_group')::text)::json AS result;

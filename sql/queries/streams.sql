@@ -36,6 +36,15 @@ SELECT * FROM queen.list_stream_partitions_v1(
     p_limit => @max_rows::integer,
     p_tenant_id => @tenant_id::uuid);
 
+-- name: ListStreamState :one
+-- ListStreamState returns a page of the state of a query in one partition, from the key Start on.
+SELECT queen.list_stream_state_v1(
+    p_name => @name::text,
+    p_partition_id => @partition_id::uuid,
+    p_start => @start::text,
+    p_limit => @max_rows::integer,
+    p_tenant_id => @tenant_id::uuid)::json AS result;
+
 -- name: StreamCycle :one
 -- StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,
 -- and a nil LeaseID means no ack.

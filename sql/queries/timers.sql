@@ -46,6 +46,13 @@ SELECT * FROM queen.list_timers_v1(
     p_limit => @max_rows::integer,
     p_tenant_id => sqlc.narg('tenant_id')::uuid);
 
+-- name: ListTimerQueues :one
+-- ListTimerQueues returns a page of the queues that have pending timers.
+SELECT queen.list_timer_queues_v1(
+    p_limit => @max_rows::integer,
+    p_after => sqlc.narg('after')::text,
+    p_tenant_id => @tenant_id::uuid)::json AS result;
+
 -- name: CountTimers :one
 -- CountTimers counts the timers of a queue whose key has a prefix.
 SELECT queen.count_timers_v1(

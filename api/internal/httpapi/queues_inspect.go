@@ -22,7 +22,7 @@ type partitionsInput struct {
 	Group     string `query:"consumerGroup" doc:"The group to describe. The default is the slowest group of each partition."`
 	Partition string `query:"partition" doc:"Only this partition."`
 	Prefix    string `query:"prefix" doc:"Only names that start with this text."`
-	Sort      string `query:"sort" default:"name" doc:"name, or largest first by pending or age (the lag). lag is the same as pending."`
+	Sort      string `query:"sort" default:"name" doc:"name, or largest first by pending or age (the lag). lag is the same as pending. With a group, leased lists the partitions that its consumers hold, oldest lease first."`
 	Paging
 }
 

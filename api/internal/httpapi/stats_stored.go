@@ -32,6 +32,7 @@ type groupStatsInput struct {
 
 type historyInput struct {
 	Queue   string `query:"queue" doc:"Only this queue."`
+	Group   string `query:"consumerGroup" doc:"The group whose consumption, pending messages and lag to return. Requires queue. An unknown group has no points."`
 	Seconds int32  `query:"seconds" default:"900" minimum:"1" maximum:"86400" doc:"How far to go back."`
 }
 
@@ -86,10 +87,10 @@ func (h *storedStatsHandler) listGroups(ctx context.Context, in *groupStatsInput
 }
 
 func (h *storedStatsHandler) getHistory(ctx context.Context, in *historyInput) (*rawReply, error) {
-	if invalid := checkName("queue", in.Queue); invalid != nil {
+	if invalid := checkNames(named{"queue", in.Queue}, named{"consumerGroup", in.Group}); invalid != nil {
 		return nil, invalid
 	}
-	args := db.GetStatsHistoryParams{Queue: codec.NilIfEmpty(in.Queue), Seconds: in.Seconds, TenantID: auth.Tenant(ctx)}
+	args := db.GetStatsHistoryParams{Queue: codec.NilIfEmpty(in.Queue), ConsumerGroup: codec.NilIfEmpty(in.Group), Seconds: in.Seconds, TenantID: auth.Tenant(ctx)}
 	return h.readJSON(ctx, "history", func(ctx context.Context, q db.Querier) ([]byte, error) { return q.GetStatsHistory(ctx, args) })
 }
 

@@ -51,6 +51,7 @@ func (h *streamQueryHandler) register(api huma.API) {
 			wire.StreamQueryDeletion{Deleted: true})},
 	}), h.deleteQuery)
 	h.registerPartitions(api)
+	h.registerState(api)
 }
 
 // registrationError is an error response with the members that stream clients read.

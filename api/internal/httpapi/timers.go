@@ -87,6 +87,7 @@ func (h *timerHandler) register(api huma.API) {
 		Summary:     "List or count the timers of a queue",
 		Description: "Lists pending timers in byte order of their keys, without payloads. The queue need not exist.",
 	}), h.list)
+	h.registerQueues(api)
 	// Huma marks the members of an embedded pointer as required.
 	schemas := api.OpenAPI().Components.Schemas.Map()
 	schemas["TimerLookup"].Required, schemas["TimerList"].Required = []string{"found"}, nil

@@ -23,9 +23,12 @@ SET work_mem = '64MB'
 SET jit = off AS $$
 DECLARE
     v_queue_id uuid := (queen._find_queue(p_queue, queen._tenant(p_tenant_id))).id;
-    r_after record := queen._parse_page(p_sort, '{name,pending,lag,age}', p_limit, p_after);
+    r_after record := queen._parse_page(p_sort, '{name,pending,lag,age,leased}', p_limit, p_after);
     v_subscribed text[] := queen._subscribed_groups(v_queue_id, p_consumer_group);
 BEGIN
+    IF p_sort = 'leased' AND p_consumer_group IS NULL THEN
+        PERFORM queen._raise('QN400', 'sort leased requires a consumerGroup', 'sort');
+    END IF;
     RETURN (
         WITH matching AS NOT MATERIALIZED (
             SELECT h.* FROM queen.partition_head h
@@ -59,6 +62,15 @@ BEGIN
         ranked AS (
             SELECT l.id, l.name, -l.lag AS rank FROM lagging l WHERE p_sort IN ('pending', 'lag')
             UNION ALL
+            SELECT h.id, h.name, queen._time_rank(k.lease_acquired_at)
+            FROM matching h
+            CROSS JOIN LATERAL (
+                SELECT x.worker_id, x.lease_acquired_at, x.lease_expires_at FROM queen.log_consumers x
+                WHERE x.partition_id = h.id AND x.consumer_group = p_consumer_group
+                OFFSET 0 -- one key lookup per partition
+            ) k
+            WHERE p_sort = 'leased' AND k.worker_id IS NOT NULL AND k.lease_expires_at > statement_timestamp()
+            UNION ALL
             SELECT l.id, l.name, queen._time_rank(s.at)
             FROM lagging l
             CROSS JOIN LATERAL (SELECT o.at FROM queen._oldest_pending_at(l.id, l.log_start, l.done + 1) o OFFSET 0) s
@@ -86,8 +98,9 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.list_partitions_v1(text, text, text, text, text, integer, text, uuid) IS
 'Returns a page of a queue''s partitions with the position of one group, by default the slowest. p_sort is name, '
-'pending (or lag, which is the same) or age; all but name return only partitions with pending messages. Pass the '
-'result''s next as p_after to continue.';
+'pending (or lag, which is the same) or age; all but name return only partitions with pending messages. With a '
+'group, leased returns the partitions that its consumers hold, oldest lease first. Pass the result''s next as p_after '
+'to continue.';
 REVOKE ALL ON FUNCTION queen.list_partitions_v1(text, text, text, text, text, integer, text, uuid) FROM PUBLIC;
 
 /*
@@ -117,8 +130,10 @@ LANGUAGE sql STABLE AS $$
         'oldestPendingAt', queen._utc_ms(b.since),
         'deliveries', queen._deliveries(c, n.at),
         'failures', coalesce(c.batch_retry_count, 0),
-        'leaseExpiresAt', CASE WHEN c.worker_id IS NOT NULL AND c.lease_expires_at > statement_timestamp()
-            THEN queen._utc_ms(c.lease_expires_at) END,
+        'leaseExpiresAt', CASE WHEN l.active THEN queen._utc_ms(c.lease_expires_at) END,
+        'leasedAt', CASE WHEN l.active THEN queen._utc_ms(c.lease_acquired_at) END,
+        'processing', CASE WHEN l.active AND c.batch_end >= n.at
+            THEN b.pending - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, c.batch_end) ELSE 0 END,
         'retryAt', CASE WHEN c.retry_at > statement_timestamp() THEN queen._utc_ms(c.retry_at) END,
         'pending', b.pending,
         'lagSeconds', queen._lag_seconds(b.since, statement_timestamp()),
@@ -130,6 +145,7 @@ LANGUAGE sql STABLE AS $$
         SELECT k.* FROM queen.log_consumers k WHERE k.partition_id = h.id AND k.consumer_group = g.consumer_group
         OFFSET 0 -- one key lookup
     ) c ON true
+    CROSS JOIN LATERAL (SELECT c.worker_id IS NOT NULL AND c.lease_expires_at > statement_timestamp() AS active) l
     CROSS JOIN LATERAL queen._next_offset(h.id, h.log_start, h.head_offset, g.committed) n (at)
     CROSS JOIN LATERAL (
         SELECT queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, n.at - 1) AS pending,

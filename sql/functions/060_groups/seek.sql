@@ -45,7 +45,9 @@ BEGIN
     FOR UPDATE;
     PERFORM queen._check_seek_offsets(p_queue_id, p_group, p_partition, p_offset, p_expected_offset);
     UPDATE queen.log_consumers c
-    SET committed = (SELECT t.committed FROM queen._seek_target(h.id, h.log_start, h.head_offset, p_since, p_offset) t),
+    SET (committed, sought_past) = (
+            SELECT t.committed, queen._sought_past(c.sought_past, h.log_start, c.committed, t.committed)
+            FROM queen._seek_target(h.id, h.log_start, h.head_offset, p_since, p_offset) t),
         batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
         batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
         isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL
@@ -87,6 +89,15 @@ LANGUAGE sql STABLE AS $$
     OFFSET 0 -- compute it once
 $$;
 REVOKE ALL ON FUNCTION queen._seek_target(uuid, bigint, bigint, timestamptz, bigint) FROM PUBLIC;
+
+-- Returns a cursor's sought_past after a seek from p_from to p_to, without the offsets that are deleted or pending again.
+CREATE OR REPLACE FUNCTION queen._sought_past(p_before int8multirange, p_log_start bigint, p_from bigint, p_to bigint)
+RETURNS int8multirange
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT nullif((coalesce(p_before, '{}') + int8multirange(int8range(least(p_from, p_to), p_to, '(]')))
+        * int8multirange(int8range(least(p_log_start - 1, p_to), p_to, '(]')), '{}')
+$$;
+REVOKE ALL ON FUNCTION queen._sought_past(int8multirange, bigint, bigint, bigint) FROM PUBLIC;
 
 -- Raises QN409 if the group is not at p_expected_offset, and QN400 if p_offset is outside the log.
 CREATE OR REPLACE FUNCTION queen._check_seek_offsets(

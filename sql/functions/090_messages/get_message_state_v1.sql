@@ -17,6 +17,7 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     r_part queen.partition_head;
     v_message json;
+    v_only_group text COLLATE "C";
 BEGIN
     SELECT h.* INTO r_part FROM queen.partition_head h WHERE h.id = p_partition_id AND p_offset >= h.log_start;
     SELECT m INTO v_message
@@ -26,6 +27,11 @@ BEGIN
     IF NOT FOUND THEN
         PERFORM queen._raise('QN404', 'Message not found');
     END IF;
+    SELECT s.only_group INTO v_only_group
+    FROM queen.log_segments s
+    WHERE s.partition_id = r_part.id AND s.base_offset <= p_offset
+    ORDER BY s.base_offset DESC
+    LIMIT 1;
     RETURN (
         SELECT json_build_object('message', v_message, 'groups', coalesce(json_agg(json_build_object(
             'consumerGroup', g.consumer_group,
@@ -34,7 +40,10 @@ BEGIN
             'deliveries', CASE WHEN p_offset = n.at THEN queen._deliveries(c, n.at) ELSE 0 END,
             'leaseExpiresAt', CASE WHEN s.state = 'processing' THEN queen._utc_ms(c.lease_expires_at) END,
             'deadLetterId', d.id,
-            'errorMessage', d.error) ORDER BY g.consumer_group), '[]'))
+            'errorMessage', d.error,
+            'lastError', CASE WHEN c.last_error_offset = p_offset THEN queen._last_error(c, c.committed) END,
+            'skipped', s.state = 'completed' AND coalesce(p_offset <@ c.sought_past, false),
+            'forOtherGroup', coalesce(v_only_group <> g.consumer_group, false)) ORDER BY g.consumer_group), '[]'))
         FROM queen._group_positions(r_part.id, r_part.queue_id) g
         LEFT JOIN queen.log_consumers c ON c.partition_id = r_part.id AND c.consumer_group = g.consumer_group
         CROSS JOIN LATERAL queen._next_offset(r_part.id, r_part.log_start, r_part.head_offset, g.committed) n
@@ -48,5 +57,5 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_message_state_v1(uuid, bigint, uuid) IS
 'Returns the message at an offset with its status in every consumer group: pending, processing, completed or '
-'dead_letter.';
+'dead_letter. It also tells the last error, and whether a seek skipped the message.';
 REVOKE ALL ON FUNCTION queen.get_message_state_v1(uuid, bigint, uuid) FROM PUBLIC;

@@ -24,19 +24,28 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._add_history_step(timestamptz, double precision) FROM PUBLIC;
 
+-- Returns the stat_key of a group in queen.stats_history. The name is hashed, because it may be too long for the index.
+CREATE OR REPLACE FUNCTION queen._group_history_key(p_queue_id uuid, p_group text) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT encode(substr(sha256(uuid_send(p_queue_id) || convert_to(p_group, 'UTF8')), 1, 16), 'hex')
+$$;
+REVOKE ALL ON FUNCTION queen._group_history_key(uuid, text) FROM PUBLIC;
+
 /*
- * Adds the differences between r_counts and queen.stats to the history. Traffic is the increase of sums over
- * partitions, so an interval in which partitions were deleted is undercounted.
+ * Adds the differences between r_counts and queen.stats to the history, and those between the former rows of the counted
+ * queues' groups and queen.group_stats. Traffic is the increase of sums over partitions, so an interval in which
+ * partitions were deleted is undercounted.
  *
  * The traffic of a queue that was outdated is spread evenly over the steps since its previous count, and its backlog is
  * interpolated. Its tenant gets a row in each of those steps in advance, because only then is the backlog of its other
  * queues known. In those rows the age of the outdated queue's backlog stays as it was counted.
  *
  * Locks:     the caller holds the task's advisory lock.
- * Bounds:    reads all queues; writes one row per step for each queue and tenant that changed.
+ * Bounds:    reads all queues and groups; writes one row per step for each group, queue and tenant that changed.
  */
 CREATE OR REPLACE FUNCTION queen._store_history(
     r_counts queen.queue_count_row[],
+    r_former queen.group_stats[],
     p_outdated uuid[],
     p_deleted uuid[],
     p_previous timestamptz,
@@ -51,7 +60,7 @@ BEGIN
             s.max_lag_seconds AS lag, queen._lag_seconds(c.oldest_pending_at, p_at) AS new_lag,
             greatest(c.pushed - s.pushed_total, 0) AS pushed,
             coalesce(round(g.rate * w.seconds), 0) AS consumed,
-            s.queue_id = ANY (p_outdated) AS outdated,
+            c.queue_id AS counted_id, s.queue_id = ANY (p_outdated) AS outdated,
             s.queue_id = ANY (p_deleted) OR c.queue_id IS NOT NULL AND (g.rate > 0
                 OR (s.pushed_total, s.pending_messages, s.dead_letter_messages, s.oldest_pending_at)
                     IS DISTINCT FROM (c.pushed, c.pending, c.dead, c.oldest_pending_at)) AS changed
@@ -65,6 +74,21 @@ BEGIN
         CROSS JOIN LATERAL (SELECT queen._seconds_between(s.last_computed_at, p_at) AS seconds) w
         WHERE s.stat_type = 'queue'
     ),
+    subject AS MATERIALIZED (
+        SELECT 'queue' AS stat_type, q.stat_key, q.tenant_id, q.seconds, q.pushed, q.consumed, q.dead, q.pending,
+            q.new_pending, q.oldest, q.lag, q.new_lag
+        FROM queue q WHERE q.changed
+        UNION ALL
+        SELECT 'group', queen._group_history_key(queue_id, consumer_group), q.tenant_id, q.seconds, 0,
+            coalesce(round(g.consumed_per_second * q.seconds), 0), 0, coalesce(f.lag, 0), coalesce(g.lag, 0),
+            f.oldest_pending_at, queen._lag_seconds(f.oldest_pending_at, q.last_computed_at),
+            queen._lag_seconds(g.oldest_pending_at, p_at)
+        FROM unnest(r_former) f
+        FULL JOIN queen.group_stats g USING (queue_id, consumer_group)
+        JOIN queue q ON q.counted_id = queue_id
+        WHERE g.consumed_per_second > 0
+           OR (coalesce(f.lag, 0), f.oldest_pending_at) IS DISTINCT FROM (coalesce(g.lag, 0), g.oldest_pending_at)
+    ),
     -- Each step covers the time from start_age to end_age seconds before this refresh.
     step AS MATERIALIZED (
         SELECT t.step_seconds, t.step_at, t.counted_at, t.expires_at, t.seconds,
@@ -73,11 +97,11 @@ BEGIN
         FROM queen.stats_history t
         WHERE t.stat_type = 'system' AND t.stat_key = 'global' AND t.counted_at <= p_at
           AND date_part('epoch', p_at - t.counted_at)
-              < (SELECT greatest(max(q.seconds), 1) FROM queue q WHERE q.changed)
+              < (SELECT greatest(max(q.seconds), 1) FROM subject q)
     ),
     -- Rounding the share at both ends of a step keeps the sum over all steps exact.
     share AS MATERIALIZED (
-        SELECT q.stat_key, q.tenant_id, q.dead, t.step_seconds, t.step_at,
+        SELECT q.stat_type, q.stat_key, q.tenant_id, q.dead, t.step_seconds, t.step_at,
             round(q.pushed * f.from_start) - round(q.pushed * f.from_end) AS pushed,
             round(q.consumed * f.from_start) - round(q.consumed * f.from_end) AS consumed,
             q.pending + coalesce(round((q.new_pending - q.pending) * (1 - f.from_start)), 0) AS pending,
@@ -85,14 +109,12 @@ BEGIN
                 WHEN q.lag + q.new_lag > 0
                 THEN p_at - (t.start_age + q.new_lag + (q.lag - q.new_lag) * f.from_start) * interval '1 s'
             END AS oldest
-        FROM queue q
+        FROM subject q
         JOIN step t ON t.end_age < q.seconds
         CROSS JOIN LATERAL (SELECT least(t.start_age / q.seconds, 1) AS from_start, t.end_age / q.seconds AS from_end) f
-        WHERE q.changed
     ),
     change AS (
-        SELECT 'queue' AS stat_type, h.stat_key, h.step_seconds, h.step_at, h.pushed, h.consumed, h.pending, h.dead,
-            h.oldest
+        SELECT h.stat_type, h.stat_key, h.step_seconds, h.step_at, h.pushed, h.consumed, h.pending, h.dead, h.oldest
         FROM share h
         UNION ALL
         SELECT 'tenant', tenant_id::text, h.step_seconds, h.step_at, h.pushed, h.consumed, b.pending, b.dead, b.oldest
@@ -100,6 +122,7 @@ BEGIN
             SELECT u.tenant_id, u.step_seconds, u.step_at, sum(u.pushed) AS pushed, sum(u.consumed) AS consumed
             FROM (
                 SELECT x.tenant_id, x.step_seconds, x.step_at, x.pushed, x.consumed FROM share x
+                WHERE x.stat_type = 'queue'
                 UNION ALL
                 SELECT q.tenant_id, t.step_seconds, t.step_at, 0, 0
                 FROM (SELECT DISTINCT x.tenant_id FROM queue x WHERE x.outdated) q
@@ -122,5 +145,5 @@ BEGIN
     SET counted_at = EXCLUDED.counted_at, seconds = EXCLUDED.seconds, pushed = h.pushed + EXCLUDED.pushed,
         consumed = h.consumed + EXCLUDED.consumed;
 END $$;
-REVOKE ALL ON FUNCTION queen._store_history(queen.queue_count_row[], uuid[], uuid[], timestamptz, timestamptz)
-    FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._store_history(queen.queue_count_row[], queen.group_stats[], uuid[], uuid[], timestamptz,
+    timestamptz) FROM PUBLIC;

@@ -17,6 +17,7 @@ DECLARE
     r_plan record := queen._plan_refresh(p_all, p_at);
     r_counts queen.queue_count_row[];
     r_groups queen.group_stats[];
+    r_former queen.group_stats[];
     v_previous timestamptz := (
         SELECT s.prev_snapshot_at FROM queen.stats s WHERE s.stat_type = 'system' AND s.stat_key = 'global');
     v_deleted uuid[];
@@ -39,8 +40,9 @@ BEGIN
           AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = s.queue_id AND q.deleted_at IS NULL));
     PERFORM queen._add_history_step(p_at, queen._seconds_between(v_previous, p_at));
     IF cardinality(r_plan.due || r_plan.outdated || v_deleted) > 0 THEN
+        r_former := ARRAY(SELECT g FROM queen.group_stats g WHERE g.queue_id = ANY (r_plan.due));
         PERFORM queen._store_group_stats(r_plan.due, v_deleted, r_groups, p_at);
-        PERFORM queen._store_history(r_counts, r_plan.outdated, v_deleted, v_previous, p_at);
+        PERFORM queen._store_history(r_counts, r_former, r_plan.outdated, v_deleted, v_previous, p_at);
     END IF;
     -- Lock after counting, so that the locks are held briefly.
     PERFORM FROM queen.stats s WHERE s.stat_type = 'queue' ORDER BY s.queue_id FOR UPDATE;

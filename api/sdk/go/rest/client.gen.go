@@ -1878,6 +1878,10 @@ type GroupDelivery struct {
 	// ErrorMessage The dead letter's error.
 	ErrorMessage *string `json:"errorMessage"`
 
+	// ForOtherGroup The message was redriven to another group alone, so this group never receives it.
+	ForOtherGroup *bool          `json:"forOtherGroup,omitempty"`
+	LastError     *DeliveryError `json:"lastError,omitempty"`
+
 	// LeaseExpiresAt Set while the status is processing.
 	LeaseExpiresAt *time.Time `json:"leaseExpiresAt"`
 
@@ -1885,6 +1889,9 @@ type GroupDelivery struct {
 	//
 	// Example: 1090
 	NextOffset int64 `json:"nextOffset"`
+
+	// Skipped The status is completed because a seek moved the group past the message.
+	Skipped *bool `json:"skipped,omitempty"`
 
 	// Status completed means that the group is past the message, by an ack, a seek or its subscription.
 	Status GroupDeliveryStatus `json:"status"`
@@ -2946,6 +2953,9 @@ type PartitionState struct {
 	// LeaseExpiresAt Null without an active lease.
 	LeaseExpiresAt *time.Time `json:"leaseExpiresAt"`
 
+	// LeasedAt When the active lease began; null without one.
+	LeasedAt *time.Time `json:"leasedAt,omitempty"`
+
 	// LogStart First retained offset.
 	//
 	// Example: 0
@@ -2971,6 +2981,11 @@ type PartitionState struct {
 	//
 	// Example: 310
 	Pending *int64 `json:"pending,omitempty"`
+
+	// Processing Messages under the active lease.
+	//
+	// Example: 10
+	Processing *int64 `json:"processing,omitempty"`
 
 	// RetryAt End of the current retry back-off.
 	RetryAt *time.Time `json:"retryAt"`
@@ -3580,37 +3595,37 @@ type QueueOptionList struct {
 
 // QueueOptions defines model for QueueOptions.
 type QueueOptions struct {
-	// CleanupPolicy compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete.
+	// CleanupPolicy delete: age and size limits apply. compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete.
 	//
 	// Example: compact
 	CleanupPolicy *string `json:"cleanupPolicy,omitempty"`
 
-	// CompletedRetentionSeconds Age in seconds at which messages that every group has consumed are deleted. Needs retentionEnabled.
+	// CompletedRetentionSeconds Age at which messages that every group has consumed are deleted; 0 means never. Needs retentionEnabled. In seconds.
 	//
 	// Example: 0
 	CompletedRetentionSeconds int32 `json:"completedRetentionSeconds"`
 
-	// DeadLetterQueue Keep poison messages as dead letters. Off only when dlqAfterMaxRetries is off too.
+	// DeadLetterQueue Keeps the messages that are set aside as dead letters. Off only when dlqAfterMaxRetries is off too.
 	//
 	// Example: true
 	DeadLetterQueue bool `json:"deadLetterQueue"`
 
-	// DeadLetterRetentionSeconds Seconds after which a dead letter is deleted. Absent: never.
+	// DeadLetterRetentionSeconds Age at which a dead letter is deleted; 0 means never. In seconds. Absent: 0.
 	//
 	// Example: 604800
 	DeadLetterRetentionSeconds *int32 `json:"deadLetterRetentionSeconds,omitempty"`
 
-	// DedupWindowSeconds Seconds in which a repeated transactionId is a duplicate. 0: no check.
+	// DedupWindowSeconds Time in which a repeated transactionId is a duplicate; 0 turns the check off. In seconds.
 	//
 	// Example: 3600
 	DedupWindowSeconds int32 `json:"dedupWindowSeconds"`
 
-	// DelayedProcessing Seconds a message must age before it is delivered.
+	// DelayedProcessing Age that a message must reach before it is delivered. In seconds.
 	//
 	// Example: 0
 	DelayedProcessing int32 `json:"delayedProcessing"`
 
-	// DeleteRetentionSeconds Seconds for which compaction keeps the message that deletes a key. Absent: 86400.
+	// DeleteRetentionSeconds Time for which compaction keeps the message that deletes a key. In seconds. Absent: 86400.
 	//
 	// Example: 3600
 	DeleteRetentionSeconds *int32 `json:"deleteRetentionSeconds,omitempty"`
@@ -3625,17 +3640,17 @@ type QueueOptions struct {
 	// Example: false
 	EncryptionEnabled bool `json:"encryptionEnabled"`
 
-	// GroupIdleSeconds Seconds without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds. Absent: never.
+	// GroupIdleSeconds Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0.
 	//
 	// Example: 604800
 	GroupIdleSeconds *int32 `json:"groupIdleSeconds,omitempty"`
 
-	// LeaseTime Seconds a consumer has for a batch before it is delivered again. 300 unless set; 60 when a push or pop made the queue.
+	// LeaseTime Time that a consumer has for a batch before it is delivered again. A queue that a push or pop creates starts with one minute. In seconds.
 	//
 	// Example: 120
 	LeaseTime int32 `json:"leaseTime"`
 
-	// MaxDeliveries Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit.
+	// MaxDeliveries Deliveries ending in an expired lease after which a message is dead-lettered; 0 means no limit. Absent: 0.
 	MaxDeliveries *int32 `json:"maxDeliveries,omitempty"`
 
 	// MaxSize Stored but not enforced.
@@ -3643,17 +3658,17 @@ type QueueOptions struct {
 	// Example: 0
 	MaxSize int32 `json:"maxSize"`
 
-	// MaxWaitTimeSeconds Age in seconds at which messages are deleted whatever else is set. This loses data by design.
+	// MaxWaitTimeSeconds Age at which messages are deleted, consumed or not, whatever else is set; 0 means never. In seconds.
 	//
 	// Example: 0
 	MaxWaitTimeSeconds int32 `json:"maxWaitTimeSeconds"`
 
-	// MinCompactionLagSeconds Age in seconds below which compaction leaves a message alone. Absent: 0.
+	// MinCompactionLagSeconds Age below which compaction leaves a message alone. In seconds. Absent: 0.
 	//
 	// Example: 60
 	MinCompactionLagSeconds *int32 `json:"minCompactionLagSeconds,omitempty"`
 
-	// MinPopWaitTime Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
+	// MinPopWaitTime Time that a pop waits for a fuller batch, at most one minute. In milliseconds.
 	//
 	// Example: 0
 	MinPopWaitTime int32 `json:"minPopWaitTime"`
@@ -3668,7 +3683,7 @@ type QueueOptions struct {
 	// Example: 0
 	Priority int32 `json:"priority"`
 
-	// RetentionBytes Bytes a partition may keep, as sent, before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+	// RetentionBytes Size that a partition may reach before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. In bytes. Absent: 0.
 	//
 	// Example: 1073741824
 	RetentionBytes *int64 `json:"retentionBytes,omitempty"`
@@ -3678,12 +3693,12 @@ type QueueOptions struct {
 	// Example: false
 	RetentionEnabled bool `json:"retentionEnabled"`
 
-	// RetentionMessages Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+	// RetentionMessages Messages that a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. Absent: 0.
 	//
 	// Example: 1000000
 	RetentionMessages *int64 `json:"retentionMessages,omitempty"`
 
-	// RetentionSeconds Age in seconds at which messages are deleted, consumed or not. Needs retentionEnabled.
+	// RetentionSeconds Age at which messages are deleted, consumed or not; 0 means never. Needs retentionEnabled. In seconds.
 	//
 	// Example: 0
 	RetentionSeconds int32 `json:"retentionSeconds"`
@@ -3693,28 +3708,28 @@ type QueueOptions struct {
 	// Example:
 	RetentionSinkHold string `json:"retentionSinkHold"`
 
-	// RetentionSinkHoldMaxSeconds Longest time the sink may hold retention up, 60 to 31536000 seconds.
+	// RetentionSinkHoldMaxSeconds Longest time for which the sink may delay retention, from one minute to 365 days. In seconds.
 	//
 	// Example: 604800
 	RetentionSinkHoldMaxSeconds int32 `json:"retentionSinkHoldMaxSeconds"`
 
-	// RetryBackoffMaxMs Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000.
+	// RetryBackoffMaxMs Upper limit of the back-off; 0 means no limit. In milliseconds. Absent: 60000.
 	RetryBackoffMaxMs *int32 `json:"retryBackoffMaxMs,omitempty"`
 
-	// RetryBackoffMs Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off.
+	// RetryBackoffMs Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
 	RetryBackoffMs *int32 `json:"retryBackoffMs,omitempty"`
 
-	// RetryDelay Milliseconds. Stored but not enforced.
+	// RetryDelay Stored but not enforced. In milliseconds.
 	//
 	// Example: 1000
 	RetryDelay int32 `json:"retryDelay"`
 
-	// RetryLimit Failed deliveries of a batch before its poison message is set aside.
+	// RetryLimit Redeliveries after a failed ack before the message is set aside.
 	//
 	// Example: 3
 	RetryLimit int32 `json:"retryLimit"`
 
-	// SpreadPartitions Number of partitions over which messages for the default partition are spread. Absent: 0, off.
+	// SpreadPartitions Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0.
 	SpreadPartitions *int32 `json:"spreadPartitions,omitempty"`
 
 	// Task Second label to find queues by.
@@ -3722,12 +3737,12 @@ type QueueOptions struct {
 	// Example: invoice
 	Task string `json:"task"`
 
-	// TTL Seconds. Stored but not enforced.
+	// TTL Stored but not enforced. In seconds.
 	//
 	// Example: 3600
 	TTL int32 `json:"ttl"`
 
-	// WindowBuffer Seconds a partition must be quiet before it is delivered.
+	// WindowBuffer Time for which a partition must be quiet before it is delivered. In seconds.
 	//
 	// Example: 0
 	WindowBuffer int32 `json:"windowBuffer"`
@@ -3783,37 +3798,37 @@ type QueueSegments struct {
 
 // QueueSettings defines model for QueueSettings.
 type QueueSettings struct {
-	// CleanupPolicy compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete.
+	// CleanupPolicy delete: age and size limits apply. compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete.
 	//
 	// Example: compact
 	CleanupPolicy *string `json:"cleanupPolicy,omitempty"`
 
-	// CompletedRetentionSeconds Age in seconds at which messages that every group has consumed are deleted. Needs retentionEnabled.
+	// CompletedRetentionSeconds Age at which messages that every group has consumed are deleted; 0 means never. Needs retentionEnabled. In seconds.
 	//
 	// Example: 0
 	CompletedRetentionSeconds int32 `json:"completedRetentionSeconds"`
 
-	// DeadLetterQueue Keep poison messages as dead letters. Off only when dlqAfterMaxRetries is off too.
+	// DeadLetterQueue Keeps the messages that are set aside as dead letters. Off only when dlqAfterMaxRetries is off too.
 	//
 	// Example: true
 	DeadLetterQueue bool `json:"deadLetterQueue"`
 
-	// DeadLetterRetentionSeconds Seconds after which a dead letter is deleted. Absent: never.
+	// DeadLetterRetentionSeconds Age at which a dead letter is deleted; 0 means never. In seconds. Absent: 0.
 	//
 	// Example: 604800
 	DeadLetterRetentionSeconds *int32 `json:"deadLetterRetentionSeconds,omitempty"`
 
-	// DedupWindowSeconds Seconds in which a repeated transactionId is a duplicate. 0: no check.
+	// DedupWindowSeconds Time in which a repeated transactionId is a duplicate; 0 turns the check off. In seconds.
 	//
 	// Example: 3600
 	DedupWindowSeconds int32 `json:"dedupWindowSeconds"`
 
-	// DelayedProcessing Seconds a message must age before it is delivered.
+	// DelayedProcessing Age that a message must reach before it is delivered. In seconds.
 	//
 	// Example: 0
 	DelayedProcessing int32 `json:"delayedProcessing"`
 
-	// DeleteRetentionSeconds Seconds for which compaction keeps the message that deletes a key. Absent: 86400.
+	// DeleteRetentionSeconds Time for which compaction keeps the message that deletes a key. In seconds. Absent: 86400.
 	//
 	// Example: 3600
 	DeleteRetentionSeconds *int32 `json:"deleteRetentionSeconds,omitempty"`
@@ -3828,17 +3843,17 @@ type QueueSettings struct {
 	// Example: false
 	EncryptionEnabled bool `json:"encryptionEnabled"`
 
-	// GroupIdleSeconds Seconds without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds. Absent: never.
+	// GroupIdleSeconds Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0.
 	//
 	// Example: 604800
 	GroupIdleSeconds *int32 `json:"groupIdleSeconds,omitempty"`
 
-	// LeaseTime Seconds a consumer has for a batch before it is delivered again. 300 unless set; 60 when a push or pop made the queue.
+	// LeaseTime Time that a consumer has for a batch before it is delivered again. A queue that a push or pop creates starts with one minute. In seconds.
 	//
 	// Example: 120
 	LeaseTime int32 `json:"leaseTime"`
 
-	// MaxDeliveries Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit.
+	// MaxDeliveries Deliveries ending in an expired lease after which a message is dead-lettered; 0 means no limit. Absent: 0.
 	MaxDeliveries *int32 `json:"maxDeliveries,omitempty"`
 
 	// MaxSize Stored but not enforced.
@@ -3846,17 +3861,17 @@ type QueueSettings struct {
 	// Example: 0
 	MaxSize int32 `json:"maxSize"`
 
-	// MaxWaitTimeSeconds Age in seconds at which messages are deleted whatever else is set. This loses data by design.
+	// MaxWaitTimeSeconds Age at which messages are deleted, consumed or not, whatever else is set; 0 means never. In seconds.
 	//
 	// Example: 0
 	MaxWaitTimeSeconds int32 `json:"maxWaitTimeSeconds"`
 
-	// MinCompactionLagSeconds Age in seconds below which compaction leaves a message alone. Absent: 0.
+	// MinCompactionLagSeconds Age below which compaction leaves a message alone. In seconds. Absent: 0.
 	//
 	// Example: 60
 	MinCompactionLagSeconds *int32 `json:"minCompactionLagSeconds,omitempty"`
 
-	// MinPopWaitTime Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
+	// MinPopWaitTime Time that a pop waits for a fuller batch, at most one minute. In milliseconds.
 	//
 	// Example: 0
 	MinPopWaitTime int32 `json:"minPopWaitTime"`
@@ -3866,7 +3881,7 @@ type QueueSettings struct {
 	// Example: 0
 	Priority int32 `json:"priority"`
 
-	// RetentionBytes Bytes a partition may keep, as sent, before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+	// RetentionBytes Size that a partition may reach before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. In bytes. Absent: 0.
 	//
 	// Example: 1073741824
 	RetentionBytes *int64 `json:"retentionBytes,omitempty"`
@@ -3876,12 +3891,12 @@ type QueueSettings struct {
 	// Example: false
 	RetentionEnabled bool `json:"retentionEnabled"`
 
-	// RetentionMessages Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+	// RetentionMessages Messages that a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. Absent: 0.
 	//
 	// Example: 1000000
 	RetentionMessages *int64 `json:"retentionMessages,omitempty"`
 
-	// RetentionSeconds Age in seconds at which messages are deleted, consumed or not. Needs retentionEnabled.
+	// RetentionSeconds Age at which messages are deleted, consumed or not; 0 means never. Needs retentionEnabled. In seconds.
 	//
 	// Example: 0
 	RetentionSeconds int32 `json:"retentionSeconds"`
@@ -3891,36 +3906,36 @@ type QueueSettings struct {
 	// Example:
 	RetentionSinkHold string `json:"retentionSinkHold"`
 
-	// RetentionSinkHoldMaxSeconds Longest time the sink may hold retention up, 60 to 31536000 seconds.
+	// RetentionSinkHoldMaxSeconds Longest time for which the sink may delay retention, from one minute to 365 days. In seconds.
 	//
 	// Example: 604800
 	RetentionSinkHoldMaxSeconds int32 `json:"retentionSinkHoldMaxSeconds"`
 
-	// RetryBackoffMaxMs Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000.
+	// RetryBackoffMaxMs Upper limit of the back-off; 0 means no limit. In milliseconds. Absent: 60000.
 	RetryBackoffMaxMs *int32 `json:"retryBackoffMaxMs,omitempty"`
 
-	// RetryBackoffMs Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off.
+	// RetryBackoffMs Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
 	RetryBackoffMs *int32 `json:"retryBackoffMs,omitempty"`
 
-	// RetryDelay Milliseconds. Stored but not enforced.
+	// RetryDelay Stored but not enforced. In milliseconds.
 	//
 	// Example: 1000
 	RetryDelay int32 `json:"retryDelay"`
 
-	// RetryLimit Failed deliveries of a batch before its poison message is set aside.
+	// RetryLimit Redeliveries after a failed ack before the message is set aside.
 	//
 	// Example: 3
 	RetryLimit int32 `json:"retryLimit"`
 
-	// SpreadPartitions Number of partitions over which messages for the default partition are spread. Absent: 0, off.
+	// SpreadPartitions Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0.
 	SpreadPartitions *int32 `json:"spreadPartitions,omitempty"`
 
-	// TTL Seconds. Stored but not enforced.
+	// TTL Stored but not enforced. In seconds.
 	//
 	// Example: 3600
 	TTL int32 `json:"ttl"`
 
-	// WindowBuffer Seconds a partition must be quiet before it is delivered.
+	// WindowBuffer Time for which a partition must be quiet before it is delivered. In seconds.
 	//
 	// Example: 0
 	WindowBuffer int32 `json:"windowBuffer"`
@@ -4898,7 +4913,7 @@ type StatsPoint struct {
 	// At Time of the last refresh in the step.
 	At time.Time `json:"at"`
 
-	// ConsumedPerSecond Summed over all groups.
+	// ConsumedPerSecond Of the requested group, or summed over all groups.
 	//
 	// Example: 40
 	ConsumedPerSecond float64 `json:"consumedPerSecond"`
@@ -5382,6 +5397,15 @@ type StreamStateOp struct {
 	Value json.RawMessage `json:"value,omitempty"`
 }
 
+// StreamStatePage defines model for StreamStatePage.
+type StreamStatePage struct {
+	// NextStart The value of start for the next page, or null on the last.
+	NextStart *string          `json:"nextStart"`
+	Partition string           `json:"partition"`
+	Queue     string           `json:"queue"`
+	Rows      []StreamStateRow `json:"rows"`
+}
+
 // StreamStateRequest defines model for StreamStateRequest.
 type StreamStateRequest struct {
 	// KeyPrefix Literal text, not a pattern.
@@ -5747,6 +5771,35 @@ type TimerOperation struct {
 //
 // Example: schedule
 type TimerOperationOp string
+
+// TimerQueue defines model for TimerQueue.
+type TimerQueue struct {
+	// Capped Whether the queue has more timers than were counted.
+	Capped bool `json:"capped"`
+
+	// Failing Timers that have failed to fire. Null if capped.
+	//
+	// Example: 0
+	Failing *int64 `json:"failing"`
+
+	// NextDeliverAt When the earliest timer is due. Null if capped.
+	NextDeliverAt *time.Time `json:"nextDeliverAt"`
+
+	// Queue Example: reminders
+	Queue string `json:"queue"`
+
+	// Timers Pending timers, up to 10000.
+	//
+	// Example: 17
+	Timers int64 `json:"timers"`
+}
+
+// TimerQueuePage defines model for TimerQueuePage.
+type TimerQueuePage struct {
+	// Next Pass as after to get the next page. Absent on the last page.
+	Next   *string      `json:"next,omitempty"`
+	Queues []TimerQueue `json:"queues"`
+}
 
 // TimerResult defines model for TimerResult.
 type TimerResult struct {
@@ -6889,7 +6942,7 @@ type ListPartitionsParams struct {
 	// Prefix Only names that start with this text.
 	Prefix *string `form:"prefix,omitempty" json:"prefix,omitempty"`
 
-	// Sort name, or largest first by pending or age (the lag). lag is the same as pending.
+	// Sort name, or largest first by pending or age (the lag). lag is the same as pending. With a group, leased lists the partitions that its consumers hold, oldest lease first.
 	Sort *string `form:"sort,omitempty" json:"sort,omitempty"`
 
 	// Limit Page size.
@@ -6901,6 +6954,15 @@ type ListPartitionsParams struct {
 
 // ListPinsParams defines parameters for ListPins.
 type ListPinsParams struct {
+	// Limit Page size.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+}
+
+// ListTimerQueuesParams defines parameters for ListTimerQueues.
+type ListTimerQueuesParams struct {
 	// Limit Page size.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
 
@@ -6945,6 +7007,9 @@ type ListGroupStatsParams struct {
 type GetStatsHistoryParams struct {
 	// Queue Only this queue.
 	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
+
+	// ConsumerGroup The group whose consumption, pending messages and lag to return. Requires queue. An unknown group has no points.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
 
 	// Seconds How far to go back.
 	Seconds *int32 `form:"seconds,omitempty" json:"seconds,omitempty"`
@@ -7079,6 +7144,15 @@ type ListStreamPartitionsParams struct {
 	After *string `form:"after,omitempty" json:"after,omitempty"`
 
 	// Limit Partitions per page.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+}
+
+// ListStreamStateParams defines parameters for ListStreamState.
+type ListStreamStateParams struct {
+	// Start The lowest key to return, such as the nextStart of the previous page.
+	Start *string `form:"start,omitempty" json:"start,omitempty"`
+
+	// Limit Keys per page.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
 }
 
@@ -8266,6 +8340,13 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/resources/tasks (the `ListTasks` operationId).
 	ListTasks(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// ListTimerQueues List the queues that have pending timers
+	//
+	// Counts up to 10000 timers of each queue. The queues need not exist.
+	//
+	// Corresponds with GET /api/v1/resources/timers (the `ListTimerQueues` operationId).
+	ListTimerQueues(ctx context.Context, params *ListTimerQueuesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// ListSchedules List schedules
 	//
 	// Lists schedules in byte order of queue and name, without payloads.
@@ -8714,6 +8795,13 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /streams/v1/queries/{name}/partitions (the `ListStreamPartitions` operationId).
 	ListStreamPartitions(ctx context.Context, name string, params *ListStreamPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ListStreamState Page through the state of a stream query in one partition
+	//
+	// A page ends after about 4 MiB of values. An unknown query or partition returns 404.
+	//
+	// Corresponds with GET /streams/v1/queries/{name}/partitions/{partitionId}/state (the `ListStreamState` operationId).
+	ListStreamState(ctx context.Context, name string, partitionID string, params *ListStreamStateParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// GetStreamStateWithBody Read the state of a stream query in one partition
 	//
@@ -10344,6 +10432,23 @@ func (c *Client) ListTasks(ctx context.Context, reqEditors ...RequestEditorFn) (
 	return c.Client.Do(req)
 }
 
+// ListTimerQueues List the queues that have pending timers
+//
+// Counts up to 10000 timers of each queue. The queues need not exist.
+//
+// Corresponds with GET /api/v1/resources/timers (the `ListTimerQueues` operationId).
+func (c *Client) ListTimerQueues(ctx context.Context, params *ListTimerQueuesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListTimerQueuesRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // ListSchedules List schedules
 //
 // Lists schedules in byte order of queue and name, without payloads.
@@ -11373,6 +11478,23 @@ func (c *Client) DeleteStreamQuery(ctx context.Context, name string, reqEditors 
 // Corresponds with GET /streams/v1/queries/{name}/partitions (the `ListStreamPartitions` operationId).
 func (c *Client) ListStreamPartitions(ctx context.Context, name string, params *ListStreamPartitionsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewListStreamPartitionsRequest(c.Server, name, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ListStreamState Page through the state of a stream query in one partition
+//
+// A page ends after about 4 MiB of values. An unknown query or partition returns 404.
+//
+// Corresponds with GET /streams/v1/queries/{name}/partitions/{partitionId}/state (the `ListStreamState` operationId).
+func (c *Client) ListStreamState(ctx context.Context, name string, partitionID string, params *ListStreamStateParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListStreamStateRequest(c.Server, name, partitionID, params)
 	if err != nil {
 		return nil, err
 	}
@@ -15995,6 +16117,72 @@ func NewListTasksRequest(server string) (*http.Request, error) {
 	return req, nil
 }
 
+// NewListTimerQueuesRequest constructs an http.Request for the ListTimerQueues method
+func NewListTimerQueuesRequest(server string, params *ListTimerQueuesParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/timers")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewListSchedulesRequest constructs an http.Request for the ListSchedules method
 func NewListSchedulesRequest(server string, params *ListSchedulesParams) (*http.Request, error) {
 	var err error
@@ -16504,6 +16692,18 @@ func NewGetStatsHistoryRequest(server string, params *GetStatsHistoryParams) (*h
 		if params.Queue != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", *params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -18355,6 +18555,86 @@ func NewListStreamPartitionsRequest(server string, name string, params *ListStre
 	return req, nil
 }
 
+// NewListStreamStateRequest constructs an http.Request for the ListStreamState method
+func NewListStreamStateRequest(server string, name string, partitionID string, params *ListStreamStateParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "name", name, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	var pathParam1 string
+
+	pathParam1, err = runtime.StyleParamWithOptions("simple", false, "partitionId", partitionID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/streams/v1/queries/%s/partitions/%s/state", pathParam0, pathParam1)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Start != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "start", *params.Start, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewGetStreamStateRequest calls the generic GetStreamState builder with application/json body
 func NewGetStreamStateRequest(server string, body GetStreamStateJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -19249,6 +19529,15 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/resources/tasks (the `ListTasks` operationId).
 	ListTasksWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*ListTasksReply, error)
 
+	// ListTimerQueuesWithResponse List the queues that have pending timers
+	//
+	// Counts up to 10000 timers of each queue. The queues need not exist.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/resources/timers (the `ListTimerQueues` operationId).
+	ListTimerQueuesWithResponse(ctx context.Context, params *ListTimerQueuesParams, reqEditors ...RequestEditorFn) (*ListTimerQueuesReply, error)
+
 	// ListSchedulesWithResponse List schedules
 	//
 	// Lists schedules in byte order of queue and name, without payloads.
@@ -19779,6 +20068,15 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /streams/v1/queries/{name}/partitions (the `ListStreamPartitions` operationId).
 	ListStreamPartitionsWithResponse(ctx context.Context, name string, params *ListStreamPartitionsParams, reqEditors ...RequestEditorFn) (*ListStreamPartitionsReply, error)
+
+	// ListStreamStateWithResponse Page through the state of a stream query in one partition
+	//
+	// A page ends after about 4 MiB of values. An unknown query or partition returns 404.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /streams/v1/queries/{name}/partitions/{partitionId}/state (the `ListStreamState` operationId).
+	ListStreamStateWithResponse(ctx context.Context, name string, partitionID string, params *ListStreamStateParams, reqEditors ...RequestEditorFn) (*ListStreamStateReply, error)
 
 	// GetStreamStateWithBodyWithResponse Read the state of a stream query in one partition
 	//
@@ -27107,6 +27405,103 @@ func (r ListTasksReply) ContentType() string {
 	return ""
 }
 
+// ListTimerQueuesReply429Headers the declared response headers of an HTTP 429 response for ListTimerQueues
+type ListTimerQueuesReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListTimerQueuesReply503Headers the declared response headers of an HTTP 503 response for ListTimerQueues
+type ListTimerQueuesReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListTimerQueuesReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *TimerQueuePage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListTimerQueuesReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListTimerQueuesReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListTimerQueuesReply) GetJSON200() *TimerQueuePage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListTimerQueuesReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListTimerQueuesReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListTimerQueuesReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListTimerQueuesReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListTimerQueuesReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListTimerQueuesReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListTimerQueuesReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListTimerQueuesReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListTimerQueuesReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListTimerQueuesReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // ListSchedulesReply429Headers the declared response headers of an HTTP 429 response for ListSchedules
 type ListSchedulesReply429Headers struct {
 	RetryAfter *int
@@ -31740,6 +32135,110 @@ func (r ListStreamPartitionsReply) ContentType() string {
 	return ""
 }
 
+// ListStreamStateReply429Headers the declared response headers of an HTTP 429 response for ListStreamState
+type ListStreamStateReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListStreamStateReply503Headers the declared response headers of an HTTP 503 response for ListStreamState
+type ListStreamStateReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListStreamStateReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *StreamStatePage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListStreamStateReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListStreamStateReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListStreamStateReply) GetJSON200() *StreamStatePage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListStreamStateReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListStreamStateReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListStreamStateReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ListStreamStateReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListStreamStateReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListStreamStateReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListStreamStateReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListStreamStateReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListStreamStateReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListStreamStateReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListStreamStateReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // GetStreamStateReply429Headers the declared response headers of an HTTP 429 response for GetStreamState
 type GetStreamStateReply429Headers struct {
 	RetryAfter *int
@@ -33208,6 +33707,21 @@ func (c *ClientWithResponses) ListTasksWithResponse(ctx context.Context, reqEdit
 	return ParseListTasksReply(rsp)
 }
 
+// ListTimerQueuesWithResponse List the queues that have pending timers
+//
+// Counts up to 10000 timers of each queue. The queues need not exist.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/resources/timers (the `ListTimerQueues` operationId).
+func (c *ClientWithResponses) ListTimerQueuesWithResponse(ctx context.Context, params *ListTimerQueuesParams, reqEditors ...RequestEditorFn) (*ListTimerQueuesReply, error) {
+	rsp, err := c.ListTimerQueues(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListTimerQueuesReply(rsp)
+}
+
 // ListSchedulesWithResponse List schedules
 //
 // Lists schedules in byte order of queue and name, without payloads.
@@ -34091,6 +34605,21 @@ func (c *ClientWithResponses) ListStreamPartitionsWithResponse(ctx context.Conte
 		return nil, err
 	}
 	return ParseListStreamPartitionsReply(rsp)
+}
+
+// ListStreamStateWithResponse Page through the state of a stream query in one partition
+//
+// A page ends after about 4 MiB of values. An unknown query or partition returns 404.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /streams/v1/queries/{name}/partitions/{partitionId}/state (the `ListStreamState` operationId).
+func (c *ClientWithResponses) ListStreamStateWithResponse(ctx context.Context, name string, partitionID string, params *ListStreamStateParams, reqEditors ...RequestEditorFn) (*ListStreamStateReply, error) {
+	rsp, err := c.ListStreamState(ctx, name, partitionID, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListStreamStateReply(rsp)
 }
 
 // GetStreamStateWithBodyWithResponse Read the state of a stream query in one partition
@@ -41023,6 +41552,97 @@ func ParseListTasksReply(rsp *http.Response) (*ListTasksReply, error) {
 	return response, nil
 }
 
+// ParseListTimerQueuesReply parses an HTTP response from a ListTimerQueuesWithResponse call
+func ParseListTimerQueuesReply(rsp *http.Response) (*ListTimerQueuesReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListTimerQueuesReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest TimerQueuePage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListTimerQueuesReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListTimerQueuesReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseListSchedulesReply parses an HTTP response from a ListSchedulesWithResponse call
 func ParseListSchedulesReply(rsp *http.Response) (*ListSchedulesReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -45265,6 +45885,104 @@ func ParseListStreamPartitionsReply(rsp *http.Response) (*ListStreamPartitionsRe
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers ListStreamPartitionsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseListStreamStateReply parses an HTTP response from a ListStreamStateWithResponse call
+func ParseListStreamStateReply(rsp *http.Response) (*ListStreamStateReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListStreamStateReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest StreamStatePage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListStreamStateReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListStreamStateReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

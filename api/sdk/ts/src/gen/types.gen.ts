@@ -1105,6 +1105,14 @@ export type GroupDelivery = {
      */
     errorMessage: string | null;
     /**
+     * The message was redriven to another group alone, so this group never receives it.
+     */
+    forOtherGroup?: boolean;
+    /**
+     * Null unless the message is pending or processing, and is the last that failed in the partition.
+     */
+    lastError?: DeliveryError;
+    /**
      * Set while the status is processing.
      */
     leaseExpiresAt: string | null;
@@ -1112,6 +1120,10 @@ export type GroupDelivery = {
      * Offset of the group's next message in the partition.
      */
     nextOffset: number;
+    /**
+     * The status is completed because a seek moved the group past the message.
+     */
+    skipped?: boolean;
     /**
      * completed means that the group is past the message, by an ack, a seek or its subscription.
      */
@@ -2088,6 +2100,10 @@ export type PartitionState = {
      */
     leaseExpiresAt: string | null;
     /**
+     * When the active lease began; null without one.
+     */
+    leasedAt?: string | null;
+    /**
      * First retained offset.
      */
     logStart: number;
@@ -2108,6 +2124,10 @@ export type PartitionState = {
      * Messages that the group has not completed.
      */
     pending?: number;
+    /**
+     * Messages under the active lease.
+     */
+    processing?: number;
     /**
      * End of the current retry back-off.
      */
@@ -2728,31 +2748,31 @@ export type QueueOptionList = {
 
 export type QueueOptions = {
     /**
-     * compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete.
+     * delete: age and size limits apply. compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete.
      */
     cleanupPolicy?: string;
     /**
-     * Age in seconds at which messages that every group has consumed are deleted. Needs retentionEnabled.
+     * Age at which messages that every group has consumed are deleted; 0 means never. Needs retentionEnabled. In seconds.
      */
     completedRetentionSeconds: number;
     /**
-     * Keep poison messages as dead letters. Off only when dlqAfterMaxRetries is off too.
+     * Keeps the messages that are set aside as dead letters. Off only when dlqAfterMaxRetries is off too.
      */
     deadLetterQueue: boolean;
     /**
-     * Seconds after which a dead letter is deleted. Absent: never.
+     * Age at which a dead letter is deleted; 0 means never. In seconds. Absent: 0.
      */
     deadLetterRetentionSeconds?: number;
     /**
-     * Seconds in which a repeated transactionId is a duplicate. 0: no check.
+     * Time in which a repeated transactionId is a duplicate; 0 turns the check off. In seconds.
      */
     dedupWindowSeconds: number;
     /**
-     * Seconds a message must age before it is delivered.
+     * Age that a message must reach before it is delivered. In seconds.
      */
     delayedProcessing: number;
     /**
-     * Seconds for which compaction keeps the message that deletes a key. Absent: 86400.
+     * Time for which compaction keeps the message that deletes a key. In seconds. Absent: 86400.
      */
     deleteRetentionSeconds?: number;
     /**
@@ -2764,15 +2784,15 @@ export type QueueOptions = {
      */
     encryptionEnabled: boolean;
     /**
-     * Seconds without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds. Absent: never.
+     * Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0.
      */
     groupIdleSeconds?: number;
     /**
-     * Seconds a consumer has for a batch before it is delivered again. 300 unless set; 60 when a push or pop made the queue.
+     * Time that a consumer has for a batch before it is delivered again. A queue that a push or pop creates starts with one minute. In seconds.
      */
     leaseTime: number;
     /**
-     * Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit.
+     * Deliveries ending in an expired lease after which a message is dead-lettered; 0 means no limit. Absent: 0.
      */
     maxDeliveries?: number;
     /**
@@ -2780,15 +2800,15 @@ export type QueueOptions = {
      */
     maxSize: number;
     /**
-     * Age in seconds at which messages are deleted whatever else is set. This loses data by design.
+     * Age at which messages are deleted, consumed or not, whatever else is set; 0 means never. In seconds.
      */
     maxWaitTimeSeconds: number;
     /**
-     * Age in seconds below which compaction leaves a message alone. Absent: 0.
+     * Age below which compaction leaves a message alone. In seconds. Absent: 0.
      */
     minCompactionLagSeconds?: number;
     /**
-     * Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
+     * Time that a pop waits for a fuller batch, at most one minute. In milliseconds.
      */
     minPopWaitTime: number;
     /**
@@ -2800,7 +2820,7 @@ export type QueueOptions = {
      */
     priority: number;
     /**
-     * Bytes a partition may keep, as sent, before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+     * Size that a partition may reach before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. In bytes. Absent: 0.
      */
     retentionBytes?: number;
     /**
@@ -2808,11 +2828,11 @@ export type QueueOptions = {
      */
     retentionEnabled: boolean;
     /**
-     * Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+     * Messages that a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. Absent: 0.
      */
     retentionMessages?: number;
     /**
-     * Age in seconds at which messages are deleted, consumed or not. Needs retentionEnabled.
+     * Age at which messages are deleted, consumed or not; 0 means never. Needs retentionEnabled. In seconds.
      */
     retentionSeconds: number;
     /**
@@ -2820,27 +2840,27 @@ export type QueueOptions = {
      */
     retentionSinkHold: string;
     /**
-     * Longest time the sink may hold retention up, 60 to 31536000 seconds.
+     * Longest time for which the sink may delay retention, from one minute to 365 days. In seconds.
      */
     retentionSinkHoldMaxSeconds: number;
     /**
-     * Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000.
+     * Upper limit of the back-off; 0 means no limit. In milliseconds. Absent: 60000.
      */
     retryBackoffMaxMs?: number;
     /**
-     * Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off.
+     * Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
      */
     retryBackoffMs?: number;
     /**
-     * Milliseconds. Stored but not enforced.
+     * Stored but not enforced. In milliseconds.
      */
     retryDelay: number;
     /**
-     * Failed deliveries of a batch before its poison message is set aside.
+     * Redeliveries after a failed ack before the message is set aside.
      */
     retryLimit: number;
     /**
-     * Number of partitions over which messages for the default partition are spread. Absent: 0, off.
+     * Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0.
      */
     spreadPartitions?: number;
     /**
@@ -2848,11 +2868,11 @@ export type QueueOptions = {
      */
     task: string;
     /**
-     * Seconds. Stored but not enforced.
+     * Stored but not enforced. In seconds.
      */
     ttl: number;
     /**
-     * Seconds a partition must be quiet before it is delivered.
+     * Time for which a partition must be quiet before it is delivered. In seconds.
      */
     windowBuffer: number;
 };
@@ -2895,31 +2915,31 @@ export type QueueSegments = {
 
 export type QueueSettings = {
     /**
-     * compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete.
+     * delete: age and size limits apply. compact: the newest message of each key is kept, and age and size delete nothing. compact,delete: both. Absent: delete.
      */
     cleanupPolicy?: string;
     /**
-     * Age in seconds at which messages that every group has consumed are deleted. Needs retentionEnabled.
+     * Age at which messages that every group has consumed are deleted; 0 means never. Needs retentionEnabled. In seconds.
      */
     completedRetentionSeconds: number;
     /**
-     * Keep poison messages as dead letters. Off only when dlqAfterMaxRetries is off too.
+     * Keeps the messages that are set aside as dead letters. Off only when dlqAfterMaxRetries is off too.
      */
     deadLetterQueue: boolean;
     /**
-     * Seconds after which a dead letter is deleted. Absent: never.
+     * Age at which a dead letter is deleted; 0 means never. In seconds. Absent: 0.
      */
     deadLetterRetentionSeconds?: number;
     /**
-     * Seconds in which a repeated transactionId is a duplicate. 0: no check.
+     * Time in which a repeated transactionId is a duplicate; 0 turns the check off. In seconds.
      */
     dedupWindowSeconds: number;
     /**
-     * Seconds a message must age before it is delivered.
+     * Age that a message must reach before it is delivered. In seconds.
      */
     delayedProcessing: number;
     /**
-     * Seconds for which compaction keeps the message that deletes a key. Absent: 86400.
+     * Time for which compaction keeps the message that deletes a key. In seconds. Absent: 86400.
      */
     deleteRetentionSeconds?: number;
     /**
@@ -2931,15 +2951,15 @@ export type QueueSettings = {
      */
     encryptionEnabled: boolean;
     /**
-     * Seconds without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds. Absent: never.
+     * Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0.
      */
     groupIdleSeconds?: number;
     /**
-     * Seconds a consumer has for a batch before it is delivered again. 300 unless set; 60 when a push or pop made the queue.
+     * Time that a consumer has for a batch before it is delivered again. A queue that a push or pop creates starts with one minute. In seconds.
      */
     leaseTime: number;
     /**
-     * Deliveries ending in an expired lease after which a message is dead-lettered. Absent: 0, no limit.
+     * Deliveries ending in an expired lease after which a message is dead-lettered; 0 means no limit. Absent: 0.
      */
     maxDeliveries?: number;
     /**
@@ -2947,15 +2967,15 @@ export type QueueSettings = {
      */
     maxSize: number;
     /**
-     * Age in seconds at which messages are deleted whatever else is set. This loses data by design.
+     * Age at which messages are deleted, consumed or not, whatever else is set; 0 means never. In seconds.
      */
     maxWaitTimeSeconds: number;
     /**
-     * Age in seconds below which compaction leaves a message alone. Absent: 0.
+     * Age below which compaction leaves a message alone. In seconds. Absent: 0.
      */
     minCompactionLagSeconds?: number;
     /**
-     * Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
+     * Time that a pop waits for a fuller batch, at most one minute. In milliseconds.
      */
     minPopWaitTime: number;
     /**
@@ -2963,7 +2983,7 @@ export type QueueSettings = {
      */
     priority: number;
     /**
-     * Bytes a partition may keep, as sent, before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+     * Size that a partition may reach before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. In bytes. Absent: 0.
      */
     retentionBytes?: number;
     /**
@@ -2971,11 +2991,11 @@ export type QueueSettings = {
      */
     retentionEnabled: boolean;
     /**
-     * Messages a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
+     * Messages that a partition may keep before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. Absent: 0.
      */
     retentionMessages?: number;
     /**
-     * Age in seconds at which messages are deleted, consumed or not. Needs retentionEnabled.
+     * Age at which messages are deleted, consumed or not; 0 means never. Needs retentionEnabled. In seconds.
      */
     retentionSeconds: number;
     /**
@@ -2983,35 +3003,35 @@ export type QueueSettings = {
      */
     retentionSinkHold: string;
     /**
-     * Longest time the sink may hold retention up, 60 to 31536000 seconds.
+     * Longest time for which the sink may delay retention, from one minute to 365 days. In seconds.
      */
     retentionSinkHoldMaxSeconds: number;
     /**
-     * Upper limit of the back-off in milliseconds; 0 means no limit. Absent: 60000.
+     * Upper limit of the back-off; 0 means no limit. In milliseconds. Absent: 60000.
      */
     retryBackoffMaxMs?: number;
     /**
-     * Milliseconds that a partition waits after a failed ack; doubles with each failure. Absent: 0, no back-off.
+     * Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
      */
     retryBackoffMs?: number;
     /**
-     * Milliseconds. Stored but not enforced.
+     * Stored but not enforced. In milliseconds.
      */
     retryDelay: number;
     /**
-     * Failed deliveries of a batch before its poison message is set aside.
+     * Redeliveries after a failed ack before the message is set aside.
      */
     retryLimit: number;
     /**
-     * Number of partitions over which messages for the default partition are spread. Absent: 0, off.
+     * Number of partitions over which messages for the default partition are spread; 0 turns that off. Absent: 0.
      */
     spreadPartitions?: number;
     /**
-     * Seconds. Stored but not enforced.
+     * Stored but not enforced. In seconds.
      */
     ttl: number;
     /**
-     * Seconds a partition must be quiet before it is delivered.
+     * Time for which a partition must be quiet before it is delivered. In seconds.
      */
     windowBuffer: number;
 };
@@ -3828,7 +3848,7 @@ export type StatsPoint = {
      */
     at: string;
     /**
-     * Summed over all groups.
+     * Of the requested group, or summed over all groups.
      */
     consumedPerSecond: number;
     deadLetters: number;
@@ -4282,6 +4302,16 @@ export type StreamStateOp = {
     value?: unknown;
 };
 
+export type StreamStatePage = {
+    /**
+     * The value of start for the next page, or null on the last.
+     */
+    nextStart: string | null;
+    partition: string;
+    queue: string;
+    rows: Array<StreamStateRow>;
+};
+
 export type StreamStateRequest = {
     /**
      * Literal text, not a pattern.
@@ -4614,6 +4644,34 @@ export type TimerOperation = {
      * The transactionId of the message; defaults to its id. A cancel does not compare it.
      */
     txn?: string | null;
+};
+
+export type TimerQueue = {
+    /**
+     * Whether the queue has more timers than were counted.
+     */
+    capped: boolean;
+    /**
+     * Timers that have failed to fire. Null if capped.
+     */
+    failing: number | null;
+    /**
+     * When the earliest timer is due. Null if capped.
+     */
+    nextDeliverAt: string | null;
+    queue: string;
+    /**
+     * Pending timers, up to 10000.
+     */
+    timers: number;
+};
+
+export type TimerQueuePage = {
+    /**
+     * Pass as after to get the next page. Absent on the last page.
+     */
+    next?: string;
+    queues: Array<TimerQueue>;
 };
 
 export type TimerResult = {
@@ -9173,7 +9231,7 @@ export type ListPartitionsData = {
          */
         prefix?: string;
         /**
-         * name, or largest first by pending or age (the lag). lag is the same as pending.
+         * name, or largest first by pending or age (the lag). lag is the same as pending. With a group, leased lists the partitions that its consumers hold, oldest lease first.
          */
         sort?: string;
         /**
@@ -9569,6 +9627,60 @@ export type ListTasksResponses = {
 };
 
 export type ListTasksResponse = ListTasksResponses[keyof ListTasksResponses];
+
+export type ListTimerQueuesData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Page size.
+         */
+        limit?: number;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/resources/timers';
+};
+
+export type ListTimerQueuesErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListTimerQueuesError = ListTimerQueuesErrors[keyof ListTimerQueuesErrors];
+
+export type ListTimerQueuesResponses = {
+    /**
+     * A page of queues by name.
+     */
+    200: TimerQueuePage;
+};
+
+export type ListTimerQueuesResponse = ListTimerQueuesResponses[keyof ListTimerQueuesResponses];
 
 export type ListSchedulesData = {
     body?: never;
@@ -10126,6 +10238,10 @@ export type GetStatsHistoryData = {
          * Only this queue.
          */
         queue?: string;
+        /**
+         * The group whose consumption, pending messages and lag to return. Requires queue. An unknown group has no points.
+         */
+        consumerGroup?: string;
         /**
          * How far to go back.
          */
@@ -12090,6 +12206,73 @@ export type ListStreamPartitionsResponses = {
 };
 
 export type ListStreamPartitionsResponse = ListStreamPartitionsResponses[keyof ListStreamPartitionsResponses];
+
+export type ListStreamStateData = {
+    body?: never;
+    path: {
+        /**
+         * Percent-encoded.
+         */
+        name: string;
+        /**
+         * Id of the source partition.
+         */
+        partitionId: string;
+    };
+    query?: {
+        /**
+         * The lowest key to return, such as the nextStart of the previous page.
+         */
+        start?: string;
+        /**
+         * Keys per page.
+         */
+        limit?: number;
+    };
+    url: '/streams/v1/queries/{name}/partitions/{partitionId}/state';
+};
+
+export type ListStreamStateErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListStreamStateError = ListStreamStateErrors[keyof ListStreamStateErrors];
+
+export type ListStreamStateResponses = {
+    /**
+     * A page of keys in byte order.
+     */
+    200: StreamStatePage;
+};
+
+export type ListStreamStateResponse = ListStreamStateResponses[keyof ListStreamStateResponses];
 
 export type GetStreamStateData = {
     /**

@@ -266,6 +266,7 @@ from .stream_query_request import StreamQueryRequest
 from .stream_registration import StreamRegistration
 from .stream_state import StreamState
 from .stream_state_op import StreamStateOp
+from .stream_state_page import StreamStatePage
 from .stream_state_request import StreamStateRequest
 from .stream_state_row import StreamStateRow
 from .subscription_request import SubscriptionRequest
@@ -289,6 +290,8 @@ from .timer_list import TimerList
 from .timer_lookup import TimerLookup
 from .timer_operation import TimerOperation
 from .timer_operation_op import TimerOperationOp
+from .timer_queue import TimerQueue
+from .timer_queue_page import TimerQueuePage
 from .timer_result import TimerResult
 from .timer_result_status import TimerResultStatus
 from .timers_request import TimersRequest
@@ -586,6 +589,7 @@ __all__ = (
     "StreamRegistration",
     "StreamState",
     "StreamStateOp",
+    "StreamStatePage",
     "StreamStateRequest",
     "StreamStateRow",
     "SubscriptionRequest",
@@ -609,6 +613,8 @@ __all__ = (
     "TimerLookup",
     "TimerOperation",
     "TimerOperationOp",
+    "TimerQueue",
+    "TimerQueuePage",
     "TimerResult",
     "TimerResultStatus",
     "TimersRequest",

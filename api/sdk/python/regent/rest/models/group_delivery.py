@@ -2,13 +2,18 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..models.group_delivery_status import GroupDeliveryStatus
+from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.delivery_error_type_0 import DeliveryErrorType0
+
 
 T = TypeVar("T", bound="GroupDelivery")
 
@@ -25,6 +30,10 @@ class GroupDelivery:
         next_offset (int): Offset of the group's next message in the partition.
         status (GroupDeliveryStatus): completed means that the group is past the message, by an ack, a seek or its
             subscription.
+        for_other_group (bool | Unset): The message was redriven to another group alone, so this group never receives
+            it.
+        last_error (DeliveryErrorType0 | None | Unset):
+        skipped (bool | Unset): The status is completed because a seek moved the group past the message.
     """
 
     consumer_group: str
@@ -34,9 +43,14 @@ class GroupDelivery:
     lease_expires_at: datetime.datetime | None
     next_offset: int
     status: GroupDeliveryStatus
+    for_other_group: bool | Unset = UNSET
+    last_error: DeliveryErrorType0 | None | Unset = UNSET
+    skipped: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
+        from ..models.delivery_error_type_0 import DeliveryErrorType0  # noqa: PLC0415
+
         consumer_group = self.consumer_group
 
         dead_letter_id: None | str
@@ -60,6 +74,18 @@ class GroupDelivery:
 
         status = self.status.value
 
+        for_other_group = self.for_other_group
+
+        last_error: dict[str, Any] | None | Unset
+        if isinstance(self.last_error, Unset):
+            last_error = UNSET
+        elif isinstance(self.last_error, DeliveryErrorType0):
+            last_error = self.last_error.to_dict()
+        else:
+            last_error = self.last_error
+
+        skipped = self.skipped
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -73,11 +99,19 @@ class GroupDelivery:
                 "status": status,
             }
         )
+        if for_other_group is not UNSET:
+            field_dict["forOtherGroup"] = for_other_group
+        if last_error is not UNSET:
+            field_dict["lastError"] = last_error
+        if skipped is not UNSET:
+            field_dict["skipped"] = skipped
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.delivery_error_type_0 import DeliveryErrorType0  # noqa: PLC0415
+
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")
 
@@ -124,6 +158,29 @@ class GroupDelivery:
 
         status = GroupDeliveryStatus(d.pop("status"))
 
+        for_other_group = d.pop("forOtherGroup", UNSET)
+
+        def _parse_last_error(data: object) -> DeliveryErrorType0 | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, dict):
+                    raise TypeError()
+                componentsschemas_delivery_error_type_0 = DeliveryErrorType0.from_dict(
+                    data
+                )
+
+                return componentsschemas_delivery_error_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(DeliveryErrorType0 | None | Unset, data)
+
+        last_error = _parse_last_error(d.pop("lastError", UNSET))
+
+        skipped = d.pop("skipped", UNSET)
+
         group_delivery = cls(
             consumer_group=consumer_group,
             dead_letter_id=dead_letter_id,
@@ -132,6 +189,9 @@ class GroupDelivery:
             lease_expires_at=lease_expires_at,
             next_offset=next_offset,
             status=status,
+            for_other_group=for_other_group,
+            last_error=last_error,
+            skipped=skipped,
         )
 
         group_delivery.additional_properties = d

@@ -42,6 +42,8 @@ class PartitionState:
         pending (int | Unset): Messages that the group has not completed.
         stuck (bool | Unset): Whether the next message has been delivered five times or more.
         last_error (DeliveryErrorType0 | None | Unset):
+        leased_at (datetime.datetime | None | Unset): When the active lease began; null without one.
+        processing (int | Unset): Messages under the active lease.
     """
 
     consumer_group: None | str
@@ -64,6 +66,8 @@ class PartitionState:
     pending: int | Unset = UNSET
     stuck: bool | Unset = UNSET
     last_error: DeliveryErrorType0 | None | Unset = UNSET
+    leased_at: datetime.datetime | None | Unset = UNSET
+    processing: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -132,6 +136,16 @@ class PartitionState:
         else:
             last_error = self.last_error
 
+        leased_at: None | str | Unset
+        if isinstance(self.leased_at, Unset):
+            leased_at = UNSET
+        elif isinstance(self.leased_at, datetime.datetime):
+            leased_at = self.leased_at.isoformat()
+        else:
+            leased_at = self.leased_at
+
+        processing = self.processing
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -162,6 +176,10 @@ class PartitionState:
             field_dict["stuck"] = stuck
         if last_error is not UNSET:
             field_dict["lastError"] = last_error
+        if leased_at is not UNSET:
+            field_dict["leasedAt"] = leased_at
+        if processing is not UNSET:
+            field_dict["processing"] = processing
 
         return field_dict
 
@@ -285,6 +303,25 @@ class PartitionState:
 
         last_error = _parse_last_error(d.pop("lastError", UNSET))
 
+        def _parse_leased_at(data: object) -> datetime.datetime | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            try:
+                if not isinstance(data, str):
+                    raise TypeError()
+                leased_at_type_0 = datetime.datetime.fromisoformat(data)
+
+                return leased_at_type_0
+            except (TypeError, ValueError, AttributeError, KeyError):
+                pass
+            return cast(datetime.datetime | None | Unset, data)
+
+        leased_at = _parse_leased_at(d.pop("leasedAt", UNSET))
+
+        processing = d.pop("processing", UNSET)
+
         partition_state = cls(
             consumer_group=consumer_group,
             dead_letters=dead_letters,
@@ -306,6 +343,8 @@ class PartitionState:
             pending=pending,
             stuck=stuck,
             last_error=last_error,
+            leased_at=leased_at,
+            processing=processing,
         )
 
         partition_state.additional_properties = d

@@ -15,52 +15,57 @@ T = TypeVar("T", bound="QueueOptions")
 class QueueOptions:
     """
     Attributes:
-        completed_retention_seconds (int): Age in seconds at which messages that every group has consumed are deleted.
-            Needs retentionEnabled.
-        dead_letter_queue (bool): Keep poison messages as dead letters. Off only when dlqAfterMaxRetries is off too.
-        dedup_window_seconds (int): Seconds in which a repeated transactionId is a duplicate. 0: no check.
-        delayed_processing (int): Seconds a message must age before it is delivered.
+        completed_retention_seconds (int): Age at which messages that every group has consumed are deleted; 0 means
+            never. Needs retentionEnabled. In seconds.
+        dead_letter_queue (bool): Keeps the messages that are set aside as dead letters. Off only when
+            dlqAfterMaxRetries is off too.
+        dedup_window_seconds (int): Time in which a repeated transactionId is a duplicate; 0 turns the check off. In
+            seconds.
+        delayed_processing (int): Age that a message must reach before it is delivered. In seconds.
         dlq_after_max_retries (bool): As deadLetterQueue; either one switches dead letters on.
         encryption_enabled (bool): Payloads are stored encrypted from now on.
-        lease_time (int): Seconds a consumer has for a batch before it is delivered again. 300 unless set; 60 when a
-            push or pop made the queue.
+        lease_time (int): Time that a consumer has for a batch before it is delivered again. A queue that a push or pop
+            creates starts with one minute. In seconds.
         max_size (int): Stored but not enforced.
-        max_wait_time_seconds (int): Age in seconds at which messages are deleted whatever else is set. This loses data
-            by design.
-        min_pop_wait_time (int): Milliseconds a pop waits for a fuller batch; clamped to between 0 and 60000.
+        max_wait_time_seconds (int): Age at which messages are deleted, consumed or not, whatever else is set; 0 means
+            never. In seconds.
+        min_pop_wait_time (int): Time that a pop waits for a fuller batch, at most one minute. In milliseconds.
         namespace (str): Label to find queues by.
         priority (int): Stored but not enforced.
         retention_enabled (bool): Enables the age and size limits.
-        retention_seconds (int): Age in seconds at which messages are deleted, consumed or not. Needs retentionEnabled.
+        retention_seconds (int): Age at which messages are deleted, consumed or not; 0 means never. Needs
+            retentionEnabled. In seconds.
         retention_sink_hold (str): Name of a sink that must have copied a message before retention deletes it: at most
             64 letters, digits, dots, underscores or hyphens.
-        retention_sink_hold_max_seconds (int): Longest time the sink may hold retention up, 60 to 31536000 seconds.
-        retry_delay (int): Milliseconds. Stored but not enforced.
-        retry_limit (int): Failed deliveries of a batch before its poison message is set aside.
+        retention_sink_hold_max_seconds (int): Longest time for which the sink may delay retention, from one minute to
+            365 days. In seconds.
+        retry_delay (int): Stored but not enforced. In milliseconds.
+        retry_limit (int): Redeliveries after a failed ack before the message is set aside.
         task (str): Second label to find queues by.
-        ttl (int): Seconds. Stored but not enforced.
-        window_buffer (int): Seconds a partition must be quiet before it is delivered.
-        cleanup_policy (str | Unset): compact: the newest message of each key is kept, and age and size delete nothing.
-            compact,delete: both. Absent: delete.
-        dead_letter_retention_seconds (int | Unset): Seconds after which a dead letter is deleted. Absent: never.
-        delete_retention_seconds (int | Unset): Seconds for which compaction keeps the message that deletes a key.
-            Absent: 86400.
-        group_idle_seconds (int | Unset): Seconds without a pop, ack, lease extension or seek anywhere on the queue
-            after which a group no longer holds back completedRetentionSeconds. Absent: never.
-        min_compaction_lag_seconds (int | Unset): Age in seconds below which compaction leaves a message alone. Absent:
+        ttl (int): Stored but not enforced. In seconds.
+        window_buffer (int): Time for which a partition must be quiet before it is delivered. In seconds.
+        cleanup_policy (str | Unset): delete: age and size limits apply. compact: the newest message of each key is
+            kept, and age and size delete nothing. compact,delete: both. Absent: delete.
+        dead_letter_retention_seconds (int | Unset): Age at which a dead letter is deleted; 0 means never. In seconds.
+            Absent: 0.
+        delete_retention_seconds (int | Unset): Time for which compaction keeps the message that deletes a key. In
+            seconds. Absent: 86400.
+        group_idle_seconds (int | Unset): Time without a pop, ack, lease extension or seek anywhere on the queue after
+            which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0.
+        min_compaction_lag_seconds (int | Unset): Age below which compaction leaves a message alone. In seconds. Absent:
             0.
-        retention_bytes (int | Unset): Bytes a partition may keep, as sent, before its oldest segments are deleted,
-            consumed or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
-        retention_messages (int | Unset): Messages a partition may keep before its oldest segments are deleted, consumed
-            or not; the newest segment stays. Needs retentionEnabled. Absent: no limit.
-        max_deliveries (int | Unset): Deliveries ending in an expired lease after which a message is dead-lettered.
-            Absent: 0, no limit.
-        retry_backoff_max_ms (int | Unset): Upper limit of the back-off in milliseconds; 0 means no limit. Absent:
+        retention_bytes (int | Unset): Size that a partition may reach before its oldest segments are deleted, consumed
+            or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. In bytes. Absent: 0.
+        retention_messages (int | Unset): Messages that a partition may keep before its oldest segments are deleted,
+            consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. Absent: 0.
+        max_deliveries (int | Unset): Deliveries ending in an expired lease after which a message is dead-lettered; 0
+            means no limit. Absent: 0.
+        retry_backoff_max_ms (int | Unset): Upper limit of the back-off; 0 means no limit. In milliseconds. Absent:
             60000.
-        retry_backoff_ms (int | Unset): Milliseconds that a partition waits after a failed ack; doubles with each
-            failure. Absent: 0, no back-off.
-        spread_partitions (int | Unset): Number of partitions over which messages for the default partition are spread.
-            Absent: 0, off.
+        retry_backoff_ms (int | Unset): Time that a partition waits after a failed ack; doubles with each failure. In
+            milliseconds. Absent: 0, no back-off.
+        spread_partitions (int | Unset): Number of partitions over which messages for the default partition are spread;
+            0 turns that off. Absent: 0.
     """
 
     completed_retention_seconds: int

@@ -15,7 +15,7 @@ class StatsPoint:
     """
     Attributes:
         at (datetime.datetime): Time of the last refresh in the step.
-        consumed_per_second (float): Summed over all groups.
+        consumed_per_second (float): Of the requested group, or summed over all groups.
         dead_letters (int):
         lag_seconds (int): Age of the oldest pending message.
         pending (int):

@@ -13,11 +13,14 @@ from ...types import UNSET, Response, Unset
 def _get_kwargs(
     *,
     queue: str | Unset = UNSET,
+    consumer_group: str | Unset = UNSET,
     seconds: int | Unset = 900,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
     params["queue"] = queue
+
+    params["consumerGroup"] = consumer_group
 
     params["seconds"] = seconds
 
@@ -96,6 +99,7 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
     queue: str | Unset = UNSET,
+    consumer_group: str | Unset = UNSET,
     seconds: int | Unset = 900,
 ) -> Response[Error | StatsHistory]:
     """Get recent traffic and backlog
@@ -105,6 +109,8 @@ def sync_detailed(
 
     Args:
         queue (str | Unset): Only this queue.
+        consumer_group (str | Unset): The group whose consumption, pending messages and lag to
+            return. Requires queue. An unknown group has no points.
         seconds (int | Unset): How far to go back. Default: 900.
 
     Raises:
@@ -117,6 +123,7 @@ def sync_detailed(
 
     kwargs = _get_kwargs(
         queue=queue,
+        consumer_group=consumer_group,
         seconds=seconds,
     )
 
@@ -131,6 +138,7 @@ def sync(
     *,
     client: AuthenticatedClient,
     queue: str | Unset = UNSET,
+    consumer_group: str | Unset = UNSET,
     seconds: int | Unset = 900,
 ) -> Error | StatsHistory | None:
     """Get recent traffic and backlog
@@ -140,6 +148,8 @@ def sync(
 
     Args:
         queue (str | Unset): Only this queue.
+        consumer_group (str | Unset): The group whose consumption, pending messages and lag to
+            return. Requires queue. An unknown group has no points.
         seconds (int | Unset): How far to go back. Default: 900.
 
     Raises:
@@ -153,6 +163,7 @@ def sync(
     return sync_detailed(
         client=client,
         queue=queue,
+        consumer_group=consumer_group,
         seconds=seconds,
     ).parsed
 
@@ -161,6 +172,7 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
     queue: str | Unset = UNSET,
+    consumer_group: str | Unset = UNSET,
     seconds: int | Unset = 900,
 ) -> Response[Error | StatsHistory]:
     """Get recent traffic and backlog
@@ -170,6 +182,8 @@ async def asyncio_detailed(
 
     Args:
         queue (str | Unset): Only this queue.
+        consumer_group (str | Unset): The group whose consumption, pending messages and lag to
+            return. Requires queue. An unknown group has no points.
         seconds (int | Unset): How far to go back. Default: 900.
 
     Raises:
@@ -182,6 +196,7 @@ async def asyncio_detailed(
 
     kwargs = _get_kwargs(
         queue=queue,
+        consumer_group=consumer_group,
         seconds=seconds,
     )
 
@@ -194,6 +209,7 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
     queue: str | Unset = UNSET,
+    consumer_group: str | Unset = UNSET,
     seconds: int | Unset = 900,
 ) -> Error | StatsHistory | None:
     """Get recent traffic and backlog
@@ -203,6 +219,8 @@ async def asyncio(
 
     Args:
         queue (str | Unset): Only this queue.
+        consumer_group (str | Unset): The group whose consumption, pending messages and lag to
+            return. Requires queue. An unknown group has no points.
         seconds (int | Unset): How far to go back. Default: 900.
 
     Raises:
@@ -217,6 +235,7 @@ async def asyncio(
         await asyncio_detailed(
             client=client,
             queue=queue,
+            consumer_group=consumer_group,
             seconds=seconds,
         )
     ).parsed

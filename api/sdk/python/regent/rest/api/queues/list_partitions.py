@@ -131,7 +131,8 @@ def sync_detailed(
         partition (str | Unset): Only this partition.
         prefix (str | Unset): Only names that start with this text.
         sort (str | Unset): name, or largest first by pending or age (the lag). lag is the same as
-            pending. Default: 'name'.
+            pending. With a group, leased lists the partitions that its consumers hold, oldest lease
+            first. Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -183,7 +184,8 @@ def sync(
         partition (str | Unset): Only this partition.
         prefix (str | Unset): Only names that start with this text.
         sort (str | Unset): name, or largest first by pending or age (the lag). lag is the same as
-            pending. Default: 'name'.
+            pending. With a group, leased lists the partitions that its consumers hold, oldest lease
+            first. Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -230,7 +232,8 @@ async def asyncio_detailed(
         partition (str | Unset): Only this partition.
         prefix (str | Unset): Only names that start with this text.
         sort (str | Unset): name, or largest first by pending or age (the lag). lag is the same as
-            pending. Default: 'name'.
+            pending. With a group, leased lists the partitions that its consumers hold, oldest lease
+            first. Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 
@@ -280,7 +283,8 @@ async def asyncio(
         partition (str | Unset): Only this partition.
         prefix (str | Unset): Only names that start with this text.
         sort (str | Unset): name, or largest first by pending or age (the lag). lag is the same as
-            pending. Default: 'name'.
+            pending. With a group, leased lists the partitions that its consumers hold, oldest lease
+            first. Default: 'name'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
 

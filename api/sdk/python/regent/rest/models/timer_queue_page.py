@@ -1,0 +1,86 @@
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.timer_queue import TimerQueue
+
+
+T = TypeVar("T", bound="TimerQueuePage")
+
+
+@_attrs_define
+class TimerQueuePage:
+    """
+    Attributes:
+        queues (list[TimerQueue]):
+        next_ (str | Unset): Pass as after to get the next page. Absent on the last page.
+    """
+
+    queues: list[TimerQueue]
+    next_: str | Unset = UNSET
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        queues = []
+        for queues_item_data in self.queues:
+            queues_item = queues_item_data.to_dict()
+            queues.append(queues_item)
+
+        next_ = self.next_
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "queues": queues,
+            }
+        )
+        if next_ is not UNSET:
+            field_dict["next"] = next_
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.timer_queue import TimerQueue  # noqa: PLC0415
+
+        d = dict(src_dict)
+        queues = []
+        _queues = d.pop("queues")
+        for queues_item_data in _queues:
+            queues_item = TimerQueue.from_dict(queues_item_data)
+
+            queues.append(queues_item)
+
+        next_ = d.pop("next", UNSET)
+
+        timer_queue_page = cls(
+            queues=queues,
+            next_=next_,
+        )
+
+        timer_queue_page.additional_properties = d
+        return timer_queue_page
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties

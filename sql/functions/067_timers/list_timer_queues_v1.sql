@@ -1,0 +1,61 @@
+/*
+ * Builds the response of GET /api/v1/resources/timers.
+ *
+ * Bounds:    p_limit queues, and 10001 timers of each.
+ * Raises:    QN400 for an invalid limit or cursor.
+ */
+CREATE OR REPLACE FUNCTION queen.list_timer_queues_v1(
+    p_limit integer DEFAULT 100,
+    p_after text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
+SET jit = off AS $$
+DECLARE
+    v_max constant integer := 10000;
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    r_after record := queen._parse_page('name', '{name}', p_limit, p_after);
+BEGIN
+    RETURN (
+        -- Each name takes one index lookup, however many timers the queue before it has.
+        WITH RECURSIVE names (queue, n) AS (
+            SELECT coalesce(r_after.name, '') COLLATE "C", 0
+            UNION ALL
+            SELECT t.queue, q.n + 1
+            FROM names q
+            CROSS JOIN LATERAL (
+                SELECT x.queue FROM queen.log_timers x
+                WHERE x.tenant_id = v_tenant AND x.queue > q.queue
+                ORDER BY x.queue
+                LIMIT 1
+            ) t
+            WHERE q.n <= p_limit
+        )
+        SELECT queen._page_document('queues',
+            array_agg(json_build_object(
+                'queue', q.queue,
+                'timers', least(c.timers, v_max),
+                'capped', c.timers > v_max,
+                'failing', CASE WHEN c.timers <= v_max THEN c.failing END,
+                'nextDeliverAt', CASE WHEN c.timers <= v_max THEN queen._utc_ms(c.next_at) END) ORDER BY q.n),
+            array_agg(queen._page_cursor('name', 0, q.queue, '') ORDER BY q.n),
+            p_limit)
+        FROM names q
+        CROSS JOIN LATERAL (
+            SELECT count(*) AS timers, count(*) FILTER (WHERE t.attempts > 0) AS failing, min(t.deliver_at) AS next_at
+            FROM (
+                SELECT x.attempts, x.deliver_at FROM queen.log_timers x
+                WHERE x.tenant_id = v_tenant AND x.queue = q.queue
+                LIMIT v_max + 1
+            ) t
+        ) c
+        WHERE q.n > 0);
+END $$;
+COMMENT ON FUNCTION queen.list_timer_queues_v1(integer, text, uuid) IS
+'Returns a page of the queues that have pending timers, by name, and counts up to 10000 timers of each. The queues need '
+'not exist. Pass the result''s next as p_after to continue.';
+REVOKE ALL ON FUNCTION queen.list_timer_queues_v1(integer, text, uuid) FROM PUBLIC;
