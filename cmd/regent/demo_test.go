@@ -30,6 +30,10 @@ func TestDemoProducesTrafficAndProblems(t *testing.T) {
 		`group_stats WHERE consumer_group = 'warehouse' AND consumed > 0 AND stuck_partitions = 1`,
 		`queue_status WHERE queue = 'demo.payments' AND dead_letters > 0`,
 		`retention_status WHERE cleanup_policy LIKE 'compact%' AND messages > 0`,
+		`list_timers_v1('demo.emails', 'review/')`,
+		`schedules WHERE queue = 'demo.emails'`,
+		`kv WHERE starts_with(key, 'customer-')`,
+		`list_stream_queries_v1() WHERE state_keys > 0`,
 	} {
 		require.Eventually(t, func() (found bool) {
 			return conn.QueryRow(t.Context(), `SELECT EXISTS (SELECT FROM queen.`+rows+`)`).Scan(&found) == nil && found

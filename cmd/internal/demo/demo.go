@@ -1,5 +1,5 @@
 // Package demo simulates a small shop through the public API, so that the console has traffic and problems to show.
-// It uses only queues whose names start with "demo.".
+// It uses only queues, key-value namespaces and stream queries whose names start with "demo.".
 package demo
 
 import (
@@ -20,6 +20,7 @@ const (
 	payments  = "demo.payments"
 	shipments = "demo.shipments"
 	stock     = "demo.stock"
+	emails    = "demo.emails"
 )
 
 // queueOptions give every queue a limit, so that a demo left running does not fill the disk.
@@ -29,7 +30,8 @@ var queueOptions = map[string]string{
 		"deadLetterRetentionSeconds": 3600}`,
 	shipments: `{"retentionEnabled": true, "completedRetentionSeconds": 60, "retentionSeconds": 3600,
 		"retryLimit": 10000, "retryBackoffMs": 100, "retryBackoffMaxMs": 5000}`,
-	stock: `{"cleanupPolicy": "compact,delete", "retentionEnabled": true, "retentionSeconds": 3600, "dedupWindowSeconds": 10}`,
+	emails: `{"retentionEnabled": true, "retentionSeconds": 3600}`,
+	stock:  `{"cleanupPolicy": "compact,delete", "retentionEnabled": true, "retentionSeconds": 3600, "dedupWindowSeconds": 10}`,
 }
 
 // Run creates the queues on the server at url, and produces and consumes until ctx ends.
@@ -49,6 +51,9 @@ func Run(ctx context.Context, url string) error {
 		}
 	}
 	s := shop{client}
+	if err := s.scheduleReports(ctx); err != nil {
+		return err
+	}
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return s.sell(ctx) })
 	group.Go(func() error { return consume(ctx, client, orders, "checkout", s.checkOut) })
@@ -58,11 +63,19 @@ func Run(ctx context.Context, url string) error {
 	group.Go(func() error {
 		return consume(ctx, client, stock, "storefront", func(context.Context, regent.Message[stockLevel]) error { return nil })
 	})
+	group.Go(func() error { return consume(ctx, client, orders, "loyalty", s.reward) })
+	group.Go(func() error {
+		return consume(ctx, client, emails, "mailer", func(context.Context, regent.Message[email]) error { return nil })
+	})
+	group.Go(func() error { return s.sumRevenue(ctx) })
 	return group.Wait()
 }
 
-// consume runs one consumer. Its failures are deliberate, so they are not logged.
+// consumer returns the options of every consumer. Their failures are deliberate, so they are not logged.
+func consumer(group string) regent.Consumer {
+	return regent.Consumer{Group: group, Batch: 10, Lease: 10 * time.Second, Grace: -1, Logger: slog.New(slog.DiscardHandler)}
+}
+
 func consume[T any](ctx context.Context, c *regent.Client, queue, group string, handle func(context.Context, regent.Message[T]) error) error {
-	options := regent.Consumer{Group: group, Batch: 10, Lease: 10 * time.Second, Grace: -1, Logger: slog.New(slog.DiscardHandler)}
-	return regent.Consume(ctx, c, queue, options, handle)
+	return regent.Consume(ctx, c, queue, consumer(group), handle)
 }

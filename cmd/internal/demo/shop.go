@@ -42,7 +42,7 @@ func newOrder() order {
 }
 
 // sell pushes about ten orders a second, at a rate that rises and falls. It begins with a shipment that has no
-// postcode, which blocks its partition until an operator skips it.
+// postcode, which blocks its partition until an operator sets it aside.
 func (s shop) sell(ctx context.Context) error {
 	invalid := newOrder()
 	invalid.Country, invalid.Postcode = "FR", ""
@@ -58,7 +58,7 @@ func (s shop) sell(ctx context.Context) error {
 }
 
 func (s shop) push(ctx context.Context, queue, partition string, o order) error {
-	_, err := regent.Push(ctx, s.client, queue, regent.Item[order]{Value: o, Partition: partition, ID: o.ID})
+	_, err := regent.Push(ctx, s.client, queue, regent.Item[order]{Value: o, Partition: partition, ID: o.ID, Headers: &regent.Headers{"channel": "web"}})
 	return err
 }
 
