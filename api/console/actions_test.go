@@ -19,6 +19,7 @@ func TestDeletionsNeedTheNameAndAreLogged(t *testing.T) {
 		{s.follow(s.follow(s.get("dead-letters"), "firstorders"), "Delete"), "delete", "dead-letters", "Nothing to list"},
 		{s.get("delete-key?namespace=settings&key=orders"), "orders", "kv?namespace=settings", "No keys"},
 		{s.get("cancel-timer?queue=orders&key=orders"), "", "timers?queue=orders", "No pending timers"},
+		{s.get("delete-stream?name=orders"), "orders", "streams?panel=queries", "No stream queries"},
 		{s.get("delete-group?queue=orders&group=orders"), "orders", "groups", "No consumer groups"},
 		{s.get("delete-queue?queue=orders"), "orders", "queues", "No queues yet"},
 	} {
@@ -85,11 +86,12 @@ func TestBulkActionsCoverTheFilterUpToThePreview(t *testing.T) {
 			fail("orders", "timeout later")
 
 			dialog = s.submit(dialog, "rate", "8", "confirm", confirm)
-			require.Contains(t, dialog.text(), "in progress Processed 2 of 3")
+			require.Contains(t, dialog.text(), "of orders in progress")
+			require.Contains(t, dialog.text(), "Processed 2 of 3")
 			for len(dialog.elements("hx-post")) > 0 {
 				dialog = s.submit(dialog)
 			}
-			require.Contains(t, dialog.text(), "finished Processed 3 of 3")
+			require.Regexp(t, "finished.*Processed 3 of 3", dialog.text())
 			require.Regexp(t, "timeout later.*timeout elsewhere.*declined", s.text("dead-letters"))
 			require.NotContains(t, s.text("dead-letters"), "timeout early")
 		})

@@ -38,10 +38,13 @@ func post[T any](r *request, route string, body any) (result T, err error) {
 	return call[T](r, http.MethodPost, route, encoded)
 }
 
-// call sends a request to a route below /api/v1/. It passes on the visitor's credentials, tenant,
-// host and address, so the API's access rules, rate limits and DNS rebinding check apply.
+// call sends a request to a route, which is below /api/v1/ unless it begins with a slash. It passes on the
+// visitor's credentials, tenant, host and address, so the API's access rules, rate limits and DNS rebinding check apply.
 func call[T any](r *request, method, route string, body []byte) (result T, err error) {
-	inner, err := http.NewRequestWithContext(r.Context(), method, "/api/v1/"+route, bytes.NewReader(body))
+	if !strings.HasPrefix(route, "/") {
+		route = "/api/v1/" + route
+	}
+	inner, err := http.NewRequestWithContext(r.Context(), method, route, bytes.NewReader(body))
 	if err != nil {
 		return result, fmt.Errorf("call the API: %w", err)
 	}

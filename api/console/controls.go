@@ -62,7 +62,7 @@ func pauseQueue(r *request) (outcome, error) {
 func groupControls(r *request, g wire.GroupStats) (ui.Node, error) {
 	c, scope := orZero(g.Controls), r.scope("queue", "group")
 	paused, concurrency, rate := ui.Text("No"), "No limit", "No limit"
-	if c.PausedAt != nil {
+	if c.Paused || c.QueuePaused {
 		paused = ui.Inline(ui.If(c.Paused, ui.Badge(ui.Warning, "Group")),
 			ui.If(c.QueuePaused, ui.Link(link("queue", "queue", g.Queue), ui.Badge(ui.Warning, "Whole queue"))))
 	}

@@ -76,14 +76,14 @@ func TestDeadLetterABlockingMessageAndChooseItsRecipients(t *testing.T) {
 func TestHeadersArePushedCopiedAndShown(t *testing.T) {
 	s := newSite(t)
 	push := s.get("push?queue=orders")
-	for _, invalid := range []string{"a=b", `{"a": 1}`, `["a"]`} {
+	for _, invalid := range []string{"a=b", `{"a": 1}`, `["a"]`, `{"a": null}`, `{"a": "1", "a": "2"}`} {
 		require.Regexp(t, "[Hh]eaders", s.submit(push, "payload", "1", "headers", invalid).text())
 	}
-	s.ok(s.submit(push, "payload", "1", "transactionId", "first", "headers", `{"a=b": "two\nlines"}`))
+	s.ok(s.submit(push, "payload", "1", "transactionId", "first", "headers", `{"a=b": "two\nlines", "regent-schedule": "daily"}`))
 	message := s.follow(s.get("messages?queue=orders"), "first")
-	require.Contains(t, message.text(), "Header Value a=b two lines")
+	require.Contains(t, message.text(), `Header Value a=b "two\nlines"`)
 	s.ok(s.submit(s.follow(message, "Push a copy")))
-	require.Equal(t, "2", s.value(`SELECT count(*) FROM queen.read_v2('orders') WHERE headers = '{"a=b": "two\nlines"}'`))
+	require.Equal(t, "1", s.value(`SELECT count(*) FROM queen.read_v2('orders') WHERE headers = '{"a=b": "two\nlines"}'`), "a copy comes from no schedule")
 
 	s.populate("other")
 	require.Contains(t, s.follow(s.get("dead-letters"), "firstother").text(), "Header Value other other")

@@ -87,7 +87,7 @@ func loadDeadLetters(r *request) (ui.Node, error) {
 	}
 	maps.Copy(query, r.listQuery())
 	list, err := get[wire.DeadLetterPage](r, "dlq/search", query)
-	table := ui.NewTable("Dead letters", append([]ui.Column{{Title: "Select", Hidden: true}}, deadLetterColumns()...)...)
+	table := ui.NewTable("Dead letters", append([]ui.Column{ui.Selection()}, deadLetterColumns()...)...)
 	for _, letter := range list.Messages {
 		box := ui.Checkbox(letter.ID, "Select "+wire.Clip(letter.TransactionID, excerptBytes))
 		table.Add(letter.ID, append([]ui.Node{box}, deadLetterCells(letter)...)...)

@@ -14,7 +14,7 @@ import (
 )
 
 // A redrive or purge is a series of requests from the browser, one for each step. The form carries
-// the cursor and the counts, so any server can run the next step, and closing the page ends it.
+// the cursor and the counts, so any server can run the next step.
 
 const (
 	stepsPerSecond = 4
@@ -118,6 +118,7 @@ func bulkStep(r *request, verb string, run func(wire.DeadLetterBatchRequest) (st
 		},
 	})
 	progress, summary := bulkProgress(r.PostForm, result)
+	verb += " of " + ui.DisplayName(cmp.Or(r.queue(), "all queues"))
 	progress.Title = verb + " finished"
 	if result.next != "" {
 		progress.Title, progress.NextURL, progress.Delay = verb+" in progress", r.here(), max(time.Until(nextStep), 0)
@@ -139,9 +140,14 @@ func bulkProgress(form url.Values, step stepResult) (progress ui.Progress, summa
 		form.Set(count.label, fmt.Sprint(sum))
 		figures, parts = append(figures, ui.Labeled(count.label, ui.Count(sum))), append(parts, fmt.Sprint(count.label, " ", count.n))
 	}
+	note := "Processed " + ui.FormatNumber(float64(progress.Done)) + " of " + ui.Plural(progress.Total, "dead letter") + "."
+	if step.next != "" {
+		note += " It continues on every page of the console, until you close this tab."
+	}
 	body := []ui.Node{
-		ui.Paragraph("Processed " + ui.FormatNumber(float64(progress.Done)) + " of " + ui.Plural(progress.Total, "dead letter") + "."),
-		ui.Figures(figures...), ui.If(reason != "", ui.Notice(ui.Warning, "Some dead letters were kept: "+reason)),
+		ui.If(reason != "", ui.Notice(ui.Warning, "Some dead letters were kept: "+reason)),
+		ui.If(form.Has("interrupted"), ui.Notice(ui.Neutral, "Another page was opened during a step, so these counts may be too low.")),
+		ui.Figures(figures...), ui.Footer(note),
 	}
 	for _, name := range slices.Sorted(maps.Keys(form)) {
 		body = append(body, ui.Hidden(name, form.Get(name)))

@@ -205,6 +205,7 @@ func (s site) populate(name string) {
 	s.call("timers", object{"operations": []object{{"op": "schedule", "queue": name, "timerKey": name, "delayMs": 3_600_000, "headers": object{name: name}, "payload": []byte(strconv.Quote(name))}}})
 	_, err := s.db.Pool.Exec(s.t.Context(), `SELECT queen.set_schedule_v1($1, 'yearly' || $1, '@yearly', to_json($1::text), 'UTC', $1, jsonb_build_object($1, $1))`, name)
 	require.NoError(s.t, err)
+	s.sql(`SELECT queen.put_stream_state_v1(query_id, $2, $1, to_json($1::text)) FROM queen.register_stream_query_v1($1, $1, $1, $1)`, name, partition)
 	s.call("stats/refresh", object{})
 }
 

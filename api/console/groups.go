@@ -25,8 +25,11 @@ func groupState(g wire.GroupStats) (ui.Tone, string) {
 	case "stuck":
 		tone = ui.Danger
 	}
-	return tone, strings.ToUpper(state[:1]) + strings.ReplaceAll(state[1:], "_", " ")
+	return tone, capitalize(strings.ReplaceAll(state, "_", " "))
 }
+
+// capitalize turns a keyword of the API into a label.
+func capitalize(word string) string { return strings.ToUpper(word[:1]) + word[1:] }
 
 func groupsPage(r *request) (ui.Heading, []panel) {
 	return ui.Heading{Title: "Consumer groups"},
@@ -71,23 +74,30 @@ func groupPage(r *request) (ui.Heading, []panel) {
 		Parents: []ui.NavLink{{Label: "Groups", URL: "groups"}, {Label: ui.DisplayName(r.queue()), URL: link("queue", "queue", r.queue())}},
 		Buttons: []ui.Node{r.button(ui.Danger, "Delete group", "delete-group", scope), r.button(ui.Neutral, "Seek all partitions", "seek", scope)},
 	}
-	return heading, []panel{
+	panels := []panel{
 		{id: "counts", load: show(groupCounts), live: true},
 		{id: "controls", title: "Pause and limits", load: show(groupControls), live: true},
 		{id: "partitions", title: "Partitions", controls: r.quickFilter("prefix", "Partition prefix"), load: loadGroupPartitions, deferred: true},
 	}
+	if r.queue() != "" { // the API cannot select the history of the unnamed queue
+		panels = append(panels, historyPanel(r))
+	}
+	return heading, append(panels, panel{id: "consumers", title: "Consumers", load: loadConsumers, deferred: true})
 }
 
-func groupCounts(_ *request, g wire.GroupStats) (ui.Node, error) {
-	return ui.Join(ui.Figures(
+func groupCounts(r *request, g wire.GroupStats) (ui.Node, error) {
+	drain, err := loadTimeToDrain(r)
+	unsubscribed := ui.Notice(ui.Neutral, "The group pops only from named partitions, and its counts cover only those. The list below also has the others.")
+	return ui.Join(ui.If(g.SubscriptionMode == nil && g.ConsumerGroup != queueMode, unsubscribed), ui.Figures(
 		ui.Labeled("State", ui.Badge(groupState(g))),
 		ui.Labeled("Pending", counted(g.CountedAt, ui.Count(g.Pending))),
 		ui.Labeled("Lag", counted(g.CountedAt, ui.Seconds(g.LagSeconds))),
+		ui.Labeled("Time to drain", drain),
 		ui.Labeled("Consumed", counted(g.CountedAt, perSecond(g.ConsumedPerSecond))),
 		ui.Labeled("Partitions behind", counted(g.CountedAt, ui.Count(g.LaggingPartitions))),
 		ui.Labeled("Partitions stuck", counted(g.CountedAt, ui.Count(g.StuckPartitions))),
 		ui.Labeled("Active leases", counted(g.CountedAt, ui.Count(g.Leases))),
-	), ui.Footer(countedAt(g.CountedAt))), nil
+	), ui.Footer(countedAt(g.CountedAt)+drainNote)), err
 }
 
 func confirmGroup(r *request) string { return groupName(r.group()) }

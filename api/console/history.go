@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"time"
 
 	"regent.local/regent/api/console/internal/ui"
@@ -15,7 +14,7 @@ var timeRanges = []string{"5m", "15m", "1h", "6h", "24h"}
 
 func (r *request) timeRange() string { return cmp.Or(r.query.Get("range"), "15m") }
 
-// historyPanel charts the queue in the URL, or all queues.
+// historyPanel charts the group or queue in the URL, or all queues.
 func historyPanel(r *request) panel {
 	var ranges []ui.NavLink
 	for _, name := range timeRanges {
@@ -24,12 +23,20 @@ func historyPanel(r *request) panel {
 	return panel{id: "activity", title: "Activity", controls: ui.Switcher("Time range", ranges), load: loadHistory, live: true}
 }
 
+func statsHistory(r *request, seconds int64) (wire.StatsHistory, error) {
+	query := with(r.scope("queue"), "seconds", fmt.Sprint(seconds))
+	if r.name == "group" && r.queue() != "" {
+		query.Set("consumerGroup", r.group())
+	}
+	return get[wire.StatsHistory](r, "stats/history", query)
+}
+
 func loadHistory(r *request) (ui.Node, error) {
 	seconds, err := inSeconds.parse("range", r.timeRange())
 	if err != nil {
 		return nil, err
 	}
-	history, err := get[wire.StatsHistory](r, "stats/history", with(r.scope("queue"), "seconds", fmt.Sprint(seconds)))
+	history, err := statsHistory(r, seconds)
 	if err != nil {
 		return nil, err
 	}
@@ -51,8 +58,11 @@ func loadHistory(r *request) (ui.Node, error) {
 	if n := len(history.Points); n > 0 {
 		totals, last = ui.If(!r.query.Has("queue"), currentTotals(history.Points[n-1])), &history.Points[n-1].At
 	}
-	return ui.Join(totals, ui.Charts(rates, pending, lag),
-		ui.Footer("Includes traffic over HTTP and SQL. Consumed is the sum over all groups. "+countedAt(last))), nil
+	note := "Includes traffic over HTTP and SQL. "
+	if r.name != "group" {
+		note += "Consumed is the sum over all groups. "
+	}
+	return ui.Join(totals, ui.Charts(rates, pending, lag), ui.Footer(note+countedAt(last))), nil
 }
 
 func currentTotals(p wire.StatsPoint) ui.Node {
@@ -69,21 +79,4 @@ func perSecond(rate float64) ui.Node { return ui.Text(ui.FormatNumber(rate) + "/
 // age shows the time since an event, or a dash if there was none.
 func age(at *time.Time) ui.Node {
 	return ui.Optional(at, func(t time.Time) ui.Node { return ui.Seconds(int64(time.Since(t).Seconds())) })
-}
-
-// timeToDrain extrapolates the change of the backlog between the first and the last point.
-func timeToDrain(points []wire.StatsPoint) string {
-	if len(points) < 2 {
-		return ui.Unknown
-	}
-	first, last := points[0], points[len(points)-1]
-	switch {
-	case last.Pending == 0:
-		return "Drained"
-	case last.Pending > first.Pending:
-		return "Growing"
-	case last.Pending == first.Pending:
-		return "Unchanged"
-	}
-	return ui.FormatSeconds(math.Ceil(float64(last.Pending) / float64(first.Pending-last.Pending) * last.At.Sub(first.At).Seconds()))
 }

@@ -25,10 +25,10 @@ var (
 	inBytes        = units{{"TiB", 1 << 40}, {"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 10}, {"B", 1}}
 )
 
-// format uses the largest unit that represents n exactly.
+// format uses the largest unit that represents n exactly. Zero has the base unit, in which a bare number is read.
 func (us units) format(n int64) string {
 	for _, u := range us {
-		if n > 0 && n%u.size == 0 {
+		if n > 0 && n%u.size == 0 || n == 0 && u.size == 1 {
 			return strconv.FormatInt(n/u.size, 10) + u.suffix
 		}
 	}

@@ -51,7 +51,7 @@ func loadKeys(r *request) (ui.Node, error) {
 	table := ui.NewTable("Keys", ui.Col("Key"), ui.Col("Value"), ui.Col("Updated"), ui.Col("Expires"))
 	for _, entry := range list.Rows {
 		table.Add(entry.Key, ui.Link(withQuery("key", with(r.scope("namespace"), "key", entry.Key)), idExcerpt(entry.Key)),
-			payloadExcerpt(entry.Value, false), ui.Time(entry.UpdatedAt), expiry(entry))
+			payloadExcerpt(entry.Value, false, ""), ui.Time(entry.UpdatedAt), expiry(entry))
 	}
 	return ui.Join(table.Or(r.emptyList(ui.Empty("No keys", ""), "prefix")), r.pager("", orZero(list.NextAfter))), err
 }

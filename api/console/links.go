@@ -66,9 +66,11 @@ func groupLink(queue, group string) ui.Node {
 	return ui.Link(link("group", "queue", queue, "group", group), ui.Name(groupName(group)))
 }
 
-// groupName replaces the internal name for consumers that pop without a group.
+// queueMode is the internal name for consumers that pop without a group.
+const queueMode = "__QUEUE_MODE__"
+
 func groupName(group string) string {
-	if group == "__QUEUE_MODE__" {
+	if group == queueMode {
 		return "(no group)"
 	}
 	return ui.DisplayName(group)

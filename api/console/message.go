@@ -42,8 +42,12 @@ func messageGroups(r *request, state wire.MessageState) (ui.Node, error) {
 	for _, g := range state.Groups {
 		badge, detail := deliveryState(m, g)
 		scope := params("queue", m.Queue, "group", g.ConsumerGroup, "partition", m.Partition)
-		buttons := ui.Inline(deadLetterButton(r, scope, m.Offset), skipButton(r, scope, m.Offset))
-		table.Add(g.ConsumerGroup, groupLink(m.Queue, g.ConsumerGroup), badge, detail, offsetText(g.NextOffset), ui.If(g.NextOffset == m.Offset, buttons))
+		if e := g.LastError; e != nil {
+			detail = ui.Join(detail, ui.Prose("Last error, "+ui.Relative(e.FailedAt)+": "+e.Error))
+		}
+		next := g.NextOffset == m.Offset && !g.ForOtherGroup
+		buttons := ui.Inline(ui.If(next || g.LastError != nil, deadLetterButton(r, scope, m.Offset)), ui.If(next, skipButton(r, scope, m.Offset)))
+		table.Add(g.ConsumerGroup, groupLink(m.Queue, g.ConsumerGroup), badge, detail, offsetText(g.NextOffset), buttons)
 	}
 	return table.Or(ui.Paragraph("No group reads this partition.")), nil
 }
@@ -53,8 +57,12 @@ func deliveryState(m wire.StoredMessage, g wire.GroupDelivery) (badge, detail ui
 	switch {
 	case g.Status == "dead_letter":
 		return ui.Badge(ui.Danger, "Dead letter"), ui.Link(link("dead-letter", "id", orZero(g.DeadLetterID)), errorExcerpt(g.ErrorMessage))
+	case g.ForOtherGroup:
+		return ui.Badge(ui.Neutral, "Not delivered"), ui.Muted("It was redriven to another group alone")
+	case g.Skipped:
+		return ui.Badge(ui.Warning, "Skipped"), ui.Muted("The group was moved past this message")
 	case g.Status == "completed":
-		return ui.Badge(ui.Neutral, "Completed"), ui.Muted("The group is past this message")
+		return ui.Badge(ui.Neutral, "Completed"), ui.Prose("Acknowledged, or left out by the group's subscription")
 	case g.Status == "processing":
 		return ui.Badge(ui.Accent, "Processing"), ui.Join(ui.If(g.Deliveries > 0, ui.Text(deliveries+". ")),
 			ui.Text("The lease ends "+ui.Relative(orZero(g.LeaseExpiresAt))))

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"regent.local/regent/api/console/internal/ui"
@@ -19,7 +21,7 @@ var messageFilters = []string{"partition", "transactionId", "key", "text", "from
 const searchTime = 400 * time.Millisecond
 
 func messagesPage(r *request) (ui.Heading, []panel) {
-	order := r.field("order", "Order", "")
+	order := r.field("order", "Order in a partition", "")
 	order.Choices = []ui.Choice{{Label: "Newest first"}, {Value: "oldest", Label: "Oldest first"}}
 	list := panel{id: "messages", load: loadMessages, controls: ui.Filter("Search", nil,
 		r.field("queue", "Queue", "All"), r.field("partition", "Partition", "All"), r.field("transactionId", "Transaction id", ""),
@@ -55,7 +57,11 @@ func messageResults(r *request, query url.Values, empty ui.Node) (ui.Node, error
 	}
 	switch {
 	case len(found.Messages) > 0:
-		return ui.Join(messageTable(found.Messages), r.pager("Ordered by queue, partition and offset.", found.Next, exportButton(query))), err
+		order := "Ordered by queue and partition, because there is more than one page."
+		if found.Next == "" && !query.Has("after") || query.Has("queue") && query.Has("partition") {
+			order = sortByTime(found.Messages, query.Get("order"))
+		}
+		return ui.Join(messageTable(found.Messages, query.Get("text")), r.pager(order, found.Next, exportButton(query))), err
 	case found.Next != "":
 		return ui.Empty("No match so far", "The search has not covered all messages yet. A queue, partition or time range makes it faster.",
 			ui.LinkButton(r.here("after", found.Next), "Continue searching")), err
@@ -63,6 +69,16 @@ func messageResults(r *request, query url.Values, empty ui.Node) (ui.Node, error
 		return ui.Empty("No more matches", "The search is complete.", ui.LinkButton(r.here(), "First page")), err
 	}
 	return empty, err
+}
+
+// sortByTime merges the partitions of a search result, and names the order. Messages of one push keep their order.
+func sortByTime(messages []wire.StoredMessage, order string) string {
+	direction, label := -1, "Newest first."
+	if strings.EqualFold(order, "oldest") {
+		direction, label = 1, "Oldest first."
+	}
+	slices.SortStableFunc(messages, func(a, b wire.StoredMessage) int { return direction * a.CreatedAt.Compare(b.CreatedAt) })
+	return label
 }
 
 func loadNewestMessages(r *request) (ui.Node, error) {
@@ -77,7 +93,7 @@ func loadNewestMessages(r *request) (ui.Node, error) {
 			TransactionID: orZero(m.TransactionID), CreatedAt: m.CreatedAt, IsEncrypted: m.IsEncrypted, Data: m.Data,
 		})
 	}
-	return ui.Join(messageTable(messages), ui.Footer("The newest messages of the 10,000 partitions written last. A search covers all partitions.",
+	return ui.Join(messageTable(messages, ""), ui.Footer("The newest messages of the 10,000 partitions written last. A search covers all partitions.",
 		exportButton(r.filters("queue")), ui.LinkButton(r.here("order", "oldest"), "Browse all"))), nil
 }
 
@@ -85,12 +101,12 @@ func pushCommand(queue string) ui.Node {
 	return ui.Command(`echo '{"hello": "world"}' | ` + command("push", []string{queue}))
 }
 
-func messageTable(messages []wire.StoredMessage) ui.Node {
+func messageTable(messages []wire.StoredMessage, searched string) ui.Node {
 	table := ui.NewTable("Messages", ui.Col("Transaction id"), ui.Col("Queue"), ui.Col("Partition"), ui.Num("Offset"), ui.Col("Payload"), ui.Col("Stored"))
 	for _, m := range messages {
 		address := messageURL(m.PartitionID, m.Offset)
 		table.Add(address, ui.Link(address, idExcerpt(m.TransactionID)), ui.Name(m.Queue), partitionLink(m.Queue, m.Partition),
-			offsetText(m.Offset), payloadExcerpt(m.Data, m.IsEncrypted), ui.Time(m.CreatedAt))
+			offsetText(m.Offset), payloadExcerpt(m.Data, m.IsEncrypted, searched), ui.Time(m.CreatedAt))
 	}
 	return table
 }

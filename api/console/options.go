@@ -26,25 +26,36 @@ func queueOptions(r *request) ([]wire.QueueOption, error) {
 
 func loadOptions(r *request) (ui.Node, error) {
 	options, err := queueOptions(r)
-	byEnforced := map[bool][]wire.QueueOption{}
-	for _, o := range options {
-		byEnforced[o.Enforced] = append(byEnforced[o.Enforced], o)
+	var sections []ui.Node
+	for _, group := range groupOptions(options) {
+		sections = append(sections, ui.Subheading(group.title), optionsTable(r, group.title, group.options))
 	}
-	return optionsForm(r, append(byEnforced[true], byEnforced[false]...)), err
+	return optionsForm(r, ui.Join(sections...)), err
 }
 
-func optionsForm(r *request, options []wire.QueueOption) ui.Node {
-	review := r.button(ui.Accent, "Preview changes", "configure", r.scope("queue"))
-	table := ui.NewTable("Options", ui.Col("Option"), ui.Col("Value"), ui.Col("Default"), ui.Col("Meaning"))
+func reviewButton(r *request) ui.Button {
+	return r.button(ui.Accent, "Preview changes", "configure", r.scope("queue"))
+}
+
+func optionsForm(r *request, tables ui.Node) ui.Node {
+	return ui.Editor(reviewButton(r), "Durations and sizes take a unit, such as 90s, 7d or 10GiB. An empty field restores the default.", tables)
+}
+
+func optionsTable(r *request, label string, options []wire.QueueOption) ui.Node {
+	review := reviewButton(r)
+	table := ui.NewTable(label, ui.Col("Option"), ui.Col("Value"), ui.Col("Default"), ui.Col("Meaning"))
 	for _, o := range options {
 		value, fallback := formatOption(o, o.Value), formatOption(o, o.Default)
 		field := ui.Field{Name: setPrefix + o.Name, Label: o.Name, HideLabel: true, Value: value, Choices: optionChoices(o), Disabled: review.Denied != ""}
 		table.Add(o.Name,
-			ui.Inline(ui.Code(o.Name), ui.If(value != fallback, ui.Badge(ui.Accent, "Set")), ui.If(!o.Enforced, ui.Badge(ui.Neutral, "Not enforced"))),
-			ui.Join(field, ui.Hidden(wasPrefix+o.Name, value)), ui.Muted(cmp.Or(fallback, "empty")), ui.Prose(o.Description))
+			ui.Inline(ui.Code(o.Name), ui.If(value != fallback, ui.Badge(ui.Accent, "Set"))),
+			ui.Join(field, ui.Hidden(wasPrefix+o.Name, value)), ui.Muted(cmp.Or(fallback, "empty")), ui.Prose(withoutUnit.Replace(o.Description)))
 	}
-	return ui.Editor(review, "Durations and sizes accept a unit, such as 7d or 10GiB. An empty field restores the default.", table)
+	return table
 }
+
+// withoutUnit removes the unit of the API from a description, because the form shows values with their own.
+var withoutUnit = strings.NewReplacer(" In seconds.", "", " In milliseconds.", "", " In bytes.", "")
 
 func optionChoices(o wire.QueueOption) (choices []ui.Choice) {
 	var values []string

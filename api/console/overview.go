@@ -8,7 +8,7 @@ import (
 func overviewPage(r *request) (ui.Heading, []panel) {
 	panels := []panel{{id: "problems", title: "Status", load: loadProblems, live: true}}
 	if r.lacks(serverAdmin) == "" {
-		panels = append(panels, panel{id: "findings", load: loadDoctorSummary, deferred: true})
+		panels = append(panels, panel{id: "findings", title: "Doctor", load: loadDoctorSummary, deferred: true})
 	}
 	return ui.Heading{Title: "Overview"}, append(panels,
 		historyPanel(r),

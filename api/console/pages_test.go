@@ -76,7 +76,7 @@ func TestEveryPageForEveryRole(t *testing.T) {
 		denied  []string
 	}{
 		"admin":             {s.as("admin", ""), nil},
-		"read-write":        {s.as("read-write", ""), []string{"delete-queue", "delete-group", "purge", "pause", "pause-queue", "pause-group", "limit-group", "dead-letter-message"}},
+		"read-write":        {s.as("read-write", ""), []string{"delete-queue", "delete-group", "purge", "pause", "pause-queue", "pause-group", "limit-group", "dead-letter-message", "delete-stream"}},
 		"read-only":         {s.as("read-only", ""), console.ActionNames()},
 		"read-only server":  {s.server(func(cfg *api.Config) { cfg.ReadOnly = true }), console.ActionNames()},
 		"read-only console": {s.server(func(cfg *api.Config) { cfg.Console = api.ConsoleReadOnly }), console.ActionNames()},

@@ -43,15 +43,13 @@ func loadPartitions(r *request) (ui.Node, error) {
 }
 
 func loadGroupPartitions(r *request) (ui.Node, error) {
-	sort := r.sorting("pending")
-	partitions, footer, err := listPartitions(r, sort, with(r.listQuery("prefix"), "consumerGroup", r.group()))
+	// A blocked partition has the longest lag, but not always the most messages. The page is short because other panels follow.
+	sort := r.sorting("age")
+	partitions, footer, err := listPartitions(r, sort, with(r.listQuery("prefix"), "consumerGroup", r.group(), "limit", "10"))
 	table := ui.NewTable("Partitions", sort.by("name", ui.Col("Partition")), ui.Col("State"), sort.by("pending", ui.Num("Pending")),
 		sort.by("age", ui.Num("Lag")), ui.Col("Next message"), ui.Num("Deliveries"), ui.Num("Failures"), ui.Actions())
 	for _, p := range partitions {
-		next := ui.Muted(ui.Unknown)
-		if p.Pending > 0 {
-			next = ui.Link(messageURL(p.ID, p.NextOffset), ui.Text(fmt.Sprint("Offset ", p.NextOffset)))
-		}
+		next := nextMessage(p)
 		scope, blocking := with(r.scope("queue", "group"), "partition", p.Name), p.NextOffset
 		if e := p.LastError; e != nil {
 			label := "Last error: "
@@ -67,6 +65,13 @@ func loadGroupPartitions(r *request) (ui.Node, error) {
 	return ui.Join(table.Or(r.emptyList(ui.Empty("The group is up to date", ""), "prefix")), footer), err
 }
 
+func nextMessage(p wire.PartitionState) ui.Node {
+	if p.Pending == 0 {
+		return ui.Muted(ui.Unknown)
+	}
+	return ui.Link(messageURL(p.ID, p.NextOffset), ui.Text(fmt.Sprint("Offset ", p.NextOffset)))
+}
+
 func partitionState(p wire.PartitionState) ui.Node {
 	tone, state, detail := ui.Neutral, "Waiting", ""
 	switch {
@@ -80,7 +85,7 @@ func partitionState(p wire.PartitionState) ui.Node {
 	if p.Stuck {
 		tone, state = ui.Danger, "Stuck"
 	}
-	return ui.Inline(ui.Badge(tone, state), ui.Muted(detail))
+	return ui.Join(ui.Badge(tone, state), ui.If(detail != "", ui.Note(detail)))
 }
 
 func partitionLink(queue, partition string) ui.Node {

@@ -1,7 +1,9 @@
 package console
 
 import (
+	"bytes"
 	"net/http"
+	"strings"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
@@ -12,9 +14,14 @@ const excerptBytes = 160
 
 func idExcerpt(id string) ui.Node { return ui.Excerpt(ui.DisplayName(wire.Clip(id, excerptBytes))) }
 
-func payloadExcerpt(payload []byte, encrypted bool) ui.Node {
+// payloadExcerpt shows the beginning of a payload, or the part around the searched text if that comes later.
+func payloadExcerpt(payload []byte, encrypted bool, searched string) ui.Node {
 	if encrypted {
 		return ui.Badge(ui.Neutral, "Encrypted")
+	}
+	const context = excerptBytes / 4
+	if at := bytes.Index(payload, []byte(searched)); at > context && at+len(searched) > excerptBytes {
+		return ui.Excerpt("..." + wire.Clip(strings.ToValidUTF8(string(payload[at-context:]), ""), excerptBytes))
 	}
 	return ui.Excerpt(wire.Clip(string(payload), excerptBytes))
 }

@@ -18,6 +18,8 @@ const (
 	staleAfter = 15 * time.Minute
 )
 
+var bySeverity = []ui.Tone{ui.Danger, ui.Warning, ui.Neutral}
+
 func loadProblems(r *request) (ui.Node, error) {
 	queues, err := get[wire.QueueStatsPage](r, "stats/queues", params("sort", "deadLetters", "limit", strconv.Itoa(problemsPerKind+1)))
 	if err != nil {
@@ -34,6 +36,7 @@ func loadProblems(r *request) (ui.Node, error) {
 	problems = slices.Concat(problems, deadLetterProblems(queues.Queues), statisticsProblems(queues.Queues))
 	switch {
 	case len(problems) > 0:
+		slices.SortStableFunc(problems, func(a, b ui.Problem) int { return slices.Index(bySeverity, a.Tone) - slices.Index(bySeverity, b.Tone) })
 		return ui.Problems(problems), nil
 	case queues.Total == 0:
 		return gettingStarted(r), nil
@@ -117,11 +120,11 @@ func spoolProblems(r *request) (problems []ui.Problem, err error) {
 // loadDoctorSummary shows the most severe finding. It is a separate panel because the checks are slow.
 func loadDoctorSummary(r *request) (ui.Node, error) {
 	report, err := get[wire.DoctorReport](r, "doctor", params("limit", "1"))
-	summary := ui.Problem{Tone: ui.Neutral, Kind: "Doctor", Title: "No errors or warnings", URL: "system#doctor"}
+	summary := ui.Problem{Tone: ui.Neutral, Kind: "Checks", Title: "No errors or warnings", URL: "system#doctor"}
 	if len(report.Findings) > 0 && severityTone(report.Findings[0].Severity) != ui.Neutral {
 		first := report.Findings[0]
-		summary.Tone, summary.Title = severityTone(first.Severity), ui.Plural(report.Total, "finding")
-		summary.Detail = first.Check + ": " + first.Object
+		summary.Tone, summary.Kind, summary.Title = severityTone(first.Severity), capitalize(first.Severity), ui.Plural(report.Total, "finding")
+		summary.Detail = "Most severe: " + first.Check + " (" + first.Object + ")"
 	}
 	return ui.Problems([]ui.Problem{summary}), err
 }

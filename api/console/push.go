@@ -64,13 +64,16 @@ func pushPayload(r *request, queue string, payload json.RawMessage) (outcome, er
 	if err != nil {
 		return outcome{}, err
 	}
-	item := map[string]any{"queue": queue, "headers": headers}
+	item := map[string]any{"queue": queue}
+	if len(headers) > 0 {
+		item["headers"] = headers
+	}
 	for _, name := range []string{"partition", "key", "transactionId"} {
 		if value := r.PostForm.Get(name); value != "" {
 			item[name] = value
 		}
 	}
-	fields, _ := json.Marshal(item) // strings and valid JSON always encode
+	fields, _ := json.Marshal(item) // strings always encode
 	results, err := call[[1]wire.PushResult](r, http.MethodPost, "push", fmt.Appendf(nil, `{"items":[{"payload":%s,%s]}`, payload, fields[1:]))
 	if err != nil {
 		return outcome{}, err

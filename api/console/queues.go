@@ -126,16 +126,16 @@ func loadQueueCounts(r *request) (ui.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	recent, err := get[wire.StatsHistory](r, "stats/history", params("queue", q.Name, "seconds", "60"))
+	drain, err := loadTimeToDrain(r)
 	paused := ui.Notice(ui.Warning, "The queue has been paused since "+ui.UTC(orZero(q.PausedAt))+". No group receives messages.")
 	return ui.Join(ui.If(q.PausedAt != nil, paused), ui.Figures(
 		ui.Labeled("Pending", counted(q.CountedAt, ui.Count(q.Pending))),
 		ui.Labeled("Lag", counted(q.CountedAt, ui.Seconds(q.LagSeconds))),
-		ui.Labeled("Time to drain", ui.Text(timeToDrain(recent.Points))),
+		ui.Labeled("Time to drain", drain),
 		ui.Labeled("Dead letters", counted(q.CountedAt, deadLetterCount(q.DeadLetters, r.scope("queue")))),
 		ui.Labeled("Messages", counted(q.CountedAt, ui.Count(q.Messages))),
 		ui.Labeled("Size", queueSize(q)),
 		ui.Labeled("Held by", heldBy(q)),
-	), ui.Footer(countedAt(q.CountedAt)+" Time to drain follows the trend of the last minute.",
+	), ui.Footer(countedAt(q.CountedAt)+drainNote,
 		pauseButton(r, "queue", r.scope("queue"), q.PausedAt != nil))), err
 }

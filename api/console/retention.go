@@ -97,10 +97,7 @@ func retentionPreview(label string, preview wire.RetentionPreview) ui.Node {
 
 func loadRetentionOptions(r *request) (ui.Node, error) {
 	options, err := queueOptions(r)
-	position := func(o wire.QueueOption) int { return slices.Index(retentionOptions, o.Name) }
-	options = slices.DeleteFunc(options, func(o wire.QueueOption) bool { return position(o) < 0 })
-	slices.SortFunc(options, func(a, b wire.QueueOption) int { return position(a) - position(b) })
-	return optionsForm(r, options), err
+	return optionsForm(r, optionsTable(r, "Options", pickOptions(options, retentionOptions))), err
 }
 
 func loadDeletions(r *request) (ui.Node, error) {

@@ -13,6 +13,7 @@ func sections() []ui.NavLink {
 		{Label: "Timers", URL: "timers"},
 		{Label: "Schedules", URL: "schedules"},
 		{Label: "Key-value", URL: "kv"},
+		{Label: "Streams", URL: "streams"},
 		{Label: "System", URL: "system"},
 	}
 }
@@ -39,6 +40,10 @@ func pages() map[string]page {
 		"schedule":     {"Schedules", []string{"queue", "name"}, schedulePage},
 		"kv":           {"Key-value", nil, kvPage},
 		"key":          {"Key-value", []string{"namespace", "key"}, keyPage},
+		"streams":      {"Streams", nil, streamsPage},
+		"stream":       {"Streams", []string{"name"}, streamPage},
+		"stream-state": {"Streams", []string{"name", "partitionId"}, streamStatePage},
+		"stream-key":   {"Streams", []string{"name", "partitionId", "key"}, streamKeyPage},
 		"system":       {"System", nil, systemPage},
 	}
 }
@@ -51,6 +56,7 @@ func downloads() map[string]handler {
 		"timer-payload":       downloadTimer,
 		"schedule-payload":    downloadSchedule,
 		"key-payload":         downloadKey,
+		"stream-payload":      downloadStreamKey,
 	}
 }
 
@@ -74,10 +80,11 @@ func actions() map[string]action {
 		"purge":               {needs: admin, confirm: confirmPurge, dialog: purgeDialog, apply: purgeStep},
 		"cancel-timer":        {needs: readWrite, required: []string{"queue", "key"}, dialog: cancelTimerDialog, apply: cancelTimer},
 		"create-schedule":     {needs: readWrite, dialog: createScheduleDialog, apply: createSchedule},
-		"pause-schedule":      {needs: readWrite, required: schedule, dialog: pauseScheduleDialog, apply: pauseSchedule},
+		"pause-schedule":      {needs: readWrite, required: []string{"queue", "name", "paused"}, dialog: pauseScheduleDialog, apply: pauseSchedule},
 		"fire-schedule":       {needs: readWrite, required: schedule, dialog: fireScheduleDialog, apply: fireSchedule},
 		"delete-schedule":     {needs: readWrite, required: schedule, confirm: confirmSchedule, dialog: deleteScheduleDialog, apply: deleteSchedule},
 		"delete-key":          {needs: readWrite, required: []string{"namespace", "key"}, confirm: confirmKey, dialog: deleteKeyDialog, apply: deleteKey},
+		"delete-stream":       {needs: admin, required: []string{"name"}, confirm: confirmStream, dialog: deleteStreamDialog, apply: deleteStream},
 		"pause":               {needs: serverAdmin, required: []string{"traffic", "paused"}, dialog: pauseDialog, apply: setPaused},
 	}
 }

@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"net/http"
 
 	"regent.local/regent/api/console/internal/ui"
@@ -13,14 +12,14 @@ import (
 // createScheduleDialog asks for the times first. It then shows them and asks for the message, which keeps the payload
 // out of the URL.
 func createScheduleDialog(r *request) (ui.Dialog, error) {
-	if r.query.Has("cron") {
+	if r.query.Has("cron") && !r.query.Has("edit") {
 		return scheduleMessageDialog(r)
 	}
 	return ui.Dialog{Title: "Create a schedule", Submit: "Preview", Preview: true, URL: r.name, Body: ui.Join(
 		ui.Field{Name: "queue", Label: "Queue", Value: r.queue(), Required: true},
-		ui.Field{Name: "name", Label: "Name", Required: true},
-		ui.Field{Name: "cron", Label: "Expression", Required: true, Hint: "Such as 0 6 * * mon-fri, @hourly or @every 90s."},
-		ui.Field{Name: "timezone", Label: "Time zone", Value: "UTC", Required: true, Hint: "An IANA name such as Europe/Berlin."},
+		ui.Field{Name: "name", Label: "Name", Value: r.query.Get("name"), Required: true},
+		ui.Field{Name: "cron", Label: "Expression", Value: r.query.Get("cron"), Required: true, Hint: "Such as 0 6 * * mon-fri, @hourly or @every 90s."},
+		ui.Field{Name: "timezone", Label: "Time zone", Value: cmp.Or(r.query.Get("timezone"), "UTC"), Required: true, Hint: "An IANA name such as Europe/Berlin."},
 	)}, nil
 }
 
@@ -29,12 +28,15 @@ func scheduleMessageDialog(r *request) (ui.Dialog, error) {
 		return ui.Dialog{}, err
 	}
 	times, err := get[wire.CronTimes](r, "cron-times", r.filters("cron", "timezone"))
-	policies := []ui.Choice{{Value: "latest", Label: "Fire the latest"}, {Value: "all", Label: "Fire all, up to 1,000"}, {Value: "none", Label: "Fire none"}}
+	zone := cmp.Or(r.query.Get("timezone"), "UTC")
 	return ui.Dialog{Title: "Create schedule " + ui.DisplayName(r.query.Get("name")), Submit: "Create", Body: ui.Join(
-		timesTable(times.Next),
+		ui.Facts(ui.Labeled("Queue", ui.Name(r.queue())), ui.Labeled("Expression", ui.Code(r.query.Get("cron")))),
+		timesTable(times.Next, zone),
+		ui.Inline(ui.Button{Label: "Change the times", URL: r.here("edit", "true")}),
 		ui.Field{Name: "payload", Label: "Payload", Hint: "Any JSON value.", Multiline: true, Required: true},
 		ui.Field{Name: "partition", Label: "Partition", Placeholder: "Default"},
-		ui.Field{Name: "catchUp", Label: "Times missed in an outage", Choices: policies},
+		headersField(nil),
+		ui.Field{Name: "catchUp", Label: "Times missed in an outage", Choices: catchUpChoices},
 	)}, err
 }
 
@@ -44,7 +46,7 @@ func checkNewSchedule(r *request) error {
 		return wire.BadRequest("A schedule needs a queue and a name.")
 	}
 	_, err := findSchedule(r)
-	if failure, ok := errors.AsType[*wire.Error](err); ok && failure.GetStatus() == http.StatusNotFound {
+	if statusOf(err) == http.StatusNotFound {
 		return nil
 	}
 	return cmp.Or[error](err, wire.NewError(http.StatusConflict, "", "The queue already has a schedule with this name."))
@@ -58,6 +60,11 @@ func createSchedule(r *request) (outcome, error) {
 	if err := json.Unmarshal([]byte(r.PostForm.Get("payload")), &d.Payload); err != nil {
 		return outcome{}, wire.BadField("Payload", "is not valid JSON: "+err.Error())
 	}
+	headers, err := readHeadersField(r)
+	if err != nil {
+		return outcome{}, err
+	}
+	d.Headers = headers
 	body, err := d.Verbatim()
 	if err = cmp.Or(err, checkNewSchedule(r)); err != nil {
 		return outcome{}, err
@@ -70,22 +77,28 @@ func createSchedule(r *request) (outcome, error) {
 func scheduleDialog(r *request, verb, submit, effect string, flags ...string) (ui.Dialog, error) {
 	s, err := findSchedule(r)
 	return ui.Dialog{
-		Title: submit + ": " + ui.DisplayName(s.Name), Submit: submit,
+		Title: submit + " " + ui.DisplayName(s.Name), Submit: submit,
 		Command: command("schedule "+verb, []string{s.Queue, s.Name}, flags...),
 		Body:    ui.Join(ui.Facts(ui.Labeled("Queue", ui.Name(s.Queue)), ui.Labeled("Expression", ui.Code(s.Cron))), ui.Paragraph(effect)),
 	}, err
 }
 
 func pauseScheduleDialog(r *request) (ui.Dialog, error) {
-	if r.query.Get("paused") == "false" {
+	if paused, err := pauseWanted(r); err != nil {
+		return ui.Dialog{}, err
+	} else if !paused {
 		return scheduleDialog(r, "resume", "Resume schedule", "The schedule continues with its next time.")
 	}
 	return scheduleDialog(r, "pause", "Pause schedule", "The times that pass until you resume the schedule never fire.")
 }
 
 func pauseSchedule(r *request) (outcome, error) {
+	paused, err := pauseWanted(r)
+	if err != nil {
+		return outcome{}, err
+	}
 	route, done := "/pause", "Paused"
-	if r.query.Get("paused") == "false" {
+	if !paused {
 		route, done = "/resume", "Resumed"
 	}
 	s, err := call[wire.PeriodicSchedule](r, http.MethodPost, scheduleRoute(r)+route, nil)

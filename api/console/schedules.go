@@ -1,18 +1,22 @@
 package console
 
 import (
-	"maps"
 	"net/http"
 	"slices"
 	"time"
+	_ "time/tzdata" // a container may have no zone files
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
 )
 
 func schedulesPage(r *request) (ui.Heading, []panel) {
-	create := r.button(ui.Neutral, "Create schedule", "create-schedule", r.filters("queue"))
-	return listHeading(r, "Schedules"), []panel{{id: "schedules", load: loadSchedules, live: true, controls: create}}
+	heading, create := listHeading(r, "Schedules"), r.button(ui.Accent, "Create schedule", "create-schedule", r.filters("queue"))
+	if len(heading.Buttons) > 0 {
+		create.Tone = ui.Neutral
+	}
+	heading.Buttons = slices.Insert(heading.Buttons, max(len(heading.Buttons)-1, 0), ui.Node(create))
+	return heading, []panel{{id: "schedules", load: loadSchedules, live: true}}
 }
 
 func loadSchedules(r *request) (ui.Node, error) {
@@ -76,28 +80,36 @@ func schedulePage(r *request) (ui.Heading, []panel) {
 	}
 }
 
+var catchUpChoices = []ui.Choice{{Value: "latest", Label: "Fire the latest"}, {Value: "all", Label: "Fire all, up to 1,000"}, {Value: "none", Label: "Fire none"}}
+
 func scheduleDetails(r *request, s wire.PeriodicSchedule) (ui.Node, error) {
-	facts := []ui.Fact{
+	catchUp := s.CatchUp
+	if i := slices.IndexFunc(catchUpChoices, func(c ui.Choice) bool { return c.Value == catchUp }); i >= 0 {
+		catchUp = catchUpChoices[i].Label
+	}
+	facts := ui.Facts(
 		ui.Labeled("Expression", ui.Code(s.Cron)), ui.Labeled("Time zone", ui.Text(s.Timezone)),
-		ui.Labeled("State", ui.Inline(scheduleState(s), pauseScheduleButton(r, s))), ui.Labeled("Catch-up", ui.Text(s.CatchUp)),
+		ui.Labeled("State", scheduleState(s)), ui.Labeled("Missed times", ui.Text(catchUp)),
 		ui.Labeled("Last fired", ui.Optional(s.LastFiredAt, ui.Time)), ui.Labeled("Last missed", ui.Optional(s.LastMissedAt, ui.Time)),
 		ui.Labeled("Partition", ui.Name(s.Partition)), ui.Labeled("Changed", ui.Time(s.UpdatedAt)),
 		ui.Labeled("Producer", ui.Optional(s.ProducerSub, ui.Name)),
-	}
-	for _, name := range slices.Sorted(maps.Keys(s.Headers)) {
-		facts = append(facts, ui.Labeled("Header "+wire.Clip(name, excerptBytes), ui.Excerpt(wire.Clip(s.Headers[name], excerptBytes))))
-	}
-	return ui.Facts(facts...), nil
+	)
+	return ui.Join(facts, headerTable(s.Headers), ui.Footer("", pauseScheduleButton(r, s))), nil
 }
 
 func scheduleTimes(_ *request, s wire.PeriodicSchedule) (ui.Node, error) {
-	return timesTable(s.Next).Or(ui.Empty("None", "The schedule is paused or failing.")), nil
+	return timesTable(s.Next, s.Timezone).Or(ui.Empty("None", "The schedule is paused or failing.")), nil
 }
 
-func timesTable(times []time.Time) *ui.Table {
-	table := ui.NewTable("Times", ui.Col("Due"))
+// timesTable also shows the times in the schedule's zone, where they can be compared with its expression.
+func timesTable(times []time.Time, zone string) *ui.Table {
+	location, err := time.LoadLocation(zone)
+	if err != nil { // known to PostgreSQL alone
+		location = time.UTC
+	}
+	table := ui.NewTable("Times", ui.Col("In "+location.String()), ui.Col("Due"))
 	for _, at := range times {
-		table.Add(timestamp(at), ui.Time(at))
+		table.Add(timestamp(at), ui.Text(at.In(location).Format("Mon "+time.DateTime)), ui.Time(at))
 	}
 	return table
 }

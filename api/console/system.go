@@ -30,8 +30,8 @@ func loadDoctor(r *request) (ui.Node, error) {
 	report, err := get[wire.DoctorReport](r, "doctor", params("limit", pageSize))
 	table := ui.NewTable("Findings", ui.Col("Severity"), ui.Col("Object"), ui.Col("Finding and fix"))
 	for i, f := range report.Findings {
-		table.Add(strconv.Itoa(i), ui.Badge(severityTone(f.Severity), f.Severity), ui.Described(ui.Name(f.Object), f.Check),
-			ui.Join(ui.Prose(f.Finding), ui.If(f.Statement != nil, ui.Command(orZero(f.Statement)))))
+		table.Add(strconv.Itoa(i), ui.Badge(severityTone(f.Severity), capitalize(f.Severity)), ui.Described(ui.Name(f.Object), f.Check),
+			ui.Join(ui.Prose(f.Finding), ui.If(orZero(f.Statement) != "", ui.Command(orZero(f.Statement)))))
 	}
 	return ui.Join(table.Or(ui.Paragraph("The checks found no problem.")),
 		ui.If(report.Total > len(report.Findings), ui.Footer("Run regent doctor to see all "+ui.Plural(report.Total, "finding")+"."))), err

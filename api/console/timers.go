@@ -12,19 +12,26 @@ func timersPage(r *request) (ui.Heading, []panel) {
 	list := panel{id: "timers", load: loadTimers, live: true,
 		controls: ui.Filter("Show timers", nil, r.field("queue", "Queue", ""), r.field("prefix", "Key prefix", ""))}
 	if r.queue() == "" {
-		list.load, list.live = loadTimerQueues, false
+		list.load, list.live, list.deferred = loadTimerQueues, false, true
 	}
 	return listHeading(r, "Timers"), []panel{list}
 }
 
-// loadTimerQueues offers the queues, because the API lists timers by queue.
 func loadTimerQueues(r *request) (ui.Node, error) {
-	list, err := get[wire.QueueStatsPage](r, "stats/queues", with(r.listQuery(), "sort", "name"))
-	table := ui.NewTable("Queues", ui.Col("Choose a queue"))
+	list, err := get[wire.TimerQueuePage](r, "resources/timers", r.listQuery())
+	table := ui.NewTable("Queues", ui.Col("Queue"), ui.Num("Timers"), ui.Num("Failing"), ui.Col("Next due"))
+	var total int64
 	for _, q := range list.Queues {
-		table.Add(q.Name, ui.Link(link("timers", "queue", q.Name), ui.Name(q.Name)))
+		count := ui.Count(q.Timers)
+		if total += q.Timers; q.Capped {
+			count = ui.Join(ui.Text("over "), count)
+		}
+		table.Add(q.Queue, ui.Link(withQuery("timers", with(r.filters("prefix"), "queue", q.Queue)), ui.Name(q.Queue)), count,
+			ui.Optional(q.Failing, ui.Count), ui.Optional(q.NextDeliverAt, ui.Time))
 	}
-	return ui.Join(table.Or(ui.Empty("No queues", "")), r.pager("A timer's queue need not exist yet. In that case, enter its name.", list.Next)), err
+	asOf, live := liveIfSmall(total)
+	empty := ui.Empty("No pending timers", "A timer pushes a message to its queue when it is due.")
+	return ui.Join(table.Or(r.emptyList(empty)), r.pager(asOf, list.Next), live), err
 }
 
 func loadTimers(r *request) (ui.Node, error) {

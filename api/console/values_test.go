@@ -23,6 +23,7 @@ func TestQuantities(t *testing.T) {
 			require.ErrorContains(t, err, "size must be a whole number", text)
 		}
 	}
+	require.Equal(t, "0ms", inMilliseconds.format(0))
 	require.Equal(t, "7d", inSeconds.format(604800))
 }
 
@@ -41,7 +42,22 @@ func TestTimes(t *testing.T) {
 }
 
 func TestTimeToDrain(t *testing.T) {
-	for pending, want := range map[int64]string{0: "Drained", 75: "3m", 100: "Unchanged", 101: "Growing"} {
-		require.Equal(t, want, timeToDrain([]wire.StatsPoint{{At: time.Unix(0, 0), Pending: 100}, {At: time.Unix(60, 0), Pending: pending}}))
+	for _, c := range []struct {
+		want               string
+		before, after, lag int64
+		pushed, consumed   float64
+	}{
+		{"Drained", 100, 0, 0, 1, 1},
+		{"3m", 100, 75, 60, 1, 1},
+		{"1h 39m", 10_000, 9900, 60, 0, 1},
+		{"Growing", 100, 200, 60, 1, 1},
+		{"Growing", 0, 100, 1, 1, 0},
+		{"Steady", 10_000, 10_100, 60, 1, 1},
+		{"Steady", 10_000, 9900, 60, 1, 1},
+		{"Keeping up", 20, 300, 1, 1000, 1000},
+		{"Waiting", 0, 1, 30, 0.1, 0}, // one message is not a trend
+	} {
+		last := wire.StatsPoint{At: time.Unix(60, 0), Pending: c.after, LagSeconds: c.lag, PushedPerSecond: c.pushed, ConsumedPerSecond: c.consumed}
+		require.Equal(t, c.want, timeToDrain([]wire.StatsPoint{{At: time.Unix(0, 0), Pending: c.before}, last}), "%+v", c)
 	}
 }

@@ -1,7 +1,7 @@
 // Checks every page and dialog with axe-core. With SCREENSHOTS set to a directory, also saves a picture of each.
 import { expect, type Page } from '@playwright/test';
 import axe from 'axe-core';
-import { abandonedGroup, failedPayments, keyAndTimer, stuckGroup } from './data.js';
+import { abandonedGroup, failedPayments, keyAndTimer, streamState, stuckGroup } from './data.js';
 import { button, link, loaded, test } from './fixtures.js';
 
 const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
@@ -20,6 +20,9 @@ async function check(page: Page, name: string): Promise<void> {
       expect(passes.map((rule) => rule.id), view).toContain('color-contrast');
       expect.soft(violations.map((v) => `${v.id}: ${v.nodes[0].html} ${v.nodes[0].failureSummary}`), view).toEqual([]);
       expect.soft(await page.evaluate(() => document.documentElement.scrollWidth), view).toBeLessThanOrEqual(width);
+      const cutOff = await page.locator('.table').evaluateAll((tables) => tables
+        .filter((table) => table.checkVisibility() && table.scrollWidth > table.clientWidth).map((table) => table.ariaLabel));
+      expect.soft(cutOff, `${view}: tables that scroll sideways`).toEqual([]);
       if (process.env.SCREENSHOTS) {
         const fullPage = await page.getByRole('dialog').isHidden();
         await page.screenshot({ path: `${process.env.SCREENSHOTS}/${view}.png`, fullPage, caret: 'initial' });
@@ -28,7 +31,7 @@ async function check(page: Page, name: string): Promise<void> {
   }
 }
 
-const pages: { name: string; url: string; follow?: string; dialogs?: string[] }[] = [
+const pages: { name: string; url: string; follow?: string[]; dialogs?: string[] }[] = [
   { name: 'overview', url: './' },
   { name: 'search', url: 'search?q=payment-1' },
   { name: 'queues', url: 'queues', dialogs: ['Create queue'] },
@@ -38,10 +41,11 @@ const pages: { name: string; url: string; follow?: string; dialogs?: string[] }[
   { name: 'retention', url: 'retention?queue=events' },
   { name: 'groups', url: 'groups' },
   { name: 'group', url: 'group?queue=orders&group=billing', dialogs: ['Seek', 'Skip', 'Dead-letter', 'Set limits', 'Delete group'] },
+  { name: 'consumers', url: 'group?queue=orders&group=fraud' },
   { name: 'messages', url: 'messages?queue=payments' },
-  { name: 'message', url: 'search?q=order-7', follow: 'order-7', dialogs: ['Push a copy'] },
+  { name: 'message', url: 'search?q=order-7', follow: ['order-7'], dialogs: ['Push a copy'] },
   { name: 'dead-letters', url: 'dead-letters', dialogs: ['Redrive', 'Purge'] },
-  { name: 'dead-letter', url: 'dead-letters', follow: 'payment-1', dialogs: ['Replay', 'Delete'] },
+  { name: 'dead-letter', url: 'dead-letters', follow: ['payment-1'], dialogs: ['Replay', 'Delete'] },
   { name: 'schedules', url: 'schedules', dialogs: ['Create schedule', 'Pause'] },
   { name: 'schedule', url: 'schedule?queue=orders&name=new-year', dialogs: ['Fire now', 'Delete schedule'] },
   { name: 'timer-queues', url: 'timers' },
@@ -50,6 +54,10 @@ const pages: { name: string; url: string; follow?: string; dialogs?: string[] }[
   { name: 'namespaces', url: 'kv' },
   { name: 'keys', url: 'kv?namespace=carts' },
   { name: 'key', url: 'key?namespace=carts&key=cart-17', dialogs: ['Delete key'] },
+  { name: 'streams', url: 'streams' },
+  { name: 'stream', url: 'stream?name=revenue', dialogs: ['Delete query'] },
+  { name: 'stream-state', url: 'stream?name=revenue', follow: ['customer-3'] },
+  { name: 'stream-key', url: 'stream?name=revenue', follow: ['customer-3', 'total'] },
   { name: 'system', url: 'system', dialogs: ['Pause pushes'] },
   { name: 'missing-queue', url: 'queue?queue=missing' },
   { name: 'missing-page', url: 'missing' },
@@ -63,10 +71,11 @@ test('every page and dialog is accessible', async ({ page, server }) => {
   await button(page, 'Pause refresh').click();
   await check(page, 'empty');
   await Promise.all([stuckGroup(server), failedPayments(server, 10), abandonedGroup(server), keyAndTimer(server)]);
+  await streamState(server);
   await server.refreshCounts();
   for (const { name, url, follow, dialogs } of pages) {
     await page.goto(url);
-    if (follow) await link(page, follow).click();
+    for (const label of follow ?? []) await link(page, label).click();
     await check(page, name);
     for (const label of dialogs ?? []) {
       await button(page, label).click();
@@ -91,8 +100,17 @@ test('previews, progress and outages are accessible', async ({ page, server }) =
   await button(page, 'Redrive').click();
   await dialog.getByLabel('Rate limit').fill('1');
   await button(dialog, 'Redrive').click();
-  await expect(dialog.getByRole('progressbar')).toBeVisible();
-  await check(page, 'dialog-progress');
+  await expect(page.getByRole('progressbar')).toBeVisible();
+  await check(page, 'progress');
+
+  await page.goto('schedules');
+  await button(page, 'Create schedule').click();
+  for (const [label, value] of [['Queue', 'reports'], ['Name', 'daily'], ['Expression', '0 6 * * *'], ['Time zone', 'Europe/Berlin']]) {
+    await dialog.getByLabel(new RegExp(`^${label}`)).fill(value);
+  }
+  await button(dialog, 'Preview').click();
+  await expect(dialog.getByRole('table')).toBeVisible();
+  await check(page, 'dialog-schedule-times');
 
   await page.goto('queue?queue=payments');
   await server.stop();

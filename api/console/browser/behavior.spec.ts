@@ -81,15 +81,72 @@ test('a selection survives refresh, and a purge can be stopped and continued', a
   await dialog.getByLabel('Type “payments”').fill('payments');
   await page.clock.pauseAt(3_600_000);
   await button(dialog, 'Purge').click();
-  await button(dialog, 'Stop').click();
+  const job = page.locator('#jobs');
+  await button(job, 'Stop').click();
+  await page.reload();
   await page.clock.runFor(10_000);
-  await expect(dialog).toContainText('Processed 1 of 8');
+  await expect(job).toContainText('Processed 1 of 8');
   expect(await server.deadLetters()).toBe(7);
   await page.clock.resume();
-  await button(dialog, 'Continue').click();
-  await expect(dialog).toContainText('Purge finished');
-  await expect(figure(dialog, 'Deleted')).toHaveText('8');
+  await button(job, 'Continue').click();
+  await expect(job).toContainText('Purge of payments finished');
+  await expect(figure(job, 'Deleted')).toHaveText('8');
   expect(await server.deadLetters()).toBe(0);
+  await button(job, 'Dismiss').click();
+  await expect(job).toBeEmpty();
+});
+
+test('all dead letters of a page can be selected, and a redrive continues on other pages', async ({ page, server }) => {
+  await failedPayments(server, 55);
+  await page.clock.install({ time: 0 });
+  await page.goto('dead-letters?queue=payments');
+  const dialog = page.getByRole('dialog');
+  const all = page.getByLabel('Select all on this page');
+  await all.check();
+  await page.locator('td input').first().uncheck();
+  await expect(all).toBeChecked({ indeterminate: true });
+  await button(page, 'Replay selected').click();
+  await button(dialog, 'Replay').click();
+  await expect(page.getByRole('status')).toHaveText('Replayed 49 dead letters.');
+
+  await button(page, 'Redrive all matches').click();
+  await dialog.getByLabel('Rate limit').fill('4');
+  await page.clock.pauseAt(3_600_000);
+  await button(dialog, 'Redrive').click();
+  const job = page.locator('#jobs');
+  await expect(job).toContainText('Processed 1 of 6');
+  await expect(dialog).toBeHidden();
+  await link(page, 'Groups').click();
+  await expect(page.locator('h1')).toHaveText('Consumer groups');
+
+  // The page is left while the response to the second step is held back.
+  const applied = new Promise<void>((resolve) => void page.route('**/redrive?*', (route) => route.fetch().then(() => resolve()), { times: 1 }));
+  await loaded(page);
+  await page.clock.resume();
+  await applied;
+  await link(page, 'Queues').click();
+  await expect(job).toContainText('Redrive of payments finished');
+  await expect(job).toContainText('these counts may be too low');
+  expect(await server.api('resources/queues/payments/depth?group=charges')).toMatchObject({ pending: 55 });
+  await page.reload();
+  await expect(job).toBeEmpty();
+});
+
+test('a phone shows the next message, its actions and whole previews without scrolling sideways', async ({ page, server }) => {
+  await stuckGroup(server);
+  const payload = `${'a long description, '.repeat(7)}the end`;
+  await server.push('notes', [{ payload }]);
+  await page.setViewportSize({ width: 390, height: 2000 });
+  await page.goto('group?queue=orders&group=billing');
+  for (const control of [link(page, 'Offset 0'), button(page, 'Skip'), button(page, 'Dead-letter')]) {
+    await expect(control).toBeInViewport({ ratio: 1 });
+  }
+  for (const width of [390, 1360]) {
+    await page.setViewportSize({ width, height: 2000 });
+    await page.goto('messages?queue=notes');
+    await expect(page.getByText(payload)).toBeInViewport({ ratio: 1 });
+    expect(await page.getByText(payload).evaluate((preview) => preview.scrollWidth - preview.clientWidth)).toBe(0);
+  }
 });
 
 test('the commands in dialogs do what the dialogs describe', async ({ page, server }) => {

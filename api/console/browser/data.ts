@@ -48,3 +48,11 @@ export async function keyAndTimer(server: Server): Promise<void> {
   await server.api('timers', { operations: [timer] });
   server.shell(`regent schedule set orders new-year @yearly '{"report": 1}' --timezone Europe/Berlin --header team=sales`);
 }
+
+/** After stuckGroup: query revenue has key total in customer-3, and group fraud holds a lease on that partition. */
+export async function streamState(server: Server): Promise<void> {
+  const [{ partitionId }] = await server.pop('orders', 'fraud', 'batch=5&leaseSeconds=3600', 'customer-3');
+  const { query_id } = await server.api<{ query_id: string }>('../../streams/v1/queries', { name: 'revenue', source_queue: 'orders', config_hash: 'v1' });
+  const state_ops = [{ type: 'upsert', key: 'total', value: { orders: 5, cents: 12950 } }];
+  await server.api('../../streams/v1/cycle', { query_id, partition_id: partitionId, state_ops });
+}

@@ -8,10 +8,10 @@ test('find the message that blocks a lagging group and seek past it', async ({ p
   await server.refreshCounts();
   await page.goto('/');
   await link(page, 'billing on orders').click();
-  await expect(page.locator('tbody td')).toHaveText(['customer-7', 'Stuck', '20', /\d/, /Offset 0/, '6', '6', /Skip/]);
+  await expect(page.locator('#partitions tbody td')).toHaveText(['customer-7', 'Stuck', '20', /\d/, /Offset 0/, '6', '6', /Skip/]);
   await link(page, 'Offset 0').click();
   await expect(page.locator('pre')).toContainText('"currency": "XTS"');
-  await expect(row(page, 'billing')).toContainText('Delivered 6 times');
+  await expect(row(page, 'billing')).toContainText(/Delivered 6 times.*unknown currency XTS/);
 
   await button(row(page, 'billing'), 'Skip').click();
   const dialog = page.getByRole('dialog');
@@ -20,6 +20,7 @@ test('find the message that blocks a lagging group and seek past it', async ({ p
   expect(await server.api('resources/queues/orders/depth?group=billing')).toMatchObject({ pending: 20 });
   await button(dialog, 'Seek').click();
   await expect(page.getByRole('status')).toContainText('Moved billing to offset 1');
+  await expect(row(page, 'billing')).toContainText('Skipped');
   expect(await server.pop('orders', 'billing', 'batch=1')).toMatchObject([{ transactionId: 'order-17' }]);
 });
 
@@ -43,7 +44,7 @@ test('read why a message fails, dead-letter it and redrive it to its group alone
   await page.goBack();
   await button(page, 'Redrive').click();
   await button(dialog, 'Redrive').click();
-  await expect(dialog).toContainText('Redrive finished');
+  await expect(page.locator('#jobs')).toContainText('Redrive of all queues finished');
   expect(await server.pop('orders', 'shipping')).toEqual([]);
   expect(await server.pop('orders', 'billing')).toMatchObject([{ headers: { source: 'checkout', 'regent-original-transaction-id': 'order-7' } }]);
 });
@@ -83,10 +84,10 @@ test('group 5,000 dead letters by cause and redrive one cause', async ({ page, s
   await expect(dialog).toContainText('Redrive 3,000 dead letters');
   await expect(dialog.getByLabel('Deliver to').locator(':checked')).toHaveText('Only the group that failed');
   await button(dialog, 'Redrive').click();
-  await expect(dialog.getByRole('progressbar')).toHaveAttribute('max', '3000');
-  await expect(dialog).toContainText('Redrive finished', { timeout: 300_000 });
-  await expect(figure(dialog, 'Moved')).toHaveText('3,000');
-  await button(dialog, 'Close').click();
+  const job = page.locator('#jobs');
+  await expect(job.getByRole('progressbar')).toHaveAttribute('max', '3000');
+  await expect(job).toContainText('Redrive of payments finished', { timeout: 300_000 });
+  await expect(figure(job, 'Moved')).toHaveText('3,000');
   await expect(causes.locator('tbody tr')).toHaveText([/declined.*1,500/, /address.*500/]);
   expect(await server.api('resources/queues/payments/depth?group=charges')).toMatchObject({ pending: 3000 });
 });

@@ -10,8 +10,6 @@ const refreshMs = 5000;
 const resultMs = 10000;
 const root = document.documentElement;
 let resultTimer = 0;
-let stepTimer = 0;
-let stopped = false;
 
 // Runs before the first paint, so the other theme never flashes.
 root.dataset.theme = localStorage.getItem('regent-theme') ?? '';
@@ -59,23 +57,6 @@ function switchTheme() {
   localStorage.setItem('regent-theme', root.dataset.theme);
 }
 
-/** Requests the next step of a bulk action after the delay that the server chose. */
-function scheduleStep() {
-  clearTimeout(stepTimer);
-  const form = document.querySelector('dialog[open] [data-delay]');
-  if (form instanceof HTMLFormElement && !stopped) {
-    stepTimer = window.setTimeout(() => form.requestSubmit(), Number(form.dataset.delay));
-  }
-}
-
-/** A step that is under way completes, so the counts stay exact. @param {boolean} value */
-function setStopped(value) {
-  stopped = value;
-  setText('#stop', stopped ? 'Continue' : 'Stop');
-  setText('#progress-state', stopped ? 'Stopped.' : 'Closing this dialog stops the action.');
-  scheduleStep();
-}
-
 /** Copies a command, or selects it where there is no clipboard (plain HTTP). @param {HTMLElement} button */
 async function copy(button) {
   const command = button.previousElementSibling;
@@ -96,9 +77,9 @@ function showError(source, text, unavailable) {
   if (source.matches('.body') && source.parentElement) {
     source.parentElement.toggleAttribute('data-unavailable', unavailable);
     setText('[data-error]', text, source.parentElement);
-  } else if (source.closest('dialog[open]')) {
+  } else if (source.closest('dialog[open], .job')) {
     setText('[data-error]', text, source);
-    if (text && source.id === 'progress') setStopped(true);
+    if (text) source.dispatchEvent(new Event('failed', { bubbles: true }));
   } else if (text) {
     announce(text);
   }
@@ -125,16 +106,24 @@ onExchange('htmx:error', ({ sourceElement }) => showError(sourceElement, 'The se
 
 onExchange('htmx:after:swap', ({ sourceElement }) => {
   const box = dialog();
-  if (!box || sourceElement.matches('.body')) return;
-  if (!box.contains(sourceElement)) {
-    stopped = false;
-    box.showModal();
-  }
-  if (sourceElement.id !== 'progress') {
-    const first = box.querySelector('input[required][value=""], select, textarea') ?? box.querySelector('h2');
-    if (first instanceof HTMLElement) first.focus();
-  }
-  scheduleStep();
+  // jobs.js handles the progress of bulk actions.
+  if (!box || sourceElement.matches('.body, .job, .job > form') || box.querySelector('[data-progress]')) return;
+  if (!box.open) box.showModal();
+  const first = box.querySelector('input[required][value=""], select, textarea') ?? box.querySelector('h2');
+  if (first instanceof HTMLElement) first.focus();
+});
+
+/** Keeps the checkbox in a table's header and those in its rows in agreement. @param {HTMLInputElement} changed */
+function select(changed) {
+  const table = changed.closest('table');
+  const [all, ...rows] = /** @type {HTMLInputElement[]} */ ([...(table?.querySelectorAll('[type="checkbox"]') ?? [])]);
+  if (changed === all) rows.forEach((box) => (box.checked = all.checked));
+  all.checked = rows.every((box) => box.checked);
+  all.indeterminate = !all.checked && rows.some((box) => box.checked);
+}
+
+document.addEventListener('change', ({ target }) => {
+  if (target instanceof HTMLInputElement && target.matches('table:has([data-select-all]) [type="checkbox"]')) select(target);
 });
 
 /** @type {Record<string, (button: HTMLElement) => unknown>} */
@@ -144,7 +133,6 @@ const buttons = {
     refresh();
   },
   '#theme': switchTheme,
-  '#stop': () => setStopped(!stopped),
   '[aria-disabled]': (button) => announce(button.title),
   '[data-close]': () => dialog()?.close(),
   '[data-copy]': copy,
@@ -167,10 +155,6 @@ document.addEventListener('keydown', (event) => {
 document.addEventListener('DOMContentLoaded', () => {
   setPaused(paused());
   announce(document.getElementById('result')?.dataset.result ?? '');
-  dialog()?.addEventListener('close', () => {
-    clearTimeout(stepTimer);
-    if (document.getElementById('progress')) document.querySelectorAll('.body').forEach(reload);
-  });
   document.addEventListener('visibilitychange', refresh);
   setInterval(refresh, refreshMs);
 });

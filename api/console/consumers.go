@@ -1,0 +1,29 @@
+package console
+
+import (
+	"fmt"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+// loadConsumers shows what a group's consumers are working on. Consumers do not register, so their leases are all that
+// is known of them.
+func loadConsumers(r *request) (ui.Node, error) {
+	q, err := queueStats(r, r.queue())
+	if err != nil {
+		return nil, err
+	}
+	list, err := get[wire.PartitionPage](r, apiPath("resources/queues/%s/partitions", q.Name), params("consumerGroup", r.group(), "sort", "leased", "limit", pageSize))
+	table := ui.NewTable("Leases", ui.Col("Partition"), ui.Col("First message"), ui.Num("Processing"), ui.Num("Deliveries"), ui.Col("Leased"), ui.Col("Lease ends"))
+	for _, p := range list.Partitions {
+		table.Add(p.ID, partitionLink(q.Name, p.Name), nextMessage(p), ui.Count(p.Processing), ui.Count(p.Deliveries),
+			ui.Optional(p.LeasedAt, ui.Time), ui.Optional(p.LeaseExpiresAt, ui.Time))
+	}
+	note := "Consumers have no names. Each row is a partition that one of them holds, the longest held first."
+	if list.Next != "" {
+		note += fmt.Sprintf(" Only the first %d are shown.", pageRows)
+	}
+	asOf, live := liveIfSmall(q.Partitions)
+	return ui.Join(table.Or(ui.Paragraph("No consumer holds a lease at the moment.")), ui.Footer(note+asOf), live), err
+}
