@@ -88,7 +88,7 @@ components:
             - string
             - "null"
         offset:
-          description: The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+          description: The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
           format: int64
           minimum: 0
           type: integer
@@ -145,7 +145,7 @@ components:
             - string
             - "null"
         offset:
-          description: The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+          description: The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
           format: int64
           minimum: 0
           type: integer

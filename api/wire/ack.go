@@ -21,7 +21,7 @@ type AckItem struct {
 	Error               *string `json:"error,omitempty" nullable:"true" doc:"Reason, kept with a dead letter."`
 	RetryAfterMs        *int32  `json:"retryAfterMs,omitempty" minimum:"0" doc:"With status failed or retry: milliseconds before the partition is delivered to the group again. Overrides the queue's retryBackoffMs."`
 	DefaultRetryAfterMs *int32  `json:"defaultRetryAfterMs,omitempty" minimum:"0" doc:"The delay to use if neither retryAfterMs nor the queue's retryBackoffMs gives one."`
-	Offset              *int64  `json:"offset,omitempty" minimum:"0" doc:"The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one."`
+	Offset              *int64  `json:"offset,omitempty" minimum:"0" doc:"The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one."`
 	Unstarted           *bool   `json:"unstarted,omitempty" doc:"With status retry: the consumer has not started this message, so the delivery does not count toward deliveryAttempt."`
 }
 

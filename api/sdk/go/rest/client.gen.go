@@ -745,7 +745,7 @@ type AckItem struct {
 	// LeaseID As delivered. Without it the lease is not checked.
 	LeaseID *string `json:"leaseId,omitempty"`
 
-	// Offset The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+	// Offset The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
 	Offset *int64 `json:"offset,omitempty"`
 
 	// PartitionID The value from the popped message.
@@ -786,7 +786,7 @@ type AckRequest struct {
 	// LeaseID As delivered. Without it the lease is not checked.
 	LeaseID *string `json:"leaseId,omitempty"`
 
-	// Offset The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+	// Offset The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
 	Offset *int64 `json:"offset,omitempty"`
 
 	// PartitionID The value from the popped message.

@@ -29,7 +29,7 @@ export type AckItem = {
      */
     leaseId?: string | null;
     /**
-     * The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+     * The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
      */
     offset?: number;
     /**
@@ -72,7 +72,7 @@ export type AckRequest = {
      */
     leaseId?: string | null;
     /**
-     * The value from the popped message. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
+     * The value from the popped message. Together with leaseId, it identifies the message in place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up to the highest, so it is enough to send that one.
      */
     offset?: number;
     /**

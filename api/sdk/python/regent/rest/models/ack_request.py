@@ -25,8 +25,9 @@ class AckRequest:
             gives one.
         retry_after_ms (int | Unset): With status failed or retry: milliseconds before the partition is delivered to the
             group again. Overrides the queue's retryBackoffMs.
-        offset (int | Unset): The value from the popped message. If all acknowledgments of a lease are completed and
-            have an offset, the lease is completed up to the highest, so it is enough to send that one.
+        offset (int | Unset): The value from the popped message. Together with leaseId, it identifies the message in
+            place of its id. If all acknowledgments of a lease are completed and have an offset, the lease is completed up
+            to the highest, so it is enough to send that one.
         unstarted (bool | Unset): With status retry: the consumer has not started this message, so the delivery does not
             count toward deliveryAttempt.
     """
