@@ -37,6 +37,8 @@ const (
 	busyNeighbor = `SELECT queen.push_v1('small', '1', 'p', NULL, 'k'), queen.pop_v1('small', 1, 'g', p_auto_ack => true);`
 )
 
+const frequentTasksDue = `UPDATE queen.maintenance_leases SET next_due_at = clock_timestamp() WHERE task <> 'retention_watermark'`
+
 func withOptions(queue, options string) string {
 	return fmt.Sprintf(`SELECT queen.configure_queue_v1('%s', '%s');`, queue, options)
 }
@@ -70,11 +72,12 @@ func TestIdleMaintenanceReadsNoPartitions(t *testing.T) {
 			for range 3 {
 				runLoops(t, conn)
 			}
+			execScript(t, conn, `CALL queen.run_maintenance_v1()`) // includes the daily check of all watermarks
 			for _, statistics := range []string{`SELECT`, `VACUUM ANALYZE`} {
 				execScript(t, conn, statistics)
 				require.Less(t, partitionRowsRead(t, conn, func() { runLoops(t, conn) }), 200, "the loops after %s", statistics)
 				require.Less(t, partitionRowsRead(t, conn, func() {
-					execScript(t, conn, `UPDATE queen.maintenance_leases SET next_due_at = clock_timestamp()`)
+					execScript(t, conn, frequentTasksDue)
 					execScript(t, conn, `CALL queen.run_maintenance_v1()`)
 				}), 200, "run_maintenance_v1 after %s", statistics)
 			}
@@ -97,7 +100,7 @@ func TestCleanupReadsABatchOfKeptPartitions(t *testing.T) {
 	execScript(t, conn, `VACUUM`)
 	loop := workers.Retention(db.New(conn), workers.RetentionConfig{BatchSize: 50}, quiet)
 	for range 3 {
-		execScript(t, conn, `UPDATE queen.maintenance_leases SET next_due_at = clock_timestamp()`)
+		execScript(t, conn, frequentTasksDue)
 		require.Less(t, partitionRowsRead(t, conn, func() { runStep(t, loop) }), 1000)
 	}
 	poll(t, d, `SELECT count(*) = 1999 AND bool_and(name <> 'p150') FROM queen.log_partitions`)
@@ -128,7 +131,7 @@ func TestHashesOfManyPartitionsArePurgedTogether(t *testing.T) {
 func runLoops(t *testing.T, conn *pgx.Conn) {
 	t.Helper()
 	q := db.New(conn)
-	execScript(t, conn, `UPDATE queen.maintenance_leases SET next_due_at = clock_timestamp()`)
+	execScript(t, conn, frequentTasksDue)
 	for _, loop := range []*workers.Loop{
 		workers.Settle(q, quiet), workers.DeadLetters(q, quiet), workers.Reclaim(q, quiet), workers.StreamExpiry(q, quiet),
 		workers.Compaction(q, time.Second, quiet), workers.Retention(q, workers.RetentionConfig{}, quiet),

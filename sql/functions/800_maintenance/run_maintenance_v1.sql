@@ -4,7 +4,8 @@
  *
  * Locks:     those of each step, one step per transaction.
  * Isolation: READ COMMITTED; call it outside of a transaction block.
- * Bounds:    each step is bounded; at most p_max_steps of each kind.
+ * Bounds:    each step is bounded; at most p_max_steps of each kind. The daily check of the watermarks reads all
+ *            partitions whatever p_max_steps is, because it stores no position to continue from.
  * Raises:    as the steps; 2D000 inside a transaction block.
  */
 CREATE OR REPLACE PROCEDURE queen.run_maintenance_v1(p_max_steps integer DEFAULT 1000)
@@ -15,6 +16,7 @@ DECLARE
     v_id uuid;
     v_fence bigint;
     r_due queen.retention_due_row;
+    r_walk queen.walk_row;
     -- Use a qualified function instead of ||, which the caller's search_path could resolve to another user's
     -- operator.
     v_holder text := pg_catalog.concat('run_maintenance_v1/', pg_catalog.pg_backend_pid());
@@ -81,6 +83,27 @@ BEGIN
             EXIT WHEN v_done;
         END LOOP;
     END LOOP;
+
+    -- Retention finds due partitions by their watermarks, so these are repaired first.
+    PERFORM queen.log_register_task_v1('retention_watermark', 86400000, true);
+    SELECT c.fence INTO v_fence FROM queen.log_claim_task_v1('retention_watermark', v_holder) c;
+    COMMIT;
+    IF v_fence IS NOT NULL THEN
+        LOOP
+            BEGIN
+                SELECT s.* INTO r_walk FROM queen.log_walk_watermarks_step_v1(r_walk.last_id) s;
+            EXCEPTION WHEN OTHERS THEN
+                RAISE WARNING 'checking retention watermarks failed: %', sqlerrm; -- continue with the other tasks
+                r_walk.done := true;
+            END;
+            COMMIT;
+            EXIT WHEN r_walk.done;
+            EXIT WHEN NOT queen.log_renew_task_v1('retention_watermark', v_fence);
+            COMMIT;
+        END LOOP;
+        PERFORM queen.log_release_task_v1('retention_watermark', v_fence, r_walk.done);
+        COMMIT;
+    END IF;
 
     -- The claim allows one retention run at a time across servers and sessions. It expires if this session dies.
     PERFORM queen.log_register_task_v1('retention', 5000, true);
