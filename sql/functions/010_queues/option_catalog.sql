@@ -1,5 +1,5 @@
--- Defines the queue options for all code that parses, defaults or displays them. To add an option, add a column to
--- queen.queues, a row here and the column name in _store_options.
+-- Defines the queue options for all code that parses, defaults, stores or displays them. docs/contributing.md describes
+-- how to add one.
 CREATE OR REPLACE FUNCTION queen._option_catalog() RETURNS SETOF queen.option_row
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     WITH kind (name, json_type, low, high, pattern, demand) AS (
