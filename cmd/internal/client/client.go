@@ -83,12 +83,8 @@ type PushItem struct {
 	Payload       []byte // JSON text, sent byte for byte
 }
 
-// PushResult is the result for one PushItem.
-type PushResult struct {
-	Status        string `json:"status"` // queued, duplicate, buffered, failed or error
-	TransactionID string `json:"transaction_id"`
-	Error         string `json:"error"`
-}
+// PushResult is the result for one PushItem. Over SQL, only Status and TransactionID are set.
+type PushResult = wire.PushResult
 
 // PopRequest holds the parameters of a pop.
 type PopRequest struct {
@@ -147,15 +143,15 @@ func lineWith(without any, data json.RawMessage) ([]byte, error) {
 
 // AckItem acknowledges one message.
 type AckItem struct {
-	TransactionID string  `json:"transactionId"`
-	PartitionID   string  `json:"partitionId"`
-	Status        string  `json:"status"`
-	LeaseID       string  `json:"leaseId,omitempty"`
-	Error         *string `json:"error,omitempty"`
-	RetryAfterMs  *int32  `json:"retryAfterMs,omitempty"`
+	TransactionID string
+	PartitionID   string
+	Status        string
+	LeaseID       string
+	Error         *string
+	RetryAfterMs  *int32
 }
 
-// AckResult is the result for one AckItem.
+// AckResult is the result for one AckItem, as regent ack prints it.
 type AckResult struct {
 	TransactionID string  `json:"transactionId"`
 	Success       bool    `json:"success"`

@@ -32,14 +32,6 @@ func groupAcks(items []AckItem) []*ackGroup {
 	return all
 }
 
-// Deref returns *s, or "" if s is nil.
-func Deref(s *string) string {
-	if s == nil {
-		return ""
-	}
-	return *s
-}
-
 // Ack returns one result per item. As over HTTP, a rejected partition does not affect the others.
 func (c *SQL) Ack(ctx context.Context, group string, items []AckItem) ([]AckResult, error) {
 	results := make([]AckResult, len(items))

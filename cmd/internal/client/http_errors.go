@@ -1,0 +1,104 @@
+package client
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"regent.local/regent/cmd/internal/term"
+)
+
+// StatusError is a non-2xx response.
+type StatusError struct {
+	Status     int
+	code       string // for example QN400
+	text       string
+	result     string // of a replay that was rejected
+	reason     string // of a key-value or timer error
+	retryAfter time.Duration
+}
+
+// Error returns a stored function's message unchanged, as over SQL. Other errors include the
+// status.
+func (e *StatusError) Error() string {
+	if e.Status < 500 && (strings.HasPrefix(e.code, "QN4") || e.reason != "") {
+		return e.text
+	}
+	return fmt.Sprintf("server returned %d: %s", e.Status, e.text)
+}
+
+// ExitCode returns the exit code for the error.
+func (e *StatusError) ExitCode() int {
+	switch {
+	case e.Status == http.StatusUnauthorized, e.Status == http.StatusForbidden:
+		return term.ExitAuth
+	case e.Status == http.StatusTooManyRequests, e.Status >= 500:
+		return term.ExitServer
+	}
+	return term.ExitUser
+}
+
+// retry: 503 and 429 promise that nothing was committed, unless the reason says otherwise.
+func (e *StatusError) retry() (later, unsent bool) {
+	refused := e.Status == http.StatusServiceUnavailable || e.Status == http.StatusTooManyRequests
+	return refused, refused && e.reason != "kv_outcome_unknown"
+}
+
+func (e *StatusError) retryAfterHint() time.Duration { return e.retryAfter }
+
+// NetworkError is a call without a response.
+type NetworkError struct {
+	Err     error
+	address string // set if the connection could not be established
+}
+
+// Error implements error.
+func (e *NetworkError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the cause.
+func (e *NetworkError) Unwrap() error { return e.Err }
+
+// ExitCode returns the exit code for the error.
+func (e *NetworkError) ExitCode() int                 { return term.ExitServer }
+func (e *NetworkError) retryAfterHint() time.Duration { return 0 }
+
+func (e *NetworkError) retry() (later, unsent bool) {
+	var op *net.OpError
+	return true, errors.As(e.Err, &op) && op.Op == "dial"
+}
+
+// wrapNetworkError wraps err and records the address if dialing failed.
+func (c *HTTP) wrapNetworkError(err error) error {
+	failed := &NetworkError{Err: err}
+	if _, unsent := failed.retry(); unsent {
+		failed.address = c.base.Redacted()
+	}
+	return failed
+}
+
+// NewStatusError parses an error response.
+func NewStatusError(status int, retryAfter string, body []byte) *StatusError {
+	e := &StatusError{Status: status, text: http.StatusText(status)}
+	var output struct {
+		Error  string `json:"error"`
+		Code   string `json:"code"`
+		Result string `json:"result"`
+		Reason string `json:"reason"`
+		Detail string `json:"detail"`
+	}
+	if json.Unmarshal(body, &output) == nil && output.Error != "" {
+		e.text, e.code, e.result, e.reason = cmp.Or(output.Detail, output.Error), output.Code, output.Result, output.Reason
+	} else if text := term.OneLine(strings.TrimSpace(string(body)), 200); text != "" {
+		e.text = text
+	}
+	if s, err := strconv.Atoi(retryAfter); err == nil {
+		e.retryAfter = min(time.Duration(max(s, 0))*time.Second, maxBackoff)
+	}
+	return e
+}
