@@ -56,6 +56,55 @@ func (q *Queries) Doctor(ctx context.Context, sizeBytes int64) ([]DoctorRow, err
 	return items, nil
 }
 
+const getRetentionStatus = `-- name: GetRetentionStatus :many
+SELECT queue, active, inactive_because, cleanup_policy, retention_enabled, retention_seconds, completed_retention_seconds, max_wait_time_seconds, retention_bytes, retention_messages, dead_letter_retention_seconds, messages, size_bytes, oldest_message_at, oldest_age_seconds, overdue_seconds, unreclaimed_partitions, deleted_last_day, deleted_bytes_last_day, last_deleted_at, queue_id FROM queen.list_retention_status_v1(
+    p_queue => $1::text,
+    p_tenant_id => $2::uuid)
+`
+
+// GetRetentionStatus returns a queue's row of retention_status, or no row for an unknown queue.
+func (q *Queries) GetRetentionStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]RetentionStatusRow, error) {
+	rows, err := q.db.Query(ctx, getRetentionStatus, queue, tenantID)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []RetentionStatusRow
+	for rows.Next() {
+		var i RetentionStatusRow
+		if err := rows.Scan(
+			&i.Queue,
+			&i.Active,
+			&i.InactiveBecause,
+			&i.CleanupPolicy,
+			&i.RetentionEnabled,
+			&i.RetentionSeconds,
+			&i.CompletedRetentionSeconds,
+			&i.MaxWaitTimeSeconds,
+			&i.RetentionBytes,
+			&i.RetentionMessages,
+			&i.DeadLetterRetentionSeconds,
+			&i.Messages,
+			&i.SizeBytes,
+			&i.OldestMessageAt,
+			&i.OldestAgeSeconds,
+			&i.OverdueSeconds,
+			&i.UnreclaimedPartitions,
+			&i.DeletedLastDay,
+			&i.DeletedBytesLastDay,
+			&i.LastDeletedAt,
+			&i.QueueID,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const listMaintenanceStatus = `-- name: ListMaintenanceStatus :many
 SELECT task, enabled, period_seconds, next_due_at, overdue_seconds, running, holder, last_start_at, last_end_at, last_duration_ms, runs FROM queen.list_maintenance_status_v1()
 `

@@ -7,598 +7,62 @@ package db
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/google/uuid"
 )
 
-const abandonPush = `-- name: AbandonPush :exec
-SELECT queen.log_abandon_push_v1(p_call_id => $1::bigint)
-`
-
-// AbandonPush prevents the push with this CallID from committing, unless it already has.
-func (q *Queries) AbandonPush(ctx context.Context, callID int64) error {
-	_, err := q.db.Exec(ctx, abandonPush, callID)
-	return err
-}
-
-const ack = `-- name: Ack :many
-SELECT item, success, error, lease_released, dlq, noop, conflated FROM queen.log_ack_v2(
-    p_partition_ids => $1::uuid[],
-    p_consumer_groups => $2::text[],
-    p_lease_ids => ($3::queen.opt_text[])::text[],
-    p_counts => $4::integer[],
-    p_transaction_ids => $5::text[],
-    p_statuses => $6::text[],
-    p_errors => ($7::queen.opt_text[])::text[],
-    p_require_lease => $8::boolean,
-    p_tenant_id => $9::uuid,
-    p_skip_locked => $10::boolean,
-    p_retry_after_ms => $11::integer[],
-    p_default_retry_after_ms => $12::integer[],
-    p_offsets => $13::bigint[])
-`
-
-type AckParams struct {
-	PartitionIds        []uuid.UUID
-	ConsumerGroups      []string
-	LeaseIds            []*string
-	Counts              []int32
-	TransactionIds      []string
-	Statuses            []string
-	Errors              []*string
-	RequireLease        bool
-	TenantID            uuid.UUID
-	SkipLocked          bool
-	RetryAfterMs        []int32
-	DefaultRetryAfterMs []int32
-	Offsets             []int64
-}
-
-// Ack acknowledges messages by transaction id. Group g is Counts[g] consecutive items with the same partition,
-// consumer group and lease.
-func (q *Queries) Ack(ctx context.Context, arg AckParams) ([]AckRow, error) {
-	rows, err := q.db.Query(ctx, ack,
-		arg.PartitionIds,
-		arg.ConsumerGroups,
-		arg.LeaseIds,
-		arg.Counts,
-		arg.TransactionIds,
-		arg.Statuses,
-		arg.Errors,
-		arg.RequireLease,
-		arg.TenantID,
-		arg.SkipLocked,
-		arg.RetryAfterMs,
-		arg.DefaultRetryAfterMs,
-		arg.Offsets,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []AckRow
-	for rows.Next() {
-		var i AckRow
-		if err := rows.Scan(
-			&i.Item,
-			&i.Success,
-			&i.Error,
-			&i.LeaseReleased,
-			&i.Dlq,
-			&i.Noop,
-			&i.Conflated,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const ackUpto = `-- name: AckUpto :many
-SELECT item, success, error, lease_released, dlq, noop, conflated FROM queen.log_ack_upto_v1(
-    p_partition_ids => $1::uuid[],
-    p_consumer_groups => $2::text[],
-    p_lease_ids => $3::text[],
-    p_offsets => $4::bigint[],
-    p_ok => $5::boolean)
-`
-
-type AckUptoParams struct {
-	PartitionIds   []uuid.UUID
-	ConsumerGroups []string
-	LeaseIds       []string
-	Offsets        []int64
-	Ok             bool
-}
-
-// AckUpto completes all leased messages up to the given offsets.
-func (q *Queries) AckUpto(ctx context.Context, arg AckUptoParams) ([]AckRow, error) {
-	rows, err := q.db.Query(ctx, ackUpto,
-		arg.PartitionIds,
-		arg.ConsumerGroups,
-		arg.LeaseIds,
-		arg.Offsets,
-		arg.Ok,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []AckRow
-	for rows.Next() {
-		var i AckRow
-		if err := rows.Scan(
-			&i.Item,
-			&i.Success,
-			&i.Error,
-			&i.LeaseReleased,
-			&i.Dlq,
-			&i.Noop,
-			&i.Conflated,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const claim = `-- name: Claim :many
-SELECT partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers FROM queen.log_claim_v1(
-    p_queue => $1::text,
-    p_consumer_group => $2::text,
-    p_partition_ids => $3::uuid[],
-    p_ready_seconds => $4::double precision[],
-    p_batch => $5::integer,
-    p_max_partitions => nullif($6::integer, -1),
-    p_lease_mode => $7::text,
-    p_lease_seconds => $8::integer,
-    p_may_wait => $9::boolean,
-    p_tenant_id => $10::uuid)
-`
-
-type ClaimParams struct {
-	Queue         string
-	ConsumerGroup string
-	PartitionIds  []uuid.UUID
-	ReadySeconds  []float64
-	Batch         int32
-	MaxPartitions int32
-	LeaseMode     string
-	LeaseSeconds  *int32
-	MayWait       bool
-	TenantID      uuid.UUID
-}
-
-// Claim leases messages for a registered group from the given partitions, or from any if there are none.
-// MaxPartitions -1 selects the default.
-func (q *Queries) Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error) {
-	rows, err := q.db.Query(ctx, claim,
-		arg.Queue,
-		arg.ConsumerGroup,
-		arg.PartitionIds,
-		arg.ReadySeconds,
-		arg.Batch,
-		arg.MaxPartitions,
-		arg.LeaseMode,
-		arg.LeaseSeconds,
-		arg.MayWait,
-		arg.TenantID,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []SliceRow
-	for rows.Next() {
-		var i SliceRow
-		if err := rows.Scan(
-			&i.PartitionID,
-			&i.Partition,
-			&i.HeadOffset,
-			&i.Skipped,
-			&i.LeaseID,
-			&i.LeaseExpiresAt,
-			&i.DeliveryAttempt,
-			&i.CreatedAt,
-			&i.IDBase,
-			&i.SegmentBase,
-			&i.MessageIds,
-			&i.FirstOffset,
-			&i.LastOffset,
-			&i.Payloads,
-			&i.TransactionIds,
-			&i.Keys,
-			&i.TraceIds,
-			&i.ProducerSubs,
-			&i.Offsets,
-			&i.Headers,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const complete = `-- name: Complete :many
-SELECT item, error, lease_released, noop, completed, conflated FROM queen.log_complete_v1(
-    p_partition_ids => $1::uuid[],
-    p_consumer_groups => $2::text[],
-    p_lease_ids => $3::text[],
-    p_offsets => $4::bigint[],
-    p_skip_locked => $5::boolean,
-    p_tenant_id => $6::uuid)
-`
-
-type CompleteParams struct {
-	PartitionIds   []uuid.UUID
-	ConsumerGroups []string
-	LeaseIds       []string
-	Offsets        []int64
-	SkipLocked     bool
-	TenantID       uuid.UUID
-}
-
-// Complete completes the messages of each lease up to an offset. With SkipLocked, a locked cursor has no row.
-func (q *Queries) Complete(ctx context.Context, arg CompleteParams) ([]CompletionRow, error) {
-	rows, err := q.db.Query(ctx, complete,
-		arg.PartitionIds,
-		arg.ConsumerGroups,
-		arg.LeaseIds,
-		arg.Offsets,
-		arg.SkipLocked,
-		arg.TenantID,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []CompletionRow
-	for rows.Next() {
-		var i CompletionRow
-		if err := rows.Scan(
-			&i.Item,
-			&i.Error,
-			&i.LeaseReleased,
-			&i.Noop,
-			&i.Completed,
-			&i.Conflated,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const extendLease = `-- name: ExtendLease :one
-SELECT renewed, expires_at FROM queen.log_extend_lease_v1(
-    p_lease_id => $1::text,
-    p_seconds => $2::integer,
-    p_tenant_id => $3::uuid)
-`
-
-type ExtendLeaseParams struct {
-	LeaseID  string
-	Seconds  int32
-	TenantID uuid.UUID
-}
-
-// ExtendLease extends all active leases with the given lease id.
-func (q *Queries) ExtendLease(ctx context.Context, arg ExtendLeaseParams) (LeaseRow, error) {
-	row := q.db.QueryRow(ctx, extendLease, arg.LeaseID, arg.Seconds, arg.TenantID)
-	var i LeaseRow
-	err := row.Scan(&i.Renewed, &i.ExpiresAt)
-	return i, err
-}
-
-const extendLeases = `-- name: ExtendLeases :many
-SELECT item, renewed, expires_at, locked FROM queen.log_extend_leases_v1(
-    p_lease_ids => $1::text[],
-    p_seconds => $2::integer,
-    p_tenant_id => $3::uuid)
-`
-
-type ExtendLeasesParams struct {
-	LeaseIds []string
-	Seconds  int32
-	TenantID uuid.UUID
-}
-
-// ExtendLeases extends the given leases without waiting for locks.
-func (q *Queries) ExtendLeases(ctx context.Context, arg ExtendLeasesParams) ([]ExtensionRow, error) {
-	rows, err := q.db.Query(ctx, extendLeases, arg.LeaseIds, arg.Seconds, arg.TenantID)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []ExtensionRow
-	for rows.Next() {
-		var i ExtensionRow
-		if err := rows.Scan(
-			&i.Item,
-			&i.Renewed,
-			&i.ExpiresAt,
-			&i.Locked,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const fetch = `-- name: Fetch :many
-SELECT entry, high_watermark, log_start, error, created_at, id_base, segment_base, first_offset, payloads, transaction_ids, offsets, keys FROM queen.log_fetch_v1(
-    p_queues => $1::text[],
-    p_partitions => $2::text[],
-    p_offsets => $3::bigint[],
-    p_max_bytes => $4::integer[],
-    p_tenant_id => $5::uuid)
-`
-
-type FetchParams struct {
-	Queues     []string
-	Partitions []string
-	Offsets    []int64
-	MaxBytes   []int32
-	TenantID   uuid.UUID
-}
-
-// Fetch reads messages by offset. The first row of each entry has the bounds of its log.
-func (q *Queries) Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error) {
-	rows, err := q.db.Query(ctx, fetch,
-		arg.Queues,
-		arg.Partitions,
-		arg.Offsets,
-		arg.MaxBytes,
-		arg.TenantID,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []FetchRow
-	for rows.Next() {
-		var i FetchRow
-		if err := rows.Scan(
-			&i.Entry,
-			&i.HighWatermark,
-			&i.LogStart,
-			&i.Error,
-			&i.CreatedAt,
-			&i.IDBase,
-			&i.SegmentBase,
-			&i.FirstOffset,
-			&i.Payloads,
-			&i.TransactionIds,
-			&i.Offsets,
-			&i.Keys,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const fetchV2 = `-- name: FetchV2 :many
-SELECT entry, high_watermark, log_start, error, created_at, id_base, segment_base, first_offset, payloads, transaction_ids, offsets, keys, headers FROM queen.log_fetch_v2(
-    p_queues => $1::text[],
-    p_partitions => $2::text[],
-    p_offsets => $3::bigint[],
-    p_max_bytes => $4::integer[],
-    p_tenant_id => $5::uuid)
-`
-
-type FetchV2Params struct {
-	Queues     []string
-	Partitions []string
-	Offsets    []int64
-	MaxBytes   []int32
-	TenantID   uuid.UUID
-}
-
-// FetchV2 is Fetch with the headers of each message.
-func (q *Queries) FetchV2(ctx context.Context, arg FetchV2Params) ([]FetchRowV2, error) {
-	rows, err := q.db.Query(ctx, fetchV2,
-		arg.Queues,
-		arg.Partitions,
-		arg.Offsets,
-		arg.MaxBytes,
-		arg.TenantID,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []FetchRowV2
-	for rows.Next() {
-		var i FetchRowV2
-		if err := rows.Scan(
-			&i.Entry,
-			&i.HighWatermark,
-			&i.LogStart,
-			&i.Error,
-			&i.CreatedAt,
-			&i.IDBase,
-			&i.SegmentBase,
-			&i.FirstOffset,
-			&i.Payloads,
-			&i.TransactionIds,
-			&i.Offsets,
-			&i.Keys,
-			&i.Headers,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const findPush = `-- name: FindPush :many
-SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, first_item, items, item_ids, item_offsets, code, error FROM queen.log_find_push_v1(
+const getMessage = `-- name: GetMessage :many
+SELECT id, transaction_id, txn_hash, partition_id, queue, partition, namespace, task, status, queue_status, consumed_by, total_groups, trace_id, producer_sub, segment_base, "offset", created_at, lease_expires_at, payload, error, retry_count, has_queue_mode, groups, options, state FROM queen.get_message_v1(
     p_partition_id => $1::uuid,
-    p_nonce => $2::bigint,
-    p_started_at => $3::timestamptz)
+    p_transaction_id => $2::text,
+    p_tenant_id => $3::uuid)
 `
 
-type FindPushParams struct {
-	PartitionID uuid.UUID
-	Nonce       int64
-	StartedAt   time.Time
+type GetMessageParams struct {
+	PartitionID   uuid.UUID
+	TransactionID string
+	TenantID      uuid.UUID
 }
 
-// FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
-func (q *Queries) FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, error) {
-	rows, err := q.db.Query(ctx, findPush, arg.PartitionID, arg.Nonce, arg.StartedAt)
+// GetMessage returns a message with its payload, its state for each consumer group and its dead letter error,
+// if any.
+func (q *Queries) GetMessage(ctx context.Context, arg GetMessageParams) ([]MessageRow, error) {
+	rows, err := q.db.Query(ctx, getMessage, arg.PartitionID, arg.TransactionID, arg.TenantID)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
-	var items []PushRow
+	var items []MessageRow
 	for rows.Next() {
-		var i PushRow
+		var i MessageRow
 		if err := rows.Scan(
-			&i.Grp,
-			&i.Status,
+			&i.ID,
+			&i.TransactionID,
+			&i.TxnHash,
 			&i.PartitionID,
-			&i.BaseOffset,
-			&i.IDBase,
+			&i.Queue,
+			&i.Partition,
+			&i.Namespace,
+			&i.Task,
+			&i.Status,
+			&i.QueueStatus,
+			&i.ConsumedBy,
+			&i.TotalGroups,
+			&i.TraceID,
+			&i.ProducerSub,
+			&i.SegmentBase,
+			&i.Offset,
 			&i.CreatedAt,
-			&i.Frames,
-			&i.FirstItem,
-			&i.Items,
-			&i.ItemIds,
-			&i.ItemOffsets,
-			&i.Code,
+			&i.LeaseExpiresAt,
+			&i.Payload,
 			&i.Error,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const findPushes = `-- name: FindPushes :many
-SELECT grp, id_base, frames, transaction_ids FROM queen.log_find_pushes_v1(
-    p_queues => $1::text[],
-    p_partitions => $2::text[],
-    p_nonces => $3::bigint[],
-    p_within_seconds => $4::integer,
-    p_tenant_id => $5::uuid)
-`
-
-type FindPushesParams struct {
-	Queues        []string
-	Partitions    []string
-	Nonces        []int64
-	WithinSeconds int32
-	TenantID      uuid.UUID
-}
-
-// FindPushes returns the segments stored by a push with an unknown commit outcome. A group without a row did
-// not commit.
-func (q *Queries) FindPushes(ctx context.Context, arg FindPushesParams) ([]FoundPushRow, error) {
-	rows, err := q.db.Query(ctx, findPushes,
-		arg.Queues,
-		arg.Partitions,
-		arg.Nonces,
-		arg.WithinSeconds,
-		arg.TenantID,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []FoundPushRow
-	for rows.Next() {
-		var i FoundPushRow
-		if err := rows.Scan(
-			&i.Grp,
-			&i.IDBase,
-			&i.Frames,
-			&i.TransactionIds,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const findPushesV2 = `-- name: FindPushesV2 :many
-SELECT grp, id_base, frames, transaction_ids, keys, spread FROM queen.log_find_pushes_v2(
-    p_queues => $1::text[],
-    p_partitions => $2::text[],
-    p_nonces => $3::bigint[],
-    p_within_seconds => $4::integer,
-    p_tenant_id => $5::uuid)
-`
-
-type FindPushesV2Params struct {
-	Queues        []string
-	Partitions    []string
-	Nonces        []int64
-	WithinSeconds int32
-	TenantID      uuid.UUID
-}
-
-// FindPushesV2 is FindPushes with what identifies the messages of a spread push.
-func (q *Queries) FindPushesV2(ctx context.Context, arg FindPushesV2Params) ([]FoundPushRowV2, error) {
-	rows, err := q.db.Query(ctx, findPushesV2,
-		arg.Queues,
-		arg.Partitions,
-		arg.Nonces,
-		arg.WithinSeconds,
-		arg.TenantID,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []FoundPushRowV2
-	for rows.Next() {
-		var i FoundPushRowV2
-		if err := rows.Scan(
-			&i.Grp,
-			&i.IDBase,
-			&i.Frames,
-			&i.TransactionIds,
-			&i.Keys,
-			&i.Spread,
+			&i.RetryCount,
+			&i.HasQueueMode,
+			&i.Groups,
+			&i.Options,
+			&i.State,
 		); err != nil {
 			return nil, err
 		}
@@ -631,187 +95,205 @@ func (q *Queries) GetMessageState(ctx context.Context, arg GetMessageStateParams
 	return result, err
 }
 
-const partitionsChanged = `-- name: PartitionsChanged :many
-SELECT entry, safe_time, safe_time_degraded, safe_time_held_by, name, last_offset, log_start, last_write_at, next, error FROM queen.log_partitions_changed_v1(
-    p_queues => $1::text[],
-    p_sinces => ($2::queen.opt_text[])::timestamptz[],
-    p_afters => ($3::queen.opt_text[])::text[],
-    p_limits => $4::integer[],
-    p_tenant_id => $5::uuid)
+const listMessages = `-- name: ListMessages :many
+SELECT id, transaction_id, txn_hash, partition_id, queue, partition, namespace, task, status, queue_status, consumed_by, total_groups, trace_id, producer_sub, segment_base, "offset", created_at, lease_expires_at, payload, error, retry_count, has_queue_mode, groups, options, state FROM queen.list_messages_v1(
+    p_queue => $1::text,
+    p_partition => $2::text,
+    p_namespace => $3::text,
+    p_task => $4::text,
+    p_status => $5::text,
+    p_from => $6::timestamptz,
+    p_to => $7::timestamptz,
+    p_limit => $8::integer,
+    p_offset => $9::integer,
+    p_tenant_id => $10::uuid,
+    p_group => $11::text,
+    p_state => $12::text)
 `
 
-type PartitionsChangedParams struct {
-	Queues   []string
-	Sinces   []*string
-	Afters   []*string
-	Limits   []int32
+type ListMessagesParams struct {
+	Queue         *string
+	Partition     *string
+	Namespace     *string
+	Task          *string
+	Status        *string
+	Since         *time.Time
+	Until         *time.Time
+	MaxRows       int32
+	Skip          int32
+	TenantID      uuid.UUID
+	ConsumerGroup *string
+	State         *string
+}
+
+// ListMessages returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
+func (q *Queries) ListMessages(ctx context.Context, arg ListMessagesParams) ([]MessageRow, error) {
+	rows, err := q.db.Query(ctx, listMessages,
+		arg.Queue,
+		arg.Partition,
+		arg.Namespace,
+		arg.Task,
+		arg.Status,
+		arg.Since,
+		arg.Until,
+		arg.MaxRows,
+		arg.Skip,
+		arg.TenantID,
+		arg.ConsumerGroup,
+		arg.State,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []MessageRow
+	for rows.Next() {
+		var i MessageRow
+		if err := rows.Scan(
+			&i.ID,
+			&i.TransactionID,
+			&i.TxnHash,
+			&i.PartitionID,
+			&i.Queue,
+			&i.Partition,
+			&i.Namespace,
+			&i.Task,
+			&i.Status,
+			&i.QueueStatus,
+			&i.ConsumedBy,
+			&i.TotalGroups,
+			&i.TraceID,
+			&i.ProducerSub,
+			&i.SegmentBase,
+			&i.Offset,
+			&i.CreatedAt,
+			&i.LeaseExpiresAt,
+			&i.Payload,
+			&i.Error,
+			&i.RetryCount,
+			&i.HasQueueMode,
+			&i.Groups,
+			&i.Options,
+			&i.State,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const listTraceNames = `-- name: ListTraceNames :one
+SELECT queen.list_trace_names_v1(
+    p_limit => $1::integer,
+    p_offset => $2::integer,
+    p_tenant_id => $3::uuid)::json AS result
+`
+
+type ListTraceNamesParams struct {
+	MaxRows  int32
+	Skip     int32
 	TenantID uuid.UUID
 }
 
-// PartitionsChanged returns all partitions, or those written since a given time. The first row has the safe
-// time.
-func (q *Queries) PartitionsChanged(ctx context.Context, arg PartitionsChangedParams) ([]ChangedRow, error) {
-	rows, err := q.db.Query(ctx, partitionsChanged,
-		arg.Queues,
-		arg.Sinces,
-		arg.Afters,
-		arg.Limits,
-		arg.TenantID,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []ChangedRow
-	for rows.Next() {
-		var i ChangedRow
-		if err := rows.Scan(
-			&i.Entry,
-			&i.SafeTime,
-			&i.SafeTimeDegraded,
-			&i.SafeTimeHeldBy,
-			&i.Name,
-			&i.LastOffset,
-			&i.LogStart,
-			&i.LastWriteAt,
-			&i.Next,
-			&i.Error,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
+// ListTraceNames returns trace names with their trace and message counts, most recently used first.
+func (q *Queries) ListTraceNames(ctx context.Context, arg ListTraceNamesParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listTraceNames, arg.MaxRows, arg.Skip, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
 }
 
-const pending = `-- name: Pending :many
-SELECT p.item::integer AS item FROM queen.log_pending_v1(
-    p_queues => $1::text[],
-    p_partitions => ($2::queen.opt_text[])::text[],
-    p_consumer_groups => $3::text[],
-    p_tenant_ids => $4::uuid[]) AS p (item)
+const listTraces = `-- name: ListTraces :one
+SELECT queen.list_traces_v1(
+    p_partition_id => $1::uuid,
+    p_transaction_id => $2::text,
+    p_tenant_id => $3::uuid)::json AS result
 `
 
-type PendingParams struct {
-	Queues         []string
-	Partitions     []*string
-	ConsumerGroups []string
-	TenantIds      []uuid.UUID
+type ListTracesParams struct {
+	PartitionID   uuid.UUID
+	TransactionID string
+	TenantID      uuid.UUID
 }
 
-// Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.
-func (q *Queries) Pending(ctx context.Context, arg PendingParams) ([]int32, error) {
-	rows, err := q.db.Query(ctx, pending,
-		arg.Queues,
-		arg.Partitions,
-		arg.ConsumerGroups,
-		arg.TenantIds,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []int32
-	for rows.Next() {
-		var item int32
-		if err := rows.Scan(&item); err != nil {
-			return nil, err
-		}
-		items = append(items, item)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
+// ListTraces returns the first 1000 traces of a message, oldest first.
+func (q *Queries) ListTraces(ctx context.Context, arg ListTracesParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listTraces, arg.PartitionID, arg.TransactionID, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
 }
 
-const pop = `-- name: Pop :many
-SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict, skipped FROM queen.log_pop_v1(
-    p_queue => $1::text,
-    p_partition => $2::text,
-    p_consumer_group => $3::text,
-    p_batch => $4::integer,
-    p_max_partitions => nullif($5::integer, -1),
-    p_lease_seconds => $6::integer,
-    p_auto_ack => $7::boolean,
-    p_subscription_mode => $8::text,
-    p_subscription_from => $9::text,
-    p_tenant_id => $10::uuid,
-    p_conflation => $11::boolean,
-    p_waited_ms => $12::integer,
-    p_hold => $13::boolean,
-    p_apart => $14::boolean)
+const listTracesByName = `-- name: ListTracesByName :one
+SELECT queen.list_traces_by_name_v1(
+    p_trace_name => $1::text,
+    p_limit => $2::integer,
+    p_offset => $3::integer,
+    p_tenant_id => $4::uuid)::json AS result
 `
 
-type PopParams struct {
-	Queue            string
-	Partition        *string
-	ConsumerGroup    *string
-	Batch            int32
-	MaxPartitions    int32
-	LeaseSeconds     *int32
-	AutoAck          bool
-	SubscriptionMode *string
-	SubscriptionFrom *string
-	TenantID         uuid.UUID
-	Conflation       bool
-	WaitedMs         *int32
-	Hold             bool
-	Apart            bool
+type ListTracesByNameParams struct {
+	TraceName string
+	MaxRows   int32
+	Skip      int32
+	TenantID  uuid.UUID
 }
 
-// Pop leases the next messages of a queue for a group. MaxPartitions -1 selects the default.
-func (q *Queries) Pop(ctx context.Context, arg PopParams) ([]PopRow, error) {
-	rows, err := q.db.Query(ctx, pop,
-		arg.Queue,
-		arg.Partition,
-		arg.ConsumerGroup,
-		arg.Batch,
-		arg.MaxPartitions,
-		arg.LeaseSeconds,
-		arg.AutoAck,
-		arg.SubscriptionMode,
-		arg.SubscriptionFrom,
+// ListTracesByName returns the traces recorded under a name, oldest first.
+func (q *Queries) ListTracesByName(ctx context.Context, arg ListTracesByNameParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listTracesByName,
+		arg.TraceName,
+		arg.MaxRows,
+		arg.Skip,
 		arg.TenantID,
-		arg.Conflation,
-		arg.WaitedMs,
-		arg.Hold,
-		arg.Apart,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const messageHeaders = `-- name: MessageHeaders :many
+SELECT queen.get_message_headers_v1(
+    p_partition_id => u.partition_id,
+    p_offset => u.at_offset,
+    p_message_id => u.message_id,
+    p_tenant_id => $1::uuid)::jsonb AS headers
+FROM (
+    SELECT unnest($2::uuid[]) AS partition_id, unnest($3::bigint[]) AS at_offset,
+           unnest($4::uuid[]) AS message_id
+) u
+`
+
+type MessageHeadersParams struct {
+	TenantID     uuid.UUID
+	PartitionIds []uuid.UUID
+	Offsets      []int64
+	MessageIds   []uuid.UUID
+}
+
+// MessageHeaders returns the headers of each message as JSON, or nil for one that has none.
+func (q *Queries) MessageHeaders(ctx context.Context, arg MessageHeadersParams) ([]json.RawMessage, error) {
+	rows, err := q.db.Query(ctx, messageHeaders,
+		arg.TenantID,
+		arg.PartitionIds,
+		arg.Offsets,
+		arg.MessageIds,
 	)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
-	var items []PopRow
+	var items []json.RawMessage
 	for rows.Next() {
-		var i PopRow
-		if err := rows.Scan(
-			&i.PartitionID,
-			&i.Partition,
-			&i.LeaseID,
-			&i.LeaseExpiresAt,
-			&i.DeliveryAttempt,
-			&i.CreatedAt,
-			&i.IDBase,
-			&i.SegmentBase,
-			&i.FirstOffset,
-			&i.LastOffset,
-			&i.Payloads,
-			&i.TransactionIds,
-			&i.Keys,
-			&i.TraceIds,
-			&i.ProducerSubs,
-			&i.Offsets,
-			&i.Conflation,
-			&i.ConflationConflict,
-			&i.Skipped,
-		); err != nil {
+		var headers json.RawMessage
+		if err := rows.Scan(&headers); err != nil {
 			return nil, err
 		}
-		items = append(items, i)
+		items = append(items, headers)
 	}
 	if err := rows.Err(); err != nil {
 		return nil, err
@@ -819,276 +301,73 @@ func (q *Queries) Pop(ctx context.Context, arg PopParams) ([]PopRow, error) {
 	return items, nil
 }
 
-const popFill = `-- name: PopFill :one
-SELECT min_pop_wait_time, available FROM queen.log_pop_fill_v1(
+const messageMode = `-- name: MessageMode :one
+SELECT has_queue_mode, bus_groups FROM queen.message_mode_v1(
     p_queue => $1::text,
     p_partition => $2::text,
-    p_consumer_group => $3::text,
-    p_max_partitions => $4::integer,
+    p_namespace => $3::text,
+    p_task => $4::text,
     p_tenant_id => $5::uuid)
 `
 
-type PopFillParams struct {
-	Queue         string
-	Partition     *string
-	ConsumerGroup *string
-	MaxPartitions int32
-	TenantID      uuid.UUID
+type MessageModeParams struct {
+	Queue     *string
+	Partition *string
+	Namespace *string
+	Task      *string
+	TenantID  uuid.UUID
 }
 
-// PopFill returns the number of messages available to a pop and the queue's minPopWaitTime.
-func (q *Queries) PopFill(ctx context.Context, arg PopFillParams) (PopFillRow, error) {
-	row := q.db.QueryRow(ctx, popFill,
+// MessageMode reports whether the matching partitions have consumers without a group, and how many named groups
+// consume them.
+func (q *Queries) MessageMode(ctx context.Context, arg MessageModeParams) (MessageModeRow, error) {
+	row := q.db.QueryRow(ctx, messageMode,
 		arg.Queue,
 		arg.Partition,
-		arg.ConsumerGroup,
-		arg.MaxPartitions,
+		arg.Namespace,
+		arg.Task,
 		arg.TenantID,
 	)
-	var i PopFillRow
-	err := row.Scan(&i.MinPopWaitTime, &i.Available)
+	var i MessageModeRow
+	err := row.Scan(&i.HasQueueMode, &i.BusGroups)
 	return i, err
 }
 
-const popLanes = `-- name: PopLanes :many
-SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict, skipped FROM queen.log_pop_lanes_v1(
-    p_queue => $1::text,
-    p_partition_ids => $2::uuid[],
-    p_consumer_group => $3::text,
-    p_batch => $4::integer,
-    p_max_partitions => $5::integer,
-    p_lease_seconds => $6::integer,
-    p_tenant_id => $7::uuid)
+const recordTrace = `-- name: RecordTrace :one
+SELECT queen.record_trace_v1(
+    p_partition_id => $1::uuid,
+    p_transaction_id => $2::text,
+    p_data => ($3::text)::json,
+    p_consumer_group => $4::text,
+    p_event_type => $5::text,
+    p_trace_names => $6::text[],
+    p_tenant_id => $7::uuid)::uuid AS id
 `
 
-type PopLanesParams struct {
-	Queue         string
-	PartitionIds  []uuid.UUID
+type RecordTraceParams struct {
+	PartitionID   uuid.UUID
+	TransactionID string
+	Data          string
 	ConsumerGroup *string
-	Batch         int32
-	MaxPartitions int32
-	LeaseSeconds  *int32
+	EventType     *string
+	TraceNames    []string
 	TenantID      uuid.UUID
 }
 
-// PopLanes leases the next messages of the given partitions, with a separate lease for each partition.
-func (q *Queries) PopLanes(ctx context.Context, arg PopLanesParams) ([]PopRow, error) {
-	rows, err := q.db.Query(ctx, popLanes,
-		arg.Queue,
-		arg.PartitionIds,
+// RecordTrace records a trace event for a message and returns the trace id.
+func (q *Queries) RecordTrace(ctx context.Context, arg RecordTraceParams) (uuid.UUID, error) {
+	row := q.db.QueryRow(ctx, recordTrace,
+		arg.PartitionID,
+		arg.TransactionID,
+		arg.Data,
 		arg.ConsumerGroup,
-		arg.Batch,
-		arg.MaxPartitions,
-		arg.LeaseSeconds,
+		arg.EventType,
+		arg.TraceNames,
 		arg.TenantID,
 	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []PopRow
-	for rows.Next() {
-		var i PopRow
-		if err := rows.Scan(
-			&i.PartitionID,
-			&i.Partition,
-			&i.LeaseID,
-			&i.LeaseExpiresAt,
-			&i.DeliveryAttempt,
-			&i.CreatedAt,
-			&i.IDBase,
-			&i.SegmentBase,
-			&i.FirstOffset,
-			&i.LastOffset,
-			&i.Payloads,
-			&i.TransactionIds,
-			&i.Keys,
-			&i.TraceIds,
-			&i.ProducerSubs,
-			&i.Offsets,
-			&i.Conflation,
-			&i.ConflationConflict,
-			&i.Skipped,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const popV2 = `-- name: PopV2 :many
-SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict, skipped, headers FROM queen.log_pop_v2(
-    p_queue => $1::text,
-    p_partition => $2::text,
-    p_consumer_group => $3::text,
-    p_batch => $4::integer,
-    p_max_partitions => nullif($5::integer, -1),
-    p_lease_seconds => $6::integer,
-    p_auto_ack => $7::boolean,
-    p_subscription_mode => $8::text,
-    p_subscription_from => $9::text,
-    p_tenant_id => $10::uuid,
-    p_conflation => $11::boolean,
-    p_waited_ms => $12::integer)
-`
-
-type PopV2Params struct {
-	Queue            string
-	Partition        *string
-	ConsumerGroup    *string
-	Batch            int32
-	MaxPartitions    int32
-	LeaseSeconds     *int32
-	AutoAck          bool
-	SubscriptionMode *string
-	SubscriptionFrom *string
-	TenantID         uuid.UUID
-	Conflation       bool
-	WaitedMs         *int32
-}
-
-// PopV2 is Pop with the headers of each message.
-func (q *Queries) PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error) {
-	rows, err := q.db.Query(ctx, popV2,
-		arg.Queue,
-		arg.Partition,
-		arg.ConsumerGroup,
-		arg.Batch,
-		arg.MaxPartitions,
-		arg.LeaseSeconds,
-		arg.AutoAck,
-		arg.SubscriptionMode,
-		arg.SubscriptionFrom,
-		arg.TenantID,
-		arg.Conflation,
-		arg.WaitedMs,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []PopRowV2
-	for rows.Next() {
-		var i PopRowV2
-		if err := rows.Scan(
-			&i.PartitionID,
-			&i.Partition,
-			&i.LeaseID,
-			&i.LeaseExpiresAt,
-			&i.DeliveryAttempt,
-			&i.CreatedAt,
-			&i.IDBase,
-			&i.SegmentBase,
-			&i.FirstOffset,
-			&i.LastOffset,
-			&i.Payloads,
-			&i.TransactionIds,
-			&i.Keys,
-			&i.TraceIds,
-			&i.ProducerSubs,
-			&i.Offsets,
-			&i.Conflation,
-			&i.ConflationConflict,
-			&i.Skipped,
-			&i.Headers,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const push = `-- name: Push :many
-SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, first_item, items, item_ids, item_offsets, code, error FROM queen.log_push_v1(
-    p_queues => $1::text[],
-    p_partitions => $2::text[],
-    p_counts => $3::integer[],
-    p_payloads => $4::text[],
-    p_transaction_ids => ($5::queen.opt_text[])::text[],
-    p_keys => ($6::queen.opt_text[])::text[],
-    p_nonces => $7::bigint[],
-    p_skip_locked => $8::boolean,
-    p_tenant_id => $9::uuid,
-    p_trace_ids => ($10::queen.opt_text[])::text[],
-    p_producer_subs => ($11::queen.opt_text[])::text[],
-    p_sealed => $12::boolean[],
-    p_call_id => $13::bigint,
-    p_headers => ($14::queen.opt_text[])::text[])
-`
-
-type PushParams struct {
-	Queues         []string
-	Partitions     []string
-	Counts         []int32
-	Payloads       []string
-	TransactionIds []*string
-	Keys           []*string
-	Nonces         []int64
-	SkipLocked     bool
-	TenantID       uuid.UUID
-	TraceIds       []*string
-	ProducerSubs   []*string
-	Sealed         []bool
-	CallID         *int64
-	Headers        []*string
-}
-
-// Push stores groups of messages. Group g is Counts[g] consecutive items for (Queues[g], Partitions[g]).
-func (q *Queries) Push(ctx context.Context, arg PushParams) ([]PushRow, error) {
-	rows, err := q.db.Query(ctx, push,
-		arg.Queues,
-		arg.Partitions,
-		arg.Counts,
-		arg.Payloads,
-		arg.TransactionIds,
-		arg.Keys,
-		arg.Nonces,
-		arg.SkipLocked,
-		arg.TenantID,
-		arg.TraceIds,
-		arg.ProducerSubs,
-		arg.Sealed,
-		arg.CallID,
-		arg.Headers,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []PushRow
-	for rows.Next() {
-		var i PushRow
-		if err := rows.Scan(
-			&i.Grp,
-			&i.Status,
-			&i.PartitionID,
-			&i.BaseOffset,
-			&i.IDBase,
-			&i.CreatedAt,
-			&i.Frames,
-			&i.FirstItem,
-			&i.Items,
-			&i.ItemIds,
-			&i.ItemOffsets,
-			&i.Code,
-			&i.Error,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
+	var id uuid.UUID
+	err := row.Scan(&id)
+	return id, err
 }
 
 const searchMessages = `-- name: SearchMessages :one
@@ -1141,163 +420,4 @@ func (q *Queries) SearchMessages(ctx context.Context, arg SearchMessagesParams) 
 	var result []byte
 	err := row.Scan(&result)
 	return result, err
-}
-
-const subscribe = `-- name: Subscribe :many
-SELECT queue_id, conflation, min_pop_wait_time, has_controls FROM queen.log_subscribe_v1(
-    p_queue => $1::text,
-    p_consumer_group => $2::text,
-    p_subscription_mode => $3::text,
-    p_subscription_from => $4::text,
-    p_conflation => $5::boolean,
-    p_waited_ms => $6::integer,
-    p_tenant_id => $7::uuid)
-`
-
-type SubscribeParams struct {
-	Queue            string
-	ConsumerGroup    string
-	SubscriptionMode string
-	SubscriptionFrom *string
-	Conflation       bool
-	WaitedMs         *int32
-	TenantID         uuid.UUID
-}
-
-// Subscribe registers a group on a queue. It returns one row, or none if that is not possible now.
-func (q *Queries) Subscribe(ctx context.Context, arg SubscribeParams) ([]SubscriptionRow, error) {
-	rows, err := q.db.Query(ctx, subscribe,
-		arg.Queue,
-		arg.ConsumerGroup,
-		arg.SubscriptionMode,
-		arg.SubscriptionFrom,
-		arg.Conflation,
-		arg.WaitedMs,
-		arg.TenantID,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []SubscriptionRow
-	for rows.Next() {
-		var i SubscriptionRow
-		if err := rows.Scan(
-			&i.QueueID,
-			&i.Conflation,
-			&i.MinPopWaitTime,
-			&i.HasControls,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const transaction = `-- name: Transaction :many
-SELECT kind, item, success, message_id, duplicate, partition_id, "offset", lease_released, dlq, noop FROM queen.log_transaction_v1(
-    p_queues => $1::text[],
-    p_partitions => $2::text[],
-    p_counts => $3::integer[],
-    p_payloads => $4::text[],
-    p_transaction_ids => ($5::queen.opt_text[])::text[],
-    p_ack_partition_ids => $6::uuid[],
-    p_ack_groups => $7::text[],
-    p_ack_lease_ids => $8::text[],
-    p_ack_counts => $9::integer[],
-    p_ack_transaction_ids => $10::text[],
-    p_ack_statuses => $11::text[],
-    p_ack_errors => ($12::queen.opt_text[])::text[],
-    p_required_leases => $13::text[],
-    p_require_lease => $14::boolean,
-    p_keys => ($15::queen.opt_text[])::text[],
-    p_trace_ids => ($16::queen.opt_text[])::text[],
-    p_nonces => $17::bigint[],
-    p_lock_timeout_ms => nullif($18::integer, 0),
-    p_tenant_id => $19::uuid,
-    p_sealed => $20::boolean[],
-    p_producer_sub => $21::text)
-`
-
-type TransactionParams struct {
-	Queues            []string
-	Partitions        []string
-	Counts            []int32
-	Payloads          []string
-	TransactionIds    []*string
-	AckPartitionIds   []uuid.UUID
-	AckGroups         []string
-	AckLeaseIds       []string
-	AckCounts         []int32
-	AckTransactionIds []string
-	AckStatuses       []string
-	AckErrors         []*string
-	RequiredLeases    []string
-	RequireLease      bool
-	Keys              []*string
-	TraceIds          []*string
-	Nonces            []int64
-	LockTimeoutMs     int32
-	TenantID          uuid.UUID
-	Sealed            []bool
-	ProducerSub       *string
-}
-
-// Transaction applies pushes and acks atomically, grouped as in Push and Ack. LockTimeoutMs 0 keeps the
-// session's timeout.
-func (q *Queries) Transaction(ctx context.Context, arg TransactionParams) ([]TransactionRow, error) {
-	rows, err := q.db.Query(ctx, transaction,
-		arg.Queues,
-		arg.Partitions,
-		arg.Counts,
-		arg.Payloads,
-		arg.TransactionIds,
-		arg.AckPartitionIds,
-		arg.AckGroups,
-		arg.AckLeaseIds,
-		arg.AckCounts,
-		arg.AckTransactionIds,
-		arg.AckStatuses,
-		arg.AckErrors,
-		arg.RequiredLeases,
-		arg.RequireLease,
-		arg.Keys,
-		arg.TraceIds,
-		arg.Nonces,
-		arg.LockTimeoutMs,
-		arg.TenantID,
-		arg.Sealed,
-		arg.ProducerSub,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []TransactionRow
-	for rows.Next() {
-		var i TransactionRow
-		if err := rows.Scan(
-			&i.Kind,
-			&i.Item,
-			&i.Success,
-			&i.MessageID,
-			&i.Duplicate,
-			&i.PartitionID,
-			&i.Offset,
-			&i.LeaseReleased,
-			&i.Dlq,
-			&i.Noop,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
 }

@@ -82,45 +82,21 @@ func (q *Queries) GetQueueOptions(ctx context.Context, queue string, tenantID uu
 	return result, err
 }
 
-const getRetentionStatus = `-- name: GetRetentionStatus :many
-SELECT queue, active, inactive_because, cleanup_policy, retention_enabled, retention_seconds, completed_retention_seconds, max_wait_time_seconds, retention_bytes, retention_messages, dead_letter_retention_seconds, messages, size_bytes, oldest_message_at, oldest_age_seconds, overdue_seconds, unreclaimed_partitions, deleted_last_day, deleted_bytes_last_day, last_deleted_at, queue_id FROM queen.list_retention_status_v1(
-    p_queue => $1::text,
-    p_tenant_id => $2::uuid)
+const listEncryptedQueues = `-- name: ListEncryptedQueues :many
+SELECT tenant_id, queue FROM queen.log_encrypted_queues_v1()
 `
 
-// GetRetentionStatus returns a queue's row of retention_status, or no row for an unknown queue.
-func (q *Queries) GetRetentionStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]RetentionStatusRow, error) {
-	rows, err := q.db.Query(ctx, getRetentionStatus, queue, tenantID)
+// ListEncryptedQueues returns the encrypted queues of all tenants.
+func (q *Queries) ListEncryptedQueues(ctx context.Context) ([]EncryptedQueueRow, error) {
+	rows, err := q.db.Query(ctx, listEncryptedQueues)
 	if err != nil {
 		return nil, err
 	}
 	defer rows.Close()
-	var items []RetentionStatusRow
+	var items []EncryptedQueueRow
 	for rows.Next() {
-		var i RetentionStatusRow
-		if err := rows.Scan(
-			&i.Queue,
-			&i.Active,
-			&i.InactiveBecause,
-			&i.CleanupPolicy,
-			&i.RetentionEnabled,
-			&i.RetentionSeconds,
-			&i.CompletedRetentionSeconds,
-			&i.MaxWaitTimeSeconds,
-			&i.RetentionBytes,
-			&i.RetentionMessages,
-			&i.DeadLetterRetentionSeconds,
-			&i.Messages,
-			&i.SizeBytes,
-			&i.OldestMessageAt,
-			&i.OldestAgeSeconds,
-			&i.OverdueSeconds,
-			&i.UnreclaimedPartitions,
-			&i.DeletedLastDay,
-			&i.DeletedBytesLastDay,
-			&i.LastDeletedAt,
-			&i.QueueID,
-		); err != nil {
+		var i EncryptedQueueRow
+		if err := rows.Scan(&i.TenantID, &i.Queue); err != nil {
 			return nil, err
 		}
 		items = append(items, i)

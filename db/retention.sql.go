@@ -12,6 +12,18 @@ import (
 	"github.com/google/uuid"
 )
 
+const cleanupPartitionsStep = `-- name: CleanupPartitionsStep :one
+SELECT worked, done FROM queen.log_cleanup_partitions_step_v1(p_days => $1::integer, p_max_rows => $2::integer)
+`
+
+// CleanupPartitionsStep deletes empty partitions that have been unused for the given number of days.
+func (q *Queries) CleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error) {
+	row := q.db.QueryRow(ctx, cleanupPartitionsStep, days, maxRows)
+	var i StepRow
+	err := row.Scan(&i.Worked, &i.Done)
+	return i, err
+}
+
 const evictMaxWaitStep = `-- name: EvictMaxWaitStep :one
 SELECT segments, frames, bytes, unread, reclaimed, log_start, done FROM queen.log_evict_max_wait_step_v1(
     p_partition_id => $1::uuid,
@@ -55,6 +67,104 @@ func (q *Queries) ForgetGroupsStep(ctx context.Context, maxRows int32) (StepRow,
 	return i, err
 }
 
+const getRetentionPreview = `-- name: GetRetentionPreview :one
+SELECT queen.get_retention_preview_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
+`
+
+// GetRetentionPreview reports what the next retention run would delete from a queue, by rule, without deleting
+// anything.
+func (q *Queries) GetRetentionPreview(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error) {
+	row := q.db.QueryRow(ctx, getRetentionPreview, queue, tenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const getRetentionSeries = `-- name: GetRetentionSeries :one
+SELECT queen.get_retention_series_v1(
+    p_from => $1::timestamptz,
+    p_to => $2::timestamptz,
+    p_queue => $3::text,
+    p_group_by => $4::text,
+    p_tenant_id => $5::uuid)::json AS result
+`
+
+type GetRetentionSeriesParams struct {
+	Since    *time.Time
+	Until    *time.Time
+	Queue    *string
+	GroupBy  *string
+	TenantID uuid.UUID
+}
+
+// GetRetentionSeries returns the number of messages deleted by each retention rule over time.
+func (q *Queries) GetRetentionSeries(ctx context.Context, arg GetRetentionSeriesParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, getRetentionSeries,
+		arg.Since,
+		arg.Until,
+		arg.Queue,
+		arg.GroupBy,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const nextCleanupPartitionsStep = `-- name: NextCleanupPartitionsStep :one
+SELECT worked, done FROM queen.log_cleanup_partitions_step_v1(
+    p_days => $1::integer,
+    p_max_rows => $2::integer,
+    p_resume => true)
+`
+
+// NextCleanupPartitionsStep is CleanupPartitionsStep for a periodic caller: it continues after the partitions that the
+// previous call examined.
+func (q *Queries) NextCleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error) {
+	row := q.db.QueryRow(ctx, nextCleanupPartitionsStep, days, maxRows)
+	var i StepRow
+	err := row.Scan(&i.Worked, &i.Done)
+	return i, err
+}
+
+const nextRetentionDue = `-- name: NextRetentionDue :many
+SELECT phase, queue_id, queue, partition_id, age_before, completed_before, max_bytes, max_messages, idle_groups, idle_before, before, at FROM queen.log_retention_due_v1(p_max_rows => $1::integer, p_resume => true)
+`
+
+// NextRetentionDue is RetentionDue for a periodic caller: it continues the search of the previous call.
+func (q *Queries) NextRetentionDue(ctx context.Context, maxRows int32) ([]RetentionDueRow, error) {
+	rows, err := q.db.Query(ctx, nextRetentionDue, maxRows)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []RetentionDueRow
+	for rows.Next() {
+		var i RetentionDueRow
+		if err := rows.Scan(
+			&i.Phase,
+			&i.QueueID,
+			&i.Queue,
+			&i.PartitionID,
+			&i.AgeBefore,
+			&i.CompletedBefore,
+			&i.MaxBytes,
+			&i.MaxMessages,
+			&i.IdleGroups,
+			&i.IdleBefore,
+			&i.Before,
+			&i.At,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const purgeHashesStep = `-- name: PurgeHashesStep :one
 SELECT segments, frames, bytes, unread, reclaimed, log_start, done FROM queen.log_purge_hashes_step_v1(
     p_partition_id => $1::uuid,
@@ -81,6 +191,45 @@ func (q *Queries) PurgeHashesStep(ctx context.Context, arg PurgeHashesStepParams
 		&i.LogStart,
 		&i.Done,
 	)
+	return i, err
+}
+
+const purgeManyHashesStep = `-- name: PurgeManyHashesStep :one
+SELECT queen.log_purge_many_hashes_step_v1(
+    p_partition_ids => $1::uuid[],
+    p_before => $2::timestamptz[])::integer[] AS purged
+`
+
+// PurgeManyHashesStep removes the expired deduplication rows of each partition that has only a few, and returns their
+// numbers. A partition with 0 needs PurgeHashesStep.
+func (q *Queries) PurgeManyHashesStep(ctx context.Context, partitionIds []uuid.UUID, before []time.Time) ([]int32, error) {
+	row := q.db.QueryRow(ctx, purgeManyHashesStep, partitionIds, before)
+	var purged []int32
+	err := row.Scan(&purged)
+	return purged, err
+}
+
+const purgeMetricsStep = `-- name: PurgeMetricsStep :one
+SELECT worked, done FROM queen.log_purge_metrics_step_v1(p_days => $1::integer, p_max_rows => $2::integer)
+`
+
+// PurgeMetricsStep deletes metrics and retention history older than the given number of days.
+func (q *Queries) PurgeMetricsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error) {
+	row := q.db.QueryRow(ctx, purgeMetricsStep, days, maxRows)
+	var i StepRow
+	err := row.Scan(&i.Worked, &i.Done)
+	return i, err
+}
+
+const reclaimStep = `-- name: ReclaimStep :one
+SELECT worked, done FROM queen.log_reclaim_step_v1(p_max_rows => $1::integer)
+`
+
+// ReclaimStep removes the rows of deleted queues.
+func (q *Queries) ReclaimStep(ctx context.Context, maxRows int32) (StepRow, error) {
+	row := q.db.QueryRow(ctx, reclaimStep, maxRows)
+	var i StepRow
+	err := row.Scan(&i.Worked, &i.Done)
 	return i, err
 }
 
@@ -112,6 +261,53 @@ func (q *Queries) RetentionCutoffs(ctx context.Context) ([]QueenRetentionCutoffR
 			&i.IdleGroups,
 			&i.HoldBefore,
 			&i.Hold,
+			&i.At,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const retentionDue = `-- name: RetentionDue :many
+SELECT phase, queue_id, queue, partition_id, age_before, completed_before, max_bytes, max_messages, idle_groups, idle_before, before, at FROM queen.log_retention_due_v1(
+    p_max_rows => $1::integer,
+    p_skip => $2::uuid[],
+    p_written_since => $3::timestamptz)
+`
+
+type RetentionDueParams struct {
+	MaxRows      int32
+	Skip         []uuid.UUID
+	WrittenSince *time.Time
+}
+
+// RetentionDue returns the partitions that are due for retention, oldest first, with the rules of their queues.
+func (q *Queries) RetentionDue(ctx context.Context, arg RetentionDueParams) ([]RetentionDueRow, error) {
+	rows, err := q.db.Query(ctx, retentionDue, arg.MaxRows, arg.Skip, arg.WrittenSince)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []RetentionDueRow
+	for rows.Next() {
+		var i RetentionDueRow
+		if err := rows.Scan(
+			&i.Phase,
+			&i.QueueID,
+			&i.Queue,
+			&i.PartitionID,
+			&i.AgeBefore,
+			&i.CompletedBefore,
+			&i.MaxBytes,
+			&i.MaxMessages,
+			&i.IdleGroups,
+			&i.IdleBefore,
+			&i.Before,
 			&i.At,
 		); err != nil {
 			return nil, err
@@ -201,4 +397,22 @@ func (q *Queries) TouchGroups(ctx context.Context, arg TouchGroupsParams) error 
 		arg.TenantIds,
 	)
 	return err
+}
+
+const walkWatermarksStep = `-- name: WalkWatermarksStep :one
+SELECT worked, mended, last_id, done FROM queen.log_walk_watermarks_step_v1(p_after => $1::uuid, p_max_rows => $2::integer)
+`
+
+// WalkWatermarksStep checks and repairs the recorded times of the oldest message and deduplication entry for a
+// batch of partitions.
+func (q *Queries) WalkWatermarksStep(ctx context.Context, after uuid.UUID, maxRows int32) (WalkRow, error) {
+	row := q.db.QueryRow(ctx, walkWatermarksStep, after, maxRows)
+	var i WalkRow
+	err := row.Scan(
+		&i.Worked,
+		&i.Mended,
+		&i.LastID,
+		&i.Done,
+	)
+	return i, err
 }

@@ -32,3 +32,9 @@ SELECT * FROM queen.list_queue_status_v1();
 -- ListMaintenanceStatus returns the last run and next due time of each maintenance task, as in
 -- maintenance_status.
 SELECT * FROM queen.list_maintenance_status_v1();
+
+-- name: GetRetentionStatus :many
+-- GetRetentionStatus returns a queue's row of retention_status, or no row for an unknown queue.
+SELECT * FROM queen.list_retention_status_v1(
+    p_queue => @queue::text,
+    p_tenant_id => @tenant_id::uuid);

@@ -1,3 +1,7 @@
+-- name: ListEncryptedQueues :many
+-- ListEncryptedQueues returns the encrypted queues of all tenants.
+SELECT * FROM queen.log_encrypted_queues_v1();
+
 -- name: ConfigureQueue :one
 -- ConfigureQueue creates a queue or changes its options, and returns the full configuration.
 SELECT queen.configure_queue_v1(
@@ -49,9 +53,3 @@ SELECT queen.list_partitions_v1(
 SELECT queen.get_queue_options_v1(
     p_queue => @queue::text,
     p_tenant_id => @tenant_id::uuid)::json AS result;
-
--- name: GetRetentionStatus :many
--- GetRetentionStatus returns a queue's row of retention_status, or no row for an unknown queue.
-SELECT * FROM queen.list_retention_status_v1(
-    p_queue => @queue::text,
-    p_tenant_id => @tenant_id::uuid);

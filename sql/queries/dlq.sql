@@ -146,3 +146,7 @@ SELECT queen.dead_letter_message_v1(
     p_offset => @at_offset::bigint,
     p_reason => @reason::text,
     p_tenant_id => sqlc.narg('tenant_id')::uuid);
+
+-- name: PurgeDeadLettersStep :one
+-- PurgeDeadLettersStep deletes dead letters older than their queue's deadLetterRetentionSeconds.
+SELECT * FROM queen.log_purge_dead_letters_step_v1(p_max_rows => @max_rows::integer);

@@ -1,0 +1,27 @@
+-- name: Fetch :many
+-- Fetch reads messages by offset. The first row of each entry has the bounds of its log.
+SELECT * FROM queen.log_fetch_v1(
+    p_queues => @queues::text[],
+    p_partitions => @partitions::text[],
+    p_offsets => @offsets::bigint[],
+    p_max_bytes => @max_bytes::integer[],
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: FetchV2 :many
+-- FetchV2 is Fetch with the headers of each message.
+SELECT * FROM queen.log_fetch_v2(
+    p_queues => @queues::text[],
+    p_partitions => @partitions::text[],
+    p_offsets => @offsets::bigint[],
+    p_max_bytes => @max_bytes::integer[],
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: PartitionsChanged :many
+-- PartitionsChanged returns all partitions, or those written since a given time. The first row has the safe
+-- time.
+SELECT * FROM queen.log_partitions_changed_v1(
+    p_queues => @queues::text[],
+    p_sinces => (@sinces::queen.opt_text[])::timestamptz[],
+    p_afters => (@afters::queen.opt_text[])::text[],
+    p_limits => @limits::integer[],
+    p_tenant_id => @tenant_id::uuid);

@@ -1,0 +1,179 @@
+-- name: PopMessages :many
+-- PopMessages pops messages and returns one row for each.
+SELECT * FROM queen.pop_v1(
+    p_queue => @queue::text,
+    p_batch => @batch::integer,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
+    p_auto_ack => @auto_ack::boolean,
+    p_max_partitions => @max_partitions::integer,
+    p_subscription_mode => @subscription_mode::text,
+    p_subscription_from => sqlc.narg('subscription_from')::text,
+    p_waited_ms => sqlc.narg('waited_ms')::integer
+);
+
+-- name: PopMessagesV2 :many
+-- PopMessagesV2 is PopMessages with the headers of each message.
+SELECT * FROM queen.pop_v2(
+    p_queue => @queue::text,
+    p_batch => @batch::integer,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
+    p_auto_ack => @auto_ack::boolean,
+    p_max_partitions => @max_partitions::integer,
+    p_subscription_mode => @subscription_mode::text,
+    p_subscription_from => sqlc.narg('subscription_from')::text,
+    p_waited_ms => sqlc.narg('waited_ms')::integer
+);
+
+-- name: ReadPartition :many
+-- ReadPartition reads messages from a partition without consuming them.
+SELECT * FROM queen.read_v1(
+    p_queue => @queue::text,
+    p_partition => @partition::text,
+    p_from_offset => sqlc.narg('from_offset')::bigint,
+    p_max_rows => @max_rows::integer,
+    p_since => sqlc.narg('since')::timestamptz
+);
+
+-- name: ReadPartitionV2 :many
+-- ReadPartitionV2 is ReadPartition with the headers of each message.
+SELECT * FROM queen.read_v2(
+    p_queue => @queue::text,
+    p_partition => @partition::text,
+    p_from_offset => sqlc.narg('from_offset')::bigint,
+    p_max_rows => @max_rows::integer,
+    p_since => sqlc.narg('since')::timestamptz
+);
+
+-- name: PopDiscovery :many
+-- PopDiscovery leases the next messages of all queues with the given labels. MaxPartitions -1 selects the
+-- default.
+SELECT * FROM queen.log_pop_discovery_v1(
+    p_namespace => @namespace::text,
+    p_task => @task::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_batch => @batch::integer,
+    p_max_partitions => nullif(@max_partitions::integer, -1),
+    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
+    p_auto_ack => @auto_ack::boolean,
+    p_subscription_mode => sqlc.narg('subscription_mode')::text,
+    p_subscription_from => sqlc.narg('subscription_from')::text,
+    p_tenant_id => @tenant_id::uuid,
+    p_conflation => @conflation::boolean,
+    p_waited_ms => sqlc.narg('waited_ms')::integer);
+
+-- name: PopDiscoveryV2 :many
+-- PopDiscoveryV2 is PopDiscovery with the headers of each message.
+SELECT * FROM queen.log_pop_discovery_v2(
+    p_namespace => @namespace::text,
+    p_task => @task::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_batch => @batch::integer,
+    p_max_partitions => nullif(@max_partitions::integer, -1),
+    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
+    p_auto_ack => @auto_ack::boolean,
+    p_subscription_mode => sqlc.narg('subscription_mode')::text,
+    p_subscription_from => sqlc.narg('subscription_from')::text,
+    p_tenant_id => @tenant_id::uuid,
+    p_conflation => @conflation::boolean,
+    p_waited_ms => sqlc.narg('waited_ms')::integer);
+
+-- name: PendingDiscovery :many
+-- PendingDiscovery returns the positions of the (namespace, task, group) entries that may have messages to
+-- deliver.
+SELECT p.item::integer AS item FROM queen.log_pending_discovery_v1(
+    p_namespaces => @namespaces::text[],
+    p_tasks => @tasks::text[],
+    p_consumer_groups => @consumer_groups::text[],
+    p_tenant_ids => @tenant_ids::uuid[]) AS p (item);
+
+-- name: Pop :many
+-- Pop leases the next messages of a queue for a group. MaxPartitions -1 selects the default.
+SELECT * FROM queen.log_pop_v1(
+    p_queue => @queue::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_batch => @batch::integer,
+    p_max_partitions => nullif(@max_partitions::integer, -1),
+    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
+    p_auto_ack => @auto_ack::boolean,
+    p_subscription_mode => sqlc.narg('subscription_mode')::text,
+    p_subscription_from => sqlc.narg('subscription_from')::text,
+    p_tenant_id => @tenant_id::uuid,
+    p_conflation => @conflation::boolean,
+    p_waited_ms => sqlc.narg('waited_ms')::integer,
+    p_hold => @hold::boolean,
+    p_apart => @apart::boolean);
+
+-- name: PopV2 :many
+-- PopV2 is Pop with the headers of each message.
+SELECT * FROM queen.log_pop_v2(
+    p_queue => @queue::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_batch => @batch::integer,
+    p_max_partitions => nullif(@max_partitions::integer, -1),
+    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
+    p_auto_ack => @auto_ack::boolean,
+    p_subscription_mode => sqlc.narg('subscription_mode')::text,
+    p_subscription_from => sqlc.narg('subscription_from')::text,
+    p_tenant_id => @tenant_id::uuid,
+    p_conflation => @conflation::boolean,
+    p_waited_ms => sqlc.narg('waited_ms')::integer);
+
+-- name: Subscribe :many
+-- Subscribe registers a group on a queue. It returns one row, or none if that is not possible now.
+SELECT * FROM queen.log_subscribe_v1(
+    p_queue => @queue::text,
+    p_consumer_group => @consumer_group::text,
+    p_subscription_mode => @subscription_mode::text,
+    p_subscription_from => sqlc.narg('subscription_from')::text,
+    p_conflation => @conflation::boolean,
+    p_waited_ms => sqlc.narg('waited_ms')::integer,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: Claim :many
+-- Claim leases messages for a registered group from the given partitions, or from any if there are none.
+-- MaxPartitions -1 selects the default.
+SELECT * FROM queen.log_claim_v1(
+    p_queue => @queue::text,
+    p_consumer_group => @consumer_group::text,
+    p_partition_ids => @partition_ids::uuid[],
+    p_ready_seconds => @ready_seconds::double precision[],
+    p_batch => @batch::integer,
+    p_max_partitions => nullif(@max_partitions::integer, -1),
+    p_lease_mode => @lease_mode::text,
+    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
+    p_may_wait => @may_wait::boolean,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: PopLanes :many
+-- PopLanes leases the next messages of the given partitions, with a separate lease for each partition.
+SELECT * FROM queen.log_pop_lanes_v1(
+    p_queue => @queue::text,
+    p_partition_ids => @partition_ids::uuid[],
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_batch => @batch::integer,
+    p_max_partitions => @max_partitions::integer,
+    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: Pending :many
+-- Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.
+SELECT p.item::integer AS item FROM queen.log_pending_v1(
+    p_queues => @queues::text[],
+    p_partitions => (@partitions::queen.opt_text[])::text[],
+    p_consumer_groups => @consumer_groups::text[],
+    p_tenant_ids => @tenant_ids::uuid[]) AS p (item);
+
+-- name: PopFill :one
+-- PopFill returns the number of messages available to a pop and the queue's minPopWaitTime.
+SELECT * FROM queen.log_pop_fill_v1(
+    p_queue => @queue::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_max_partitions => @max_partitions::integer,
+    p_tenant_id => @tenant_id::uuid);

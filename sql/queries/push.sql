@@ -1,0 +1,71 @@
+-- name: PushMessage :one
+-- PushMessage pushes one message.
+SELECT * FROM queen.push_v1(p_queue => @queue::text, p_payload => @payload::json, p_partition => @partition::text);
+
+-- name: PushMany :many
+-- PushMany pushes messages to one queue and returns a result for each.
+SELECT * FROM queen.push_many_v2(
+    p_queue => @queue::text,
+    p_payloads => @payloads::json[],
+    p_partitions => @partitions::text[],
+    p_transaction_ids => @transaction_ids::text[],
+    p_keys => (@keys::queen.opt_text[])::text[],
+    p_headers => @headers::jsonb[]
+);
+
+-- name: CountPushed :one
+-- CountPushed pushes messages like PushMany and returns only the number stored.
+SELECT count(*) FROM queen.push_many_v1(
+    p_queue => @queue::text,
+    p_payloads => @payloads::json[],
+    p_partitions => @partitions::text[],
+    p_transaction_ids => @transaction_ids::text[]
+) m WHERE m.status = 'queued';
+
+-- name: Push :many
+-- Push stores groups of messages. Group g is Counts[g] consecutive items for (Queues[g], Partitions[g]).
+SELECT * FROM queen.log_push_v1(
+    p_queues => @queues::text[],
+    p_partitions => @partitions::text[],
+    p_counts => @counts::integer[],
+    p_payloads => @payloads::text[],
+    p_transaction_ids => (@transaction_ids::queen.opt_text[])::text[],
+    p_keys => (@keys::queen.opt_text[])::text[],
+    p_nonces => @nonces::bigint[],
+    p_skip_locked => @skip_locked::boolean,
+    p_tenant_id => @tenant_id::uuid,
+    p_trace_ids => (@trace_ids::queen.opt_text[])::text[],
+    p_producer_subs => (@producer_subs::queen.opt_text[])::text[],
+    p_sealed => @sealed::boolean[],
+    p_call_id => sqlc.narg(call_id)::bigint,
+    p_headers => (@headers::queen.opt_text[])::text[]);
+
+-- name: AbandonPush :exec
+-- AbandonPush prevents the push with this CallID from committing, unless it already has.
+SELECT queen.log_abandon_push_v1(p_call_id => @call_id::bigint);
+
+-- name: FindPush :many
+-- FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
+SELECT * FROM queen.log_find_push_v1(
+    p_partition_id => @partition_id::uuid,
+    p_nonce => @nonce::bigint,
+    p_started_at => @started_at::timestamptz);
+
+-- name: FindPushes :many
+-- FindPushes returns the segments stored by a push with an unknown commit outcome. A group without a row did
+-- not commit.
+SELECT * FROM queen.log_find_pushes_v1(
+    p_queues => @queues::text[],
+    p_partitions => @partitions::text[],
+    p_nonces => @nonces::bigint[],
+    p_within_seconds => @within_seconds::integer,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: FindPushesV2 :many
+-- FindPushesV2 is FindPushes with what identifies the messages of a spread push.
+SELECT * FROM queen.log_find_pushes_v2(
+    p_queues => @queues::text[],
+    p_partitions => @partitions::text[],
+    p_nonces => @nonces::bigint[],
+    p_within_seconds => @within_seconds::integer,
+    p_tenant_id => @tenant_id::uuid);
