@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"go.opentelemetry.io/otel/baggage"
+	"go.opentelemetry.io/otel/metric"
 	"go.opentelemetry.io/otel/propagation"
 	"go.opentelemetry.io/otel/trace"
 
@@ -44,8 +45,9 @@ func HandlerMiddleware(o Options) regent.HandlerMiddleware {
 			}
 		}
 		ctx, span := i.tracer.Start(ctx, "process "+d.Queue, options...)
+		i.messages.Add(ctx, int64(len(d.Messages)), metric.WithAttributes(attributes...))
 		var failure error
-		defer func(began time.Time) { i.finish(ctx, span, began, len(d.Messages), attributes, failure) }(time.Now())
+		defer func(began time.Time) { i.finish(ctx, span, began, attributes, failure) }(time.Now())
 		err := next(ctx)
 		if !regent.IsPostponed(err) {
 			failure = err

@@ -76,8 +76,8 @@ func operation(name, queue string) []attribute.KeyValue {
 	return attributes
 }
 
-// finish ends a span and records the metrics of its call.
-func (i instruments) finish(ctx context.Context, span trace.Span, began time.Time, count int, attributes []attribute.KeyValue, err error) {
+// finish ends a span and records its duration. It returns the attributes with that of the error, if any.
+func (i instruments) finish(ctx context.Context, span trace.Span, began time.Time, attributes []attribute.KeyValue, err error) []attribute.KeyValue {
 	if err != nil {
 		kind := errorTypeKey.String(errorType(err))
 		attributes = append(attributes, kind)
@@ -86,9 +86,8 @@ func (i instruments) finish(ctx context.Context, span trace.Span, began time.Tim
 		span.SetStatus(codes.Error, err.Error())
 	}
 	span.End()
-	labels := metric.WithAttributes(attributes...)
-	i.messages.Add(ctx, int64(count), labels)
-	i.duration.Record(ctx, time.Since(began).Seconds(), labels)
+	i.duration.Record(ctx, time.Since(began).Seconds(), metric.WithAttributes(attributes...))
+	return attributes
 }
 
 // errorType returns the type of the innermost error, because a wrapper's type says nothing about the cause.

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"go.opentelemetry.io/otel/attribute"
+	"go.opentelemetry.io/otel/metric"
 	"go.opentelemetry.io/otel/propagation"
 	"go.opentelemetry.io/otel/trace"
 
@@ -50,7 +52,7 @@ func PushMiddleware(o Options) regent.PushMiddleware {
 			}
 		}
 		ctx, span := i.tracer.Start(ctx, strings.TrimSpace("send "+queue), options...)
-		defer func(began time.Time) { i.finish(ctx, span, began, len(messages), attributes, err) }(time.Now())
+		defer func(began time.Time) { i.countSent(ctx, messages, i.finish(ctx, span, began, attributes, err)) }(time.Now())
 		injected := propagation.MapCarrier{}
 		i.propagator.Inject(ctx, injected)
 		for _, headers := range untraced {
@@ -59,6 +61,17 @@ func PushMiddleware(o Options) regent.PushMiddleware {
 			}
 		}
 		return next(ctx)
+	}
+}
+
+// countSent counts the messages of each queue.
+func (i instruments) countSent(ctx context.Context, messages []regent.Outgoing, attributes []attribute.KeyValue) {
+	counts := map[string]int64{}
+	for _, m := range messages {
+		counts[m.Queue]++
+	}
+	for queue, count := range counts {
+		i.messages.Add(ctx, count, metric.WithAttributes(attributes...), metric.WithAttributes(queueKey.String(queue)))
 	}
 }
 

@@ -185,8 +185,8 @@ var cases = map[string]func(*fixture){
 		}
 		require.Equal(f, map[string]int64{
 			"messaging.client.sent.messages": 1, "messaging.client.operation.duration": 1,
-			"messaging.client.consumed.messages": 2, "messaging.client.consumed.messages *regent.RollbackError": 1,
-			"messaging.process.duration": 2, "messaging.process.duration *regent.RollbackError": 1,
+			"messaging.client.consumed.messages": 3,
+			"messaging.process.duration":         2, "messaging.process.duration *regent.RollbackError": 1,
 		}, counts)
 	},
 	"a context that does not fit is left out": func(f *fixture) {
