@@ -49,8 +49,10 @@ BEGIN
         PERFORM queen._check_delays(p_retry_after_ms, v_items, 'p_retry_after_ms'),
                 queen._check_delays(p_default_retry_after_ms, v_items, 'p_default_retry_after_ms');
     END IF;
-    IF NOT queen._is_list(p_offsets) OR cardinality(p_offsets) > v_items THEN
-        PERFORM queen._raise('QN400', 'p_offsets must be a list with at most one element per item', 'p_offsets');
+    IF NOT queen._is_list(p_offsets) THEN
+        PERFORM queen._raise('QN400', 'p_offsets must have one dimension and begin at 1', 'p_offsets');
+    ELSIF cardinality(p_offsets) > v_items THEN
+        PERFORM queen._raise('QN400', 'p_offsets has more elements than there are items', 'p_offsets');
     END IF;
     v_ends := queen._running_sums(p_counts);
     -- Whole batches are completed together. Without p_skip_locked, that could lock cursors out of order. Only the first
