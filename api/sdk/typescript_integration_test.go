@@ -104,9 +104,8 @@ func TestTypeScriptIntegration(t *testing.T) {
 
 	t.Run("TestServer", func(t *testing.T) {
 		t.Parallel()
-		regent := filepath.Join(t.TempDir(), "regent")
-		out, err := exec.CommandContext(t.Context(), "go", "build", "-o", regent, "../../cmd/regent").CombinedOutput()
-		require.NoError(t, err, "%s", out)
+		regent, err := programForPython()
+		require.NoError(t, err)
 		p := nodeProject{&fixture{T: t}, []string{"REGENT_BIN=" + regent}}
 		p.run("server.test")
 		for _, program := range examplesWith(t, "regent-client/testing") {
