@@ -90,12 +90,10 @@ func TestEveryRouteAsksForItsLevel(t *testing.T) {
 		}
 		return (r.Status == 401 || r.Status == 403) && string(r.Body) == want
 	}
-	rules, err := httpapi.AccessRules(ts.openAPI)
-	require.NoError(t, err)
 	for path, item := range ts.openAPI.Paths {
 		for _, op := range httpapi.Operations(item) {
 			name := op.Extensions["x-access-level"].(string)
-			require.Equal(t, rules[op.Method+" "+path].Name(), name)
+			require.Equal(t, httpapi.RuleOf(op).Name(), name)
 			require.Equal(t, name == "public", len(op.Security) == 0, path)
 			for who, caller := range callers {
 				r := caller.send(op.Method, filled(path), "{")

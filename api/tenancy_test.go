@@ -176,11 +176,9 @@ func walkRoutes(t *testing.T, owner, stranger string) {
 	before := state(t, ts.db, owner)
 	b, c := ts.by("x-queen-tenant", stranger), newTestServer(t, withHeader).by("X-Queen-Tenant", strings.ToUpper(stranger))
 	walked := 0
-	rules, err := httpapi.AccessRules(ts.openAPI)
-	require.NoError(t, err)
 	for _, path := range slices.Sorted(maps.Keys(ts.openAPI.Paths)) {
 		for _, op := range httpapi.Operations(ts.openAPI.Paths[path]) {
-			rule := rules[op.Method+" "+path]
+			rule := httpapi.RuleOf(op)
 			// The overview of the default tenant is that of the whole server.
 			if rule.IsServerWide() || rule == auth.Public || path == "/api/v1/resources/overview" && stranger == tenantA {
 				continue

@@ -22,7 +22,7 @@ type ackInput struct {
 	memberWarnings
 }
 
-func (h *ackHandler) register(api huma.API) {
+func (h *ackHandler) register(api *router) {
 	item := map[string]any{"transactionId": "order-4711", "partitionId": "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11", "leaseId": "01890a5d-ac96-7000-8000-7d9f3b1e4a52", "status": "completed"}
 	single := map[string]any{"consumerGroup": "billing"}
 	for name, value := range item {
@@ -30,15 +30,15 @@ func (h *ackHandler) register(api huma.API) {
 	}
 	result := map[string]*huma.Response{"200": jsonReply[[]wire.AckResult](api, "One element an acknowledgment, in request order.", []any{
 		map[string]any{"index": 0, "transactionId": "order-4711", "success": true, "error": nil, "leaseReleased": true, "dlq": false, "noop": false}})}
-	op := huma.Operation{Method: http.MethodPost, Tags: []string{"messages"}, SkipValidateBody: true,
+	op := huma.Operation{Method: http.MethodPost, Tags: []string{"messages"},
 		Description: "Returns 200 with a result for each acknowledgment. The request is safe to retry."}
 	op.OperationID, op.Path, op.Summary = "ack", "/api/v1/ack", "Acknowledge one message"
 	op.RequestBody, op.Responses = jsonBody[wire.AckRequest](api, "The acknowledgment.", single), result
-	route(api, auth.ReadWrite, h.op(op), h.ackOne)
+	route(api, auth.ReadWrite, op, h.ackOne)
 	op.OperationID, op.Path, op.Summary = "ack-batch", "/api/v1/ack/batch", "Acknowledge messages of a group"
 	op.RequestBody = jsonBody[wire.AckBatchRequest](api, "The acknowledgments.", map[string]any{"consumerGroup": "billing", "acknowledgments": []any{item}})
 	op.Responses = map[string]*huma.Response{"200": result["200"]}
-	route(api, auth.ReadWrite, h.op(op), h.ackBatch)
+	route(api, auth.ReadWrite, op, h.ackBatch)
 }
 
 func (h *ackHandler) ackOne(ctx context.Context, in *ackInput) (*rawReply, error) {

@@ -68,10 +68,10 @@ func (in *livenessInput) Resolve(ctx huma.Context) []error {
 
 const bucketNote = "A bucket is a minute wide up to an hour, then 5 minutes (6 hours), 15 (a day), 60 (a week) and 360. What servers did is known up to their last flush (METRICS_FLUSH_MS)."
 
-func (h *analyticsHandler) register(api huma.API) {
+func (h *analyticsHandler) register(api *router) {
 	op := func(id, path, summary, description string, response *huma.Response, errors ...int) huma.Operation {
-		return statsOp(huma.Operation{OperationID: id, Path: "/api/v1/analytics/" + path, Summary: summary, Description: description,
-			Responses: map[string]*huma.Response{"200": response}}, append(errors, http.StatusBadRequest)...)
+		return huma.Operation{OperationID: id, Method: http.MethodGet, Path: "/api/v1/analytics/" + path, Tags: []string{"numbers"},
+			Summary: summary, Description: description, Errors: errors, Responses: map[string]*huma.Response{"200": response}}
 	}
 	route(api, auth.ReadOnly, op("get-queue-lag", "queue-lag", "How old messages were when they were delivered", bucketNote,
 		jsonReply[[]wire.QueueLagPoint](api, "Newest first, then by name.", nil)), h.getQueueLag)

@@ -3,9 +3,6 @@ package httpapi
 import (
 	"context"
 	"log/slog"
-	"net/http"
-
-	"github.com/danielgtaylor/huma/v2"
 
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/db"
@@ -30,17 +27,6 @@ type statusReply struct {
 	ContentType string `header:"Content-Type"`
 	RetryAfter  string `header:"Retry-After"`
 	Body        []byte
-}
-
-// op adds the body limits and error statuses that most operations share.
-func (h *base) op(op huma.Operation) huma.Operation {
-	op.MaxBodyBytes = h.cfg.MaxBodyBytes + 1 // Huma rejects a body of exactly its limit
-	op.BodyReadTimeout = h.cfg.BodyTimeout
-	op.Errors = append(op.Errors, http.StatusBadRequest, http.StatusServiceUnavailable)
-	if op.Method == http.MethodPost || op.Method == http.MethodPut {
-		op.Errors = append(op.Errors, http.StatusRequestTimeout, http.StatusRequestEntityTooLarge)
-	}
-	return op
 }
 
 // callJSON responds with the JSON that a database call returns. what prefixes the text of a 500

@@ -17,12 +17,12 @@ import (
 
 // protectBrowsers sets the security headers and rejects requests from pages whose origin is not in
 // Config.CORSOrigins.
-func (h *base) protectBrowsers(next http.Handler) http.Handler {
+func (h *base) protectBrowsers(methods []string, next http.Handler) http.Handler {
 	inner := next
 	if len(h.cfg.CORSOrigins) > 0 {
 		inner = cors.New(cors.Options{
 			AllowedOrigins: h.cfg.CORSOrigins, MaxAge: 600,
-			AllowedMethods: []string{http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete},
+			AllowedMethods: methods,
 			AllowedHeaders: []string{"Authorization", "Content-Type", auth.TenantHeader}, ExposedHeaders: []string{"Retry-After", warningHeader},
 		}).Handler(next)
 	}

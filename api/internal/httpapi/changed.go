@@ -27,20 +27,19 @@ type changedInput struct {
 	RawBody []byte
 }
 
-func (h *changedHandler) register(api huma.API) {
-	route(api, auth.ReadOnly, h.op(huma.Operation{
+func (h *changedHandler) register(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "partitions-changed", Method: http.MethodPost, Path: "/api/v1/partitions/changed", Tags: []string{"messages"},
 		Summary: "List partitions, all or those written since a time",
 		Description: "To mirror a queue, list the changes since the last safeTime, fetch them, and continue from the new safeTime. A " +
 			"partition that is written between two pages is listed again.",
-		SkipValidateBody: true,
 		RequestBody: jsonBody[wire.ChangedRequest](api, "What to list.", map[string]any{"entries": []any{
 			map[string]any{"queue": "orders", "since": "2025-01-31T12:00:00.000000Z", "limit": 1000}}}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.ChangedResponse](api, "One element an entry.", map[string]any{
 			"safeTime": "2025-01-31T12:04:57.412331Z", "safeTimeDegraded": false, "entries": []any{map[string]any{"queue": "orders", "next": nil, "partitions": []any{
 				map[string]any{"name": "customer-17", "lastOffset": 1811, "logStart": 1400, "lastWriteAt": "2025-01-31T12:04:12.000000Z"}}}}})},
 		Errors: []int{http.StatusInternalServerError},
-	}), h.partitionsChanged)
+	}, h.partitionsChanged)
 }
 
 func (h *changedHandler) partitionsChanged(ctx context.Context, in *changedInput) (*rawReply, error) {

@@ -47,38 +47,38 @@ type deadLetterMessageInput struct {
 	Body      wire.DeadLetterMessageRequest
 }
 
-func (h *controlHandler) register(api huma.API) {
+func (h *controlHandler) register(api *router) {
 	const group, queue = "/api/v1/consumer-groups/{group}/queues/{queue}", "/api/v1/resources/queues/{queue}"
 	groups, queues, missing := []string{"groups"}, []string{"queues"}, []int{http.StatusNotFound}
 	controls := wire.GroupControls{Queue: "orders", ConsumerGroup: "billing", Subscribed: true, MaxConcurrency: new(int32(4)),
 		RateLimit: &wire.RateLimit{Messages: 10, PerSeconds: 1}}
-	route(api, auth.ReadOnly, h.op(huma.Operation{
+	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "get-group-controls", Method: http.MethodGet, Path: group + "/controls", Tags: groups, Errors: missing,
 		Summary: "Get the pause and limits of a group", Description: "The queue must exist, but the group need not.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.GroupControls](api, "The controls.", controls)},
-	}), h.get)
-	route(api, auth.Admin, h.op(huma.Operation{
+	}, h.get)
+	route(api, auth.Admin, huma.Operation{
 		OperationID: "set-group-controls", Method: http.MethodPut, Path: group + "/controls", Tags: groups, Errors: missing,
 		Summary: "Pause, resume or limit a group",
 		Description: "The controls apply to all consumers of the group together, on every server and in SQL. An absent member " +
 			"is kept, and null resets it. The queue must exist, but the group need not.",
 		RequestBody: jsonBody[wire.GroupControlsRequest](api, "The controls to change.", map[string]any{"rateLimit": controls.RateLimit}),
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.GroupControls](api, "The controls after the change.", controls)},
-	}), h.set)
-	route(api, auth.Admin, h.op(huma.Operation{
+	}, h.set)
+	route(api, auth.Admin, huma.Operation{
 		OperationID: "pause-queue", Method: http.MethodPost, Path: queue + "/pause", Tags: queues, Errors: missing,
 		Summary:     "Pause all groups of a queue",
 		Description: "Pops find nothing, and waiting pops keep waiting. Pushes and acks continue.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.QueuePause](api, "The queue is paused.",
 			wire.QueuePause{Queue: "orders", Paused: true, PausedAt: exampleTime(), PausedGroups: []string{}})},
-	}), h.pauseQueue(db.Querier.PauseQueue))
-	route(api, auth.Admin, h.op(huma.Operation{
+	}, h.pauseQueue(db.Querier.PauseQueue))
+	route(api, auth.Admin, huma.Operation{
 		OperationID: "resume-queue", Method: http.MethodPost, Path: queue + "/resume", Tags: queues, Errors: missing,
 		Summary: "Resume a paused queue", Description: "Groups that were paused separately stay paused.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.QueuePause](api, "The queue is not paused.",
 			wire.QueuePause{Queue: "orders", PausedGroups: []string{}})},
-	}), h.pauseQueue(db.Querier.ResumeQueue))
-	route(api, auth.Admin, h.op(huma.Operation{
+	}, h.pauseQueue(db.Querier.ResumeQueue))
+	route(api, auth.Admin, huma.Operation{
 		OperationID: "dead-letter-message", Method: http.MethodPost, Path: group + "/partitions/{partition}/dead-letter", Tags: groups,
 		Errors:  []int{http.StatusNotFound, http.StatusConflict},
 		Summary: "Make the message that blocks a partition a dead letter",
@@ -87,7 +87,7 @@ func (h *controlHandler) register(api huma.API) {
 		RequestBody: jsonBody[wire.DeadLetterMessageRequest](api, "The message.", map[string]any{"offset": 1090, "reason": "the customer was deleted"}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.DeadLetterMessageResponse](api, "It is a dead letter now.",
 			wire.DeadLetterMessageResponse{Queue: "orders", ConsumerGroup: "billing", Partition: "customer-17", Offset: 1090})},
-	}), h.deadLetter)
+	}, h.deadLetter)
 }
 
 func (h *controlHandler) get(ctx context.Context, in *GroupQueuePath) (*typedReply[wire.GroupControls], error) {

@@ -37,41 +37,33 @@ type replayInput struct {
 	RawBody []byte
 }
 
-func (h *deadLetterHandler) register(api huma.API) {
-	route(api, auth.ReadOnly, h.letterOp(huma.Operation{
-		OperationID: "list-dead-letters", Method: http.MethodGet, Path: "/api/v1/dlq",
+func (h *deadLetterHandler) register(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-dead-letters", Method: http.MethodGet, Path: "/api/v1/dlq", Tags: []string{"dead letters"},
 		Summary: "List dead letters, newest first",
 		Description: "Returns messages that a group could not process, with the error and the original payload. They are kept until " +
 			"they are replayed or deleted, or the queue's deadLetterRetentionSeconds pass.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.DeadLetterList](api, "A page of dead letters.", deadLettersExample())},
-	}), h.listDeadLetters)
-	route(api, auth.Admin, h.letterOp(huma.Operation{
-		OperationID: "delete-dead-letters", Method: http.MethodDelete, Path: "/api/v1/dlq",
+	}, h.listDeadLetters)
+	route(api, auth.Admin, huma.Operation{
+		OperationID: "delete-dead-letters", Method: http.MethodDelete, Path: "/api/v1/dlq", Tags: []string{"dead letters"},
 		Summary:     "Delete the dead letters of a queue",
 		Description: "Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteDeadLettersResponse](api, "How many were deleted.", nil)},
-	}), h.deleteDeadLetters)
+	}, h.deleteDeadLetters)
 	body := jsonBody[wire.ReplayRequest](api, "Where to, when not where it came from.", map[string]any{"queue": "orders-repair"})
-	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
-		OperationID: "replay-dead-letter", Method: http.MethodPost, Path: "/api/v1/dlq/{id}/replay",
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "replay-dead-letter", Method: http.MethodPost, Path: "/api/v1/dlq/{id}/replay", Tags: []string{"dead letters"},
 		Summary: "Move a dead letter back to its queue",
 		Description: "In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead " +
 			"letter. Every group receives the new message, or with onlyGroup the one that failed. Its header " +
 			"regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter " +
 			"is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.",
-		RequestBody: body, SkipValidateBody: true,
-		Responses: replayResponses[wire.MissingDeadLetter](api),
-	}), h.replayDeadLetter)
+		RequestBody: body,
+		Responses:   replayResponses[wire.MissingDeadLetter](api),
+	}, h.replayDeadLetter)
 	body.Required = false // nothing means: where it came from
 	documentReplayFailures(api, api.OpenAPI().Paths["/api/v1/dlq/{id}/replay"].Post)
-}
-
-// letterOp adds what the dead letter operations share.
-func (h *base) letterOp(op huma.Operation) huma.Operation {
-	op.Tags = []string{"dead letters"}
-	op.DefaultStatus = http.StatusOK
-	op.Errors = append(op.Errors, http.StatusInternalServerError)
-	return h.op(op)
 }
 
 func (h *deadLetterHandler) listDeadLetters(ctx context.Context, in *deadLettersInput) (*rawReply, error) {

@@ -17,30 +17,30 @@ import (
 type letterBulkHandler struct{ *replayer }
 
 type letterBatchInput struct {
-	RawBody []byte `contentType:"application/json"`
+	RawBody []byte
 }
 
-func (h *letterBulkHandler) register(api huma.API) {
+func (h *letterBulkHandler) register(api *router) {
 	const steps = " Repeat the request with after set to next until next is absent. Failures after the first step are left alone."
 	example := wire.DeadLetterFilter{Queue: "orders", Signature: "card <n> declined"}
-	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
-		OperationID: "redrive-dead-letters", Method: http.MethodPost, Path: "/api/v1/dlq/redrive",
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "redrive-dead-letters", Method: http.MethodPost, Path: "/api/v1/dlq/redrive", Tags: []string{"dead letters"},
 		Summary: "Move matching dead letters back to their queues",
 		Description: "Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that " +
 			"failed. A dead letter moves only once, so it is safe to repeat a step." + steps,
-		RequestBody: jsonBody[wire.DeadLetterBatchRequest](api, "The filter and position.", example), SkipValidateBody: true,
-	}), h.redrive)
-	route(api, auth.Admin, h.letterOp(huma.Operation{
-		OperationID: "purge-dead-letters", Method: http.MethodPost, Path: "/api/v1/dlq/purge",
+		RequestBody: jsonBody[wire.DeadLetterBatchRequest](api, "The filter and position.", example),
+	}, h.redrive)
+	route(api, auth.Admin, huma.Operation{
+		OperationID: "purge-dead-letters", Method: http.MethodPost, Path: "/api/v1/dlq/purge", Tags: []string{"dead letters"},
 		Summary:     "Delete matching dead letters",
 		Description: "Deletes one batch, oldest first." + steps,
-		RequestBody: jsonBody[wire.DeadLetterBatchRequest](api, "The filter and position.", example), SkipValidateBody: true,
-	}), h.purge)
-	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
-		OperationID: "delete-dead-letter", Method: http.MethodDelete, Path: "/api/v1/dlq/{id}",
+		RequestBody: jsonBody[wire.DeadLetterBatchRequest](api, "The filter and position.", example),
+	}, h.purge)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "delete-dead-letter", Method: http.MethodDelete, Path: "/api/v1/dlq/{id}", Tags: []string{"dead letters"},
 		Summary: "Delete a dead letter", Description: "Other groups keep their dead letters of the same message.",
 		Errors: []int{http.StatusNotFound},
-	}), h.deleteOne)
+	}, h.deleteOne)
 }
 
 func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (*typedReply[wire.RedriveResponse], error) {

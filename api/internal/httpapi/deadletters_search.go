@@ -30,26 +30,26 @@ type letterInput struct {
 
 var errNoDeadLetter = wire.NewError(http.StatusNotFound, "", "Dead letter not found")
 
-func (h *letterSearchHandler) register(api huma.API) {
-	route(api, auth.ReadOnly, h.letterOp(huma.Operation{
-		OperationID: "search-dead-letters", Method: http.MethodGet, Path: "/api/v1/dlq/search",
+func (h *letterSearchHandler) register(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "search-dead-letters", Method: http.MethodGet, Path: "/api/v1/dlq/search", Tags: []string{"dead letters"},
 		Summary:     "Search dead letters, newest first",
 		Description: "The summary, redrive and purge take the same filters.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.DeadLetterPage](api, "A page of dead letters.",
 			wire.DeadLetterPage{Messages: deadLettersExample().Messages})},
-	}), h.search)
-	route(api, auth.ReadOnly, h.letterOp(huma.Operation{
-		OperationID: "summarize-dead-letters", Method: http.MethodGet, Path: "/api/v1/dlq/summary",
+	}, h.search)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "summarize-dead-letters", Method: http.MethodGet, Path: "/api/v1/dlq/summary", Tags: []string{"dead letters"},
 		Summary:     "Count dead letters by cause",
 		Description: "The total is exact. The causes cover the newest 10000 matches.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeadLetterSummary](api, "The counts.", nil)},
-	}), h.summarize)
-	route(api, auth.ReadOnly, h.letterOp(huma.Operation{
-		OperationID: "get-dead-letter", Method: http.MethodGet, Path: "/api/v1/dlq/{id}",
+	}, h.summarize)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-dead-letter", Method: http.MethodGet, Path: "/api/v1/dlq/{id}", Tags: []string{"dead letters"},
 		Summary: "Get a dead letter", Description: "Returns the error and the original payload.",
 		Errors:    []int{http.StatusNotFound},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.DeadLetter](api, "The dead letter.", deadLettersExample().Messages[0])},
-	}), h.get)
+	}, h.get)
 }
 
 func (h *letterSearchHandler) search(ctx context.Context, in *letterSearchInput) (*rawReply, error) {

@@ -5,12 +5,8 @@ import (
 	"net/http"
 
 	"github.com/swaggest/swgui/v5emb"
-)
 
-// Routes of the interactive API reference.
-const (
-	docsPage   = "GET /docs"
-	docsAssets = "GET /docs/{file}"
+	"regent.local/regent/api/internal/auth"
 )
 
 // docsPolicy lets the page load from and call only this server.
@@ -39,7 +35,7 @@ const docsScript = `fetch('openapi.json').then((response) => response.json()).th
 `
 
 // serveDocs adds Swagger UI. Its assets are embedded, so it works offline.
-func serveDocs(mux *http.ServeMux) {
+func serveDocs(api *router) {
 	assets := v5emb.New("Regent", "/openapi.json", "/docs/")
 	serve := func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-cache")
@@ -55,6 +51,6 @@ func serveDocs(mux *http.ServeMux) {
 			assets.ServeHTTP(w, r)
 		}
 	}
-	mux.HandleFunc(docsPage, serve)
-	mux.HandleFunc(docsAssets, serve)
+	api.handle("GET /docs", auth.Public, serve)
+	api.handle("GET /docs/{file}", auth.Public, serve)
 }

@@ -41,19 +41,18 @@ type fetchRequest struct {
 	minBytes int64
 }
 
-func (h *fetchHandler) register(api huma.API) {
-	route(api, auth.ReadOnly, h.op(huma.Operation{
+func (h *fetchHandler) register(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "fetch", Method: http.MethodPost, Path: "/api/v1/fetch", Tags: []string{"messages"},
-		Summary:          "Read messages by offset",
-		Description:      "Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.",
-		SkipValidateBody: true,
+		Summary:     "Read messages by offset",
+		Description: "Reads partitions from absolute offsets: no consumer group, no lease, no cursor, and nothing is written. delayedProcessing and windowBuffer do not hold messages back here. A response holds at most 64 MiB.",
 		RequestBody: jsonBody[wire.FetchRequest](api, "Where to read.", map[string]any{"maxWaitMs": 5000, "entries": []any{
 			map[string]any{"queue": "orders", "partition": "customer-17", "offset": 1400}}}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.FetchResponse](api, "One element an entry.", map[string]any{"entries": []any{map[string]any{
 			"queue": "orders", "partition": "customer-17", "highWatermark": 1401, "logStartOffset": 200, "records": []any{map[string]any{
 				"offset": 1400, "transactionId": "order-4711", "payload": map[string]any{"total": 12.5}, "ts": "2025-01-31T12:00:00.000001Z"}}}}})},
 		Errors: []int{http.StatusInternalServerError},
-	}), h.fetch)
+	}, h.fetch)
 }
 
 func (h *fetchHandler) fetch(ctx context.Context, in *fetchInput) (*rawReply, error) {

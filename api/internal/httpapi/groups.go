@@ -36,19 +36,19 @@ type laggingInput struct {
 
 type subscriptionInput struct {
 	Group   string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
-	RawBody []byte `contentType:"application/json"`
+	RawBody []byte
 }
 
 type seekInput struct {
 	Group   string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
 	Queue   string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
-	RawBody []byte `contentType:"application/json"`
+	RawBody []byte
 }
 
 type seekPartitionInput struct {
 	Group     string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
 	Queue     string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
-	RawBody   []byte `contentType:"application/json"`
+	RawBody   []byte
 	Partition string `path:"partition" doc:"Name of the partition, percent-encoded." example:"customer-17"`
 }
 
@@ -63,72 +63,65 @@ type deleteGroupOnQueueInput struct {
 	Queue          string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
 }
 
-func (h *groupHandler) register(api huma.API) {
+func (h *groupHandler) register(api *router) {
 	const root = "/api/v1/consumer-groups"
 	where := jsonBody[wire.SeekRequest](api, "Where to.", seekExample())
-	route(api, auth.ReadOnly, h.groupsOp(huma.Operation{
-		OperationID: "list-consumer-groups", Method: http.MethodGet, Path: root,
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-consumer-groups", Method: http.MethodGet, Path: root, Tags: []string{"groups"},
 		Summary:     "List all consumer groups, once for each queue",
 		Description: "Returns every group that has a cursor, with its current lag.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[[]wire.ConsumerGroup](api, "By group and queue.", []wire.ConsumerGroup{groupExample()})},
-	}), h.listGroups)
-	route(api, auth.ReadOnly, h.groupsOp(huma.Operation{
-		OperationID: "list-lagging-partitions", Method: http.MethodGet, Path: root + "/lagging",
+	}, h.listGroups)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-lagging-partitions", Method: http.MethodGet, Path: root + "/lagging", Tags: []string{"groups"},
 		Summary:     "List the partitions on which a group is far behind",
 		Description: "Returns, for all groups, the partitions whose oldest pending message is older than minLagSeconds.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[[]wire.LaggingPartition](api, "The longest lag first.", nil)},
-	}, http.StatusBadRequest), h.listLagging)
-	route(api, auth.ReadOnly, h.groupsOp(huma.Operation{
-		OperationID: "get-consumer-group", Method: http.MethodGet, Path: root + "/{group}",
+	}, h.listLagging)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-consumer-group", Method: http.MethodGet, Path: root + "/{group}", Tags: []string{"groups"},
 		Summary: "Get a consumer group",
 		Description: "Returns the group's position and lease for each partition in which it has a cursor. An unknown group returns " +
 			"an empty object.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.ConsumerGroupDetail](api, "By queue; empty for a group without a cursor.", nil)},
-	}, http.StatusBadRequest), h.getGroup)
-	route(api, auth.ReadWrite, h.groupsOp(huma.Operation{
-		OperationID: "update-subscription", Method: http.MethodPost, Path: root + "/{group}/subscription",
+	}, h.getGroup)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "update-subscription", Method: http.MethodPost, Path: root + "/{group}/subscription", Tags: []string{"groups"},
 		Summary:     "Change where a group starts in partitions it has not read",
 		Description: "Does not move existing cursors. Use a seek for that.",
 		RequestBody: jsonBody[wire.SubscriptionRequest](api, "The instant.", wire.SubscriptionRequest{SubscriptionTimestamp: "2026-07-30T09:00:00Z"}),
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.SubscriptionResponse](api, "What was moved.", nil)},
-	}, http.StatusBadRequest), h.updateSubscription)
-	route(api, auth.ReadWrite, h.groupsOp(huma.Operation{
-		OperationID: "seek-queue", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/seek",
+	}, h.updateSubscription)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "seek-queue", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/seek", Tags: []string{"groups"},
 		Summary:     "Move a group on all partitions of a queue, to the end or to a time",
 		Description: "Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.",
 		RequestBody: jsonBody[wire.SeekRequest](api, "Where to.", seekExample()),
+		Errors:      []int{http.StatusNotFound},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.SeekResponse](api, "What was moved.",
 			wire.SeekResponse{Success: true, ConsumerGroup: "billing", QueueName: "orders", TargetTimestamp: exampleTime(), PartitionsUpdated: 8})},
-	}, http.StatusBadRequest, http.StatusNotFound), h.seekQueue)
-	route(api, auth.ReadWrite, h.groupsOp(huma.Operation{
-		OperationID: "seek-partition", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/partitions/{partition}/seek",
+	}, h.seekQueue)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "seek-partition", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/partitions/{partition}/seek", Tags: []string{"groups"},
 		Summary:     "Move a group on one partition, to the end, a time or an offset",
 		Description: "Without a body, moves the group to the end.",
 		RequestBody: where,
+		Errors:      []int{http.StatusNotFound, http.StatusConflict},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.SeekPartitionResponse](api, "What was moved.", nil)},
-	}, http.StatusBadRequest, http.StatusNotFound, http.StatusConflict), h.seekPartition)
+	}, h.seekPartition)
 	where.Required = false
-	route(api, auth.Admin, h.groupsOp(huma.Operation{
-		OperationID: "delete-consumer-group", Method: http.MethodDelete, Path: root + "/{group}",
+	route(api, auth.Admin, huma.Operation{
+		OperationID: "delete-consumer-group", Method: http.MethodDelete, Path: root + "/{group}", Tags: []string{"groups"},
 		Summary:     "Delete a consumer group from every queue",
 		Description: "Returns 200 even if the group does not exist. Its next pop starts a new group.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteGroupResponse](api, "What was forgotten.", nil)},
-	}, http.StatusBadRequest), h.deleteGroup)
-	route(api, auth.Admin, h.groupsOp(huma.Operation{
-		OperationID: "delete-consumer-group-on-queue", Method: http.MethodDelete, Path: root + "/{group}/queues/{queue}",
+	}, h.deleteGroup)
+	route(api, auth.Admin, huma.Operation{
+		OperationID: "delete-consumer-group-on-queue", Method: http.MethodDelete, Path: root + "/{group}/queues/{queue}", Tags: []string{"groups"},
 		Summary:     "Delete a consumer group from one queue",
 		Description: "Returns 200 even if the group or queue does not exist.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteGroupResponse](api, "What was forgotten.", nil)},
-	}, http.StatusBadRequest), h.deleteGroupOnQueue)
-}
-
-// groupsOp adds what the group operations share.
-func (h *groupHandler) groupsOp(op huma.Operation, errors ...int) huma.Operation {
-	op.Tags = []string{"groups"}
-	op.DefaultStatus = http.StatusOK
-	op.Errors = append(errors, http.StatusInternalServerError)
-	op.SkipValidateBody = true
-	return h.op(op)
+	}, h.deleteGroupOnQueue)
 }
 
 func (h *groupHandler) listGroups(ctx context.Context, _ *struct{}) (*rawReply, error) {

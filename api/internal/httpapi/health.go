@@ -38,36 +38,38 @@ type probeReply struct {
 	Body   wire.Probe
 }
 
-func (h *healthHandler) register(api huma.API) {
-	route(api, auth.Public, probeOp(huma.Operation{
-		OperationID: "get-health", Path: "/health", Summary: "Check the server and its database",
+func (h *healthHandler) register(api *router) {
+	route(api, auth.Public, huma.Operation{
+		OperationID: "get-health", Method: http.MethodGet, Path: "/health", Tags: []string{"operations"},
+		Summary:     "Check the server and its database",
 		Description: "Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.",
+		Errors:      []int{http.StatusInternalServerError},
 		Responses:   map[string]*huma.Response{"503": jsonReply[wire.Health](api, "The database is away or takes no writes.", nil)},
-	}), h.getHealth)
-	route(api, auth.Public, probeOp(huma.Operation{
-		OperationID: "get-livez", Path: "/livez", Summary: "Check liveness",
+	}, h.getHealth)
+	route(api, auth.Public, huma.Operation{
+		OperationID: "get-livez", Method: http.MethodGet, Path: "/livez", Tags: []string{"operations"},
+		Summary:     "Check liveness",
 		Description: "Does not query the database.",
-	}), h.getLivez)
-	route(api, auth.Public, probeOp(huma.Operation{
-		OperationID: "get-readyz", Path: "/readyz", Summary: "Check readiness",
+		Errors:      []int{http.StatusInternalServerError},
+	}, h.getLivez)
+	route(api, auth.Public, huma.Operation{
+		OperationID: "get-readyz", Method: http.MethodGet, Path: "/readyz", Tags: []string{"operations"},
+		Summary: "Check readiness",
 		Description: "Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. " +
 			"A read-only server needs no synchronous standby, and returns 503 while its own lags too far.",
+		Errors:    []int{http.StatusInternalServerError},
 		Responses: map[string]*huma.Response{"503": jsonReply[wire.Probe](api, "Not ready.", nil)},
-	}), h.getReadyz)
-	route(api, auth.Public, probeOp(huma.Operation{
-		OperationID: "get-readyz-push", Path: "/readyz/push", Summary: "Check whether this server accepts pushes",
+	}, h.getReadyz)
+	route(api, auth.Public, huma.Operation{
+		OperationID: "get-readyz-push", Method: http.MethodGet, Path: "/readyz/push", Tags: []string{"operations"},
+		Summary:     "Check whether this server accepts pushes",
 		Description: "Like /readyz, but stays ready during a database outage as long as pushes can be spooled.",
+		Errors:      []int{http.StatusInternalServerError},
 		Responses: map[string]*huma.Response{
 			"200": jsonReply[wire.Probe](api, "Ready.", wire.Probe{Status: "ready"}),
 			"503": jsonReply[wire.Probe](api, "Not ready.", wire.Probe{Status: "unavailable"}),
 		},
-	}), h.getPushReady)
-}
-
-// probeOp completes an operation that takes no input.
-func probeOp(op huma.Operation) huma.Operation {
-	op.Method, op.Tags, op.Errors = http.MethodGet, []string{"operations"}, []int{http.StatusInternalServerError}
-	return op
+	}, h.getPushReady)
 }
 
 func (h *healthHandler) getHealth(ctx context.Context, _ *struct{}) (*healthReply, error) {

@@ -71,29 +71,23 @@ type Deps struct {
 
 // New returns the handler for all routes, and their OpenAPI document.
 func New(cfg Config, deps Deps) (http.Handler, *huma.OpenAPI, error) {
-	mux := http.NewServeMux()
-	api, b := newAPI(cfg, mux), &base{cfg: cfg, pool: deps.Pool, log: deps.Log}
+	api, b := newRouter(cfg), &base{cfg: cfg, pool: deps.Pool, log: deps.Log}
 	for _, r := range resources(b, deps) {
 		r.register(api)
 	}
 	document := api.OpenAPI()
-	rules, err := AccessRules(document)
-	if err != nil {
-		return nil, nil, err
-	}
-	documentAccess(document, rules)
+	documentAccess(document)
 	finish(document)
 	if err := addExamples(document); err != nil {
 		return nil, nil, err
 	}
-	b.serveDocuments(mux, document)
-	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) { notFound(mux, w, r) })
-	handler := b.authorize(deps.Auth, rules, mux, b.rejectWrites(rules, mux, b.admit(deps.Budget, compress(endWithNewline(mux)))))
-	return b.checkRequest(b.protectBrowsers(handler)), document, nil
+	b.serveDocuments(api)
+	handler := b.authorize(deps.Auth, api, b.rejectWrites(api, b.admit(deps.Budget, compress(endWithNewline(api)))))
+	return b.checkRequest(b.protectBrowsers(api.methods(), handler)), document, nil
 }
 
 // resource is a group of related routes.
-type resource interface{ register(huma.API) }
+type resource interface{ register(*router) }
 
 func resources(b *base, d Deps) []resource {
 	replays := &replayer{b, d.Keyring, d.Waiters, d.Notifier}
@@ -137,7 +131,7 @@ func resources(b *base, d Deps) []resource {
 }
 
 // newAPI returns a Huma API that speaks only JSON and has none of Huma's own routes or hooks.
-func newAPI(cfg Config, mux *http.ServeMux) huma.API {
+func newAPI(cfg Config, mux humago.Mux) huma.API {
 	config := huma.DefaultConfig("Regent", cfg.Version)
 	config.Info.Description = "A message log inside PostgreSQL, over HTTP. Pushed messages are durable when the response arrives; consumers of a group get each partition in order, at least once."
 	config.Info.License = &huma.License{Name: "Apache-2.0"}

@@ -29,7 +29,7 @@ const loginPage = `<!doctype html><html lang="en"><meta charset="utf-8"><title>R
 <p>This server asks for a token: send <code>Authorization: Bearer ...</code> with every call.</p></html>
 `
 
-func (h *identityHandler) register(api huma.API) {
+func (h *identityHandler) register(api *router) {
 	route(api, auth.Public, huma.Operation{
 		OperationID: "get-me", Method: http.MethodGet, Path: "/auth/me", Tags: []string{"operations"},
 		Summary: "Get the current user", Description: "Returns a fixed user if authentication is disabled. Otherwise returns 401, because the server has no sessions.",
@@ -47,10 +47,10 @@ func (h *identityHandler) register(api huma.API) {
 		OperationID: "logout", Method: http.MethodPost, Path: "/auth/logout", Tags: []string{"operations"},
 		Summary: "Log out", Description: "Always succeeds, because the server has no sessions.",
 	}, h.logout)
-	route(api, auth.AnyRole, h.op(huma.Operation{
+	route(api, auth.AnyRole, huma.Operation{
 		OperationID: "get-identity", Method: http.MethodGet, Path: "/api/v1/whoami", Tags: []string{"operations"},
 		Summary: "Get the caller's subject, roles and tenant", Description: "Every role may call this route.",
-	}), h.whoami)
+	}, h.whoami)
 }
 
 func (h *identityHandler) whoami(ctx context.Context, _ *struct{}) (*typedReply[wire.Identity], error) {

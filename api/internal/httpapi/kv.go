@@ -55,45 +55,51 @@ const (
 	exampleKVPut   = `{"index":0,"op":"put","applied":true,` + exampleKVValue + `}`
 )
 
-func (h *kvHandler) kvOp(op huma.Operation, reply *huma.Response) huma.Operation {
-	op.Tags, op.SkipValidateBody, op.Responses = []string{"kv"}, true, map[string]*huma.Response{"200": reply}
-	return h.op(op)
-}
-
-func (h *kvHandler) register(api huma.API) {
-	route(api, auth.ReadWrite, h.kvOp(huma.Operation{
-		OperationID: "apply-kv", Method: http.MethodPost, Path: "/api/v1/kv", Summary: "Read and write keys",
+func (h *kvHandler) register(api *router) {
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "apply-kv", Method: http.MethodPost, Path: "/api/v1/kv", Tags: []string{"kv"},
+		Summary: "Read and write keys",
 		Description: "Executes the operations in one transaction. A write whose condition fails returns applied false. If it " +
 			"is required, nothing is written and the response has ok false instead of results.",
 		RequestBody: jsonBody[wire.KVRequest](api, "The operations.", json.RawMessage(
 			`{"operations":[{"op":"put","ns":"carts","key":"customer-17","value":{"items":3},"ttlSeconds":3600}]}`)),
-	}, jsonReply[wire.KVResponse](api, "The results.", json.RawMessage(`{"results":[`+exampleKVPut+`]}`))), h.apply)
-	route(api, auth.ReadOnly, h.kvOp(huma.Operation{
-		OperationID: "get-kv", Method: http.MethodGet, Path: kvKeyPath, Summary: "Get the value of a key",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.KVResponse](api, "The results.", json.RawMessage(`{"results":[`+exampleKVPut+`]}`))},
+	}, h.apply)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-kv", Method: http.MethodGet, Path: kvKeyPath, Tags: []string{"kv"},
+		Summary:     "Get the value of a key",
 		Description: "An absent or expired key returns 200 with found false.",
-	}, jsonReply[wire.KVResult](api, "The value.", json.RawMessage(`{"index":0,"op":"get","found":true,`+exampleKVEntry+`}`))), h.get)
-	route(api, auth.ReadWrite, h.kvOp(huma.Operation{
-		OperationID: "put-kv", Method: http.MethodPut, Path: kvKeyPath, Summary: "Store the value of a key",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.KVResult](api, "The value.", json.RawMessage(`{"index":0,"op":"get","found":true,`+exampleKVEntry+`}`))},
+	}, h.get)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "put-kv", Method: http.MethodPut, Path: kvKeyPath, Tags: []string{"kv"},
+		Summary:     "Store the value of a key",
 		Description: "Replaces the value and its expiry. If expect does not match, returns applied false and the current value.",
 		RequestBody: jsonBody[wire.KVPutRequest](api, "The value.", json.RawMessage(`{"value":{"items":3},"ttlSeconds":3600}`)),
-	}, jsonReply[wire.KVResult](api, "The result.", json.RawMessage(exampleKVPut))), h.write("put"))
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.KVResult](api, "The result.", json.RawMessage(exampleKVPut))},
+	}, h.write("put"))
 	condition := jsonBody[wire.KVDeleteRequest](api, "The condition.", json.RawMessage(`{"expect":42}`))
-	route(api, auth.ReadWrite, h.kvOp(huma.Operation{
-		OperationID: "delete-kv", Method: http.MethodDelete, Path: kvKeyPath, Summary: "Delete a key",
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "delete-kv", Method: http.MethodDelete, Path: kvKeyPath, Tags: []string{"kv"},
+		Summary:     "Delete a key",
 		Description: "Returns the deleted value, or applied false if the key is absent or expect does not match.",
 		RequestBody: condition, Errors: []int{http.StatusRequestTimeout, http.StatusRequestEntityTooLarge},
-	}, jsonReply[wire.KVResult](api, "The result.", json.RawMessage(`{"index":0,"op":"delete","applied":true,`+exampleKVValue+`}`))), h.write("delete"))
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.KVResult](api, "The result.", json.RawMessage(`{"index":0,"op":"delete","applied":true,`+exampleKVValue+`}`))},
+	}, h.write("delete"))
 	condition.Required = false
-	route(api, auth.ReadOnly, h.kvOp(huma.Operation{
-		OperationID: "list-kv", Method: http.MethodPost, Path: "/api/v1/resources/kv/list", Summary: "List the keys of a namespace",
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-kv", Method: http.MethodPost, Path: "/api/v1/resources/kv/list", Tags: []string{"kv"},
+		Summary:     "List the keys of a namespace",
 		Description: "Returns one page, in byte order. A page of large values may have fewer keys than limit.",
 		RequestBody: jsonBody[wire.KVListRequest](api, "The keys to list.", wire.KVListRequest{Namespace: "carts", Prefix: "customer-"}),
-	}, jsonReply[wire.KVPage](api, "The page.", json.RawMessage(
-		`{"rows":[{`+exampleKVEntry+`,"expired":false}],"truncated":false,"nextAfter":null,"bytes":12}`))), h.list)
-	route(api, auth.ReadOnly, h.kvOp(huma.Operation{
-		OperationID: "list-kv-namespaces", Method: http.MethodGet, Path: "/api/v1/resources/kv/namespaces",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.KVPage](api, "The page.", json.RawMessage(
+			`{"rows":[{`+exampleKVEntry+`,"expired":false}],"truncated":false,"nextAfter":null,"bytes":12}`))},
+	}, h.list)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-kv-namespaces", Method: http.MethodGet, Path: "/api/v1/resources/kv/namespaces", Tags: []string{"kv"},
 		Summary: "List the key-value namespaces", Description: "Counts the keys of each namespace.",
-	}, jsonReply[wire.KVNamespaceList](api, "The namespaces.", json.RawMessage(`{"namespaces":[{"namespace":"carts","keys":1}]}`))), h.namespaces)
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.KVNamespaceList](api, "The namespaces.", json.RawMessage(`{"namespaces":[{"namespace":"carts","keys":1}]}`))},
+	}, h.namespaces)
 }
 
 func (h *kvHandler) apply(ctx context.Context, in *kvBodyInput) (*rawReply, error) {

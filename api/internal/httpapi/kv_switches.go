@@ -21,23 +21,24 @@ type kvSwitchInput struct{ Body wire.KVSwitchRequest }
 
 type kvSwitchReply struct{ Body wire.KVSwitches }
 
-func (h *kvSwitchHandler) register(api huma.API) {
-	op := func(op huma.Operation) huma.Operation {
-		op.Path, op.Tags = "/api/v1/system/kv-timers", []string{"operations"}
-		op.Responses = map[string]*huma.Response{"200": jsonReply[wire.KVSwitches](api, "The switches.",
-			wire.KVSwitches{KVEnabled: true, TimersScheduleEnabled: true, TimersFireEnabled: true, QuotaTenants: 1, QuotaAgeMs: 1200})}
-		return h.op(op)
-	}
-	route(api, auth.Admin.ServerWide(), op(huma.Operation{
-		OperationID: "get-kv-switches", Method: http.MethodGet, Summary: "Get the key-value and timer switches",
+func (h *kvSwitchHandler) register(api *router) {
+	const path = "/api/v1/system/kv-timers"
+	switches := jsonReply[wire.KVSwitches](api, "The switches.",
+		wire.KVSwitches{KVEnabled: true, TimersScheduleEnabled: true, TimersFireEnabled: true, QuotaTenants: 1, QuotaAgeMs: 1200})
+	route(api, auth.Admin.ServerWide(), huma.Operation{
+		OperationID: "get-kv-switches", Method: http.MethodGet, Path: path, Tags: []string{"operations"},
+		Summary:     "Get the key-value and timer switches",
 		Description: "Also shows the age of this server's copy of the quotas.",
-	}), h.get)
-	route(api, auth.Admin.ServerWide(), op(huma.Operation{
-		OperationID: "set-kv-switches", Method: http.MethodPost, Summary: "Enable or disable the key-value store and timers",
+		Responses:   map[string]*huma.Response{"200": switches},
+	}, h.get)
+	route(api, auth.Admin.ServerWide(), huma.Operation{
+		OperationID: "set-kv-switches", Method: http.MethodPost, Path: path, Tags: []string{"operations"},
+		Summary: "Enable or disable the key-value store and timers",
 		Description: "A disabled operation returns 503, or 403 in a transaction. Timers can always be read and canceled. " +
 			"The other servers follow within half a second.",
 		RequestBody: jsonBody[wire.KVSwitchRequest](api, "The switches to change.", map[string]any{"timersFire": true}),
-	}), h.set)
+		Responses:   map[string]*huma.Response{"200": switches},
+	}, h.set)
 }
 
 func (h *kvSwitchHandler) get(ctx context.Context, _ *struct{}) (*kvSwitchReply, error) {

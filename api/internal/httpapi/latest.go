@@ -28,15 +28,15 @@ type latestInput struct {
 	Key       string `query:"key" required:"true" maxLength:"1024" doc:"Key of the message, as pushed." example:"ACME"`
 }
 
-func (h *latestHandler) register(api huma.API) {
-	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
-		OperationID: "get-latest", Method: http.MethodGet, Path: "/api/v1/messages/latest",
+func (h *latestHandler) register(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-latest", Method: http.MethodGet, Path: "/api/v1/messages/latest", Tags: []string{"browse"},
 		Summary: "Get the newest message of a key",
 		Description: "Reads one partition of a compacted queue; other queues return 409. The result does not depend on whether " +
 			"compaction has run. Returns 404 if the key has no message or its newest payload is null.",
 		Errors:    []int{http.StatusNotFound, http.StatusConflict},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.LatestMessage](api, "The message.", nil)},
-	}), h.getLatest)
+	}, h.getLatest)
 }
 
 func (h *latestHandler) getLatest(ctx context.Context, in *latestInput) (*rawReply, error) {

@@ -33,24 +33,24 @@ type extendInput struct {
 	memberWarnings
 }
 
-func (h *leaseHandler) register(api huma.API) {
+func (h *leaseHandler) register(api *router) {
 	body := jsonBody[wire.ExtendRequest](api, "How far. Anything that is not understood is 60 seconds.", map[string]any{"seconds": 120})
 	end := "2025-01-31T12:02:00.000000Z"
-	route(api, auth.ReadWrite, h.op(huma.Operation{
+	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "extend-lease", Method: http.MethodPost, Path: "/api/v1/lease/{leaseId}/extend", Tags: []string{"messages"},
 		Summary: "Extend a lease", Description: "Extends every live lease under the id. It is safe to retry.",
-		SkipValidateBody: true, RequestBody: body,
+		RequestBody: body,
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.ExtendResponse](api, "What was extended.", map[string]any{
 			"leaseId": "01890a5d-ac96-7000-8000-7d9f3b1e4a52", "success": true, "renewed": 1, "newExpiresAt": end, "expiresAt": end, "lease_expires_at": end})},
-	}), h.extendLease)
+	}, h.extendLease)
 	body.Required = false // an empty body is as good as any
-	route(api, auth.ReadWrite, h.op(huma.Operation{
+	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "extend-leases", Method: http.MethodPost, Path: "/api/v1/leases/extend", Tags: []string{"messages"},
 		Summary: "Extend several leases", Description: "Returns a result for each lease, in request order. It is safe to retry.",
 		RequestBody: jsonBody[wire.ExtendLeasesRequest](api, "The leases.", wire.ExtendLeasesRequest{LeaseIDs: []string{exampleLeaseID}, Seconds: 120}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.ExtendLeasesResponse](api, "What was extended.",
 			wire.ExtendLeasesResponse{Results: []wire.LeaseExtension{{LeaseID: exampleLeaseID, Success: true, ExpiresAt: exampleTime()}}})},
-	}), h.extendLeases)
+	}, h.extendLeases)
 }
 
 type extendLeasesInput struct{ Body wire.ExtendLeasesRequest }

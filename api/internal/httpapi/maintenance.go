@@ -32,11 +32,10 @@ type popSwitchReply struct{ Body wire.PopSwitch }
 
 type sharedStateReply struct{ Body wire.SharedState }
 
-func (h *maintenanceHandler) register(api huma.API) {
+func (h *maintenanceHandler) register(api *router) {
 	op := func(method, id, path, summary, description string) huma.Operation {
-		o := h.op(huma.Operation{OperationID: id, Method: method, Path: path, Tags: []string{"operations"}, Summary: summary, Description: description})
+		o := huma.Operation{OperationID: id, Method: method, Path: path, Tags: []string{"operations"}, Summary: summary, Description: description}
 		if method == http.MethodPost {
-			o.SkipValidateBody = true
 			o.RequestBody = jsonBody[wire.Switch](api, "The switch.", map[string]any{"enabled": true})
 		}
 		return o

@@ -21,35 +21,35 @@ type messageInput struct {
 	TransactionID string `path:"transactionId" doc:"As delivered, percent-encoded." example:"order-4711"`
 }
 
-func (h *messageHandler) register(api huma.API) {
-	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
-		OperationID: "list-messages", Method: http.MethodGet, Path: "/api/v1/messages",
+func (h *messageHandler) register(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-messages", Method: http.MethodGet, Path: "/api/v1/messages", Tags: []string{"browse"},
 		Summary: "Browse messages, newest first",
 		Description: "Lists the last hour by default. The status refers to consumers without a group, but is dead_letter if any " +
 			"group has a dead letter for the message. Searches the 10000 most recently written partitions.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.MessageList](api, "A page of messages.", nil)},
-	}), h.listMessages)
-	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
-		OperationID: "get-message", Method: http.MethodGet, Path: "/api/v1/messages/{partitionId}/{transactionId}",
+	}, h.listMessages)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-message", Method: http.MethodGet, Path: "/api/v1/messages/{partitionId}/{transactionId}", Tags: []string{"browse"},
 		Summary:     "Get a message",
 		Description: "Returns the newest message with the transactionId, or its dead letter if the message was deleted.",
 		Errors:      []int{http.StatusNotFound},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.MessageDetail](api, "The message.", nil)},
-	}), h.getMessage)
-	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
-		OperationID: "delete-message", Method: http.MethodDelete, Path: "/api/v1/messages/{partitionId}/{transactionId}",
+	}, h.getMessage)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "delete-message", Method: http.MethodDelete, Path: "/api/v1/messages/{partitionId}/{transactionId}", Tags: []string{"dead letters"},
 		Summary:     "Delete the dead letters of a message",
 		Description: "Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.",
 		Responses: map[string]*huma.Response{
 			"200": jsonReply[wire.DeleteMessageResponse](api, "They are deleted.", nil),
 			"404": jsonReply[wire.MissingMessage](api, "It has no dead letter.", nil)},
-	}), h.deleteMessage)
-	route(api, auth.ReadWrite, h.letterOp(huma.Operation{
-		OperationID: "retry-message", Method: http.MethodPost, Path: "/api/v1/messages/{partitionId}/{transactionId}/retry",
+	}, h.deleteMessage)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "retry-message", Method: http.MethodPost, Path: "/api/v1/messages/{partitionId}/{transactionId}/retry", Tags: []string{"dead letters"},
 		Summary:     "Move the newest dead letter of a message back to its queue",
 		Description: "Equivalent to replaying that dead letter.",
 		Responses:   replayResponses[wire.MissingMessage](api),
-	}), h.retryMessage)
+	}, h.retryMessage)
 	documentReplayFailures(api, api.OpenAPI().Paths["/api/v1/messages/{partitionId}/{transactionId}/retry"].Post)
 }
 

@@ -5,8 +5,6 @@ import (
 	"net/http"
 	"strconv"
 
-	"github.com/danielgtaylor/huma/v2"
-
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
@@ -27,13 +25,6 @@ type listMessagesInput struct {
 	Offset    int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"Number of rows to skip."`
 	Group     string `query:"consumerGroup" doc:"Only of partitions that this group reads; state then refers to it."`
 	State     string `query:"state" doc:"Only with this state: pending, processing, completed or dead_letter."`
-}
-
-// messageOp adds what the browsing operations share.
-func (h *base) messageOp(op huma.Operation) huma.Operation {
-	op = h.letterOp(op)
-	op.Tags = []string{"browse"}
-	return op
 }
 
 func (h *messageHandler) listMessages(ctx context.Context, in *listMessagesInput) (*rawReply, error) {

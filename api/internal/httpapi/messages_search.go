@@ -61,22 +61,22 @@ type messageState struct {
 	Groups  json.RawMessage
 }
 
-func (h *searchHandler) register(api huma.API) {
-	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
-		OperationID: "search-messages", Method: http.MethodGet, Path: "/api/v1/messages/search",
+func (h *searchHandler) register(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "search-messages", Method: http.MethodGet, Path: "/api/v1/messages/search", Tags: []string{"browse"},
 		Summary: "Search messages by transaction id, key, text or time",
 		Description: "Searches all retained messages in order of queue, partition and offset. A request examines at most 5000 " +
 			"segments and returns about 4 MiB at most, so a page can be short or empty. Continue until next is absent.",
 		Errors:    []int{http.StatusNotFound},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.MessageSearchPage](api, "The matches of this step.", nil)},
-	}), h.search)
-	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
-		OperationID: "get-message-state", Method: http.MethodGet, Path: "/api/v1/partitions/{partitionId}/messages/{offset}",
+	}, h.search)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-message-state", Method: http.MethodGet, Path: "/api/v1/partitions/{partitionId}/messages/{offset}", Tags: []string{"browse"},
 		Summary:     "Get a message and its status in every group",
 		Description: "Returns 404 if retention or compaction has deleted the message.",
 		Errors:      []int{http.StatusNotFound},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.MessageState](api, "The message.", nil)},
-	}), h.getState)
+	}, h.getState)
 }
 
 func (in *searchInput) args() (args db.SearchMessagesParams, invalid *wire.Error) {

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"context"
+	"net/http"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -17,17 +18,21 @@ type metricsHandler struct {
 
 type metricsReply struct{ Body wire.ProcessMetrics }
 
-func (h *metricsHandler) register(api huma.API) {
-	route(api, auth.Public, probeOp(huma.Operation{
-		OperationID: "get-metrics", Path: "/metrics", Summary: "Get the counters of this server",
+func (h *metricsHandler) register(api *router) {
+	route(api, auth.Public, huma.Operation{
+		OperationID: "get-metrics", Method: http.MethodGet, Path: "/metrics", Tags: []string{"operations"},
+		Summary:     "Get the counters of this server",
 		Description: "Does not query the database. get-worker-metrics covers all servers.",
-	}), h.getMetrics)
-	route(api, auth.Public, probeOp(huma.Operation{
-		OperationID: "get-prometheus-metrics", Path: "/metrics/prometheus", Summary: "Get Prometheus metrics",
+		Errors:      []int{http.StatusInternalServerError},
+	}, h.getMetrics)
+	route(api, auth.Public, huma.Operation{
+		OperationID: "get-prometheus-metrics", Method: http.MethodGet, Path: "/metrics/prometheus", Tags: []string{"operations"},
+		Summary: "Get Prometheus metrics",
 		Description: "queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. " +
 			"The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.",
+		Errors:    []int{http.StatusInternalServerError},
 		Responses: map[string]*huma.Response{"200": {Description: "The text format 0.0.4.", Content: map[string]*huma.MediaType{"text/plain": {Schema: &huma.Schema{Type: huma.TypeString}}}}},
-	}), h.getPrometheus)
+	}, h.getPrometheus)
 }
 
 func (h *metricsHandler) getMetrics(context.Context, *struct{}) (*metricsReply, error) {

@@ -107,24 +107,6 @@ func (h *base) recoverPanic(w http.ResponseWriter, r *http.Request) {
 	writeError(w, wire.NewError(http.StatusInternalServerError, "", "internal error"))
 }
 
-// notFound responds with 404, or with 405 if another method matches the path.
-func notFound(mux *http.ServeMux, w http.ResponseWriter, r *http.Request) {
-	var allowed []string
-	probe := r.Clone(r.Context())
-	for _, method := range []string{http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete} {
-		probe.Method = method
-		if _, pattern := mux.Handler(probe); pattern != "/" {
-			allowed = append(allowed, method)
-		}
-	}
-	if len(allowed) == 0 {
-		writeError(w, noRoute())
-		return
-	}
-	w.Header().Set("Allow", strings.Join(allowed, ", "))
-	writeError(w, wire.NewError(http.StatusMethodNotAllowed, "", "Method Not Allowed"))
-}
-
 func noRoute() *wire.Error { return wire.NewError(http.StatusNotFound, "no_such_route", "Not Found") }
 
 // lastByte records the last byte of a response.

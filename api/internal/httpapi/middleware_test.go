@@ -1,13 +1,11 @@
 package httpapi
 
 import (
-	"context"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"testing"
 
-	"github.com/danielgtaylor/huma/v2"
 	"github.com/stretchr/testify/require"
 )
 
@@ -19,12 +17,4 @@ func TestPanicBecomesA500(t *testing.T) {
 	broken.ServeHTTP(w, httptest.NewRequest("GET", "/x", nil))
 	require.Equal(t, http.StatusInternalServerError, w.Code)
 	require.JSONEq(t, `{"error":"internal error","code":"internal","retryable":false}`, w.Body.String())
-}
-
-func TestOperationWithoutARuleIsAnError(t *testing.T) {
-	t.Parallel()
-	api := newAPI(Config{}, http.NewServeMux())
-	huma.Get(api, "/open", func(context.Context, *struct{}) (*rawReply, error) { return nil, nil })
-	_, err := AccessRules(api.OpenAPI())
-	require.ErrorContains(t, err, "GET /open has no level")
 }

@@ -9,6 +9,8 @@ import (
 	"sync"
 
 	"github.com/danielgtaylor/huma/v2"
+
+	"regent.local/regent/api/internal/auth"
 )
 
 // Document is one format of the OpenAPI document.
@@ -29,10 +31,10 @@ func Documents() []Document {
 }
 
 // serveDocuments adds the routes for the documents and the page that shows them.
-func (h *base) serveDocuments(mux *http.ServeMux, openAPI *huma.OpenAPI) {
+func (h *base) serveDocuments(api *router) {
 	for _, document := range Documents() {
-		made := sync.OnceValues(func() ([]byte, error) { return document.Make(openAPI) })
-		mux.HandleFunc("GET "+document.Path, func(w http.ResponseWriter, r *http.Request) {
+		made := sync.OnceValues(func() ([]byte, error) { return document.Make(api.OpenAPI()) })
+		api.handle("GET "+document.Path, auth.Public, func(w http.ResponseWriter, r *http.Request) {
 			body, err := made()
 			if err != nil {
 				writeError(w, h.fail(r.Context(), "document", err))
@@ -41,7 +43,7 @@ func (h *base) serveDocuments(mux *http.ServeMux, openAPI *huma.OpenAPI) {
 			write(w, document.Type, body)
 		})
 	}
-	serveDocs(mux)
+	serveDocs(api)
 }
 
 func write(w http.ResponseWriter, contentType string, body []byte) {
@@ -55,16 +57,10 @@ func jsonReply[T any](api huma.API, description string, example any) *huma.Respo
 	return &huma.Response{Description: description, Content: jsonContent[T](api, example)}
 }
 
-// jsonBody documents a request body of type T. An operation with a RawBody must also set
-// SkipValidateBody.
+// jsonBody documents a request body of type T.
 func jsonBody[T any](api huma.API, description string, example any) *huma.RequestBody {
-	content := jsonContent[T](api, example)
-	return &huma.RequestBody{Description: description, Required: true, Content: content, Extensions: map[string]any{keptContent: content["application/json"]}}
+	return &huma.RequestBody{Description: description, Required: true, Content: jsonContent[T](api, example)}
 }
-
-// keptContent saves the documented request body, which Huma replaces with a binary string. finish
-// restores it.
-const keptContent = "x-kept-content"
 
 func jsonContent[T any](api huma.API, example any) map[string]*huma.MediaType {
 	kind := reflect.TypeFor[T]()
@@ -87,12 +83,17 @@ func finish(document *huma.OpenAPI) {
 // Operations returns the operations of a path.
 func Operations(item *huma.PathItem) []*huma.Operation {
 	var found []*huma.Operation
-	for _, op := range []*huma.Operation{item.Get, item.Post, item.Put, item.Delete} {
+	for _, op := range []*huma.Operation{item.Get, item.Post, item.Put, item.Patch, item.Delete, item.Head, item.Options, item.Trace} {
 		if op != nil {
 			found = append(found, op)
 		}
 	}
 	return found
+}
+
+// omittedErrors lists, by operation id, the common error statuses that the released document does not have.
+var omittedErrors = map[string][]string{
+	"configure-queue": {"408"}, "get-buffers": {"400"}, "get-server-status": {"400"}, "refresh-stats": {"400", "408", "413"},
 }
 
 func finishOperation(op *huma.Operation) {
@@ -104,11 +105,8 @@ func finishOperation(op *huma.Operation) {
 		}
 	}
 	delete(op.Responses, "default")
-	if op.RequestBody != nil {
-		if kept, ok := op.RequestBody.Extensions[keptContent].(*huma.MediaType); ok {
-			op.RequestBody.Content = map[string]*huma.MediaType{"application/json": kept}
-		}
-		delete(op.RequestBody.Extensions, keptContent)
+	for _, status := range omittedErrors[op.OperationID] {
+		delete(op.Responses, status)
 	}
 	if busy := op.Responses["503"]; busy != nil && op.Path != "/health" && !strings.HasPrefix(op.Path, "/readyz") {
 		busy.Headers = map[string]*huma.Param{"Retry-After": {Description: "Seconds to wait.", Schema: &huma.Schema{Type: "integer"}}}

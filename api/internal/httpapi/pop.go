@@ -53,9 +53,9 @@ type popReply struct {
 	Body func(huma.Context)
 }
 
-func (h *popHandler) register(api huma.API) {
+func (h *popHandler) register(api *router) {
 	op := func(id, path, summary string, source popSource) huma.Operation {
-		return h.op(huma.Operation{
+		return huma.Operation{
 			OperationID: id, Method: http.MethodGet, Path: path, Tags: []string{"messages"}, Summary: summary,
 			Description: "Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered " +
 				"again. Returns 204 if there are none; with wait=true, after the timeout.",
@@ -64,7 +64,7 @@ func (h *popHandler) register(api huma.API) {
 				"200": jsonReply[wire.PopResponse](api, "The messages. The list is empty if the response only reports conflation.", popExample()),
 				"204": {Description: "Nothing to deliver."},
 			},
-		})
+		}
 	}
 	route(api, auth.ReadWrite, op("pop-queue", "/api/v1/pop/queue/{queue}", "Pop messages from a queue", wholeQueue), h.popQueue)
 	route(api, auth.ReadWrite, op("pop-partition", "/api/v1/pop/queue/{queue}/partition/{partition}", "Pop messages from one partition", onePartition), h.popPartition)

@@ -27,7 +27,7 @@ type queueHandler struct {
 }
 
 type configureInput struct {
-	RawBody []byte `contentType:"application/json"`
+	RawBody []byte
 }
 
 type listQueuesInput struct {
@@ -43,50 +43,44 @@ type depthInput struct {
 	Group string `query:"group" doc:"Consumer group whose backlog is asked for. Absent or empty: the slowest group of each partition." example:"billing"`
 }
 
-func (h *queueHandler) register(api huma.API) {
-	route(api, auth.ReadWrite, queuesOp(huma.Operation{
-		OperationID: "configure-queue", Method: http.MethodPost, Path: "/api/v1/configure",
+func (h *queueHandler) register(api *router) {
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "configure-queue", Method: http.MethodPost, Path: "/api/v1/configure", Tags: []string{"queues"},
 		Summary: "Create a queue or edit its options",
 		Description: "Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be " +
 			"given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, " +
 			"with its name in invalid, and nothing changes.",
 		RequestBody:  jsonBody[wire.ConfigureRequest](api, "The queue and the options to set.", configureExample()),
-		MaxBodyBytes: h.cfg.MaxBodyBytes, BodyReadTimeout: h.cfg.BodyTimeout, SkipValidateBody: true,
-		Responses: map[string]*huma.Response{"200": jsonReply[wire.ConfigureResponse](api, "The whole configuration as it now stands.", nil)},
-	}, http.StatusBadRequest, http.StatusRequestEntityTooLarge), h.configureQueue)
-	route(api, auth.ReadOnly, queuesOp(huma.Operation{
-		OperationID: "list-queues", Method: http.MethodGet, Path: "/api/v1/resources/queues",
+		MaxBodyBytes: h.cfg.MaxBodyBytes,
+		Responses:    map[string]*huma.Response{"200": jsonReply[wire.ConfigureResponse](api, "The whole configuration as it now stands.", nil)},
+	}, h.configureQueue)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-queues", Method: http.MethodGet, Path: "/api/v1/resources/queues", Tags: []string{"queues"},
 		Summary: "List all queues with their counts, newest first",
 		Description: "partitions and messages.total are current. pending and processing are refreshed every STATS_INTERVAL_MS. " +
 			"retainedBytes and segments are refreshed every RETAINED_BYTES_INTERVAL_MS, and are 0 until then.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.QueueList](api, "All queues.", queuesExample())},
-	}), h.listQueues)
-	route(api, auth.ReadOnly, queuesOp(huma.Operation{
-		OperationID: "get-queue", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}",
+	}, h.listQueues)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-queue", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}", Tags: []string{"queues"},
 		Summary:     "Get a queue with its options, partitions and totals",
 		Description: "Computes current counts for every partition. With many partitions, prefer get-queue-depth.",
+		Errors:      []int{http.StatusNotFound},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueDetail](api, "The queue.", nil)},
-	}, http.StatusBadRequest, http.StatusNotFound), h.getQueue)
-	route(api, auth.ReadOnly, queuesOp(huma.Operation{
-		OperationID: "get-queue-depth", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}/depth",
+	}, h.getQueue)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-queue-depth", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}/depth", Tags: []string{"queues"},
 		Summary:     "Get the backlog of a queue",
 		Description: "Returns current counts. pending is the sum of processing (under a live lease) and ready.",
+		Errors:      []int{http.StatusNotFound},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueDepth](api, "The backlog.", depthExample())},
-	}, http.StatusBadRequest, http.StatusNotFound), h.getQueueDepth)
-	route(api, auth.Admin, queuesOp(huma.Operation{
-		OperationID: "delete-queue", Method: http.MethodDelete, Path: "/api/v1/resources/queues/{queue}",
+	}, h.getQueueDepth)
+	route(api, auth.Admin, huma.Operation{
+		OperationID: "delete-queue", Method: http.MethodDelete, Path: "/api/v1/resources/queues/{queue}", Tags: []string{"queues"},
 		Summary:     "Delete a queue with its messages, cursors and dead letters",
 		Description: "Returns 200 even if the queue does not exist; check the field deleted.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteQueueResponse](api, "What was done.", wire.DeleteQueueResponse{Deleted: true, Queue: "orders", Existed: true})},
-	}, http.StatusBadRequest), h.deleteQueue)
-}
-
-// queuesOp adds what the queue operations share.
-func queuesOp(op huma.Operation, errors ...int) huma.Operation {
-	op.Tags = []string{"queues"}
-	op.DefaultStatus = http.StatusOK
-	op.Errors = append(errors, http.StatusInternalServerError, http.StatusServiceUnavailable)
-	return op
+	}, h.deleteQueue)
 }
 
 func (h *queueHandler) configureQueue(ctx context.Context, in *configureInput) (*rawReply, error) {

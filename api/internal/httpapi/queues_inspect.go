@@ -26,24 +26,27 @@ type partitionsInput struct {
 	Paging
 }
 
-func (h *inspectHandler) register(api huma.API) {
+func (h *inspectHandler) register(api *router) {
 	const root = "/api/v1/resources/queues/{queue}"
-	route(api, auth.ReadOnly, queuesOp(huma.Operation{
-		OperationID: "list-partitions", Method: http.MethodGet, Path: root + "/partitions",
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-partitions", Method: http.MethodGet, Path: root + "/partitions", Tags: []string{"queues"},
 		Summary:     "List partitions with a group's position",
 		Description: "The counts are current. Any order but name reads all matching partitions and returns only those with pending messages.",
+		Errors:      []int{http.StatusNotFound},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.PartitionPage](api, "A page of partitions.", nil)},
-	}, http.StatusBadRequest, http.StatusNotFound), h.listPartitions)
-	route(api, auth.ReadOnly, queuesOp(huma.Operation{
-		OperationID: "list-queue-options", Method: http.MethodGet, Path: root + "/options",
+	}, h.listPartitions)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-queue-options", Method: http.MethodGet, Path: root + "/options", Tags: []string{"queues"},
 		Summary:     "List a queue's options with their defaults",
 		Description: "The default is the value that configuring an option as null restores.",
-	}, http.StatusBadRequest, http.StatusNotFound), h.listOptions)
-	route(api, auth.ReadOnly, queuesOp(huma.Operation{
-		OperationID: "get-retention-status", Method: http.MethodGet, Path: root + "/retention",
+		Errors:      []int{http.StatusNotFound},
+	}, h.listOptions)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-retention-status", Method: http.MethodGet, Path: root + "/retention", Tags: []string{"queues"},
 		Summary:     "Get a queue's size and recent deletions",
 		Description: "The counts are current, and read all partitions of the queue.",
-	}, http.StatusBadRequest, http.StatusNotFound), h.getRetention)
+		Errors:      []int{http.StatusNotFound},
+	}, h.getRetention)
 }
 
 func (h *inspectHandler) listPartitions(ctx context.Context, in *partitionsInput) (*rawReply, error) {

@@ -24,13 +24,12 @@ func writes(pattern string, rule auth.Rule) bool {
 }
 
 // rejectWrites rejects the routes that change data if the server is read-only.
-func (h *base) rejectWrites(rules map[string]auth.Rule, mux *http.ServeMux, next http.Handler) http.Handler {
+func (h *base) rejectWrites(routes *router, next http.Handler) http.Handler {
 	if !h.cfg.ReadOnly {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		_, pattern := mux.Handler(r)
-		if rule, known := rules[pattern]; known && writes(pattern, rule) {
+		if pattern, rule, known := routes.match(r); known && writes(pattern, rule) {
 			writeError(w, readOnlyError())
 			return
 		}

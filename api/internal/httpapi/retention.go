@@ -21,18 +21,20 @@ type retentionSeriesInput struct {
 	GroupBy string `query:"groupBy" doc:"namespace, task or queue: adds rows. Anything else is rejected." example:"queue"`
 }
 
-func (h *retentionHandler) register(api huma.API) {
-	route(api, auth.ReadOnly, queuesOp(huma.Operation{
-		OperationID: "get-retention-preview", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}/retention-preview",
+func (h *retentionHandler) register(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-retention-preview", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}/retention-preview", Tags: []string{"queues"},
 		Summary:     "Preview what retention would delete",
 		Description: "Deletes nothing. To preview a change of options, configure the queue with dryRun.",
+		Errors:      []int{http.StatusNotFound},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.RetentionPreview](api, "The preview.", nil)},
-	}, http.StatusBadRequest, http.StatusNotFound), h.getRetentionPreview)
-	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "get-retention-series", Path: "/api/v1/analytics/retention", Summary: "Get retention history by rule",
+	}, h.getRetentionPreview)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-retention-series", Method: http.MethodGet, Path: "/api/v1/analytics/retention", Tags: []string{"numbers"},
+		Summary:     "Get retention history by rule",
 		Description: "Counts are messages, not segments. Goes back METRICS_RETENTION_DAYS.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.RetentionSeries](api, "The series.", nil)},
-	}, http.StatusBadRequest), h.getRetentionSeries)
+	}, h.getRetentionSeries)
 }
 
 func (h *retentionHandler) getRetentionPreview(ctx context.Context, in *queueInput) (*rawReply, error) {

@@ -13,53 +13,64 @@ import (
 
 const schedulePath = "/api/v1/schedules/{queue}/{name}"
 
-func (h *scheduleHandler) register(api huma.API) {
-	op := func(op huma.Operation, reply *huma.Response) huma.Operation {
-		op.Tags, op.Responses = []string{"schedules"}, map[string]*huma.Response{"200": reply}
-		return h.op(op)
-	}
+func (h *scheduleHandler) register(api *router) {
 	one := func(status string, paused bool) *huma.Response {
 		return jsonReply[wire.PeriodicSchedule](api, "The schedule.", scheduleExample(status, paused, `{"report":"sales"}`))
 	}
 	notFound := []int{http.StatusNotFound}
-	route(api, auth.WriteOnly, op(huma.Operation{
-		OperationID: "set-schedule", Method: http.MethodPut, Path: schedulePath, Summary: "Create or replace a schedule",
+	route(api, auth.WriteOnly, huma.Operation{
+		OperationID: "set-schedule", Method: http.MethodPut, Path: schedulePath, Tags: []string{"schedules"},
+		Summary: "Create or replace a schedule",
 		Description: "A schedule pushes its payload once at each time of a cron expression. Setting the same definition again " +
 			"changes nothing, so every worker can declare its schedules when it starts. The quotas and switches of timers apply.",
-		SkipValidateBody: true,
 		RequestBody: jsonBody[wire.ScheduleRequest](api, "The definition. An unknown member is an error.",
 			wire.ScheduleRequest{Cron: "0 6 * * *", Timezone: new("Europe/Berlin"), Payload: json.RawMessage(`{"report":"sales"}`)}),
-	}, one("created", false)), h.set)
-	route(api, auth.ReadOnly, op(huma.Operation{
-		OperationID: "get-schedule", Method: http.MethodGet, Path: schedulePath, Summary: "Get a schedule", Errors: notFound,
+		Responses: map[string]*huma.Response{"200": one("created", false)},
+	}, h.set)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-schedule", Method: http.MethodGet, Path: schedulePath, Tags: []string{"schedules"},
+		Summary: "Get a schedule", Errors: notFound,
 		Description: "Returns the schedule with its next times and its payload, which is decrypted.",
-	}, one("", false)), h.get)
-	route(api, auth.ReadWrite, op(huma.Operation{
-		OperationID: "delete-schedule", Method: http.MethodDelete, Path: schedulePath, Summary: "Delete a schedule",
+		Responses:   map[string]*huma.Response{"200": one("", false)},
+	}, h.get)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "delete-schedule", Method: http.MethodDelete, Path: schedulePath, Tags: []string{"schedules"},
+		Summary:     "Delete a schedule",
 		Description: "Messages for times that have already fired are still delivered.",
-	}, jsonReply[wire.ScheduleDeletion](api, "Whether the schedule existed.", wire.ScheduleDeletion{Deleted: true})), h.delete)
-	route(api, auth.ReadWrite, op(huma.Operation{
-		OperationID: "pause-schedule", Method: http.MethodPost, Path: schedulePath + "/pause", Summary: "Pause a schedule", Errors: notFound,
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.ScheduleDeletion](api, "Whether the schedule existed.", wire.ScheduleDeletion{Deleted: true})},
+	}, h.delete)
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "pause-schedule", Method: http.MethodPost, Path: schedulePath + "/pause", Tags: []string{"schedules"},
+		Summary: "Pause a schedule", Errors: notFound,
 		Description: "The times that pass during the pause never fire. Setting the schedule again does not resume it, unless paused is false.",
-	}, one("updated", true)), h.setPaused(true))
-	route(api, auth.ReadWrite, op(huma.Operation{
-		OperationID: "resume-schedule", Method: http.MethodPost, Path: schedulePath + "/resume", Summary: "Resume a schedule", Errors: notFound,
+		Responses:   map[string]*huma.Response{"200": one("updated", true)},
+	}, h.setPaused(true))
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "resume-schedule", Method: http.MethodPost, Path: schedulePath + "/resume", Tags: []string{"schedules"},
+		Summary: "Resume a schedule", Errors: notFound,
 		Description: "The schedule continues with its next time in the future.",
-	}, one("updated", false)), h.setPaused(false))
-	route(api, auth.ReadWrite, op(huma.Operation{
-		OperationID: "fire-schedule", Method: http.MethodPost, Path: schedulePath + "/fire", Summary: "Fire a schedule now", Errors: notFound,
+		Responses:   map[string]*huma.Response{"200": one("updated", false)},
+	}, h.setPaused(false))
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "fire-schedule", Method: http.MethodPost, Path: schedulePath + "/fire", Tags: []string{"schedules"},
+		Summary: "Fire a schedule now", Errors: notFound,
 		Description: "Sends the message once more, even if the schedule is paused, as a timer that is due now. Its regular times stay the same.",
-	}, jsonReply[wire.ScheduleFiring](api, "The ids that the message will have.", wire.ScheduleFiring{
-		MessageID: "019fb23f-6c60-7000-8a51-3c07d2100000", TransactionID: "daily@2026-07-30T09:00:00Z", ScheduledAt: *exampleTime(),
-	})), h.fire)
-	route(api, auth.ReadOnly, op(huma.Operation{
-		OperationID: "list-schedules", Method: http.MethodGet, Path: "/api/v1/schedules", Summary: "List schedules",
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.ScheduleFiring](api, "The ids that the message will have.", wire.ScheduleFiring{
+			MessageID: "019fb23f-6c60-7000-8a51-3c07d2100000", TransactionID: "daily@2026-07-30T09:00:00Z", ScheduledAt: *exampleTime(),
+		})},
+	}, h.fire)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-schedules", Method: http.MethodGet, Path: "/api/v1/schedules", Tags: []string{"schedules"},
+		Summary:     "List schedules",
 		Description: "Lists schedules in byte order of queue and name, without payloads.",
-	}, jsonReply[wire.SchedulePage](api, "A page of schedules.", wire.SchedulePage{Schedules: []wire.PeriodicSchedule{scheduleExample("", false, "")}})), h.list)
-	route(api, auth.ReadOnly, op(huma.Operation{
-		OperationID: "get-cron-times", Method: http.MethodGet, Path: "/api/v1/cron-times", Summary: "Check a cron expression",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.SchedulePage](api, "A page of schedules.", wire.SchedulePage{Schedules: []wire.PeriodicSchedule{scheduleExample("", false, "")}})},
+	}, h.list)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-cron-times", Method: http.MethodGet, Path: "/api/v1/cron-times", Tags: []string{"schedules"},
+		Summary:     "Check a cron expression",
 		Description: "Returns the next times at which a schedule with this expression would fire, and stores nothing.",
-	}, jsonReply[wire.CronTimes](api, "The times.", wire.CronTimes{Next: scheduleExample("", false, "").Next})), h.cronTimes)
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.CronTimes](api, "The times.", wire.CronTimes{Next: scheduleExample("", false, "").Next})},
+	}, h.cronTimes)
 }
 
 func scheduleExample(status string, paused bool, payload string) wire.PeriodicSchedule {

@@ -17,42 +17,35 @@ type statsHandler struct {
 	refreshing *semaphore.Weighted
 }
 
-func (h *statsHandler) register(api huma.API) {
-	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "get-overview", Path: "/api/v1/resources/overview", Summary: "Get an overview of queues, messages, lag and throughput",
+func (h *statsHandler) register(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-overview", Method: http.MethodGet, Path: "/api/v1/resources/overview", Tags: []string{"numbers"},
+		Summary: "Get an overview of queues, messages, lag and throughput",
 		Description: "Refreshed every STATS_INTERVAL_MS; statsAge is the age. For the default tenant it covers all tenants, and " +
 			"total, completed, failed and deadLetter are lifetime counts. Other tenants get counts of their retained " +
 			"messages. lag.time is the age of messages at delivery in the last five minutes, or the age of the backlog if " +
 			"none were delivered.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.Overview](api, "The whole at a glance.", nil)},
-	}), h.getOverview)
-	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "list-namespaces", Path: "/api/v1/resources/namespaces", Summary: "List namespaces",
+	}, h.getOverview)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-namespaces", Method: http.MethodGet, Path: "/api/v1/resources/namespaces", Tags: []string{"numbers"},
+		Summary:     "List namespaces",
 		Description: "Partition counts are current. Message counts come from the last refresh.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.NamespaceList](api, "By name; queues without one are left out.", nil)},
-	}), h.listNamespaces)
-	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "list-tasks", Path: "/api/v1/resources/tasks", Summary: "List tasks",
+	}, h.listNamespaces)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-tasks", Method: http.MethodGet, Path: "/api/v1/resources/tasks", Tags: []string{"numbers"},
+		Summary:     "List tasks",
 		Description: "Partition counts are current. Message counts come from the last refresh.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.TaskList](api, "By name; queues without one are left out.", nil)},
-	}), h.listTasks)
-	refresh := statsOp(huma.Operation{
-		OperationID: "refresh-stats", Path: "/api/v1/stats/refresh", Summary: "Refresh queue statistics",
+	}, h.listTasks)
+	route(api, auth.Admin.ServerWide(), huma.Operation{
+		OperationID: "refresh-stats", Method: http.MethodPost, Path: "/api/v1/stats/refresh", Tags: []string{"numbers"},
+		Summary: "Refresh queue statistics",
 		Description: "Runs the periodic refresh now, without changing its schedule. Does not measure bytes or segments. A rate over " +
 			"less than three seconds is 0.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.StatsSummary](api, "What was counted.", nil)},
-	})
-	refresh.Method = http.MethodPost
-	route(api, auth.Admin.ServerWide(), refresh, h.refreshStats)
-}
-
-// statsOp adds what the statistics operations share.
-func statsOp(op huma.Operation, errors ...int) huma.Operation {
-	op.Method = http.MethodGet
-	op.Tags = []string{"numbers"}
-	op.DefaultStatus = http.StatusOK
-	op.Errors = append(errors, http.StatusInternalServerError, http.StatusServiceUnavailable)
-	return op
+	}, h.refreshStats)
 }
 
 func (h *statsHandler) getOverview(ctx context.Context, _ *struct{}) (*rawReply, error) {

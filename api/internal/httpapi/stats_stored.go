@@ -41,30 +41,35 @@ type pinsInput struct {
 	Paging
 }
 
-func (h *storedStatsHandler) register(api huma.API) {
-	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "list-queue-stats", Path: "/api/v1/stats/queues", Summary: "Search and sort queues by their stored counts",
+func (h *storedStatsHandler) register(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-queue-stats", Method: http.MethodGet, Path: "/api/v1/stats/queues", Tags: []string{"numbers"},
+		Summary:     "Search and sort queues by their stored counts",
 		Description: "The counts are refreshed every STATS_INTERVAL_MS. A new queue is listed at once.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueStatsPage](api, "A page of queues.", nil)},
-	}, http.StatusBadRequest), h.listQueues)
-	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "list-group-stats", Path: "/api/v1/stats/groups", Summary: "Search and sort consumer groups by their stored counts",
+	}, h.listQueues)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-group-stats", Method: http.MethodGet, Path: "/api/v1/stats/groups", Tags: []string{"numbers"},
+		Summary:     "Search and sort consumer groups by their stored counts",
 		Description: "Returns one entry per group and queue. The counts are refreshed every STATS_INTERVAL_MS.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.GroupStatsPage](api, "A page of groups.", nil)},
-	}, http.StatusBadRequest), h.listGroups)
-	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "get-stats-history", Path: "/api/v1/stats/history", Summary: "Get recent traffic and backlog",
+	}, h.listGroups)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-stats-history", Method: http.MethodGet, Path: "/api/v1/stats/history", Tags: []string{"numbers"},
+		Summary: "Get recent traffic and backlog",
 		Description: "Includes traffic through SQL. Steps are 10 seconds for up to 20 minutes, one minute for up to two hours, and " +
 			"otherwise 15 minutes. Rates are too low for a step in which idle partitions were deleted.",
+		Errors:    []int{http.StatusNotFound},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.StatsHistory](api, "The series.", nil)},
-	}, http.StatusBadRequest, http.StatusNotFound), h.getHistory)
-	route(api, auth.ReadOnly, queuesOp(huma.Operation{
-		OperationID: "list-pins", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}/pins",
+	}, h.getHistory)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-pins", Method: http.MethodGet, Path: "/api/v1/resources/queues/{queue}/pins", Tags: []string{"queues"},
 		Summary: "List the groups that retention waits for",
 		Description: "completedRetentionSeconds deletes only messages that every group has consumed. The counts are refreshed " +
 			"every STATS_INTERVAL_MS.",
+		Errors:    []int{http.StatusNotFound},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.PinPage](api, "A page of groups.", nil)},
-	}, http.StatusBadRequest, http.StatusNotFound), h.listPins)
+	}, h.listPins)
 }
 
 func (h *storedStatsHandler) listQueues(ctx context.Context, in *queueStatsInput) (*rawReply, error) {

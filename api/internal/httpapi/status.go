@@ -51,35 +51,42 @@ type serverStatusReply struct{ Body wire.ServerStatus }
 
 type buffersReply struct{ Body wire.Buffers }
 
-func (h *statusHandler) register(api huma.API) {
-	route(api, auth.ReadOnly.ServerWide(), statsOp(huma.Operation{
-		OperationID: "get-server-status", Path: "/status", Summary: "Get the server status", Description: "Does not query the database.",
-	}), h.getServerStatus)
-	route(api, auth.ReadOnly.ServerWide(), statsOp(huma.Operation{
-		OperationID: "get-status", Path: "/api/v1/status", Summary: "Get the status of all servers, queues, leases and dead letters",
+func (h *statusHandler) register(api *router) {
+	route(api, auth.ReadOnly.ServerWide(), huma.Operation{
+		OperationID: "get-server-status", Method: http.MethodGet, Path: "/status", Tags: []string{"numbers"},
+		Summary: "Get the server status", Description: "Does not query the database.",
+	}, h.getServerStatus)
+	route(api, auth.ReadOnly.ServerWide(), huma.Operation{
+		OperationID: "get-status", Method: http.MethodGet, Path: "/api/v1/status", Tags: []string{"numbers"},
+		Summary: "Get the status of all servers, queues, leases and dead letters",
 		Description: "Covers all tenants. Points are 1 minute apart for a range of up to an hour, 5 up to 6 hours, 15 up to a day, " +
 			"60 up to a week, and otherwise 360. Server counters are written every METRICS_FLUSH_MS. With a filter, " +
 			"throughput covers the matching queues.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.Status](api, "The status.", nil)},
-	}, http.StatusBadRequest), h.getStatus)
-	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "list-queue-status", Path: "/api/v1/status/queues", Summary: "List queues with their cached counts, newest first",
+	}, h.getStatus)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-queue-status", Method: http.MethodGet, Path: "/api/v1/status/queues", Tags: []string{"numbers"},
+		Summary:     "List queues with their cached counts, newest first",
 		Description: "All numbers from the last refresh (STATS_INTERVAL_MS).",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.QueueStatusList](api, "A page of queues.", nil)},
-	}, http.StatusBadRequest), h.listQueueStatus)
-	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "get-queue-status", Path: "/api/v1/status/queues/{queue}", Summary: "Get the consumption progress of a queue", Description: "Returns current counts.",
+	}, h.listQueueStatus)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-queue-status", Method: http.MethodGet, Path: "/api/v1/status/queues/{queue}", Tags: []string{"numbers"},
+		Summary: "Get the consumption progress of a queue", Description: "Returns current counts.",
+		Errors:    []int{http.StatusNotFound},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.QueueStatus](api, "The queue.", nil)},
-	}, http.StatusBadRequest, http.StatusNotFound), h.getQueueStatus)
-	route(api, auth.ReadOnly, statsOp(huma.Operation{
-		OperationID: "get-message-series", Path: "/api/v1/status/analytics", Summary: "Count retained messages by time",
+	}, h.getQueueStatus)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "get-message-series", Method: http.MethodGet, Path: "/api/v1/status/analytics", Tags: []string{"numbers"},
+		Summary:     "Count retained messages by time",
 		Description: "Messages removed by retention or compaction are not counted.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.MessageSeries](api, "A point each interval, in UTC, zeros included.", nil)},
-	}, http.StatusBadRequest), h.getMessageSeries)
-	route(api, auth.ReadOnly.ServerWide(), statsOp(huma.Operation{
-		OperationID: "get-buffers", Path: "/api/v1/status/buffers", Summary: "Get the status of this server's spool",
+	}, h.getMessageSeries)
+	route(api, auth.ReadOnly.ServerWide(), huma.Operation{
+		OperationID: "get-buffers", Method: http.MethodGet, Path: "/api/v1/status/buffers", Tags: []string{"numbers"},
+		Summary:     "Get the status of this server's spool",
 		Description: "Counts spooled messages and those that could not be stored. All counts are 0 without FILE_BUFFER_DIR.",
-	}), h.getBuffers)
+	}, h.getBuffers)
 }
 
 func (h *statusHandler) getServerStatus(context.Context, *struct{}) (*serverStatusReply, error) {

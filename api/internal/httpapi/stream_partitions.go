@@ -40,15 +40,15 @@ func (o *optionalInt) Receiver() reflect.Value { return reflect.ValueOf(&o.value
 // OnParamSet implements huma.ParamReactor.
 func (o *optionalInt) OnParamSet(isSet bool, _ any) { o.isSet = isSet }
 
-func (h *streamQueryHandler) registerPartitions(api huma.API) {
-	route(api, auth.ReadOnly, h.op(huma.Operation{
+func (h *streamQueryHandler) registerPartitions(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "list-stream-partitions", Method: http.MethodGet, Path: "/streams/v1/queries/{name}/partitions", Tags: []string{"streams"},
 		Summary:     "List the partitions in which a stream query has state",
 		Description: "Finds the windows of partitions that receive no more messages. An unknown query returns 404.",
 		Errors:      []int{http.StatusNotFound},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.StreamPartitionPage](api, "A page of partitions by id.", wire.StreamPartitionPage{
 			Rows: []wire.StreamPartition{{PartitionID: examplePartitionID, Queue: "orders", Partition: "shop-1", StateKeys: 2}}})},
-	}), h.listPartitions)
+	}, h.listPartitions)
 }
 
 func (h *streamQueryHandler) listPartitions(ctx context.Context, in *listStreamPartitionsInput) (*listStreamPartitionsOutput, error) {

@@ -25,8 +25,8 @@ type (
 	}
 )
 
-func (h *streamQueryHandler) register(api huma.API) {
-	route(api, auth.ReadWrite, h.op(huma.Operation{
+func (h *streamQueryHandler) register(api *router) {
+	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "register-stream-query", Method: http.MethodPost, Path: "/streams/v1/queries", Tags: []string{"streams"},
 		Summary: "Register a stream query",
 		Description: "Returns the same id for the same name. Another config_hash without reset returns 409, with query_id and name. " +
@@ -35,21 +35,21 @@ func (h *streamQueryHandler) register(api huma.API) {
 		RequestBody: jsonBody[wire.StreamQueryRequest](api, "The query.", wire.StreamQueryRequest{Name: "revenue", SourceQueue: "orders", ConfigHash: "v1"}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.StreamRegistration](api, "The query is registered.",
 			wire.StreamRegistration{Success: true, QueryID: exampleQueryID, Name: "revenue", ConfigHash: "v1", Fresh: true})},
-	}), h.registerQuery)
-	route(api, auth.ReadOnly, h.op(huma.Operation{
+	}, h.registerQuery)
+	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "list-stream-queries", Method: http.MethodGet, Path: "/streams/v1/queries", Tags: []string{"streams"},
 		Summary:     "List stream queries",
 		Description: "Measures the state of each query, which takes time in proportion to its keys.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.StreamQueryList](api, "The queries by name.", wire.StreamQueryList{
 			Queries: []wire.StreamQuery{{QueryID: exampleQueryID, Name: "revenue", SourceQueue: "orders", ConfigHash: "v1", StateKeys: 8, StateBytes: 412}}})},
-	}), h.listQueries)
-	route(api, auth.Admin, h.op(huma.Operation{
+	}, h.listQueries)
+	route(api, auth.Admin, huma.Operation{
 		OperationID: "delete-stream-query", Method: http.MethodDelete, Path: "/streams/v1/queries/{name}", Tags: []string{"streams"},
 		Summary:     "Delete a stream query and its state",
 		Description: "The query's consumer group remains.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.StreamQueryDeletion](api, "Whether the query existed.",
 			wire.StreamQueryDeletion{Deleted: true})},
-	}), h.deleteQuery)
+	}, h.deleteQuery)
 	h.registerPartitions(api)
 	h.registerState(api)
 }

@@ -21,15 +21,15 @@ type listStreamStateInput struct {
 	Limit       int32  `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"Keys per page."`
 }
 
-func (h *streamQueryHandler) registerState(api huma.API) {
-	route(api, auth.ReadOnly, h.op(huma.Operation{
+func (h *streamQueryHandler) registerState(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "list-stream-state", Method: http.MethodGet, Path: "/streams/v1/queries/{name}/partitions/{partitionId}/state", Tags: []string{"streams"},
 		Summary:     "Page through the state of a stream query in one partition",
 		Description: "A page ends after about 4 MiB of values. An unknown query or partition returns 404.",
 		Errors:      []int{http.StatusNotFound},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.StreamStatePage](api, "A page of keys in byte order.", wire.StreamStatePage{
 			Queue: "orders", Partition: "shop-1", Rows: []wire.StreamStateRow{{Key: "total", Value: json.RawMessage(`{"sum":42}`), UpdatedAt: *exampleTime()}}})},
-	}), h.listState)
+	}, h.listState)
 }
 
 func (h *streamQueryHandler) listState(ctx context.Context, in *listStreamStateInput) (*rawReply, error) {

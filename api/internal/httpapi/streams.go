@@ -31,9 +31,9 @@ type (
 	streamCycleOutput struct{ Body wire.StreamCycleResult }
 )
 
-func (h *streamHandler) register(api huma.API) {
+func (h *streamHandler) register(api *router) {
 	total := json.RawMessage(`{"sum":42}`)
-	route(api, auth.ReadOnly, h.op(huma.Operation{
+	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "get-stream-state", Method: http.MethodPost, Path: "/streams/v1/state/get", Tags: []string{"streams"},
 		Summary:     "Read the state of a stream query in one partition",
 		Description: "Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.",
@@ -41,14 +41,13 @@ func (h *streamHandler) register(api huma.API) {
 		RequestBody: jsonBody[wire.StreamStateRequest](api, "The keys to read.", wire.StreamStateRequest{QueryID: exampleQueryID, PartitionID: examplePartitionID}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.StreamState](api, "The keys in byte order.",
 			wire.StreamState{Success: true, Rows: []wire.StreamStateRow{{Key: "total", Value: total, UpdatedAt: *exampleTime()}}})},
-	}), h.getState)
-	route(api, auth.ReadWrite, h.op(huma.Operation{
+	}, h.getState)
+	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "commit-stream-cycle", Method: http.MethodPost, Path: "/streams/v1/cycle", Tags: []string{"streams"},
 		Summary: "Change state, push and acknowledge, all or nothing",
 		Description: "A lost lease or an unknown query returns 200 with success false, and nothing changes. " +
 			"The same happens if a key fails its if_updated_at or if_absent, or if a cycle without an ack pushes and only deletes keys, and one of them is already gone.",
-		Errors:           []int{http.StatusNotFound},
-		SkipValidateBody: true,
+		Errors: []int{http.StatusNotFound},
 		RequestBody: jsonBody[wire.StreamCycleRequest](api, "The changes.", wire.StreamCycleRequest{
 			QueryID: exampleQueryID, PartitionID: examplePartitionID, ConsumerGroup: "streams.revenue",
 			StateOps:  []wire.StreamStateOp{{Type: "upsert", Key: new("total"), Value: total}},
@@ -60,7 +59,7 @@ func (h *streamHandler) register(api huma.API) {
 			PushResults: []wire.StreamPushResult{{Queue: "totals", Partition: "Default", Status: "queued", BaseOffset: new(int64(17)), Count: 1}},
 			AckResult:   &wire.StreamAckResult{Success: true, Count: 2, LeaseReleased: true},
 		})},
-	}), h.commitCycle)
+	}, h.commitCycle)
 }
 
 func parseStreamIDs(queryID, partitionID string) (query, partition uuid.UUID, err error) {

@@ -18,19 +18,17 @@ type doctorInput struct {
 	SizeBytes int64 `query:"sizeBytes" default:"107374182400" minimum:"0" doc:"Warn if a queue without limits will reach this size within 30 days."`
 }
 
-func (h *systemHandler) register(api huma.API) {
-	op := func(op huma.Operation) huma.Operation {
-		op.Method, op.Tags, op.Errors = http.MethodGet, []string{"operations"}, []int{http.StatusInternalServerError}
-		return h.op(op)
-	}
-	route(api, auth.Admin.ServerWide(), op(huma.Operation{
-		OperationID: "run-doctor", Path: "/api/v1/doctor", Summary: "Check the installation",
+func (h *systemHandler) register(api *router) {
+	route(api, auth.Admin.ServerWide(), huma.Operation{
+		OperationID: "run-doctor", Method: http.MethodGet, Path: "/api/v1/doctor", Tags: []string{"operations"},
+		Summary:     "Check the installation",
 		Description: "Runs queen.doctor_v1, which changes nothing. It reads every cursor, so do not call it every few seconds.",
-	}), h.doctor)
-	route(api, auth.Admin.ServerWide(), op(huma.Operation{
-		OperationID: "list-maintenance-tasks", Path: "/api/v1/system/tasks", Summary: "List the background tasks",
+	}, h.doctor)
+	route(api, auth.Admin.ServerWide(), huma.Operation{
+		OperationID: "list-maintenance-tasks", Method: http.MethodGet, Path: "/api/v1/system/tasks", Tags: []string{"operations"},
+		Summary:     "List the background tasks",
 		Description: "Returns the last run and the next due time of each task.",
-	}), h.listTasks)
+	}, h.listTasks)
 }
 
 func (h *systemHandler) doctor(ctx context.Context, in *doctorInput) (*typedReply[wire.DoctorReport], error) {

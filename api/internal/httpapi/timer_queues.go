@@ -12,14 +12,14 @@ import (
 	"regent.local/regent/db"
 )
 
-func (h *timerHandler) registerQueues(api huma.API) {
-	route(api, auth.ReadOnly, h.op(huma.Operation{
+func (h *timerHandler) registerQueues(api *router) {
+	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "list-timer-queues", Method: http.MethodGet, Path: "/api/v1/resources/timers", Tags: []string{"timers"},
 		Summary:     "List the queues that have pending timers",
 		Description: "Counts up to 10000 timers of each queue. The queues need not exist.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.TimerQueuePage](api, "A page of queues by name.", wire.TimerQueuePage{
 			Queues: []wire.TimerQueue{{Queue: "reminders", Timers: 17, Failing: new(int64(0)), NextDeliverAt: exampleTime()}}})},
-	}), h.listQueues)
+	}, h.listQueues)
 }
 
 func (h *timerHandler) listQueues(ctx context.Context, in *Paging) (*rawReply, error) {

@@ -59,34 +59,33 @@ type listTimersInput struct {
 
 type timerReply[T any] struct{ Body T }
 
-func (h *timerHandler) register(api huma.API) {
+func (h *timerHandler) register(api *router) {
 	const one = "/api/v1/timers/{queue}/{timerKey}"
 	tags := []string{"timers"}
-	route(api, auth.WriteOnly, h.op(huma.Operation{
+	route(api, auth.WriteOnly, huma.Operation{
 		OperationID: "apply-timers", Method: http.MethodPost, Path: "/api/v1/timers", Tags: tags,
 		Summary: "Schedule and cancel timers",
 		Description: "Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the " +
 			"returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.",
-		SkipValidateBody: true,
 		RequestBody: jsonBody[wire.TimersRequest](api, "The operations. A bare array is also accepted.", map[string]any{"operations": []any{
 			map[string]any{"op": "schedule", "queue": "reminders", "timerKey": "cart-17", "delayMs": 60000, "payload": "eyJjYXJ0IjoxN30="},
 		}}),
-	}), h.apply)
-	route(api, auth.ReadWrite, h.op(huma.Operation{
+	}, h.apply)
+	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "cancel-timer", Method: http.MethodDelete, Path: one, Tags: tags,
 		Summary:     "Cancel a timer",
 		Description: "The status cancelled guarantees that the message is not pushed. A timer that has fired is absent. Quotas and switches do not apply.",
-	}), h.cancel)
-	route(api, auth.ReadOnly, h.op(huma.Operation{
+	}, h.cancel)
+	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "get-timer", Method: http.MethodGet, Path: one, Tags: tags,
 		Summary:     "Get a timer",
 		Description: "Returns a pending timer with its payload, or 200 with found false.",
-	}), h.get)
-	route(api, auth.ReadOnly, h.op(huma.Operation{
+	}, h.get)
+	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "list-timers", Method: http.MethodGet, Path: "/api/v1/timers/{queue}", Tags: tags,
 		Summary:     "List or count the timers of a queue",
 		Description: "Lists pending timers in byte order of their keys, without payloads. The queue need not exist.",
-	}), h.list)
+	}, h.list)
 	h.registerQueues(api)
 	// Huma marks the members of an embedded pointer as required.
 	schemas := api.OpenAPI().Components.Schemas.Map()

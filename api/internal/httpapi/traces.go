@@ -34,37 +34,35 @@ type traceNamesInput struct {
 	Offset int32 `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"Number of rows to skip."`
 }
 
-func (h *traceHandler) register(api huma.API) {
-	record := h.messageOp(huma.Operation{
-		OperationID: "record-trace", Method: http.MethodPost, Path: "/api/v1/traces",
+func (h *traceHandler) register(api *router) {
+	route(api, auth.ReadWrite, huma.Operation{
+		OperationID: "record-trace", Method: http.MethodPost, Path: "/api/v1/traces", Tags: []string{"browse"},
 		Summary:     "Record a trace for a message",
 		Description: "Traces outlive their message, its partition and its queue; nothing purges them.",
 		RequestBody: jsonBody[wire.TraceRequest](api, "The note.", map[string]any{"transactionId": "order-4711", "partitionId": "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11", "data": map[string]any{"text": "charged"}, "traceNames": []string{"order 4711"}}),
 		Responses: map[string]*huma.Response{
 			"201": jsonReply[wire.TraceResponse](api, "It is stored.", wire.TraceResponse{Success: true, TraceID: "01890a5d-ac97-7000-8000-1b2c3d4e5f60"}),
 			"404": jsonReply[wire.TraceRefusal](api, "The partition is somebody else's.", nil)},
-		SkipValidateBody: true,
-	})
-	record.DefaultStatus = http.StatusCreated
-	route(api, auth.ReadWrite, record, h.recordTrace)
-	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
-		OperationID: "list-traces", Method: http.MethodGet, Path: "/api/v1/traces/{partitionId}/{transactionId}",
+		DefaultStatus: http.StatusCreated,
+	}, h.recordTrace)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-traces", Method: http.MethodGet, Path: "/api/v1/traces/{partitionId}/{transactionId}", Tags: []string{"browse"},
 		Summary:     "List the traces of a message, oldest first",
 		Description: "Returns an empty list if there are no traces, whether or not the message exists.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.TraceList](api, "The first 1000 traces; none is an empty list.", nil)},
-	}), h.listTraces)
-	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
-		OperationID: "list-traces-by-name", Method: http.MethodGet, Path: "/api/v1/traces/by-name/{traceName}",
+	}, h.listTraces)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-traces-by-name", Method: http.MethodGet, Path: "/api/v1/traces/by-name/{traceName}", Tags: []string{"browse"},
 		Summary:     "List the traces with a given name, oldest first",
 		Description: "Returns the traces of all queues that have the name in traceNames.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.NamedTraceList](api, "A page of traces.", nil)},
-	}), h.listTracesByName)
-	route(api, auth.ReadOnly, h.messageOp(huma.Operation{
-		OperationID: "list-trace-names", Method: http.MethodGet, Path: "/api/v1/traces/names",
+	}, h.listTracesByName)
+	route(api, auth.ReadOnly, huma.Operation{
+		OperationID: "list-trace-names", Method: http.MethodGet, Path: "/api/v1/traces/names", Tags: []string{"browse"},
 		Summary:     "List trace names",
 		Description: "Returns each name with its number of traces and messages, most recently used first.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.TraceNameList](api, "A page of names.", nil)},
-	}), h.listTraceNames)
+	}, h.listTraceNames)
 }
 
 func (h *traceHandler) recordTrace(ctx context.Context, in *traceInput) (*statusReply, error) {

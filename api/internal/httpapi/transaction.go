@@ -27,15 +27,14 @@ type transactionInput struct {
 	memberWarnings
 }
 
-func (h *transactionHandler) register(api huma.API) {
+func (h *transactionHandler) register(api *router) {
 	partition, lease := "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11", "01890a5d-ac96-7000-8000-7d9f3b1e4a52"
-	route(api, auth.ReadWrite, h.op(huma.Operation{
+	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "transaction", Method: http.MethodPost, Path: "/api/v1/transaction", Tags: []string{"messages"},
 		Summary: "Store and acknowledge messages, all or nothing",
 		Description: "Runs one database transaction over any queues, groups, keys and timers. A rollback returns 200 with success " +
 			"false. An error status means that nothing changed, unless the outcome of the commit could not be confirmed. A " +
 			"retry is safe if every message has a transactionId: it returns duplicate if the first attempt committed.",
-		SkipValidateBody: true,
 		RequestBody: jsonBody[wire.TransactionRequest](api, "The operations.", map[string]any{
 			"operations": []any{
 				map[string]any{"type": "push", "items": []any{map[string]any{"queue": "invoices", "transactionId": "invoice-of-4711", "payload": map[string]any{"total": 12.5}}}},
@@ -46,7 +45,7 @@ func (h *transactionHandler) register(api huma.API) {
 				map[string]any{"index": 0, "type": "push", "success": true, "transactionId": "invoice-of-4711", "messageId": "01890a5d-ac96-7000-8000-0000002dd000", "queueName": "invoices"},
 				map[string]any{"index": 1, "type": "ack", "success": true, "transactionId": "order-4711", "error": nil, "dlq": false},
 			}})},
-	}), h.transaction)
+	}, h.transaction)
 }
 
 func (h *transactionHandler) transaction(ctx context.Context, in *transactionInput) (*rawReply, error) {
