@@ -1,9 +1,9 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
-	"strconv"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -16,33 +16,33 @@ import (
 type analyticsHandler struct{ *base }
 
 type queueRangeInput struct {
-	From  string `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
-	To    string `query:"to" doc:"End of the range; now by default."`
-	Queue string `query:"queue" doc:"Only this queue." example:"orders"`
+	From  timeParam `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	To    timeParam `query:"to" doc:"End of the range; now by default."`
+	Queue string    `query:"queue" doc:"Only this queue." example:"orders"`
 }
 
 type systemMetricsInput struct {
-	From     string `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
-	To       string `query:"to" doc:"End of the range; now by default."`
-	Hostname string `query:"hostname" doc:"Only servers on this host."`
-	WorkerID string `query:"workerId" doc:"Only this worker; a server is worker 0 of its host."`
+	From     timeParam `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	To       timeParam `query:"to" doc:"End of the range; now by default."`
+	Hostname string    `query:"hostname" doc:"Only servers on this host."`
+	WorkerID intParam  `query:"workerId" doc:"Only this worker; a server is worker 0 of its host."`
 }
 
 type workerMetricsInput struct {
-	From     string `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
-	To       string `query:"to" doc:"End of the range; now by default."`
-	Queue    string `query:"queue" doc:"Only this queue, in queues." example:"orders"`
-	Hostname string `query:"hostname" doc:"Only servers on this host."`
-	WorkerID string `query:"workerId" doc:"Only this worker; a server is worker 0 of its host."`
+	From     timeParam `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	To       timeParam `query:"to" doc:"End of the range; now by default."`
+	Queue    string    `query:"queue" doc:"Only this queue, in queues." example:"orders"`
+	Hostname string    `query:"hostname" doc:"Only servers on this host."`
+	WorkerID intParam  `query:"workerId" doc:"Only this worker; a server is worker 0 of its host."`
 }
 
 type workloadInput struct {
-	From      string `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
-	To        string `query:"to" doc:"End of the range; now by default."`
-	GroupBy   string `query:"groupBy" default:"namespace" doc:"namespace, task or queue. Anything else is rejected." example:"queue"`
-	Namespace string `query:"namespace" doc:"Only queues with this label, in rows."`
-	Task      string `query:"task" doc:"Only queues with this label, in rows."`
-	Queue     string `query:"queue" doc:"Only this queue, in rows." example:"orders"`
+	From      timeParam `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	To        timeParam `query:"to" doc:"End of the range; now by default."`
+	GroupBy   string    `query:"groupBy" default:"namespace" doc:"namespace, task or queue. Anything else is rejected." example:"queue"`
+	Namespace string    `query:"namespace" doc:"Only queues with this label, in rows."`
+	Task      string    `query:"task" doc:"Only queues with this label, in rows."`
+	Queue     string    `query:"queue" doc:"Only this queue, in rows." example:"orders"`
 }
 
 type signaturesInput struct {
@@ -200,14 +200,10 @@ func (in *queueRangeInput) args() (args db.GetQueueLagParams, invalid *wire.Erro
 }
 
 // readWorker validates the host name and returns the worker id, or nil if there is none.
-func readWorker(hostname, number string) (*int32, *wire.Error) {
-	if invalid := checkName("hostname", hostname); invalid != nil || number == "" {
+func readWorker(hostname string, id intParam) (*int32, *wire.Error) {
+	n, invalid := id.parse("workerId", 32)
+	if invalid = cmp.Or(checkName("hostname", hostname), invalid); invalid != nil || n == nil {
 		return nil, invalid
 	}
-	n, err := strconv.ParseInt(number, 10, 32)
-	if err != nil {
-		return nil, wire.BadField("workerId", "must be an integer")
-	}
-	worker := int32(n)
-	return &worker, nil
+	return new(int32(*n)), nil
 }

@@ -159,7 +159,7 @@ func scanChangedQuery(s *codec.Scanner, index int, args *db.PartitionsChangedPar
 		return s.Bad("must not be empty")
 	}
 	if since.Present { // truncate to microseconds; rounding up could skip a write
-		at, _ := readTime("since", since.Text)
+		at, _ := timeParam(since.Text).parse("since")
 		since.Text = at.UTC().Format(codec.TimeLayout)
 	}
 	if codec.CheckText(after.Text) != "" {
@@ -171,7 +171,7 @@ func scanChangedQuery(s *codec.Scanner, index int, args *db.PartitionsChangedPar
 }
 
 func checkSince(text string) string {
-	if at, _ := readTime("since", text); at == nil {
+	if at, _ := timeParam(text).parse("since"); at == nil {
 		return "is not an RFC 3339 time: " + strconv.Quote(wire.Clip(text, 64))
 	}
 	return ""

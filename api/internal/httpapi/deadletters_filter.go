@@ -32,7 +32,7 @@ func readLetterQuery(ctx context.Context, f wire.DeadLetterFilter, page Paging) 
 	query = letterQuery{Queue: codec.NilIfEmpty(f.Queue), ConsumerGroup: codec.NilIfEmpty(f.ConsumerGroup),
 		Partition: codec.NilIfEmpty(f.Partition), TransactionID: codec.NilIfEmpty(f.TransactionID), Error: codec.NilIfEmpty(f.Error),
 		Signature: codec.NilIfEmpty(f.Signature), MaxRows: page.Limit, TenantID: auth.Tenant(ctx)}
-	query.Since, query.Until, invalid = readRange(f.From, f.To)
+	query.Since, query.Until, invalid = readRange(timeParam(f.From), timeParam(f.To))
 	invalid = cmp.Or(invalid,
 		checkNames(named{"queue", f.Queue}, named{"consumerGroup", f.ConsumerGroup}, named{"partition", f.Partition}),
 		checkTexts(named{"transactionId", f.TransactionID}, named{"error", f.Error}, named{"signature", f.Signature}))

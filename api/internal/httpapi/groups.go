@@ -7,7 +7,6 @@ import (
 	"errors"
 	"math"
 	"net/http"
-	"strconv"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -17,7 +16,6 @@ import (
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
-	"regent.local/regent/db/input"
 )
 
 type groupHandler struct {
@@ -31,7 +29,7 @@ type groupInput struct {
 }
 
 type laggingInput struct {
-	MinLagSeconds string `query:"minLagSeconds" doc:"Minimum lag in seconds. The default is 3600." example:"3600"`
+	MinLagSeconds intParam `query:"minLagSeconds" doc:"Minimum lag in seconds. The default is 3600." example:"3600"`
 }
 
 type subscriptionInput struct {
@@ -53,14 +51,14 @@ type seekPartitionInput struct {
 }
 
 type deleteGroupInput struct {
-	Group          string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
-	DeleteMetadata string `query:"deleteMetadata" doc:"Whether to delete the subscription too: true (the default), false, 1, 0, yes or no." example:"true"`
+	Group          string    `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	DeleteMetadata boolParam `query:"deleteMetadata" doc:"Whether to delete the subscription too: true (the default), false, 1, 0, yes or no." example:"true"`
 }
 
 type deleteGroupOnQueueInput struct {
-	Group          string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
-	DeleteMetadata string `query:"deleteMetadata" doc:"Whether to delete the subscription too: true (the default), false, 1, 0, yes or no." example:"true"`
-	Queue          string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
+	Group          string    `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	DeleteMetadata boolParam `query:"deleteMetadata" doc:"Whether to delete the subscription too: true (the default), false, 1, 0, yes or no." example:"true"`
+	Queue          string    `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
 }
 
 func (h *groupHandler) register(api *router) {
@@ -131,13 +129,11 @@ func (h *groupHandler) listGroups(ctx context.Context, _ *struct{}) (*rawReply, 
 }
 
 func (h *groupHandler) listLagging(ctx context.Context, in *laggingInput) (*rawReply, error) {
-	seconds := int64(3600)
-	if in.MinLagSeconds != "" {
-		var err error
-		if seconds, err = strconv.ParseInt(in.MinLagSeconds, 10, 64); err != nil {
-			return nil, wire.BadField("minLagSeconds", "must be an integer")
-		}
+	given, invalid := in.MinLagSeconds.parse("minLagSeconds", 64)
+	if invalid != nil {
+		return nil, invalid
 	}
+	seconds := *cmp.Or(given, new(int64(3600)))
 	return h.readJSON(ctx, "list", func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.ListLaggingPartitions(ctx, int32(min(max(seconds, -1), math.MaxInt32)), auth.Tenant(ctx))
 	})
@@ -270,9 +266,9 @@ func (h *groupHandler) remove(ctx context.Context, in *deleteGroupInput, queue *
 		return nil, invalid
 	}
 	args := db.DeleteConsumerGroupParams{ConsumerGroup: in.Group, Queue: queue, TenantID: auth.Tenant(ctx)}
-	var err error
-	if args.DeleteMetadata, err = input.Bool(cmp.Or(in.DeleteMetadata, "true")); err != nil {
-		return nil, wire.BadField("deleteMetadata", "must be true or false")
+	var invalid *wire.Error
+	if args.DeleteMetadata, invalid = in.DeleteMetadata.parse("deleteMetadata", true); invalid != nil {
+		return nil, invalid
 	}
 	reply, err := h.callJSON(ctx, "delete", func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.DeleteConsumerGroup(ctx, args)

@@ -13,18 +13,18 @@ import (
 )
 
 type listMessagesInput struct {
-	Queue     string `query:"queue" doc:"Only of this queue." example:"orders"`
-	Partition string `query:"partition" doc:"Only of partitions with this name."`
-	Namespace string `query:"namespace" doc:"Only of queues with this label."`
-	NS        string `query:"ns" doc:"The same as namespace."`
-	Task      string `query:"task" doc:"Only of queues with this label."`
-	Status    string `query:"status" doc:"Only with this status for consumers without a group: pending, processing, completed or dead_letter."`
-	From      string `query:"from" doc:"Stored at or after this time; an hour ago by default." example:"2026-07-30T09:00:00Z"`
-	To        string `query:"to" doc:"Stored before the end of the minute of this time; now by default."`
-	Limit     int32  `query:"limit" default:"200" minimum:"0" maximum:"2147483647" doc:"Page size, at most 1000."`
-	Offset    int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"Number of rows to skip."`
-	Group     string `query:"consumerGroup" doc:"Only of partitions that this group reads; state then refers to it."`
-	State     string `query:"state" doc:"Only with this state: pending, processing, completed or dead_letter."`
+	Queue     string    `query:"queue" doc:"Only of this queue." example:"orders"`
+	Partition string    `query:"partition" doc:"Only of partitions with this name."`
+	Namespace string    `query:"namespace" doc:"Only of queues with this label."`
+	NS        string    `query:"ns" doc:"The same as namespace."`
+	Task      string    `query:"task" doc:"Only of queues with this label."`
+	Status    string    `query:"status" doc:"Only with this status for consumers without a group: pending, processing, completed or dead_letter."`
+	From      timeParam `query:"from" doc:"Stored at or after this time; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	To        timeParam `query:"to" doc:"Stored before the end of the minute of this time; now by default."`
+	Limit     int32     `query:"limit" default:"200" minimum:"0" maximum:"2147483647" doc:"Page size, at most 1000."`
+	Offset    int32     `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"Number of rows to skip."`
+	Group     string    `query:"consumerGroup" doc:"Only of partitions that this group reads; state then refers to it."`
+	State     string    `query:"state" doc:"Only with this state: pending, processing, completed or dead_letter."`
 }
 
 func (h *messageHandler) listMessages(ctx context.Context, in *listMessagesInput) (*rawReply, error) {
@@ -72,10 +72,7 @@ func (in *listMessagesInput) args() (args db.ListMessagesParams, invalid *wire.E
 	}
 	args = db.ListMessagesParams{Queue: codec.NilIfEmpty(in.Queue), Partition: codec.NilIfEmpty(in.Partition), Namespace: codec.NilIfEmpty(in.Namespace), Task: codec.NilIfEmpty(in.Task),
 		Status: codec.NilIfEmpty(in.Status), ConsumerGroup: codec.NilIfEmpty(in.Group), State: codec.NilIfEmpty(in.State), MaxRows: min(in.Limit, maxListed), Skip: in.Offset}
-	if args.Since, invalid = readTime("from", in.From); invalid != nil {
-		return args, invalid
-	}
-	args.Until, invalid = readTime("to", in.To)
+	args.Since, args.Until, invalid = readRange(in.From, in.To)
 	return args, invalid
 }
 

@@ -24,15 +24,15 @@ type searchHandler struct {
 }
 
 type searchInput struct {
-	Queue         string `query:"queue" doc:"Only this queue." example:"orders"`
-	Partition     string `query:"partition" doc:"Only partitions with this name."`
-	TransactionID string `query:"transactionId" doc:"Only messages with this transaction id." example:"order-4711"`
-	Key           string `query:"key" doc:"Only messages with this key."`
-	Text          string `query:"text" doc:"Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match."`
-	From          string `query:"from" doc:"Only messages stored at or after this time."`
-	To            string `query:"to" doc:"Only messages stored before this time."`
-	Offset        int64  `query:"offset" default:"-1" minimum:"-1" doc:"The first offset to examine, or -1 for all. Requires queue and partition."`
-	Order         string `query:"order" default:"newest" doc:"Which messages of each partition come first: newest or oldest."`
+	Queue         string    `query:"queue" doc:"Only this queue." example:"orders"`
+	Partition     string    `query:"partition" doc:"Only partitions with this name."`
+	TransactionID string    `query:"transactionId" doc:"Only messages with this transaction id." example:"order-4711"`
+	Key           string    `query:"key" doc:"Only messages with this key."`
+	Text          string    `query:"text" doc:"Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match."`
+	From          timeParam `query:"from" doc:"Only messages stored at or after this time."`
+	To            timeParam `query:"to" doc:"Only messages stored before this time."`
+	Offset        int64     `query:"offset" default:"-1" minimum:"-1" doc:"The first offset to examine, or -1 for all. Requires queue and partition."`
+	Order         string    `query:"order" default:"newest" doc:"Which messages of each partition come first: newest or oldest."`
 	Paging
 }
 

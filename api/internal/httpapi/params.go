@@ -46,17 +46,6 @@ func checkName(field, value string) *wire.Error {
 	return nil
 }
 
-// readTime parses a time as input.Time does. It returns nil for empty text.
-func readTime(field, text string) (*time.Time, *wire.Error) {
-	if text == "" {
-		return nil, nil
-	}
-	if at, err := input.Time(text, time.Now()); err == nil && at.UTC().Year() > 0 && at.UTC().Year() < 10000 {
-		return &at, nil
-	}
-	return nil, wire.BadField(field, "is no time such as 2026-07-30T09:00:00Z")
-}
-
 // readPosition rewrites a position in a log, such as "earliest" or "1h ago", as a time that PostgreSQL reads.
 // Other text is left for PostgreSQL to parse or reject.
 func readPosition(text string) string {
@@ -69,14 +58,6 @@ func readPosition(text string) string {
 		return "now" // by the database's clock
 	}
 	return position.Time.UTC().Format(codec.TimeLayout)
-}
-
-// readRange parses a time range. An absent end is nil.
-func readRange(from, to string) (since, until *time.Time, invalid *wire.Error) {
-	if since, invalid = readTime("from", from); invalid == nil {
-		until, invalid = readTime("to", to)
-	}
-	return since, until, invalid
 }
 
 // text decodes a JSON string that is known to be valid.

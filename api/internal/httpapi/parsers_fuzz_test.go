@@ -145,7 +145,7 @@ func FuzzReadBodies(f *testing.F) {
 		require.Positive(t, extend.seconds())
 		_, err := readSwitch(bytes.Clone(body))
 		rejected(t, err)
-		if at, invalid := readTime("from", string(body)); invalid != nil {
+		if at, invalid := timeParam(body).parse("from"); invalid != nil {
 			rejected(t, invalid)
 		} else if at != nil {
 			require.True(t, at.Year() > 0 && at.Year() < 10000)

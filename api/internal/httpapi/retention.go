@@ -15,10 +15,10 @@ import (
 type retentionHandler struct{ *base }
 
 type retentionSeriesInput struct {
-	From    string `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T08:00:00Z"`
-	To      string `query:"to" doc:"End of the range; now by default."`
-	Queue   string `query:"queue" doc:"Only this queue." example:"orders"`
-	GroupBy string `query:"groupBy" doc:"namespace, task or queue: adds rows. Anything else is rejected." example:"queue"`
+	From    timeParam `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T08:00:00Z"`
+	To      timeParam `query:"to" doc:"End of the range; now by default."`
+	Queue   string    `query:"queue" doc:"Only this queue." example:"orders"`
+	GroupBy string    `query:"groupBy" doc:"namespace, task or queue: adds rows. Anything else is rejected." example:"queue"`
 }
 
 func (h *retentionHandler) register(api *router) {

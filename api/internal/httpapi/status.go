@@ -31,20 +31,20 @@ type queueStatusInput struct {
 }
 
 type seriesInput struct {
-	From      string `query:"from" doc:"Start of the range; 24 hours ago by default." example:"2026-07-30T09:00:00Z"`
-	To        string `query:"to" doc:"End of the range; now by default."`
-	Interval  string `query:"interval" doc:"minute, hour or day; anything else is hour. At most 100000 points." example:"hour"`
-	Queue     string `query:"queue" doc:"Only of this queue." example:"orders"`
-	Namespace string `query:"namespace" doc:"Only of queues with this label."`
-	Task      string `query:"task" doc:"Only of queues with this label."`
+	From      timeParam `query:"from" doc:"Start of the range; 24 hours ago by default." example:"2026-07-30T09:00:00Z"`
+	To        timeParam `query:"to" doc:"End of the range; now by default."`
+	Interval  string    `query:"interval" doc:"minute, hour or day; anything else is hour. At most 100000 points." example:"hour"`
+	Queue     string    `query:"queue" doc:"Only of this queue." example:"orders"`
+	Namespace string    `query:"namespace" doc:"Only of queues with this label."`
+	Task      string    `query:"task" doc:"Only of queues with this label."`
 }
 
 type statusInput struct {
-	From      string `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
-	To        string `query:"to" doc:"End of the range; now by default."`
-	Queue     string `query:"queue" doc:"Only this queue, in throughput and queues." example:"orders"`
-	Namespace string `query:"namespace" doc:"Only queues with this label, in throughput and queues."`
-	Task      string `query:"task" doc:"Only queues with this label, in throughput and queues."`
+	From      timeParam `query:"from" doc:"Start of the range; an hour ago by default." example:"2026-07-30T09:00:00Z"`
+	To        timeParam `query:"to" doc:"End of the range; now by default."`
+	Queue     string    `query:"queue" doc:"Only this queue, in throughput and queues." example:"orders"`
+	Namespace string    `query:"namespace" doc:"Only queues with this label, in throughput and queues."`
+	Task      string    `query:"task" doc:"Only queues with this label, in throughput and queues."`
 }
 
 type serverStatusReply struct{ Body wire.ServerStatus }

@@ -3,7 +3,6 @@ package httpapi
 import (
 	"context"
 	"net/http"
-	"reflect"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/google/uuid"
@@ -22,23 +21,6 @@ type (
 	}
 	listStreamPartitionsOutput struct{ Body wire.StreamPartitionPage }
 )
-
-// optionalInt is a query parameter for which every number, including 0, has a meaning.
-type optionalInt struct {
-	value int64
-	isSet bool
-}
-
-// Schema implements huma.SchemaProvider.
-func (optionalInt) Schema(r huma.Registry) *huma.Schema {
-	return huma.SchemaFromType(r, reflect.TypeFor[int64]())
-}
-
-// Receiver implements huma.ParamWrapper.
-func (o *optionalInt) Receiver() reflect.Value { return reflect.ValueOf(&o.value).Elem() }
-
-// OnParamSet implements huma.ParamReactor.
-func (o *optionalInt) OnParamSet(isSet bool, _ any) { o.isSet = isSet }
 
 func (h *streamQueryHandler) registerPartitions(api *router) {
 	route(api, auth.ReadOnly, huma.Operation{
