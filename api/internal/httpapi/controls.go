@@ -62,7 +62,7 @@ func (h *controlHandler) register(api *router) {
 		Summary: "Pause, resume or limit a group",
 		Description: "The controls apply to all consumers of the group together, on every server and in SQL. An absent member " +
 			"is kept, and null resets it. The queue must exist, but the group need not.",
-		RequestBody: jsonBody[wire.GroupControlsRequest](api, "The controls to change.", map[string]any{"rateLimit": controls.RateLimit}),
+		RequestBody: requiredBody("The controls to change.", map[string]any{"rateLimit": controls.RateLimit}),
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.GroupControls](api, "The controls after the change.", controls)},
 	}, h.set)
 	route(api, auth.Admin, huma.Operation{
@@ -84,7 +84,7 @@ func (h *controlHandler) register(api *router) {
 		Summary: "Make the message that blocks a partition a dead letter",
 		Description: "Ends the group's lease on the partition, and the group continues with the following message. Returns 409 " +
 			"unless offset is still the group's next message. Other groups are not affected.",
-		RequestBody: jsonBody[wire.DeadLetterMessageRequest](api, "The message.", map[string]any{"offset": 1090, "reason": "the customer was deleted"}),
+		RequestBody: requiredBody("The message.", map[string]any{"offset": 1090, "reason": "the customer was deleted"}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.DeadLetterMessageResponse](api, "It is a dead letter now.",
 			wire.DeadLetterMessageResponse{Queue: "orders", ConsumerGroup: "billing", Partition: "customer-17", Offset: 1090})},
 	}, h.deadLetter)

@@ -33,8 +33,8 @@ type deleteDeadLettersInput struct {
 }
 
 type replayInput struct {
-	ID      string `path:"id" doc:"Id of the dead letter." example:"0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
-	RawBody []byte
+	ID   string `path:"id" doc:"Id of the dead letter." example:"0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
+	Body lenientBody[wire.ReplayRequest]
 }
 
 func (h *deadLetterHandler) register(api *router) {
@@ -51,7 +51,6 @@ func (h *deadLetterHandler) register(api *router) {
 		Description: "Returns 200 even if there are none. Deletion runs in batches, so repeat the request if it fails.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DeleteDeadLettersResponse](api, "How many were deleted.", nil)},
 	}, h.deleteDeadLetters)
-	body := jsonBody[wire.ReplayRequest](api, "Where to, when not where it came from.", map[string]any{"queue": "orders-repair"})
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "replay-dead-letter", Method: http.MethodPost, Path: "/api/v1/dlq/{id}/replay", Tags: []string{"dead letters"},
 		Summary: "Move a dead letter back to its queue",
@@ -59,10 +58,9 @@ func (h *deadLetterHandler) register(api *router) {
 			"letter. Every group receives the new message, or with onlyGroup the one that failed. Its header " +
 			"regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter " +
 			"is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.",
-		RequestBody: body,
+		RequestBody: optionalBody("Where to, when not where it came from.", map[string]any{"queue": "orders-repair"}),
 		Responses:   replayResponses[wire.MissingDeadLetter](api),
 	}, h.replayDeadLetter)
-	body.Required = false // nothing means: where it came from
 	documentReplayFailures(api, api.OpenAPI().Paths["/api/v1/dlq/{id}/replay"].Post)
 }
 
@@ -108,7 +106,7 @@ func (h *deadLetterHandler) deleteDeadLetters(ctx context.Context, in *deleteDea
 }
 
 func (h *deadLetterHandler) replayDeadLetter(ctx context.Context, in *replayInput) (*statusReply, error) {
-	request, invalid := readReplay(in.RawBody)
+	request, invalid := readReplay(in.Body)
 	if invalid != nil {
 		return nil, invalid
 	}

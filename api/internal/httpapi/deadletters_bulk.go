@@ -17,7 +17,8 @@ import (
 type letterBulkHandler struct{ *replayer }
 
 type letterBatchInput struct {
-	RawBody []byte
+	Body    wire.DeadLetterBatchRequest
+	RawBody []byte // shows unknown and empty members
 }
 
 func (h *letterBulkHandler) register(api *router) {
@@ -28,13 +29,13 @@ func (h *letterBulkHandler) register(api *router) {
 		Summary: "Move matching dead letters back to their queues",
 		Description: "Replays one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that " +
 			"failed. A dead letter moves only once, so it is safe to repeat a step." + steps,
-		RequestBody: jsonBody[wire.DeadLetterBatchRequest](api, "The filter and position.", example),
+		RequestBody: requiredBody("The filter and position.", example), SkipValidateBody: true,
 	}, h.redrive)
 	route(api, auth.Admin, huma.Operation{
 		OperationID: "purge-dead-letters", Method: http.MethodPost, Path: "/api/v1/dlq/purge", Tags: []string{"dead letters"},
 		Summary:     "Delete matching dead letters",
 		Description: "Deletes one batch, oldest first." + steps,
-		RequestBody: jsonBody[wire.DeadLetterBatchRequest](api, "The filter and position.", example),
+		RequestBody: requiredBody("The filter and position.", example), SkipValidateBody: true,
 	}, h.purge)
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "delete-dead-letter", Method: http.MethodDelete, Path: "/api/v1/dlq/{id}", Tags: []string{"dead letters"},
@@ -44,7 +45,7 @@ func (h *letterBulkHandler) register(api *router) {
 }
 
 func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (*typedReply[wire.RedriveResponse], error) {
-	l, onlyGroup, invalid := readLetterBatch(ctx, in.RawBody)
+	l, onlyGroup, invalid := readLetterBatch(ctx, in.Body, in.RawBody)
 	if invalid != nil {
 		return nil, invalid
 	}
@@ -101,7 +102,7 @@ func (h *letterBulkHandler) replayKept(ctx context.Context, rows []db.ReplayRow,
 }
 
 func (h *letterBulkHandler) purge(ctx context.Context, in *letterBatchInput) (*typedReply[wire.PurgeResponse], error) {
-	query, onlyGroup, invalid := readLetterBatch(ctx, in.RawBody)
+	query, onlyGroup, invalid := readLetterBatch(ctx, in.Body, in.RawBody)
 	if invalid == nil && onlyGroup {
 		invalid = wire.BadField("onlyGroup", "applies only to a redrive; use consumerGroup to purge the dead letters of one group")
 	}

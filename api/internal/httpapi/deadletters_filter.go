@@ -73,15 +73,11 @@ func (l *letterQuery) cursorAfter(failedAt time.Time, id uuid.UUID) string {
 	return base64.RawURLEncoding.EncodeToString(encoded)
 }
 
-// readLetterBatch parses the body of a redrive or purge. An unknown or empty filter is an error, because ignoring it
+// readLetterBatch validates the body of a redrive or purge. An unknown or empty filter is an error, because ignoring it
 // would affect more dead letters than intended.
-func readLetterBatch(ctx context.Context, body []byte) (query letterQuery, onlyGroup bool, invalid *wire.Error) {
-	if hasTooManyTokens(body) {
-		return query, false, errTooManyTokens
-	}
-	var request wire.DeadLetterBatchRequest
+func readLetterBatch(ctx context.Context, request wire.DeadLetterBatchRequest, raw []byte) (query letterQuery, onlyGroup bool, invalid *wire.Error) {
 	var members map[string]any
-	if err := cmp.Or(readJSON(body, &request), readJSON(body, &members)); err != nil {
+	if err := readJSON(raw, &members); err != nil {
 		return query, false, wire.BadRequest("bad body: " + reasonOf(err))
 	}
 	known := slices.Sorted(maps.Keys(fieldDocs[wire.DeadLetterBatchRequest]()))

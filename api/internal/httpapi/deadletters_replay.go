@@ -107,13 +107,10 @@ func (h *replayer) replayed(ctx context.Context, row *db.ReplayRow) *statusReply
 	return &statusReply{Status: http.StatusOK, ContentType: "application/json", Body: renderReplay(row)}
 }
 
-// readReplay parses the optional body of a replay.
-func readReplay(body []byte) (in wire.ReplayRequest, invalid *wire.Error) {
-	if len(body) == 0 {
-		return in, nil
-	}
-	if err := readJSON(body, &in); err != nil {
-		return in, wire.BadRequest("bad body: " + reasonOf(err))
+// readReplay validates the optional body of a replay.
+func readReplay(body lenientBody[wire.ReplayRequest]) (in wire.ReplayRequest, invalid *wire.Error) {
+	if in, invalid = body.get(); invalid != nil {
+		return in, invalid
 	}
 	if in.Queue != nil {
 		invalid = trimName("queue", in.Queue)

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -32,21 +31,26 @@ type laggingInput struct {
 	MinLagSeconds intParam `query:"minLagSeconds" doc:"Minimum lag in seconds. The default is 3600." example:"3600"`
 }
 
+// subscriptionRequest is a wire.SubscriptionRequest. It is an alias, because a name would change the text of errors.
+type subscriptionRequest = struct {
+	SubscriptionTimestamp *string `json:"subscriptionTimestamp"`
+}
+
 type subscriptionInput struct {
-	Group   string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
-	RawBody []byte
+	Group string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	Body  lenientBody[subscriptionRequest]
 }
 
 type seekInput struct {
-	Group   string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
-	Queue   string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
-	RawBody []byte
+	Group string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
+	Queue string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
+	Body  lenientBody[wire.SeekRequest]
 }
 
 type seekPartitionInput struct {
 	Group     string `path:"group" doc:"Name of the consumer group, percent-encoded." example:"billing"`
 	Queue     string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
-	RawBody   []byte
+	Body      lenientBody[wire.SeekRequest]
 	Partition string `path:"partition" doc:"Name of the partition, percent-encoded." example:"customer-17"`
 }
 
@@ -63,7 +67,6 @@ type deleteGroupOnQueueInput struct {
 
 func (h *groupHandler) register(api *router) {
 	const root = "/api/v1/consumer-groups"
-	where := jsonBody[wire.SeekRequest](api, "Where to.", seekExample())
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "list-consumer-groups", Method: http.MethodGet, Path: root, Tags: []string{"groups"},
 		Summary:     "List all consumer groups, once for each queue",
@@ -94,7 +97,7 @@ func (h *groupHandler) register(api *router) {
 		OperationID: "seek-queue", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/seek", Tags: []string{"groups"},
 		Summary:     "Move a group on all partitions of a queue, to the end or to a time",
 		Description: "Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.",
-		RequestBody: jsonBody[wire.SeekRequest](api, "Where to.", seekExample()),
+		RequestBody: requiredBody("Where to.", seekExample()),
 		Errors:      []int{http.StatusNotFound},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.SeekResponse](api, "What was moved.",
 			wire.SeekResponse{Success: true, ConsumerGroup: "billing", QueueName: "orders", TargetTimestamp: exampleTime(), PartitionsUpdated: 8})},
@@ -103,11 +106,10 @@ func (h *groupHandler) register(api *router) {
 		OperationID: "seek-partition", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/partitions/{partition}/seek", Tags: []string{"groups"},
 		Summary:     "Move a group on one partition, to the end, a time or an offset",
 		Description: "Without a body, moves the group to the end.",
-		RequestBody: where,
+		RequestBody: optionalBody("Where to.", seekExample()),
 		Errors:      []int{http.StatusNotFound, http.StatusConflict},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.SeekPartitionResponse](api, "What was moved.", nil)},
 	}, h.seekPartition)
-	where.Required = false
 	route(api, auth.Admin, huma.Operation{
 		OperationID: "delete-consumer-group", Method: http.MethodDelete, Path: root + "/{group}", Tags: []string{"groups"},
 		Summary:     "Delete a consumer group from every queue",
@@ -152,11 +154,9 @@ func (h *groupHandler) updateSubscription(ctx context.Context, in *subscriptionI
 	if invalid := checkName("consumerGroup", in.Group); invalid != nil {
 		return nil, invalid
 	}
-	var body struct {
-		SubscriptionTimestamp *string `json:"subscriptionTimestamp"`
-	}
-	if err := readJSON(in.RawBody, &body); err != nil {
-		return nil, wire.BadRequest("bad body: " + reasonOf(err))
+	body, invalid := in.Body.get()
+	if invalid != nil {
+		return nil, invalid
 	}
 	if body.SubscriptionTimestamp == nil || *body.SubscriptionTimestamp == "" {
 		return nil, wire.BadField("subscriptionTimestamp", "is required")
@@ -171,18 +171,17 @@ func (h *groupHandler) updateSubscription(ctx context.Context, in *subscriptionI
 }
 
 func (h *groupHandler) seekQueue(ctx context.Context, in *seekInput) (*rawReply, error) {
-	return h.seek(ctx, in, nil, in.RawBody)
+	return h.seek(ctx, in, nil)
 }
 
 func (h *groupHandler) seekPartition(ctx context.Context, in *seekPartitionInput) (*rawReply, error) {
 	if invalid := checkName("partition", in.Partition); invalid != nil {
 		return nil, invalid
 	}
-	body := in.RawBody
-	if len(bytes.TrimSpace(body)) == 0 {
-		body = []byte(`{"toEnd":true}`)
+	if !in.Body.given {
+		in.Body = lenientBody[wire.SeekRequest]{value: wire.SeekRequest{ToEnd: new(true)}, given: true}
 	}
-	return h.seek(ctx, &seekInput{Group: in.Group, Queue: in.Queue}, &in.Partition, body)
+	return h.seek(ctx, &seekInput{Group: in.Group, Queue: in.Queue, Body: in.Body}, &in.Partition)
 }
 
 // seekFailure is the 404 response of a seek.
@@ -195,13 +194,13 @@ type seekFailure struct {
 }
 
 // seek moves the cursors and wakes the group's waiting pops.
-func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *string, raw []byte) (*rawReply, error) {
+func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *string) (*rawReply, error) {
 	for field, name := range map[string]string{"consumerGroup": in.Group, "queue": in.Queue} {
 		if invalid := checkName(field, name); invalid != nil {
 			return nil, invalid
 		}
 	}
-	args, invalid := readSeek(raw)
+	args, invalid := readSeek(in.Body)
 	if invalid != nil {
 		return nil, invalid
 	}
@@ -227,12 +226,10 @@ func (h *groupHandler) seek(ctx context.Context, in *seekInput, partition *strin
 	return nil, err
 }
 
-func readSeek(raw []byte) (args db.SeekGroupParams, invalid *wire.Error) {
-	var body wire.SeekRequest
-	if len(bytes.TrimSpace(raw)) > 0 {
-		if err := readJSON(raw, &body); err != nil {
-			return args, wire.BadRequest("bad body: " + reasonOf(err))
-		}
+func readSeek(sent lenientBody[wire.SeekRequest]) (args db.SeekGroupParams, invalid *wire.Error) {
+	body, malformed := sent.get()
+	if sent.given && malformed != nil {
+		return args, malformed
 	}
 	args.ToEnd = body.ToEnd != nil && *body.ToEnd
 	args.AtOffset, args.ExpectedOffset, args.DryRun = body.Offset, body.ExpectedOffset, body.DryRun != nil && *body.DryRun

@@ -27,6 +27,10 @@ type kvBodyInput struct {
 	memberWarnings
 }
 
+type kvListInput struct {
+	Body lenientBody[wire.KVListRequest]
+}
+
 // KVPath names a key in a path. It is exported because Huma ignores unexported embedded structs.
 type KVPath struct {
 	Namespace string `path:"ns" doc:"Namespace of the key." example:"carts"`
@@ -91,7 +95,7 @@ func (h *kvHandler) register(api *router) {
 		OperationID: "list-kv", Method: http.MethodPost, Path: "/api/v1/resources/kv/list", Tags: []string{"kv"},
 		Summary:     "List the keys of a namespace",
 		Description: "Returns one page, in byte order. A page of large values may have fewer keys than limit.",
-		RequestBody: jsonBody[wire.KVListRequest](api, "The keys to list.", wire.KVListRequest{Namespace: "carts", Prefix: "customer-"}),
+		RequestBody: requiredBody("The keys to list.", wire.KVListRequest{Namespace: "carts", Prefix: "customer-"}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.KVPage](api, "The page.", json.RawMessage(
 			`{"rows":[{`+exampleKVEntry+`,"expired":false}],"truncated":false,"nextAfter":null,"bytes":12}`))},
 	}, h.list)
@@ -158,12 +162,11 @@ func (h *kvHandler) get(ctx context.Context, in *KVPath) (*kvValueReply, error) 
 	return reply, err
 }
 
-func (h *kvHandler) list(ctx context.Context, in *kvBodyInput) (*rawReply, error) {
-	var request wire.KVListRequest
-	if err := readJSON(in.RawBody, &request); err != nil {
-		return nil, kv.BadBody(err)
+func (h *kvHandler) list(ctx context.Context, in *kvListInput) (*rawReply, error) {
+	if in.Body.err != nil {
+		return nil, kv.BadBody(in.Body.err)
 	}
-	page, err := h.store.List(ctx, auth.Tenant(ctx), request)
+	page, err := h.store.List(ctx, auth.Tenant(ctx), in.Body.value)
 	return &rawReply{ContentType: "application/json", Body: page}, err
 }
 

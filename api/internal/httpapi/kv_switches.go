@@ -36,7 +36,7 @@ func (h *kvSwitchHandler) register(api *router) {
 		Summary: "Enable or disable the key-value store and timers",
 		Description: "A disabled operation returns 503, or 403 in a transaction. Timers can always be read and canceled. " +
 			"The other servers follow within half a second.",
-		RequestBody: jsonBody[wire.KVSwitchRequest](api, "The switches to change.", map[string]any{"timersFire": true}),
+		RequestBody: requiredBody("The switches to change.", map[string]any{"timersFire": true}),
 		Responses:   map[string]*huma.Response{"200": switches},
 	}, h.set)
 }

@@ -47,7 +47,7 @@ func (h *leaseHandler) register(api *router) {
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "extend-leases", Method: http.MethodPost, Path: "/api/v1/leases/extend", Tags: []string{"messages"},
 		Summary: "Extend several leases", Description: "Returns a result for each lease, in request order. It is safe to retry.",
-		RequestBody: jsonBody[wire.ExtendLeasesRequest](api, "The leases.", wire.ExtendLeasesRequest{LeaseIDs: []string{exampleLeaseID}, Seconds: 120}),
+		RequestBody: requiredBody("The leases.", wire.ExtendLeasesRequest{LeaseIDs: []string{exampleLeaseID}, Seconds: 120}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.ExtendLeasesResponse](api, "What was extended.",
 			wire.ExtendLeasesResponse{Results: []wire.LeaseExtension{{LeaseID: exampleLeaseID, Success: true, ExpiresAt: exampleTime()}}})},
 	}, h.extendLeases)

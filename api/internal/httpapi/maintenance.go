@@ -20,8 +20,13 @@ type maintenanceHandler struct {
 	producer *produce.Producer
 }
 
+// switchRequest is a wire.Switch that tells absent from false.
+type switchRequest struct {
+	Enabled *bool `json:"enabled"`
+}
+
 type switchInput struct {
-	RawBody []byte
+	Body lenientBody[switchRequest]
 }
 
 type maintenanceReply struct{ Body wire.MaintenanceStatus }
@@ -66,7 +71,7 @@ func (h *maintenanceHandler) getMaintenance(ctx context.Context, _ *struct{}) (*
 }
 
 func (h *maintenanceHandler) setMaintenance(ctx context.Context, in *switchInput) (*pushSwitchReply, error) {
-	enabled, err := readSwitch(in.RawBody)
+	enabled, err := in.enabled()
 	if err == nil {
 		err = h.pause.Set(ctx, &enabled, nil)
 	}
@@ -93,7 +98,7 @@ func (h *maintenanceHandler) getPopMaintenance(context.Context, *struct{}) (*pop
 }
 
 func (h *maintenanceHandler) setPopMaintenance(ctx context.Context, in *switchInput) (*popSwitchReply, error) {
-	enabled, err := readSwitch(in.RawBody)
+	enabled, err := in.enabled()
 	if err == nil {
 		err = h.pause.Set(ctx, nil, &enabled)
 	}
@@ -115,14 +120,11 @@ func (h *maintenanceHandler) getSharedState(context.Context, *struct{}) (*shared
 		MaintenanceMode: h.pause.PushPaused(), PopMaintenanceMode: h.pause.PopPaused()}}, nil
 }
 
-func readSwitch(body []byte) (bool, error) {
-	var in struct {
-		Enabled *bool `json:"enabled"`
-	}
-	if err := readJSON(body, &in); err != nil || in.Enabled == nil {
+func (in *switchInput) enabled() (bool, error) {
+	if in.Body.err != nil || in.Body.value.Enabled == nil {
 		e := wire.BadRequest("enabled (boolean) is required")
 		e.Invalid = "enabled"
 		return false, e
 	}
-	return *in.Enabled, nil
+	return *in.Body.value.Enabled, nil
 }

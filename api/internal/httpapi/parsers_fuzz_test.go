@@ -106,6 +106,11 @@ func FuzzReadPopQuery(f *testing.F) {
 	})
 }
 
+func decoded[T any](text []byte) (body lenientBody[T]) {
+	body.decode(bytes.Clone(text))
+	return body
+}
+
 // FuzzReadBodies feeds the readers of small bodies, which all must take any bytes.
 func FuzzReadBodies(f *testing.F) {
 	for _, seed := range []string{
@@ -122,12 +127,12 @@ func FuzzReadBodies(f *testing.F) {
 			require.Equal(t, "", codec.CheckName(args.Queue))
 			require.True(t, jsontext.Value(args.Options).IsValid())
 		}
-		if args, invalid := readSeek(bytes.Clone(body)); invalid != nil {
+		if args, invalid := readSeek(decoded[wire.SeekRequest](body)); invalid != nil {
 			rejected(t, invalid)
 		} else {
 			require.True(t, args.ToEnd || args.AtOffset != nil || codec.CheckText(*args.Since) == "")
 		}
-		if request, invalid := readReplay(bytes.Clone(body)); invalid != nil {
+		if request, invalid := readReplay(decoded[wire.ReplayRequest](body)); invalid != nil {
 			rejected(t, invalid)
 		} else {
 			require.Equal(t, "", codec.CheckName(codec.Deref(request.Queue))+codec.CheckName(codec.Deref(request.Partition)))
@@ -143,7 +148,7 @@ func FuzzReadBodies(f *testing.F) {
 		extend := extendInput{RawBody: bytes.Clone(body)}
 		extend.Resolve(humatest.NewContext(nil, httptest.NewRequest(http.MethodPost, "/", nil), httptest.NewRecorder()))
 		require.Positive(t, extend.seconds())
-		_, err := readSwitch(bytes.Clone(body))
+		_, err := (&switchInput{Body: decoded[switchRequest](body)}).enabled()
 		rejected(t, err)
 		if at, invalid := timeParam(body).parse("from"); invalid != nil {
 			rejected(t, invalid)

@@ -30,7 +30,7 @@ func newRouter(cfg Config) *router {
 }
 
 // route registers an operation that the callers admitted by rule may use. Unless the rule is public, it adds the
-// server's body limits and the common error statuses. Huma validates a Body, but not a RawBody alone.
+// server's body limits and the common error statuses. Huma validates a Body unless it is a lenientBody.
 func route[I, O any](api *router, rule auth.Rule, op huma.Operation, handler func(context.Context, *I) (*O, error)) {
 	api.rules[op.Method+" "+op.Path], op.Metadata = rule, map[string]any{accessKey: rule}
 	if rule != auth.Public {
@@ -41,7 +41,8 @@ func route[I, O any](api *router, rule auth.Rule, op huma.Operation, handler fun
 			op.Errors = append(op.Errors, http.StatusRequestTimeout, http.StatusRequestEntityTooLarge)
 		}
 	}
-	if _, typed := reflect.TypeFor[I]().FieldByName("Body"); !typed {
+	field, typed := reflect.TypeFor[I]().FieldByName("Body")
+	if !typed || reflect.PointerTo(field.Type).Implements(reflect.TypeFor[bodyDecoder]()) {
 		op.SkipValidateBody = true
 	}
 	if body := op.RequestBody; body != nil {

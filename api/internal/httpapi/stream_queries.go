@@ -32,7 +32,7 @@ func (h *streamQueryHandler) register(api *router) {
 		Description: "Returns the same id for the same name. Another config_hash without reset returns 409, with query_id and name. " +
 			"A new name beyond the tenant's quota returns 403, with denied set to true.",
 		Errors:      []int{http.StatusConflict},
-		RequestBody: jsonBody[wire.StreamQueryRequest](api, "The query.", wire.StreamQueryRequest{Name: "revenue", SourceQueue: "orders", ConfigHash: "v1"}),
+		RequestBody: requiredBody("The query.", wire.StreamQueryRequest{Name: "revenue", SourceQueue: "orders", ConfigHash: "v1"}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.StreamRegistration](api, "The query is registered.",
 			wire.StreamRegistration{Success: true, QueryID: exampleQueryID, Name: "revenue", ConfigHash: "v1", Fresh: true})},
 	}, h.registerQuery)

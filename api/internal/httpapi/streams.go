@@ -38,7 +38,7 @@ func (h *streamHandler) register(api *router) {
 		Summary:     "Read the state of a stream query in one partition",
 		Description: "Returns all matching keys, without paging. An unknown query has none; an unknown partition returns 404.",
 		Errors:      []int{http.StatusNotFound},
-		RequestBody: jsonBody[wire.StreamStateRequest](api, "The keys to read.", wire.StreamStateRequest{QueryID: exampleQueryID, PartitionID: examplePartitionID}),
+		RequestBody: requiredBody("The keys to read.", wire.StreamStateRequest{QueryID: exampleQueryID, PartitionID: examplePartitionID}),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.StreamState](api, "The keys in byte order.",
 			wire.StreamState{Success: true, Rows: []wire.StreamStateRow{{Key: "total", Value: total, UpdatedAt: *exampleTime()}}})},
 	}, h.getState)

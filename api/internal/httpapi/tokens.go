@@ -36,6 +36,10 @@ func hasTooManyTokens(body []byte) bool {
 
 // readTypedBody decodes the body of a typed operation. Huma also builds a generic copy to validate it.
 func readTypedBody(body []byte, into any) error {
+	if lenient, ok := into.(bodyDecoder); ok {
+		lenient.decode(body)
+		return nil
+	}
 	if hasTooManyTokens(body) {
 		return errTooManyTokens
 	}

@@ -1,0 +1,49 @@
+package httpapi
+
+import (
+	"context"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/wire"
+)
+
+func TestLenientBodyAlwaysReachesTheHandler(t *testing.T) {
+	t.Parallel()
+	type input struct{ Body lenientBody[wire.SeekRequest] }
+	var got *input
+	api := newRouter(Config{MaxBodyBytes: 100})
+	route(api, auth.Admin, huma.Operation{Method: "POST", Path: "/seek", RequestBody: optionalBody("Where to.", nil)},
+		func(_ context.Context, in *input) (*struct{}, error) {
+			got = in
+			return &struct{}{}, nil
+		})
+	documented := api.OpenAPI().Paths["/seek"].Post.RequestBody
+	require.False(t, documented.Required)
+	require.Equal(t, "#/components/schemas/SeekRequest", documented.Content["application/json"].Schema.Ref)
+
+	for _, c := range []struct {
+		body             string
+		given, malformed bool
+		offset           *int64
+	}{
+		{body: ``},
+		{body: " \n", malformed: true},
+		{body: `null`, given: true},
+		{body: `[]`, given: true, malformed: true},
+		{body: `{"OFFSET":-1,"other":1}`, given: true, offset: new(int64(-1))},
+	} {
+		got = nil
+		api.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("POST", "/seek", strings.NewReader(c.body)))
+		require.NotNil(t, got, c.body)
+		value, invalid := got.Body.get()
+		require.Equal(t, c.given, got.Body.given, c.body)
+		require.Equal(t, c.malformed, invalid != nil, c.body)
+		require.Equal(t, c.offset, value.Offset, c.body)
+	}
+}
