@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api"
+	testprogram "regent.local/regent/api/sdk/internal/program"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/dbtest/prerequisite"
@@ -68,6 +69,15 @@ func serveBehind(t *testing.T, change func(*api.Config), proxy func(http.Handler
 	})
 	return web.URL
 }
+
+// regentCommand builds the regent command once, and returns its path.
+var regentCommand = sync.OnceValues(func() (string, error) {
+	dir, err := filepath.Abs("../../.cache/sdk-tests")
+	if err != nil {
+		return "", err
+	}
+	return testprogram.Build(dir)
+})
 
 // A toolChain runs the client of one language. It installs dependencies and builds the client
 // once, recording a failed installation in missing and a failed build in broken.

@@ -185,9 +185,8 @@ func TestErrorsMatchAcrossInterfaces(t *testing.T) {
 	require.NoError(t, err)
 	_, err = sessions[""].Exec(t.Context(), `SELECT queen.create_api_key_v1('reader', 'read-only', $1)`, hash)
 	require.NoError(t, err)
-	regentBinary := filepath.Join(t.TempDir(), "regent")
-	out, err := exec.CommandContext(t.Context(), "go", "build", "-buildvcs=false", "-o", regentBinary, "../../cmd/regent").CombinedOutput()
-	require.NoError(t, err, "%s", out)
+	regentBinary, err := regentCommand()
+	require.NoError(t, err)
 
 	var requests []map[string]any
 	for _, row := range errorRows {

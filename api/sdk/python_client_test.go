@@ -1,11 +1,7 @@
 package sdk
 
 import (
-	"fmt"
 	"log/slog"
-	"os/exec"
-	"path/filepath"
-	"sync"
 	"testing"
 	"time"
 
@@ -23,22 +19,10 @@ func TestPythonClient(t *testing.T) {
 	if missing := python.ready(t); missing != "" {
 		prerequisite.Missing(t, "%s", missing)
 	}
-	program, err := programForPython()
+	program, err := regentCommand()
 	require.NoError(t, err)
 	f := &fixture{db: dbtest.New(t)}
 	t.Cleanup(workers.Start(t.Context(), workers.Timers(db.New(f.db.Pool), workers.TimerConfig{Every: 100 * time.Millisecond}, nil, slog.Default())))
 	url := serveOn(t, func(cfg *api.Config) { cfg.DatabaseURL, cfg.PoolSize = f.db.DSN, 8 })
 	python.run(t, url, "env", "DATABASE_URL="+f.databaseURL(), "REGENT_BIN="+program, pythonProgram, "-m", "unittest", "discover", "test")
 }
-
-// programForPython builds, once, the program that regent.testing starts, and returns its path.
-var programForPython = sync.OnceValues(func() (string, error) {
-	program, err := filepath.Abs("../../.cache/python-regent/regent")
-	if err != nil {
-		return "", err
-	}
-	if out, err := exec.Command("go", "build", "-buildvcs=false", "-o", program, "../../cmd/regent").CombinedOutput(); err != nil {
-		return "", fmt.Errorf("%w: %s", err, out)
-	}
-	return program, nil
-})

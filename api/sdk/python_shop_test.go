@@ -55,7 +55,7 @@ func TestPythonShopExample(t *testing.T) {
 }
 
 func newShop(t *testing.T) *shop {
-	program, err := programForPython()
+	program, err := regentCommand()
 	require.NoError(t, err)
 	// PostgreSQL does not run as root, so it cannot use a directory of t.TempDir.
 	root, err := os.MkdirTemp("", "shop")

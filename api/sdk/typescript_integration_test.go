@@ -104,7 +104,7 @@ func TestTypeScriptIntegration(t *testing.T) {
 
 	t.Run("TestServer", func(t *testing.T) {
 		t.Parallel()
-		regent, err := programForPython()
+		regent, err := regentCommand()
 		require.NoError(t, err)
 		p := nodeProject{&fixture{T: t}, []string{"REGENT_BIN=" + regent}}
 		p.run("server.test")

@@ -18,7 +18,7 @@ func Build(dir string) (string, error) {
 	}
 	path := filepath.Join(dir, "regent")
 	// Without debugging information, linking takes half as long.
-	out, err := exec.Command("go", "build", "-C", strings.TrimSpace(string(root)), "-ldflags=-s -w", "-o", path, "./cmd/regent").CombinedOutput()
+	out, err := exec.Command("go", "build", "-C", strings.TrimSpace(string(root)), "-buildvcs=false", "-ldflags=-s -w", "-o", path, "./cmd/regent").CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("build the regent command: %w\n%s", err, out)
 	}
