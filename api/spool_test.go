@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"syscall"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -184,24 +185,16 @@ func TestReplayWithLostResponseIsExactlyOnce(t *testing.T) {
 			t.Parallel()
 			ts, th := newFaultyServer(t, func(c *Config) { c.BufferDir, c.PoolSize = t.TempDir(), 2 })
 			require.Equal(t, http.StatusOK, ts.post("/api/v1/configure", `{"queue":"q","options":{"dedupWindowSeconds":0}}`).Status)
-			for _, payload := range []string{"1", "2"} { // the first round prepares the statements
-				ts.setPaused(pushSwitch, true)
-				ts.buffer("q", "p", payload)
-				ts.setPaused(pushSwitch, false)
-				if payload == "2" {
-					ts.quiet()
-					th.arm(steal, nil)
-				}
-				ts.emptySpool()
-			}
-			require.Equal(t, []string{"1", "2"}, ts.storedIn("q"))
+			ts.setPaused(pushSwitch, true)
+			ts.buffer("q", "p", "1")
+			var stolen atomic.Bool
+			th.arm(steal, func() { stolen.Store(true) })
+			ts.setPaused(pushSwitch, false)
+			ts.emptySpool()
+			require.True(t, stolen.Load())
+			require.Equal(t, []string{"1"}, ts.storedIn("q"))
 		})
 	}
-}
-
-// quiet stops the polling of the pause flags, so that an injected fault hits the test's own call.
-func (ts *testServer) quiet() {
-	ts.pause.ExpireAfter(time.Hour)
 }
 
 // A push with an unknown commit outcome is spooled, and stored once whether or not it had committed.
@@ -212,7 +205,6 @@ func TestPushWithUnknownOutcomeIsBufferedAndStoredOnce(t *testing.T) {
 			t.Parallel()
 			ts, th := newFaultyServer(t, func(c *Config) { c.BufferDir = t.TempDir() })
 			require.Equal(t, http.StatusOK, ts.post("/api/v1/configure", `{"queue":"q","options":{"dedupWindowSeconds":0}}`).Status)
-			ts.quiet()
 			th.arm(steal, th.cut)
 			results := ts.push(`{"items":[{"queue":"q","payload":1},{"queue":"q","payload":2,"transactionId":"b"},{"queue":"q","payload":3}]}`)
 			for _, result := range results {

@@ -1,24 +1,26 @@
 package api
 
 import (
+	"bytes"
 	"context"
 	"io"
 	"net"
 	"net/http"
+	"regexp"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/api/internal/ident"
-	"regent.local/regent/db"
 	"regent.local/regent/db/dbtest"
 )
 
-// faultInjector wraps database connections. When armed, it drops the next request or response and closes the
-// connection.
+// faultInjector wraps database connections. When armed, it drops the request or response of the next push or
+// replay, and closes the connection.
 type faultInjector struct {
 	mu     sync.Mutex
 	steal  string // "call" or "answer"
@@ -55,16 +57,24 @@ func (th *faultInjector) dial(ctx context.Context, network, address string) (net
 	if err != nil {
 		return nil, err
 	}
-	return &faultyConn{conn, th}, nil
+	return &faultyConn{Conn: conn, faultInjector: th}, nil
 }
 
 type faultyConn struct {
 	net.Conn
 	faultInjector *faultInjector
+	pushes        [][]byte    // the names of the prepared statements that push
+	pushing       atomic.Bool // the last request executes one of them, and is not a ping or a background query
 }
 
+var preparedPush = regexp.MustCompile(`(stmtcache_\w+)\x00[^\x00]*queen\.log_(push|replay_spool)_v\d`)
+
 func (b *faultyConn) Write(p []byte) (int, error) {
-	if b.faultInjector.takes("call") {
+	b.pushing.Store(slices.ContainsFunc(b.pushes, func(name []byte) bool { return bytes.Contains(p, name) }))
+	if match := preparedPush.FindSubmatch(p); match != nil {
+		b.pushes = append(b.pushes, bytes.Clone(match[1]))
+	}
+	if b.pushing.Load() && b.faultInjector.takes("call") {
 		b.Close()
 		return len(p), nil // as a kernel that took the bytes and a databaseLink that did not
 	}
@@ -73,15 +83,14 @@ func (b *faultyConn) Write(p []byte) (int, error) {
 
 func (b *faultyConn) Read(p []byte) (int, error) {
 	n, err := b.Conn.Read(p)
-	if err == nil && b.faultInjector.takes("answer") {
+	if err == nil && b.pushing.Load() && b.faultInjector.takes("answer") {
 		b.Close()
 		return 0, io.ErrUnexpectedEOF
 	}
 	return n, err
 }
 
-// newFaultyServer returns a server whose connections have a faultInjector. Statements are already prepared, so
-// the dropped call is the push.
+// newFaultyServer returns a server whose connections have a faultInjector.
 func newFaultyServer(t *testing.T, change ...func(*Config)) (*testServer, *faultInjector) {
 	t.Helper()
 	database, th := dbtest.New(t), &faultInjector{}
@@ -95,21 +104,8 @@ func newFaultyServer(t *testing.T, change ...func(*Config)) (*testServer, *fault
 	config.ConnConfig.DialFunc = th.dial
 	pool, err := pgxpool.NewWithConfig(context.Background(), config)
 	require.NoError(t, err)
-	conns := pool.AcquireAllIdle(context.Background())
-	for len(conns) < int(config.MaxConns) {
-		conn, err := pool.Acquire(context.Background())
-		require.NoError(t, err)
-		conns = append(conns, conn)
-	}
-	for _, conn := range conns {
-		_, err := db.New(conn).Push(context.Background(), db.PushParams{
-			Queues: []string{"warm"}, Partitions: []string{"p"}, Counts: []int32{1}, Payloads: []string{"0"}, TenantID: ident.DefaultTenant})
-		require.NoError(t, err)
-		conn.Release()
-	}
 	ts := startTestServer(t, cfg, pool)
 	ts.db = database
-	ts.quiet()
 	return ts, th
 }
 
