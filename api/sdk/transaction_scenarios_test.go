@@ -96,10 +96,10 @@ var transactionScenarios = []scenario{
 	{name: "a failure after the commit releases the batch and spares a later message with the same id", run: func(f *fixture) {
 		f.configure(`{"dedupWindowSeconds":0}`)
 		for i, action := range []string{"own:ok:ok:dead", "own:ok:ok:ok", "own:ok:ok:dead"} {
-			f.query(`SELECT status FROM queen.push_v1('q', $1, 'a', $2)`, job{i + 1, action}, fmt.Sprint(i%2))
+			f.query(`SELECT status FROM queen.push_v1('q', $1, 'a', 'same')`, job{i + 1, action})
 		}
 		f.start(workerConfig{Database: f.databaseURL(), LeaseMs: hourMs})
-		f.await(2, "hook 0")
+		f.await(2, "hook same")
 		f.terminate()
 		f.requireExit(0)
 		f.requireEffects("1", "2", "3")
