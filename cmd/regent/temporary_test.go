@@ -3,9 +3,11 @@ package main
 import (
 	"bufio"
 	"encoding/json"
+	"net"
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -37,6 +39,13 @@ func TestTemporaryServerIgnoresSettingsAndLeavesNothing(t *testing.T) {
 	pushed := clitest.Call(t, "1\n", "push", "orders", "--dsn", server.DSN)
 	require.Equal(t, 0, pushed.Code, pushed.Err)
 	require.Equal(t, http.StatusOK, status(server.URL+"/api/v1/pop/queue/orders"))
+
+	unfinished, err := net.Dial("tcp", strings.TrimPrefix(server.URL, "http://"))
+	require.NoError(t, err)
+	defer unfinished.Close()
+	_, err = unfinished.Write([]byte("POST /api/v1/push HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n{"))
+	require.NoError(t, err)
+	require.Equal(t, http.StatusOK, status(server.URL+"/livez"))
 
 	require.NoError(t, input.Close())
 	require.NoError(t, cmd.Wait(), "%s", &errOut)
