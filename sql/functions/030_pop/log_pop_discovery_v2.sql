@@ -29,7 +29,8 @@ DECLARE
         p_namespace, p_task, p_conflation, p_waited_ms);
 BEGIN
     IF r_found.conflates OR p_conflation THEN
-        RETURN NEXT queen._settings_row(r_found.conflates, r_found.conflict);
+        RETURN QUERY SELECT s.*, NULL::text[] AS headers
+        FROM queen._settings_row(r_found.conflates, r_found.conflict) s;
     END IF;
     RETURN QUERY SELECT * FROM queen._pop_rows(r_found.slices);
 END $$;

@@ -1,4 +1,8 @@
--- Calls log_pop_v2 and leaves out the headers.
+/*
+ * Works like log_pop_v2 without the headers, and has two more arguments for the servers of earlier releases. With
+ * p_apart, each partition gets its own lease and p_batch messages. With p_hold, a queue with minPopWaitTime returns
+ * only a row without payloads, whose conflation is NULL.
+ */
 CREATE OR REPLACE FUNCTION queen.log_pop_v1(
     p_queue text,
     p_partition text DEFAULT NULL,
@@ -18,15 +22,33 @@ CREATE OR REPLACE FUNCTION queen.log_pop_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET enable_bitmapscan = off
+SET enable_sort = off
+SET jit = off
 AS $$
+DECLARE
+    r_pop queen._pop_request := queen._subscribe(
+        queen._new_pop(p_tenant_id, p_consumer_group, p_batch, p_max_partitions, p_lease_seconds, p_auto_ack,
+            p_subscription_mode, p_subscription_from),
+        p_queue, p_partition IS NOT NULL, p_conflation, p_waited_ms);
+    v_slices queen.slice_row[];
 BEGIN
+    -- Only a registered group may wait: otherwise messages pushed meanwhile would not count as new.
+    IF p_hold AND r_pop.min_pop_wait_time > 0 AND r_pop.conflates IS NOT NULL THEN
+        RETURN NEXT queen._settings_row(NULL, NULL);
+        RETURN;
+    ELSIF r_pop.conflates OR p_conflation THEN
+        RETURN NEXT queen._settings_row(r_pop.conflates IS NOT FALSE,
+            (r_pop.conflates <> (p_conflation IS TRUE)) IS TRUE);
+    END IF;
+    r_pop.separate_leases := p_apart;
+    v_slices := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
     RETURN QUERY
     SELECT r.partition_id, r.partition, r.lease_id, r.lease_expires_at, r.delivery_attempt, r.created_at, r.id_base,
            r.segment_base, r.first_offset, r.last_offset, r.payloads, r.transaction_ids, r.keys, r.trace_ids,
            r.producer_subs, r.offsets, r.conflation, r.conflation_conflict, r.skipped
-    FROM queen.log_pop_v2(p_queue, p_partition, p_consumer_group, p_batch, p_max_partitions, p_lease_seconds,
-        p_auto_ack, p_subscription_mode, p_subscription_from, p_tenant_id, p_conflation, p_waited_ms, p_hold, p_apart)
-        r;
+    FROM queen._pop_rows(v_slices) r;
 END $$;
 COMMENT ON FUNCTION queen.log_pop_v1(text, text, text, integer, integer, integer, boolean, text, text, uuid, boolean,
     integer, boolean, boolean) IS

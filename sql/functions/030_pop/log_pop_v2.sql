@@ -1,9 +1,7 @@
 /*
  * Leases the next messages of a queue: from one named partition, or from up to p_max_partitions that share p_batch. For
- * p_waited_ms, see _subscribe. With p_apart, each partition gets its own lease and p_batch messages.
- *
- * A first row without payloads reports that the group conflates, or that p_conflation disagrees. With p_hold, a queue
- * with minPopWaitTime returns only such a row, whose conflation is NULL.
+ * p_waited_ms, see _subscribe. A first row without payloads reports that the group conflates, or that p_conflation
+ * disagrees.
  *
  * Locks:     as _subscribe and _pop.
  * Isolation: READ COMMITTED only.
@@ -22,9 +20,7 @@ CREATE OR REPLACE FUNCTION queen.log_pop_v2(
     p_subscription_from text DEFAULT NULL,
     p_tenant_id uuid DEFAULT NULL,
     p_conflation boolean DEFAULT false,
-    p_waited_ms integer DEFAULT NULL,
-    p_hold boolean DEFAULT false,
-    p_apart boolean DEFAULT false
+    p_waited_ms integer DEFAULT NULL
 ) RETURNS SETOF queen.pop_row_v2
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -41,21 +37,16 @@ DECLARE
         p_queue, p_partition IS NOT NULL, p_conflation, p_waited_ms);
     v_slices queen.slice_row[];
 BEGIN
-    -- Only a registered group may wait: otherwise messages pushed meanwhile would not count as new.
-    IF p_hold AND r_pop.min_pop_wait_time > 0 AND r_pop.conflates IS NOT NULL THEN
-        RETURN NEXT queen._settings_row(NULL, NULL);
-        RETURN;
-    ELSIF r_pop.conflates OR p_conflation THEN
-        RETURN NEXT queen._settings_row(r_pop.conflates IS NOT FALSE,
-            coalesce(r_pop.conflates <> (p_conflation IS TRUE), false));
+    IF r_pop.conflates OR p_conflation THEN
+        RETURN QUERY SELECT s.*, NULL::text[] AS headers
+        FROM queen._settings_row(r_pop.conflates IS NOT FALSE, (r_pop.conflates <> (p_conflation IS TRUE)) IS TRUE) s;
     END IF;
-    r_pop.separate_leases := p_apart;
     v_slices := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
     RETURN QUERY SELECT * FROM queen._pop_rows(v_slices);
 END $$;
 COMMENT ON FUNCTION queen.log_pop_v2(text, text, text, integer, integer, integer, boolean, text, text, uuid, boolean,
-    integer, boolean, boolean) IS
+    integer) IS
 'Leases the next messages of a queue for a consumer group, or commits them at once with p_auto_ack. Returns slices of '
 'segments in offset order.';
 REVOKE ALL ON FUNCTION queen.log_pop_v2(text, text, text, integer, integer, integer, boolean, text, text, uuid, boolean,
-    integer, boolean, boolean) FROM PUBLIC;
+    integer) FROM PUBLIC;

@@ -10,11 +10,11 @@ LANGUAGE sql IMMUTABLE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._pop_rows(queen.slice_row[]) FROM PUBLIC;
 
--- Returns the row without payloads with which log_pop_v2 reports a group's conflation setting.
-CREATE OR REPLACE FUNCTION queen._settings_row(p_conflates boolean, p_conflict boolean) RETURNS queen.pop_row_v2
+-- Returns the row without payloads with which log_pop_v1 reports a group's conflation setting.
+CREATE OR REPLACE FUNCTION queen._settings_row(p_conflates boolean, p_conflict boolean) RETURNS queen.pop_row
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
-    r_out queen.pop_row_v2;
+    r_out queen.pop_row;
 BEGIN
     r_out.partition_id := '00000000-0000-0000-0000-000000000000';
     r_out.partition := '';
