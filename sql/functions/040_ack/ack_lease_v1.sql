@@ -26,18 +26,18 @@ BEGIN
     END IF;
     FOREACH r_row IN ARRAY queen._complete_leases(v_tenant, v_ids,
         array_fill(coalesce(left(p_group, 256), '__QUEUE_MODE__'), v_size), -- a longer name matches no group either
-        array_fill(p_lease_id, v_size), NULL, false)
+        array_fill(p_lease_id, v_size), p_offsets => NULL, p_skip_locked => false)
     LOOP
         IF r_row.error IS NOT NULL THEN
+            -- _lease_partitions may return the partitions of other tenants, which must not show in the result.
             CONTINUE WHEN queen._owns_partition(v_tenant, v_ids[r_row.item + 1]) IS NOT TRUE;
             r_row.error := 'invalid or expired lease';
         END IF;
-        RETURN NEXT ROW(v_item, r_row.error IS NULL, r_row.error, r_row.lease_released, false, r_row.noop,
-            r_row.conflated)::queen.ack_row;
+        RETURN NEXT queen._ack_result(v_item, r_row.error, r_row.lease_released, r_row.noop, r_row.conflated);
         v_item := v_item + 1;
     END LOOP;
     IF v_item = 0 THEN
-        RETURN NEXT ROW(0, false, 'invalid or expired lease', false, false, false, NULL)::queen.ack_row;
+        RETURN NEXT queen._ack_result(0, 'invalid or expired lease');
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

@@ -33,7 +33,7 @@ BEGIN
     END IF;
     r_result := (queen._complete_leases(queen._current_tenant(), ARRAY[p_partition_id],
         ARRAY[coalesce(left(p_group, 256), '__QUEUE_MODE__')], -- a longer name matches no group either
-        ARRAY[p_lease_id], ARRAY[p_offset], false))[1];
+        ARRAY[p_lease_id], ARRAY[p_offset], p_skip_locked => false))[1];
     IF r_result.noop THEN
         PERFORM queen._raise('QN409', format('the message at offset %s is already acknowledged', p_offset));
     ELSIF r_result.error = 'position beyond leased batch' THEN

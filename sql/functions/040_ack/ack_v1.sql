@@ -26,13 +26,14 @@ DECLARE
     v_count integer := coalesce(cardinality(p_transaction_ids), 0);
     v_group text := coalesce(p_group, '__QUEUE_MODE__');
 BEGIN
+    -- The usual ack completes a whole batch, and then needs none of the checks of log_ack_v2.
     IF (p_status = 'completed') IS TRUE AND v_count > 0 AND queen._is_list(p_transaction_ids)
        AND current_setting('transaction_isolation') = 'read committed'
        AND queen._advance_cursors(queen._current_tenant(), ARRAY[p_partition_id], ARRAY[v_group],
            queen._whole_batches(ARRAY[p_partition_id], ARRAY[v_group], ARRAY[p_lease_id], ARRAY[v_count],
                p_transaction_ids, '{completed}'), NULL) <> '{}' THEN
         FOR i IN 0..v_count - 1 LOOP
-            RETURN NEXT ROW(i, true, NULL, true, false, false, NULL)::queen.ack_row;
+            RETURN NEXT queen._ack_result(i, p_lease_released => true);
         END LOOP;
     ELSE
         RETURN QUERY SELECT * FROM queen.log_ack_v2(ARRAY[p_partition_id], ARRAY[v_group], ARRAY[p_lease_id],

@@ -1,4 +1,4 @@
--- Raises QN400 if the arrays of an ack do not match or a status is unknown.
+-- Raises QN400 if the arrays of an ack do not match, a status is unknown or the isolation level is not READ COMMITTED.
 CREATE OR REPLACE FUNCTION queen._check_ack(
     p_partition_ids uuid[],
     p_consumer_groups text[],
@@ -13,7 +13,9 @@ DECLARE
     v_items integer := coalesce(cardinality(p_transaction_ids), 0);
     v_groups integer := coalesce(cardinality(p_partition_ids), 0);
 BEGIN
-    IF NOT (queen._is_list(p_partition_ids) AND queen._is_list(p_consumer_groups) AND queen._is_list(p_lease_ids)
+    IF current_setting('transaction_isolation') <> 'read committed' THEN
+        PERFORM queen._require_read_committed();
+    ELSIF NOT (queen._is_list(p_partition_ids) AND queen._is_list(p_consumer_groups) AND queen._is_list(p_lease_ids)
         AND queen._is_list(p_counts)
         AND queen._is_list(p_transaction_ids) AND queen._is_list(p_statuses) AND queen._is_list(p_errors)) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_transaction_ids');

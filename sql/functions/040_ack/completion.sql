@@ -49,12 +49,13 @@ BEGIN
             FOR UPDATE SKIP LOCKED
         ) l
         WHERE c.ctid = l.ctid
-        RETURNING o.queue_id, c.consumer_group, ROW(u.item, NULL, l.partial IS NOT TRUE, false,
-            CASE WHEN c.lease_conflated THEN (l.partial IS NOT TRUE)::integer
-                 WHEN o.compacted THEN queen._count_messages(u.id, l.first_offset, l.upto)
-                 ELSE greatest(l.upto - l.first_offset + 1, 0) END,
-            CASE WHEN c.lease_conflated AND l.partial IS NOT TRUE THEN l.upto - l.committed - 1 END
-        )::queen.completion_row AS result
+        RETURNING o.queue_id, c.consumer_group, queen._completion_result(u.item,
+            p_lease_released => l.partial IS NOT TRUE,
+            p_completed => CASE WHEN c.lease_conflated THEN (l.partial IS NOT TRUE)::integer
+                WHEN o.compacted THEN queen._count_messages(u.id, l.first_offset, l.upto)
+                ELSE greatest(l.upto - l.first_offset + 1, 0) END,
+            p_conflated => CASE WHEN c.lease_conflated AND l.partial IS NOT TRUE THEN l.upto - l.committed - 1 END
+        ) AS result
     LOOP
         v_rows := array_append(v_rows, r_done.result);
         CONTINUE WHEN r_done.queue_id = v_queue_id AND r_done.consumer_group = v_group;
@@ -95,12 +96,14 @@ BEGIN
         END IF;
         v_rows := v_rows || queen._advance_cursors(p_tenant_id, p_partition_ids, p_groups, p_lease_ids, p_offsets);
         EXIT WHEN cardinality(v_rows) >= cardinality(p_partition_ids);
+        -- An element that is left over although it is valid had a locked cursor, or the same one as an earlier element.
         v_answered := array_fill(false, ARRAY[cardinality(p_partition_ids)]);
         FOREACH r_row IN ARRAY v_rows LOOP
             v_answered[r_row.item + 1] := true;
         END LOOP;
         FOR r_row IN
-            SELECT u.ord - 1, r.error, false, r.repeated IS TRUE, 0, NULL
+            SELECT u.ord - 1 AS item, r.error, false AS lease_released, r.repeated IS TRUE AS noop, 0 AS completed,
+                   NULL AS conflated
             FROM unnest(p_partition_ids, p_groups, p_lease_ids, p_offsets, v_answered)
                 WITH ORDINALITY u (id, consumer_group, lease_id, upto, answered, ord)
             CROSS JOIN LATERAL queen._check_completion(p_tenant_id, u.id, u.consumer_group, u.lease_id, u.upto) r

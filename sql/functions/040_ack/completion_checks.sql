@@ -45,7 +45,8 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._lock_leases(uuid[], text[], text[]) FROM PUBLIC;
 
--- Raises QN400 unless the arrays of a completion are lists of equal length, and no offset is NULL.
+-- Raises QN400 unless the arrays of a completion are lists of equal length, no offset is NULL and the isolation
+-- level is READ COMMITTED.
 CREATE OR REPLACE FUNCTION queen._check_positions(
     p_partition_ids uuid[],
     p_groups text[],
@@ -54,8 +55,9 @@ CREATE OR REPLACE FUNCTION queen._check_positions(
 ) RETURNS void
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    PERFORM queen._require_read_committed();
-    IF NOT (queen._is_list(p_partition_ids) AND queen._is_list(p_groups) AND queen._is_list(p_lease_ids)
+    IF current_setting('transaction_isolation') <> 'read committed' THEN
+        PERFORM queen._require_read_committed();
+    ELSIF NOT (queen._is_list(p_partition_ids) AND queen._is_list(p_groups) AND queen._is_list(p_lease_ids)
         AND queen._is_list(p_offsets)) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_offsets');
     ELSIF cardinality(p_groups) IS DISTINCT FROM cardinality(p_partition_ids)

@@ -27,7 +27,7 @@ BEGIN
     PERFORM queen._check_positions(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
     IF p_ok THEN
         v_rows := queen._complete_leases(NULL, coalesce(p_partition_ids, '{}'), p_consumer_groups, p_lease_ids,
-            p_offsets, false);
+            p_offsets, p_skip_locked => false);
     ELSE
         v_rows := queen._release_leases(p_partition_ids, p_consumer_groups, p_lease_ids, p_offsets);
     END IF;
@@ -64,8 +64,8 @@ BEGIN
         UPDATE queen.log_consumers c SET batch_end = NULL, worker_id = NULL, lease_expires_at = NULL
         WHERE c.partition_id = p_partition_ids[i] AND c.consumer_group = p_groups[i] AND c.worker_id = p_lease_ids[i]
           AND v_error IS NULL;
-        v_rows := array_append(v_rows, ROW(i - 1, v_error, FOUND, NOT FOUND AND v_error IS NULL, 0,
-            NULL)::queen.completion_row);
+        v_rows := array_append(v_rows, queen._completion_result(i - 1, v_error, p_lease_released => FOUND,
+            p_noop => NOT FOUND AND v_error IS NULL));
     END LOOP;
     PERFORM queen._touch_partition_groups(p_partition_ids, p_groups);
     RETURN v_rows;

@@ -30,19 +30,18 @@ SET enable_bitmapscan = off
 SET jit = off
 AS $$
 DECLARE
-    r_grp record;
+    r_group record;
+    r_ack queen._ack_request;
     r_done queen.completion_row;
     v_leases text[];
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_items integer := cardinality(p_transaction_ids);
     v_ends integer[];
-    v_busy_id uuid;
-    v_busy_group text;
+    v_locked boolean := false; -- the cursor of r_ack was locked
     v_touched_ids uuid[] := '{}'::uuid[];
     v_touched_groups text[] := '{}'::text[];
     v_done integer[] := '{}'::integer[];
 BEGIN
-    PERFORM queen._require_read_committed();
     PERFORM queen._check_ack(p_partition_ids, p_consumer_groups, p_lease_ids, p_counts, p_transaction_ids, p_statuses,
         p_errors);
     IF coalesce(p_retry_after_ms, p_default_retry_after_ms) IS NOT NULL THEN
@@ -70,47 +69,48 @@ BEGIN
         LOOP
             v_done := array_append(v_done, r_done.item + 1);
             FOR i IN v_ends[r_done.item + 1] - p_counts[r_done.item + 1]..v_ends[r_done.item + 1] - 1 LOOP
-                RETURN NEXT ROW(i, true, NULL, true, false, false, NULL)::queen.ack_row;
+                RETURN NEXT queen._ack_result(i, p_lease_released => true);
             END LOOP;
         END LOOP;
         IF cardinality(v_done) = cardinality(p_partition_ids) THEN
             RETURN;
         END IF;
     END IF;
-    FOR r_grp IN
-        SELECT u.id, u.grp, u.lease, u.upto - u.cnt AS start, u.upto, queen._owns_partition(v_tenant, u.id) AS owned
+    r_ack.require_lease := p_require_lease;
+    r_ack.skip_locked := p_skip_locked;
+    r_ack.allow_repeat := true;
+    FOR r_group IN
+        SELECT u.id, u.consumer_group, u.lease_id, u.last_item - u.items + 1 AS first_item, u.last_item,
+               queen._owns_partition(v_tenant, u.id) AS owned
         FROM unnest(p_partition_ids, p_consumer_groups, p_lease_ids, p_counts, v_ends)
-            WITH ORDINALITY u (id, grp, lease, cnt, upto, ord)
-        WHERE u.ord NOT IN (SELECT unnest(v_done))
-        ORDER BY u.id, u.grp COLLATE "C", u.ord
+            WITH ORDINALITY u (id, consumer_group, lease_id, items, last_item, ord)
+        WHERE u.items > 0 AND u.ord NOT IN (SELECT unnest(v_done))
+        ORDER BY u.id, u.consumer_group COLLATE "C", u.ord
     LOOP
         -- Apply all groups of a cursor or none, so that a later one cannot overtake a skipped one.
-        CONTINUE WHEN r_grp.start = r_grp.upto OR (r_grp.id = v_busy_id AND r_grp.grp = v_busy_group COLLATE "C");
-        IF NOT r_grp.owned THEN
-            RETURN QUERY SELECT g, false, 'partition not owned by tenant', false, false, false, NULL::bigint
-            FROM generate_series(r_grp.start, r_grp.upto - 1) g;
-            CONTINUE;
-        ELSIF r_grp.owned IS NULL THEN
-            RETURN QUERY SELECT g, false, queen._lease_error(NULL, r_grp.lease, p_require_lease), false, false, false,
-                NULL::bigint
-            FROM generate_series(r_grp.start, r_grp.upto - 1) g;
+        CONTINUE WHEN v_locked AND r_group.id = r_ack.partition_id
+            AND r_group.consumer_group = r_ack.consumer_group COLLATE "C";
+        IF r_group.owned IS NOT TRUE THEN
+            RETURN QUERY SELECT r.* FROM generate_series(r_group.first_item - 1, r_group.last_item - 1) i,
+                queen._ack_result(i,
+                    CASE WHEN NOT r_group.owned THEN 'partition not owned by tenant' ELSE 'consumer not found' END) r;
             CONTINUE;
         END IF;
-        v_touched_ids := array_append(v_touched_ids, r_grp.id);
-        v_touched_groups := array_append(v_touched_groups, r_grp.grp);
+        v_touched_ids := array_append(v_touched_ids, r_group.id);
+        v_touched_groups := array_append(v_touched_groups, r_group.consumer_group);
+        r_ack.partition_id := r_group.id;
+        r_ack.consumer_group := r_group.consumer_group;
+        r_ack.lease_id := r_group.lease_id;
+        r_ack.transaction_ids := queen._elements(p_transaction_ids, r_group.first_item, r_group.last_item);
+        r_ack.statuses := queen._elements(p_statuses, r_group.first_item, r_group.last_item);
+        r_ack.errors := queen._elements(p_errors, r_group.first_item, r_group.last_item);
+        r_ack.offsets := p_offsets[r_group.first_item : r_group.last_item];
+        r_ack.retry_after_ms := p_retry_after_ms[r_group.first_item : r_group.last_item];
+        r_ack.default_retry_after_ms := p_default_retry_after_ms[r_group.first_item : r_group.last_item];
         RETURN QUERY
-        SELECT a.item + r_grp.start, a.success, a.error, a.lease_released, a.dlq, a.noop, a.conflated
-        FROM queen._ack_group(r_grp.id, r_grp.grp, r_grp.lease,
-            queen._elements(p_transaction_ids, r_grp.start + 1, r_grp.upto),
-            queen._elements(p_statuses, r_grp.start + 1, r_grp.upto),
-            queen._elements(p_errors, r_grp.start + 1, r_grp.upto), p_require_lease,
-            p_skip_locked, p_retry_after_ms[r_grp.start + 1 : r_grp.upto],
-            p_default_retry_after_ms[r_grp.start + 1 : r_grp.upto], true,
-            p_offsets[r_grp.start + 1 : r_grp.upto]) a;
-        IF NOT FOUND THEN
-            v_busy_id := r_grp.id;
-            v_busy_group := r_grp.grp;
-        END IF;
+        SELECT a.item + r_group.first_item - 1, a.success, a.error, a.lease_released, a.dlq, a.noop, a.conflated
+        FROM queen._apply_acks(r_ack) a;
+        v_locked := NOT FOUND;
     END LOOP;
     PERFORM queen._touch_partition_groups(v_touched_ids, v_touched_groups);
 END $$;

@@ -100,7 +100,7 @@ REVOKE ALL ON FUNCTION queen._resolve_latest(uuid, bigint, bigint, text[]) FROM 
 -- Replaces the result of _resolve_ids for the items that name their offset. An id can be ambiguous: if it occurs twice
 -- in a batch and the cursor has passed the first occurrence, it matches the second.
 CREATE OR REPLACE FUNCTION queen._resolve_offsets(
-    r_cur queen.log_consumers,
+    r_cursor queen.log_consumers,
     p_offsets bigint[],
     INOUT at bigint[],
     INOUT below boolean[]
@@ -109,8 +109,8 @@ LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
     FOR i IN 1..cardinality(p_offsets) LOOP
         CONTINUE WHEN (p_offsets[i] >= 0) IS NOT TRUE;
-        at[i] := CASE WHEN p_offsets[i] > r_cur.committed AND p_offsets[i] <= r_cur.batch_end THEN p_offsets[i] END;
-        below[i] := p_offsets[i] <= r_cur.committed;
+        at[i] := CASE WHEN p_offsets[i] BETWEEN r_cursor.committed + 1 AND r_cursor.batch_end THEN p_offsets[i] END;
+        below[i] := p_offsets[i] <= r_cursor.committed;
     END LOOP;
 END $$;
 REVOKE ALL ON FUNCTION queen._resolve_offsets(queen.log_consumers, bigint[], bigint[], boolean[]) FROM PUBLIC;

@@ -23,14 +23,15 @@ CREATE OR REPLACE FUNCTION queen._transaction_acks(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_grp record;
+    r_request queen._ack_request;
     r_ack queen.ack_row;
     r_out queen.transaction_row;
     v_required text[] := ARRAY(SELECT DISTINCT l COLLATE "C" FROM unnest(p_required_leases) l WHERE l <> '');
     v_named boolean := cardinality(v_required) > 0 OR EXISTS (SELECT FROM unnest(p_lease_ids) l WHERE l <> '');
-    v_lease text;
 BEGIN
     r_out.kind := 'ack';
     r_out.duplicate := false;
+    r_request.require_lease := p_require_lease;
     FOR r_grp IN
         SELECT u.*, u.upto - u.cnt AS start
         FROM (
@@ -42,20 +43,19 @@ BEGIN
     LOOP
         -- Lock the cursor before reading its lease holder.
         PERFORM FROM queen.log_consumers c WHERE c.partition_id = r_grp.id AND c.consumer_group = r_grp.grp FOR UPDATE;
-        v_lease := nullif(r_grp.lease, '');
-        IF v_lease IS NULL AND v_named THEN
-            v_lease := coalesce(
+        r_request.lease_id := nullif(r_grp.lease, '');
+        IF r_request.lease_id IS NULL AND v_named THEN
+            r_request.lease_id := coalesce(
                 (SELECT c.worker_id FROM queen.log_consumers c
                     WHERE c.partition_id = r_grp.id AND c.consumer_group = r_grp.grp),
                 CASE WHEN cardinality(v_required) = 1 THEN v_required[1] END);
         END IF;
-        FOREACH r_ack IN ARRAY ARRAY(
-            SELECT a FROM queen._ack_group(r_grp.id, r_grp.grp, v_lease,
-                queen._elements(p_ids, r_grp.start + 1, r_grp.upto),
-                queen._elements(p_statuses, r_grp.start + 1, r_grp.upto),
-                queen._elements(p_errors, r_grp.start + 1, r_grp.upto), p_require_lease, false) a
-            ORDER BY a.item)
-        LOOP
+        r_request.partition_id := r_grp.id;
+        r_request.consumer_group := r_grp.grp;
+        r_request.transaction_ids := queen._elements(p_ids, r_grp.start + 1, r_grp.upto);
+        r_request.statuses := queen._elements(p_statuses, r_grp.start + 1, r_grp.upto);
+        r_request.errors := queen._elements(p_errors, r_grp.start + 1, r_grp.upto);
+        FOREACH r_ack IN ARRAY ARRAY(SELECT a FROM queen._apply_acks(r_request) a ORDER BY a.item) LOOP
             r_out.item := r_grp.start + r_ack.item;
             IF NOT r_ack.success AND r_ack.error NOT LIKE 'already committed:%' THEN
                 PERFORM queen._raise('QN409', 'QTXN: ' || r_ack.error, format('p_ack_transaction_ids[%s]', r_out.item));

@@ -1,0 +1,17 @@
+-- The acks of one (partition, group, lease), for _apply_acks. The arrays have one element per item, and any but the
+-- first two may be NULL. NULL in a boolean means false.
+CREATE OR REPLACE VIEW queen._ack_request AS
+SELECT
+    NULL::uuid AS partition_id,
+    NULL::text AS consumer_group,
+    NULL::text AS lease_id,                    -- NULL or empty for an ack without a lease
+    NULL::text[] AS transaction_ids,
+    NULL::text[] AS statuses,
+    NULL::text[] AS errors,
+    NULL::bigint[] AS offsets,                 -- see _resolve_offsets
+    NULL::integer[] AS retry_after_ms,         -- takes precedence over the queue's back-off, unless it is -1
+    NULL::integer[] AS default_retry_after_ms, -- applies if the queue has no back-off
+    NULL::boolean AS require_lease,            -- see _lease_error
+    NULL::boolean AS skip_locked,              -- a locked cursor gives no results instead of a wait
+    NULL::boolean AS allow_repeat              -- repeating the ack of the last completed lease is a no-op, not an error
+WHERE false;

@@ -1,0 +1,25 @@
+-- These functions build result rows from named arguments. They are inlined, so they cost no more than ROW.
+CREATE OR REPLACE FUNCTION queen._ack_result(
+    p_item integer,
+    p_error text DEFAULT NULL,
+    p_lease_released boolean DEFAULT false,
+    p_noop boolean DEFAULT false,
+    p_conflated bigint DEFAULT NULL
+) RETURNS queen.ack_row
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT ROW(p_item, p_error IS NULL, p_error, p_lease_released, false, p_noop, p_conflated)::queen.ack_row
+$$;
+REVOKE ALL ON FUNCTION queen._ack_result(integer, text, boolean, boolean, bigint) FROM PUBLIC;
+
+CREATE OR REPLACE FUNCTION queen._completion_result(
+    p_item integer,
+    p_error text DEFAULT NULL,
+    p_lease_released boolean DEFAULT false,
+    p_noop boolean DEFAULT false,
+    p_completed bigint DEFAULT 0,
+    p_conflated bigint DEFAULT NULL
+) RETURNS queen.completion_row
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT ROW(p_item, p_error, p_lease_released, p_noop, p_completed, p_conflated)::queen.completion_row
+$$;
+REVOKE ALL ON FUNCTION queen._completion_result(integer, text, boolean, boolean, bigint, bigint) FROM PUBLIC;
