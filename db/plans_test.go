@@ -102,7 +102,7 @@ func TestEarlyPlansGoByKeys(t *testing.T) {
 			conn := db.Conn(t)
 			_, err := conn.Exec(t.Context(), `
 				SELECT queen.push_many_v1(q, '{1,2,3,4,5,6}', '{x,y,z,x,y,z}') FROM unnest('{q,few}'::text[]) q;
-				SELECT queen._register_unless_busy(q, queen._tenant(NULL), 'g', 'all', NULL) FROM unnest('{q,few}'::text[]) q;`+statistics)
+				SELECT queen._register_unless_busy(queen._new_pop(NULL, 'g', p_subscription_mode => 'all'), q, false) FROM unnest('{q,few}'::text[]) q;`+statistics)
 			require.NoError(t, err)
 			partitions := scalar[string](t, db, `SELECT array_agg(p.id)::text FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'q'`)
 			early := map[string]int{}

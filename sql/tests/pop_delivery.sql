@@ -360,7 +360,7 @@ DECLARE
     v_dealt text;
 BEGIN
     PERFORM queen.push_v1('rounds', to_json(repeat('a', 9000000)), i::text) FROM generate_series(1, 4) i;
-    PERFORM queen._register_unless_busy('rounds', queen._tenant(NULL), 'g', 'all', NULL);
+    PERFORM queen._register_unless_busy(queen._new_pop(NULL, 'g', p_subscription_mode => 'all'), 'rounds', false);
     INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, held)
     SELECT q.id, 'g', ARRAY[pg_temp.partition_id('rounds', '1')] FROM queen.queues q WHERE q.name = 'rounds';
     FOR i IN 1 .. 6 LOOP

@@ -8,7 +8,7 @@ DECLARE
     v_queue uuid;
 BEGIN
     PERFORM queen.log_push_v1(array_fill(p_queue, ARRAY[p_count]), ARRAY(SELECT i::text FROM generate_series(1, p_count) i), array_fill(1, ARRAY[p_count]), array_fill('1'::text, ARRAY[p_count]));
-    PERFORM queen._register_unless_busy(p_queue, queen._tenant(NULL), 'g', 'all', NULL);
+    PERFORM queen._register_unless_busy(queen._new_pop(NULL, 'g', p_subscription_mode => 'all'), p_queue, false);
     SELECT q.id INTO v_queue FROM queen.queues q WHERE q.name = p_queue;
     UPDATE queen.log_consumers c SET committed = 0 FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.queue_id = v_queue;
     UPDATE queen.log_partitions p SET last_write_at = date_trunc('second', now()) - p_age WHERE p.queue_id = v_queue;
@@ -114,7 +114,7 @@ END $$;
 DO $$
 BEGIN
     PERFORM queen.log_push_v1(array_fill('whole'::text, ARRAY[500]), ARRAY(SELECT i::text FROM generate_series(1, 500) i), array_fill(1, ARRAY[500]), array_fill('1'::text, ARRAY[500]));
-    PERFORM queen._register_unless_busy('whole', queen._tenant(NULL), 'g', 'all', NULL);
+    PERFORM queen._register_unless_busy(queen._new_pop(NULL, 'g', p_subscription_mode => 'all'), 'whole', false);
     ASSERT (SELECT count(*) FROM queen.log_pop_v1('whole', NULL, 'g', 200, 100, 60, false, 'all')) = 100, 'the cap';
     ASSERT (SELECT count(*) FROM queen.log_pop_v1('whole', NULL, 'g', 10000, 0, 60, false, 'all')) = 400, 'all that is left';
 END $$;

@@ -71,7 +71,7 @@ SELECT
     NULL::text AS subscription_from,
     NULL::integer AS batch,            -- messages in total, or per partition with separate_leases
     NULL::integer AS max_partitions,   -- 0 or less means no limit; see _partition_limit for NULL
-    NULL::integer AS lease_seconds,    -- see _lease_seconds
+    NULL::integer AS lease_seconds,    -- _load_queue replaces NULL and 0 with the queue's, or else a minute
     NULL::boolean AS auto_ack,
     NULL::boolean AS separate_leases,  -- each partition gets its own lease
     NULL::boolean AS lease_ahead,      -- the consumer may not start the batches at once; see _expire_lease
@@ -86,11 +86,9 @@ SELECT
     NULL::boolean AS random_order,     -- the previous pop rolled back; see _shuffled_partitions
     NULL::timestamptz AS new_since,    -- if set, mode new starts at this time instead of at the head
     NULL::boolean AS has_controls,
-    -- _load_controls sets these. NULL means no limit.
-    NULL::integer AS max_messages,     -- in total, even with separate_leases
-    NULL::integer AS max_concurrency,
-    NULL::integer AS rate_messages,
-    NULL::integer AS rate_seconds
+    -- _load_controls sets these.
+    NULL::integer AS max_messages,     -- in total, even with separate_leases; NULL means no limit
+    NULL::queen.group_controls AS controls
 WHERE false;
 
 -- The range of offsets that a pop is about to deliver from one partition.
@@ -100,10 +98,10 @@ SELECT
     NULL::text AS partition,
     NULL::bigint AS log_start,
     NULL::bigint AS head_offset,
-    NULL::boolean AS compacted,       -- or it has pending messages for a single group; either way, offsets have gaps
+    NULL::boolean AS has_gaps,        -- compaction has removed messages, or some pending ones are for a single group
     NULL::bigint AS first_offset,
     NULL::bigint AS last_offset,
-    NULL::integer AS messages,        -- fewer than the offsets in a compacted partition
+    NULL::integer AS messages,        -- fewer than the offsets if there are gaps
     NULL::boolean AS isolated,        -- the message must be alone in its lease; see _expire_lease
     -- The group's locked cursor, or NULL if it has none in this partition.
     NULL::tid AS cursor_tid,
@@ -112,12 +110,24 @@ SELECT
     NULL::bigint AS attempt_offset,
     NULL::bigint AS attempt_end,
     NULL::integer AS attempt_count,
-    NULL::xid AS previous_locker,
+    NULL::xid AS previous_locker,     -- see _group_partitions and _rolled_back
     -- Where the scan found the partition. last_write_at and last_stamp are NULL in a scan of a list.
     NULL::timestamptz AS round_started_at, -- NULL in a new round
     NULL::integer AS visited,              -- partitions read so far, including this one
     NULL::timestamptz AS last_write_at,
     NULL::timestamptz AS last_stamp
+WHERE false;
+
+-- What remains of a group's round; see _search. A round first visits the pending partitions below the scan watermark,
+-- and then the others in the order of (last_write_at, last_stamp).
+CREATE OR REPLACE VIEW queen._round AS
+SELECT
+    NULL::bigint AS version,         -- a group can have several activity rows, and the highest version counts
+    NULL::timestamptz AS started_at, -- NULL in a new round
+    NULL::integer AS list_position,  -- the partitions below the watermark that were visited; NULL after the last
+    NULL::uuid[] AS still_pending,   -- those that remain
+    NULL::timestamptz AS write_at,   -- where the scan of the others continues
+    NULL::timestamptz AS stamp
 WHERE false;
 
 CREATE OR REPLACE VIEW queen.pop_row_v2 AS

@@ -2,10 +2,10 @@
 CREATE OR REPLACE FUNCTION queen._new_pop(
     p_tenant_id uuid,
     p_group text,
-    p_batch integer,
-    p_max_partitions integer,
-    p_lease_seconds integer,
-    p_auto_ack boolean,
+    p_batch integer DEFAULT NULL,
+    p_max_partitions integer DEFAULT NULL,
+    p_lease_seconds integer DEFAULT NULL,
+    p_auto_ack boolean DEFAULT false,
     p_subscription_mode text DEFAULT NULL,
     p_subscription_from text DEFAULT NULL
 ) RETURNS queen._pop_request
@@ -37,25 +37,9 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._check_pop(queen._pop_request, boolean) FROM PUBLIC;
 
--- Returns the lease duration: the caller's, otherwise the queue's, otherwise a minute.
-CREATE OR REPLACE FUNCTION queen._lease_seconds(p_asked integer, p_lease_time integer) RETURNS integer
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT CASE WHEN p_asked > 0 THEN p_asked WHEN p_lease_time > 0 THEN p_lease_time ELSE 60 END
-$$;
-REVOKE ALL ON FUNCTION queen._lease_seconds(integer, integer) FROM PUBLIC;
-
 -- Returns the partition limit of a pop. The default is 1, or for a conflating group the batch size, up to 64.
 CREATE OR REPLACE FUNCTION queen._partition_limit(p_asked integer, p_conflates boolean, p_batch integer) RETURNS integer
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT coalesce(p_asked, CASE WHEN p_conflates THEN least(p_batch, 64) ELSE 1 END)
 $$;
 REVOKE ALL ON FUNCTION queen._partition_limit(integer, boolean, integer) FROM PUBLIC;
-
--- Sends a NOTICE if a pop asked for the opposite of its group's conflation setting.
-CREATE OR REPLACE FUNCTION queen._report_conflation_conflict(p_group text, p_conflates boolean) RETURNS void
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RAISE NOTICE 'group "%" was registered % conflation, and keeps to it', p_group,
-        CASE WHEN p_conflates THEN 'with' ELSE 'without' END;
-END $$;
-REVOKE ALL ON FUNCTION queen._report_conflation_conflict(text, boolean) FROM PUBLIC;

@@ -1,7 +1,7 @@
 /*
  * Fetches partitions from a scan and appends a batch for each, until the pop is full or the scan ends. Closes the scan.
  * This is a loop so that the scan locks no more cursors than the pop needs. It runs no statement for an ordinary
- * partition.
+ * partition. is_full is false if the scan ended first.
  *
  * Locks:     as the scan and _prepare_batch.
  * Bounds:    1024 partitions, which limits the advisory locks for new cursors. With separate leases, stops at 10,000
@@ -31,7 +31,8 @@ BEGIN
         EXIT WHEN NOT FOUND;
         -- A transaction can lock a cursor again, so a second scan may return a partition that is already chosen.
         CONTINUE WHEN r_batch.partition_id = ANY (v_ids);
-        IF v_has_options OR r_batch.compacted OR (r_batch.committed + 1 >= r_batch.log_start) IS NOT TRUE THEN
+        -- The last condition finds a missing cursor, and one that retention has passed.
+        IF v_has_options OR r_batch.has_gaps OR (r_batch.committed + 1 >= r_batch.log_start) IS NOT TRUE THEN
             r_batch := queen._prepare_batch(r_pop, r_batch, least(r_pop.batch, v_left));
         ELSE
             r_batch.messages := least(r_batch.head_offset - r_batch.committed, r_pop.batch, v_left);

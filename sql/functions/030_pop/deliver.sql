@@ -14,8 +14,9 @@ DECLARE
     v_slices queen.slice_row[];
     v_now timestamptz := clock_timestamp();
     v_read refcursor := queen._read_batches(r_pop, p_batches, v_now);
-    v_batch integer := 1;
-    v_last_slices integer[] := array_fill(NULL::integer, ARRAY[cardinality(p_batches)]); -- positions in v_slices
+    v_batch integer := 1; -- the position in p_batches of the slice that was read last
+    -- For each batch, the position of its last slice in v_slices. A lease ends there, even if the batch is longer.
+    v_last_slices integer[] := array_fill(NULL::integer, ARRAY[cardinality(p_batches)]);
     v_bytes bigint := 0;
 BEGIN
     -- Fetching row by row keeps the query from decompressing segments beyond the size limit.
@@ -60,6 +61,7 @@ BEGIN
             attempt_offset = CASE WHEN r_pop.conflates THEN c.committed + 1 ELSE (u.batch).first_offset END,
             attempt_end = v_slices[u.slice].last_offset, attempt_count = v_slices[u.slice].delivery_attempt,
             claimed_at = v_now, retry_at = NULL, skipped = NULL,
+            -- A free cursor that still has a lease id was never acknowledged.
             last_error = CASE WHEN c.worker_id IS NULL THEN c.last_error ELSE 'the lease expired' END,
             last_error_offset = CASE WHEN c.worker_id IS NULL THEN c.last_error_offset ELSE (u.batch).first_offset END,
             last_error_at = CASE WHEN c.worker_id IS NULL THEN c.last_error_at ELSE least(c.lease_expires_at, v_now) END
@@ -67,6 +69,7 @@ BEGIN
         WHERE c.ctid = (u.batch).cursor_tid AND u.slice IS NOT NULL;
     END IF;
 
+    -- A batch without a slice is unreadable, unless the size limit ended the read before it.
     IF array_position(v_last_slices, NULL) IS NOT NULL THEN
         PERFORM queen._skip_unreadable(r_pop, p_batches[i])
         FROM unnest(array_positions(v_last_slices, NULL)) i
@@ -84,9 +87,12 @@ DECLARE
     v_read refcursor;
     v_expires_at timestamptz := CASE WHEN r_pop.auto_ack IS NOT TRUE
         THEN p_now + make_interval(secs => r_pop.lease_seconds) END;
-    v_shared_lease text := CASE WHEN r_pop.auto_ack THEN '' WHEN r_pop.separate_leases THEN NULL
-        ELSE coalesce(r_pop.lease_id, queen._draw_lease_id(p_batches[1].partition_id, p_now)) END;
+    v_shared_lease text := CASE WHEN r_pop.auto_ack THEN '' ELSE r_pop.lease_id END;
 BEGIN
+    -- The query draws a lease id for each batch, unless several batches must share one.
+    IF v_shared_lease IS NULL AND r_pop.separate_leases IS NOT TRUE AND cardinality(p_batches) > 1 THEN
+        v_shared_lease := queen._draw_lease_id(p_batches[1].partition_id, p_now);
+    END IF;
     OPEN v_read NO SCROLL FOR
     SELECT b.partition_id, b.partition, b.head_offset,
            CASE WHEN s.base_offset <= b.first_offset
@@ -94,11 +100,13 @@ BEGIN
            b.lease_id, v_expires_at, b.attempt, s.created_at, s.id_base, s.base_offset, s.message_ids,
            coalesce(s.offsets[s.lo], s.base_offset + s.lo - 1) AS first_offset,
            coalesce(s.offsets[s.hi], s.base_offset + s.hi - 1) AS last_offset,
+           -- If the offsets do not match the frames, an empty array makes _deliver treat the slice as damaged.
            CASE WHEN cardinality(s.offsets) <> s.frames THEN '{}' ELSE s.payloads[s.lo : s.hi] END AS payloads,
            s.transaction_ids[s.lo : s.hi], s.keys[s.lo : s.hi], s.trace_ids[s.lo : s.hi]::text[],
            s.producer_subs[s.lo : s.hi], s.offsets[s.lo : s.hi], s.headers[s.lo : s.hi]
     FROM (
-        SELECT u.*, coalesce(v_shared_lease, queen._draw_lease_id(u.partition_id, p_now)) AS lease_id,
+        SELECT u.partition_id, u.partition, u.log_start, u.head_offset, u.first_offset, u.last_offset, u.committed,
+               u.skipped, coalesce(v_shared_lease, queen._draw_lease_id(u.partition_id, p_now)) AS lease_id,
                CASE WHEN r_pop.auto_ack THEN 1
                     -- A conflating group may get a different message each time, so its attempts are counted by cursor.
                     WHEN u.attempt_offset = CASE WHEN r_pop.conflates THEN u.committed + 1 ELSE u.first_offset END
@@ -110,6 +118,7 @@ BEGIN
         FROM unnest(p_batches) u
     ) b
     CROSS JOIN LATERAL (
+        -- The elements lo to hi of a segment's arrays belong to the batch.
         SELECT x.*, queen._frames_up_to(x.base_offset, x.offsets, b.first_offset - 1) + 1 AS lo,
                queen._frames_up_to(x.base_offset, x.offsets, least(b.last_offset, x.end_offset)) AS hi
         FROM queen.log_segments x

@@ -10,19 +10,19 @@ CREATE OR REPLACE FUNCTION queen._file_dead_letter(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_seg queen.log_segments;
+    r_segment queen.log_segments;
     v_pos integer;
     v_payload text;
     v_error text := coalesce(nullif(p_error, ''), 'Retries exhausted');
 BEGIN
-    SELECT * INTO r_seg FROM queen.log_segments s
+    SELECT * INTO r_segment FROM queen.log_segments s
     WHERE s.partition_id = p_partition_id AND s.base_offset <= p_offset
     ORDER BY s.base_offset DESC
     LIMIT 1;
-    v_pos := CASE WHEN r_seg.end_offset >= p_offset THEN
-        CASE WHEN r_seg.offsets IS NULL THEN p_offset - r_seg.base_offset + 1
-            ELSE array_position(r_seg.offsets, p_offset) END END;
-    v_payload := r_seg.payloads[v_pos];
+    v_pos := CASE WHEN r_segment.end_offset >= p_offset THEN
+        CASE WHEN r_segment.offsets IS NULL THEN p_offset - r_segment.base_offset + 1
+            ELSE array_position(r_segment.offsets, p_offset) END END;
+    v_payload := r_segment.payloads[v_pos];
     IF v_payload IS NULL THEN
         v_error := v_error || ' (the message was already deleted, its payload is lost)';
     END IF;
@@ -31,12 +31,12 @@ BEGIN
     VALUES (
         p_partition_id, p_group, p_offset,
         CASE WHEN v_payload IS NULL THEN '00000000-0000-0000-0000-000000000000'
-             ELSE queen._message_id(r_seg.id_base, r_seg.message_ids, p_offset - r_seg.base_offset) END,
-        coalesce(r_seg.transaction_ids[v_pos],
-                 CASE WHEN v_payload IS NOT NULL THEN queen._frame_id(r_seg.id_base,
-                     p_offset - r_seg.base_offset)::text END,
+             ELSE queen._message_id(r_segment.id_base, r_segment.message_ids, p_offset - r_segment.base_offset) END,
+        coalesce(r_segment.transaction_ids[v_pos],
+                 CASE WHEN v_payload IS NOT NULL THEN queen._frame_id(r_segment.id_base,
+                     p_offset - r_segment.base_offset)::text END,
                  p_transaction_id),
-        v_payload, v_error, p_retry_count, r_seg.keys[v_pos], r_seg.trace_ids[v_pos], r_seg.producer_subs[v_pos],
-        r_seg.headers[v_pos]);
+        v_payload, v_error, p_retry_count, r_segment.keys[v_pos], r_segment.trace_ids[v_pos],
+        r_segment.producer_subs[v_pos], r_segment.headers[v_pos]);
 END $$;
 REVOKE ALL ON FUNCTION queen._file_dead_letter(uuid, text, bigint, text, text, integer) FROM PUBLIC;

@@ -1,19 +1,3 @@
--- Records a group's first pop by labels, so that it also receives the messages of queues that appear while it is away.
-CREATE OR REPLACE FUNCTION queen._subscribe_to_labels(
-    r_pop queen._pop_request,
-    p_namespace text,
-    p_task text,
-    p_conflation boolean
-) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-BEGIN
-    INSERT INTO queen.label_subscriptions (tenant_id, consumer_group, namespace, task, subscription_mode,
-        subscription_timestamp, conflation)
-    SELECT r_pop.tenant_id, r_pop.consumer_group, p_namespace, p_task, s.mode, s.since, p_conflation IS TRUE
-    FROM queen._subscription(r_pop.consumer_group, r_pop.subscription_mode, r_pop.subscription_from) s;
-END $$;
-REVOKE ALL ON FUNCTION queen._subscribe_to_labels(queen._pop_request, text, text, boolean) FROM PUBLIC;
-
 /*
  * Registers the groups that have subscribed to the labels of a queue. Call it when the queue is created, with p_is_new,
  * and when its labels change.
@@ -33,7 +17,8 @@ BEGIN
     -- If a group has several matching subscriptions, the oldest decides.
     FOR r IN
         SELECT * FROM queen.label_subscriptions l
-        WHERE l.tenant_id = r_queue.tenant_id AND l.namespace IN ('', r_queue.namespace) AND l.task IN ('', r_queue.task)
+        WHERE l.tenant_id = r_queue.tenant_id AND l.namespace IN ('', r_queue.namespace)
+          AND l.task IN ('', r_queue.task)
         ORDER BY l.consumer_group, l.subscribed_at
         FOR KEY SHARE SKIP LOCKED
     LOOP

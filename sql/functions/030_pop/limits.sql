@@ -22,9 +22,7 @@ BEGIN
         ) THEN v_wanted ELSE cardinality(queen._free_slots(r_controls, v_wanted, false)) END;
         r_pop.max_messages := CASE WHEN r_pop.max_partitions > 0 THEN r_pop.max_messages ELSE 0 END;
     END IF;
-    r_pop.max_concurrency := r_controls.max_concurrency;
-    r_pop.rate_messages := r_controls.rate_messages;
-    r_pop.rate_seconds := r_controls.rate_seconds;
+    r_pop.controls := r_controls;
     RETURN r_pop;
 END $$;
 REVOKE ALL ON FUNCTION queen._load_controls(queen._pop_request) FROM PUBLIC;
@@ -39,8 +37,7 @@ CREATE OR REPLACE FUNCTION queen._deliver_within_limits(r_pop queen._pop_request
 RETURNS queen.slice_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_controls queen.group_controls := ROW(r_pop.queue_id, r_pop.consumer_group, NULL, r_pop.max_concurrency,
-        r_pop.rate_messages, r_pop.rate_seconds);
+    r_controls queen.group_controls := r_pop.controls;
     r_slice queen.slice_row;
     v_slices queen.slice_row[];
     v_slots integer[];
@@ -48,15 +45,15 @@ DECLARE
     v_leases text[];
     v_messages bigint := 0;
 BEGIN
-    IF p_batches IS NULL OR coalesce(r_pop.max_concurrency, r_pop.rate_messages) IS NULL THEN
+    IF p_batches IS NULL OR coalesce(r_controls.max_concurrency, r_controls.rate_messages) IS NULL THEN
         RETURN queen._deliver(r_pop, p_batches);
-    ELSIF r_pop.rate_messages IS NOT NULL THEN
+    ELSIF r_controls.rate_messages IS NOT NULL THEN
         IF NOT queen._lock_bucket(r_pop.queue_id, r_pop.consumer_group) THEN
             RETURN '{}';
         END IF;
         p_batches := queen._trim_batches(r_pop, p_batches, floor(queen._tokens(r_controls))::integer);
     END IF;
-    IF r_pop.max_concurrency IS NOT NULL THEN
+    IF r_controls.max_concurrency IS NOT NULL THEN
         v_slots := queen._lock_slots(r_controls, cardinality(p_batches));
         p_batches := p_batches[: cardinality(v_slots)];
     END IF;
@@ -70,10 +67,10 @@ BEGIN
         v_ids := array_append(v_ids, r_slice.partition_id);
         v_leases := array_append(v_leases, r_slice.lease_id);
     END LOOP;
-    IF v_messages > 0 AND r_pop.rate_messages IS NOT NULL THEN
+    IF v_messages > 0 AND r_controls.rate_messages IS NOT NULL THEN
         PERFORM queen._take_tokens(r_controls, v_messages);
     END IF;
-    IF v_messages > 0 AND r_pop.max_concurrency IS NOT NULL THEN
+    IF v_messages > 0 AND r_controls.max_concurrency IS NOT NULL THEN
         PERFORM queen._fill_slots(r_controls, v_slots, v_ids, v_leases);
     END IF;
     RETURN v_slices;

@@ -23,17 +23,17 @@ BEGIN
         AND queen._is_list(p_tenant_ids)) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_namespaces');
     ELSIF cardinality(p_tasks) <> cardinality(p_namespaces)
-        OR cardinality(p_consumer_groups) <> cardinality(p_namespaces)
+       OR cardinality(p_consumer_groups) <> cardinality(p_namespaces)
        OR cardinality(p_tenant_ids) <> cardinality(p_namespaces) THEN
         PERFORM queen._raise('QN400', 'the arrays must be equally long', 'p_namespaces');
     END IF;
     SELECT coalesce(array_agg((w.ord - 1)::integer ORDER BY w.ord, q.id), '{}'),
-        coalesce(array_agg(q.name ORDER BY w.ord, q.id), '{}'),
-           coalesce(array_agg(w.grp ORDER BY w.ord, q.id), '{}'),
-               coalesce(array_agg(w.tenant ORDER BY w.ord, q.id), '{}')
+           coalesce(array_agg(q.name ORDER BY w.ord, q.id), '{}'),
+           coalesce(array_agg(w.consumer_group ORDER BY w.ord, q.id), '{}'),
+           coalesce(array_agg(w.tenant ORDER BY w.ord, q.id), '{}')
     INTO v_items, v_queues, v_groups, v_tenants
     FROM unnest(p_namespaces, p_tasks, p_consumer_groups, p_tenant_ids)
-        WITH ORDINALITY w (namespace, task, grp, tenant, ord)
+        WITH ORDINALITY w (namespace, task, consumer_group, tenant, ord)
     CROSS JOIN LATERAL queen._labelled(queen._tenant(w.tenant), w.namespace, w.task) q;
     RETURN QUERY
     SELECT v_items[p.item + 1]
@@ -41,11 +41,11 @@ BEGIN
         v_tenants) p (item)
     UNION
     SELECT u.item
-    FROM unnest(v_items, v_queues, v_groups, v_tenants) u (item, queue, grp, tenant)
+    FROM unnest(v_items, v_queues, v_groups, v_tenants) u (item, queue, consumer_group, tenant)
     JOIN queen.queues q ON q.tenant_id = queen._tenant(u.tenant) AND q.name = u.queue AND q.deleted_at IS NULL
-    WHERE u.grp COLLATE "C" <> '__QUEUE_MODE__' AND NOT EXISTS (
+    WHERE u.consumer_group COLLATE "C" <> '__QUEUE_MODE__' AND NOT EXISTS (
         SELECT FROM queen.consumer_groups_metadata m
-        WHERE m.tenant_id = q.tenant_id AND m.consumer_group = u.grp AND m.queue_id = q.id
+        WHERE m.tenant_id = q.tenant_id AND m.consumer_group = u.consumer_group AND m.queue_id = q.id
           AND m.partition_name = '' AND m.namespace = '' AND m.task = '')
     ORDER BY 1;
 END $$;

@@ -19,8 +19,8 @@ SET jit = off
 AS $$
 DECLARE
     r_pop queen._pop_request := queen._subscribe(
-        queen._new_pop(p_tenant_id, p_consumer_group, NULL, NULL, NULL, false, p_subscription_mode,
-            p_subscription_from),
+        queen._new_pop(p_tenant_id, p_consumer_group, p_subscription_mode => p_subscription_mode,
+            p_subscription_from => p_subscription_from),
         p_queue, false, p_conflation, p_waited_ms);
 BEGIN
     IF r_pop.conflates IS NOT NULL THEN

@@ -11,6 +11,7 @@ DECLARE
     v_batches queen._batch[];
     v_slices queen.slice_row[];
 BEGIN
+    -- Only a pop of named partitions that says where to start can do without a registration.
     IF r_pop.queue_id IS NULL OR r_pop.conflates IS NULL AND (p_ids IS NULL OR r_pop.subscription_mode IS NULL) THEN
         RETURN NULL;
     END IF;
@@ -46,7 +47,9 @@ REVOKE ALL ON FUNCTION queen._pop(queen._pop_request, uuid[], timestamptz[]) FRO
 CREATE OR REPLACE FUNCTION queen._partition_list(p_queue_id uuid, p_partition text) RETURNS uuid[]
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
-    PERFORM queen._check_name(p_partition, 'partition');
+    IF queen._is_bad_name(p_partition) THEN
+        PERFORM queen._check_name(p_partition, 'partition');
+    END IF;
     RETURN ARRAY(
         SELECT p.id FROM queen.log_partitions p
         WHERE p.queue_id = p_queue_id AND p.name BETWEEN p_partition AND p_partition

@@ -23,26 +23,32 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_queue queen._pop_request;
     r_found record;
+    v_namespace text := coalesce(p_namespace, '');
+    v_task text := coalesce(p_task, '');
     v_queues queen._pop_request[] := '{}';
     v_names text[];
     v_name text;
     v_limit integer;
 BEGIN
     PERFORM queen._check_pop(r_pop, p_conflation);
-    IF coalesce(p_namespace, '') = '' AND coalesce(p_task, '') = '' THEN
+    IF v_namespace = '' AND v_task = '' THEN
         PERFORM queen._raise('QN400', 'namespace or task is required', 'namespace');
     END IF;
-    PERFORM queen._check_name(coalesce(p_namespace, ''), 'namespace'), queen._check_name(coalesce(p_task, ''), 'task');
+    PERFORM queen._check_name(v_namespace, 'namespace'), queen._check_name(v_task, 'task');
     conflict := false;
     -- Registration can wait briefly, so it follows id order.
-    SELECT ARRAY(SELECT q.name FROM queen._labelled(r_pop.tenant_id, p_namespace, p_task) q ORDER BY q.id),
+    SELECT ARRAY(SELECT q.name FROM queen._labelled(r_pop.tenant_id, v_namespace, v_task) q ORDER BY q.id),
            min(l.subscribed_at)
     INTO v_names, r_pop.new_since
     FROM queen.label_subscriptions l
     WHERE l.tenant_id = r_pop.tenant_id AND l.consumer_group = r_pop.consumer_group
-      AND l.namespace = coalesce(p_namespace, '') AND l.task = coalesce(p_task, '');
+      AND l.namespace = v_namespace AND l.task = v_task;
     IF r_pop.new_since IS NULL THEN
-        PERFORM queen._subscribe_to_labels(r_pop, coalesce(p_namespace, ''), coalesce(p_task, ''), p_conflation);
+        -- The first pop is recorded, so that the group also receives the queues that appear while it is away.
+        INSERT INTO queen.label_subscriptions (tenant_id, consumer_group, namespace, task, subscription_mode,
+            subscription_timestamp, conflation)
+        SELECT r_pop.tenant_id, r_pop.consumer_group, v_namespace, v_task, s.mode, s.since, p_conflation IS TRUE
+        FROM queen._subscription(r_pop.consumer_group, r_pop.subscription_mode, r_pop.subscription_from) s;
     END IF;
     FOREACH v_name IN ARRAY v_names LOOP
         r_queue := queen._subscribe(r_pop, v_name, false, p_conflation, coalesce(p_waited_ms, 0));
@@ -59,6 +65,7 @@ BEGIN
     FOR r_queue IN SELECT q.* FROM unnest(v_queues) q ORDER BY random() LOOP
         r_queue.max_partitions := v_limit;
         IF slices IS NOT NULL THEN
+            -- This queue continues the lease, with what the earlier ones have left of the limits.
             SELECT slices[1].lease_id, r_pop.batch - sum(cardinality(s.payloads)),
                    CASE WHEN v_limit > 0 THEN v_limit - count(DISTINCT s.partition_id) ELSE 0 END
             INTO r_queue.lease_id, r_queue.batch, r_queue.max_partitions

@@ -30,7 +30,7 @@ BEGIN
         END IF;
     END IF;
     r_batch.first_offset := greatest(r_batch.committed + 1, r_batch.log_start);
-    IF r_batch.compacted THEN
+    IF r_batch.has_gaps THEN
         r_batch := queen._skip_other_groups(r_pop, r_batch);
     END IF;
     r_batch.isolated := r_cursor.isolated_to >= r_batch.first_offset;
@@ -44,7 +44,7 @@ BEGIN
             r_pop.consumer_group);
         r_batch.first_offset := r_batch.last_offset;
         r_batch.messages := num_nonnulls(r_batch.last_offset);
-    ELSIF r_batch.compacted OR v_visible IS NOT NULL THEN
+    ELSIF r_batch.has_gaps OR v_visible IS NOT NULL THEN
         SELECT min(m.at), max(m.at), count(*) INTO r_batch.first_offset, r_batch.last_offset, r_batch.messages
         FROM queen._message_offsets(r_batch.partition_id, r_pop.consumer_group, r_batch.first_offset, p_messages) m
         WHERE (m.created_at > v_visible) IS NOT TRUE;

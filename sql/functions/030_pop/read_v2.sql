@@ -64,19 +64,19 @@ CREATE OR REPLACE FUNCTION queen._last_from(
 ) RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_seg queen.log_segments;
+    r_segment queen.log_segments;
     v_left integer := p_count;
 BEGIN
     -- A loop, so that it can stop when it has enough.
-    FOR r_seg IN
+    FOR r_segment IN
         SELECT s.* FROM queen.log_segments s
         WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start AND s.frames > 0
         ORDER BY s.base_offset DESC
     LOOP
-        IF r_seg.frames >= v_left THEN
-            RETURN coalesce(r_seg.offsets[r_seg.frames - v_left + 1], r_seg.end_offset - v_left + 1);
+        IF r_segment.frames >= v_left THEN
+            RETURN coalesce(r_segment.offsets[r_segment.frames - v_left + 1], r_segment.end_offset - v_left + 1);
         END IF;
-        v_left := v_left - r_seg.frames;
+        v_left := v_left - r_segment.frames;
     END LOOP;
     RETURN p_log_start;
 END $$;

@@ -20,7 +20,7 @@ REVOKE ALL ON FUNCTION queen._is_free(text, timestamptz, timestamptz, timestampt
  */
 CREATE OR REPLACE FUNCTION queen._group_partitions(p_group text) RETURNS TABLE (
     id uuid, queue_id uuid, name text, last_write_at timestamptz, last_stamp timestamptz, log_start bigint,
-    head_offset bigint, compacted boolean, committed bigint, claimed_at timestamptz, leased boolean,
+    head_offset bigint, has_gaps boolean, committed bigint, claimed_at timestamptz, leased boolean,
     blocked_until timestamptz, locker xid
 )
 LANGUAGE sql STABLE AS $$

@@ -17,7 +17,7 @@ CREATE OR REPLACE FUNCTION queen._register_group(
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_sub record;
+    r_subscription record;
     v_id uuid;
     v_watermark timestamptz := queen._quiet_mark();
     v_seeded bigint;
@@ -26,16 +26,16 @@ DECLARE
 BEGIN
     PERFORM pg_advisory_xact_lock_shared(queen._tenant_group_lock(p_tenant_id, p_group));
     PERFORM pg_advisory_xact_lock(queen._floor_lock(p_queue_id, p_group));
-    r_sub := queen._subscription(p_group, p_mode, p_from);
-    v_returning := queen._is_returning(p_queue_id, p_group, r_sub.mode);
-    v_start := r_sub.mode;
-    IF r_sub.mode = 'new' AND p_new_since IS NOT NULL THEN
+    r_subscription := queen._subscription(p_group, p_mode, p_from);
+    v_returning := queen._is_returning(p_queue_id, p_group, r_subscription.mode);
+    v_start := r_subscription.mode;
+    IF r_subscription.mode = 'new' AND p_new_since IS NOT NULL THEN
         v_start := 'timestamp';
-        r_sub.since := p_new_since;
+        r_subscription.since := p_new_since;
     END IF;
     INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
         subscription_timestamp, conflation)
-    VALUES (p_tenant_id, p_group, p_queue_id, r_sub.mode, r_sub.since, p_conflation)
+    VALUES (p_tenant_id, p_group, p_queue_id, r_subscription.mode, r_subscription.since, p_conflation)
     ON CONFLICT (tenant_id, consumer_group, queue_id, partition_name, namespace, task) DO NOTHING
     RETURNING id INTO v_id;
     IF v_id IS NULL THEN
@@ -51,7 +51,7 @@ BEGIN
         ELSE coalesce((
             SELECT s.base_offset - 1
             FROM queen.log_segments s
-            WHERE s.partition_id = h.id AND s.base_offset >= h.log_start AND s.created_at >= r_sub.since
+            WHERE s.partition_id = h.id AND s.base_offset >= h.log_start AND s.created_at >= r_subscription.since
             ORDER BY s.base_offset
             LIMIT 1), h.head_offset)
         END
@@ -72,39 +72,24 @@ EXCEPTION WHEN foreign_key_violation THEN
 END $$;
 REVOKE ALL ON FUNCTION queen._register_group(uuid, uuid, text, text, text, boolean, timestamptz) FROM PUBLIC;
 
--- Calls _register_group, first creating the queue unless p_queue_id is given. Returns whether the group conflates. If a
--- lock is unavailable for 50 ms, it changes nothing and returns NULL, and the next pop tries again.
-CREATE OR REPLACE FUNCTION queen._register_unless_busy(
-    p_queue text,
-    p_tenant_id uuid,
-    p_group text,
-    p_mode text,
-    p_from text,
-    p_conflation boolean DEFAULT false,
-    p_queue_id uuid DEFAULT NULL,
-    p_new_since timestamptz DEFAULT NULL
-) RETURNS boolean
+-- Calls _register_group, first creating the queue if the request has no queue_id. If a lock is unavailable for 50 ms,
+-- it changes nothing, and the next pop tries again.
+CREATE OR REPLACE FUNCTION queen._register_unless_busy(r_pop queen._pop_request, p_queue text, p_conflation boolean)
+RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_before text := current_setting('lock_timeout');
-    v_queue_id uuid := p_queue_id;
+    v_timeout text;
 BEGIN
-    IF v_queue_id IS NOT NULL
-        AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = v_queue_id AND q.deleted_at IS NULL) THEN
-        RETURN NULL; -- a waiting pop must not recreate a deleted queue
+    IF r_pop.queue_id IS NOT NULL
+        AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = r_pop.queue_id AND q.deleted_at IS NULL) THEN
+        RETURN; -- a waiting pop must not recreate a deleted queue
     END IF;
-    PERFORM queen._limit_lock_wait('50ms');
-    IF v_queue_id IS NULL THEN
-        v_queue_id := queen._ensure_queue(p_queue, p_tenant_id);
-    END IF;
-    PERFORM queen._register_group(v_queue_id, p_tenant_id, p_group, p_mode, p_from, p_conflation, p_new_since);
-    PERFORM set_config('lock_timeout', v_before, true);
-    RETURN (
-        SELECT m.conflation FROM queen.consumer_groups_metadata m
-        WHERE m.tenant_id = p_tenant_id AND m.consumer_group = p_group AND m.queue_id = v_queue_id
-          AND m.partition_name = '' AND m.namespace = '' AND m.task = '');
+    v_timeout := queen._limit_lock_wait('50ms');
+    PERFORM queen._register_group(coalesce(r_pop.queue_id, queen._ensure_queue(p_queue, r_pop.tenant_id)),
+        r_pop.tenant_id, r_pop.consumer_group, r_pop.subscription_mode, r_pop.subscription_from, p_conflation,
+        r_pop.new_since);
+    v_timeout := set_config('lock_timeout', v_timeout, true);
 EXCEPTION WHEN lock_not_available THEN
-    RETURN NULL; -- the rollback also restores lock_timeout
+    RETURN; -- the rollback also restores lock_timeout
 END $$;
-REVOKE ALL ON FUNCTION queen._register_unless_busy(text, uuid, text, text, text, boolean, uuid, timestamptz)
-    FROM PUBLIC;
+REVOKE ALL ON FUNCTION queen._register_unless_busy(queen._pop_request, text, boolean) FROM PUBLIC;

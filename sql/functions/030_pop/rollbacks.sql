@@ -33,13 +33,13 @@ REVOKE ALL ON FUNCTION queen._rolled_back(xid) FROM PUBLIC;
  * Returns p_include and a sample of a group's pending partitions, in random order. A rollback also undoes the scan
  * position, so without this a message whose transaction always fails would block every other partition.
  *
- * Locks:     as _round_position.
+ * Locks:     as _load_round.
  * Bounds:    the pending partitions below the watermark, and those above it until 256 are ready.
  */
 CREATE OR REPLACE FUNCTION queen._shuffled_partitions(r_pop queen._pop_request, p_include uuid) RETURNS uuid[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_round record := queen._round_position(r_pop.queue_id, r_pop.consumer_group, true);
+    r_round queen._round := queen._load_round(r_pop, p_restart => true);
     v_ids uuid[];
 BEGIN
     v_ids := ARRAY(

@@ -1,6 +1,9 @@
 -- A scan is a SQL cursor that returns a _batch for each partition that is ready for a group, and locks the group's
 -- cursor in it. Partitions whose cursor another transaction has locked are left out. A scan reads and locks only as
 -- much as its caller fetches, with two to four index lookups for each partition that it visits.
+--
+-- Each scan looks at the group's cursor twice. The first look takes no lock, and passes over the partitions that are
+-- not ready. The second locks the cursor and checks it again, because another pop may have leased it in between.
 
 -- Scans the given partitions in order. If p_listed_at is given, a partition is left out if it has been served since
 -- its element of that array. One without a cursor is included even if it is empty, so that the group starts there now.
@@ -15,13 +18,13 @@ DECLARE
     v_now timestamptz := clock_timestamp();
 BEGIN
     OPEN v_scan NO SCROLL FOR
-    SELECT s.id, s.name, s.log_start, s.head_offset, s.compacted,
+    SELECT s.id, s.name, s.log_start, s.head_offset, s.has_gaps,
            greatest(c.committed + 1, s.log_start) AS first_offset, NULL::bigint AS last_offset,
            NULL::integer AS messages, false AS isolated,
            c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
            s.listed_at, s.visited, NULL::timestamptz AS last_write_at, NULL::timestamptz AS last_stamp
     FROM (
-        SELECT o.*, u.listed_at, u.visited
+        SELECT o.id, o.name, o.log_start, o.head_offset, o.has_gaps, o.committed, o.locker, u.listed_at, u.visited
         FROM (
             SELECT unnest(p_ids) AS id, unnest(p_listed_at) AS listed_at,
                    generate_series(1, cardinality(p_ids)) AS visited
@@ -33,7 +36,8 @@ BEGIN
         OFFSET 0
     ) s
     LEFT JOIN LATERAL (
-        SELECT x.ctid, x.* FROM queen.log_consumers x
+        SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count
+        FROM queen.log_consumers x
         WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group
           AND queen._is_free(x.worker_id, x.lease_expires_at, x.retry_at, v_now)
         FOR UPDATE SKIP LOCKED
@@ -59,7 +63,7 @@ DECLARE
     v_now timestamptz := clock_timestamp();
 BEGIN
     OPEN v_scan NO SCROLL FOR
-    SELECT s.id, s.name, s.log_start, s.head_offset, s.compacted,
+    SELECT s.id, s.name, s.log_start, s.head_offset, s.has_gaps,
            greatest(c.committed + 1, s.log_start) AS first_offset, NULL::bigint AS last_offset,
            NULL::integer AS messages, false AS isolated,
            c.ctid, c.committed, c.skipped, c.attempt_offset, c.attempt_end, c.attempt_count, s.locker,
@@ -70,13 +74,15 @@ BEGIN
         WHERE o.queue_id = r_pop.queue_id AND (o.last_write_at, o.last_stamp) >= (p_write_at, p_stamp)
     ) s
     LEFT JOIN LATERAL (
-        SELECT x.ctid, x.* FROM queen.log_consumers x
+        SELECT x.ctid, x.committed, x.skipped, x.attempt_offset, x.attempt_end, x.attempt_count
+        FROM queen.log_consumers x
         WHERE x.partition_id = s.id AND x.consumer_group = r_pop.consumer_group
           AND queen._is_free(x.worker_id, x.lease_expires_at, x.retry_at, v_now)
         FOR UPDATE SKIP LOCKED
     ) c ON true
     WHERE s.head_offset > coalesce(s.committed, -1)
       AND (s.blocked_until > v_now OR s.claimed_at BETWEEN p_round_started_at AND v_now) IS NOT TRUE
+      -- Only a partition written since the round began can be too new, so the others need no lookup.
       AND CASE WHEN s.last_write_at >= queen._watermark_bound(p_round_started_at) AND p_round_started_at <= v_now
           THEN queen._first_unread_at(s.id, s.log_start, s.committed) <@ tstzrange(p_round_started_at, v_now)
           END IS NOT TRUE

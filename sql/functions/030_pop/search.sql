@@ -6,13 +6,13 @@
  * therefore served within 2P pops. When a round has nothing left, the pop starts the next one, which covers all
  * partitions.
  *
- * Locks:     as _round_position, _choose_batches, _deliver_within_limits and _save_round_position.
+ * Locks:     as _load_round, _choose_batches, _deliver_within_limits and _save_round.
  */
 CREATE OR REPLACE FUNCTION queen._search(r_pop queen._pop_request, OUT slices queen.slice_row[], OUT is_full boolean)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_saved record := queen._round_position(r_pop.queue_id, r_pop.consumer_group, false);
-    r_round record := r_saved;
+    r_saved queen._round := queen._load_round(r_pop, p_restart => false);
+    r_round queen._round := r_saved;
     r_chosen record;
     r_last queen._batch;
     v_batches queen._batch[];
@@ -33,9 +33,10 @@ BEGIN
             is_full := r_chosen.is_full;
         END IF;
         EXIT WHEN is_full OR r_round.started_at IS NULL;
-        r_round := queen._round_position(r_pop.queue_id, r_pop.consumer_group, true);
+        r_round := queen._load_round(r_pop, p_restart => true);
     END LOOP;
 
+    -- The pop before this one may have failed on the first partition, so another gets a chance.
     IF v_batches IS NOT NULL AND (r_pop.random_order OR queen._rolled_back(v_batches[1].previous_locker)) THEN
         r_chosen := queen._choose_batches(r_pop,
             queen._scan_list(r_pop, queen._shuffled_partitions(r_pop, v_batches[1].partition_id)));
@@ -46,7 +47,7 @@ BEGIN
     slices := CASE WHEN r_pop.has_controls THEN queen._deliver_within_limits(r_pop, v_batches)
         ELSE queen._deliver(r_pop, v_batches) END;
     IF cardinality(slices) = 0 THEN
-        slices := NULL;
+        slices := NULL; -- other pops have used up the group's limits
         is_full := false;
         RETURN;
     ELSIF slices IS NULL AND v_batches IS NOT NULL THEN
@@ -64,16 +65,11 @@ BEGIN
         -- Within a round, passing a few served partitions again is cheaper than saving the position on every pop.
         IF r_last.round_started_at IS NULL OR r_last.visited > 8
            OR r_saved.still_pending <> '{}' AND r_last.last_write_at IS NOT NULL THEN
-            PERFORM queen._save_round_position(r_pop, coalesce(r_saved.version, 0) + 1,
-                coalesce(r_last.round_started_at, v_started_at),
-                CASE WHEN r_last.last_write_at IS NOT NULL THEN NULL
-                     WHEN r_last.round_started_at IS NULL THEN r_last.visited - 1
-                     ELSE r_saved.list_position + r_last.visited - 1 END,
-                r_last.last_write_at, r_last.last_stamp);
+            PERFORM queen._save_round(r_pop, r_saved, r_last, coalesce(r_last.round_started_at, v_started_at));
         END IF;
     ELSIF r_saved.started_at < v_started_at - interval '1 second' THEN
         -- Nothing is left. Forget an old round, so that further pops scan only once.
-        PERFORM queen._save_round_position(r_pop, r_saved.version + 1, NULL, NULL, NULL, NULL);
+        PERFORM queen._save_round(r_pop, r_saved, r_last => NULL, p_started_at => NULL);
     END IF;
 END $$;
 REVOKE ALL ON FUNCTION queen._search(queen._pop_request) FROM PUBLIC;

@@ -63,19 +63,19 @@ DECLARE
     v_low bigint := p_log_start;
     v_high bigint := p_head + 1;
     v_mid bigint;
-    r_seg record;
+    r_segment record;
 BEGIN
     -- Invariant: segments that start below v_low are too old, and those at or above v_high are not.
     WHILE v_low < v_high LOOP
         v_mid := v_low + (v_high - v_low) / 2;
-        SELECT s.base_offset, s.created_at INTO r_seg FROM queen.log_segments s
+        SELECT s.base_offset, s.created_at INTO r_segment FROM queen.log_segments s
         WHERE s.partition_id = p_partition_id AND s.base_offset >= v_mid
         ORDER BY s.base_offset
         LIMIT 1;
-        IF NOT FOUND OR r_seg.created_at >= p_since THEN
+        IF NOT FOUND OR r_segment.created_at >= p_since THEN
             v_high := v_mid;
         ELSE
-            v_low := r_seg.base_offset + 1;
+            v_low := r_segment.base_offset + 1;
         END IF;
     END LOOP;
     RETURN (

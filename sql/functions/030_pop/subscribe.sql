@@ -2,19 +2,17 @@
 -- exist.
 CREATE OR REPLACE FUNCTION queen._load_queue(r_pop queen._pop_request, p_queue text) RETURNS queen._pop_request
 LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_lease_time integer;
 BEGIN
-    SELECT q.id, q.lease_time, q.delayed_processing, q.window_buffer, q.min_pop_wait_time, q.max_deliveries,
-           q.has_controls, (
+    SELECT q.id, CASE WHEN r_pop.lease_seconds > 0 THEN r_pop.lease_seconds WHEN q.lease_time > 0 THEN q.lease_time
+                      ELSE 60 END,
+           q.delayed_processing, q.window_buffer, q.min_pop_wait_time, q.max_deliveries, q.has_controls, (
                SELECT m.conflation FROM queen.consumer_groups_metadata m
                WHERE m.tenant_id = q.tenant_id AND m.consumer_group = r_pop.consumer_group AND m.queue_id = q.id
                  AND m.partition_name = '' AND m.namespace = '' AND m.task = '')
-    INTO r_pop.queue_id, v_lease_time, r_pop.delay_seconds, r_pop.window_seconds, r_pop.min_pop_wait_time,
+    INTO r_pop.queue_id, r_pop.lease_seconds, r_pop.delay_seconds, r_pop.window_seconds, r_pop.min_pop_wait_time,
         r_pop.max_deliveries, r_pop.has_controls, r_pop.conflates
     FROM queen.queues q
     WHERE q.tenant_id = r_pop.tenant_id AND q.name = p_queue AND q.deleted_at IS NULL;
-    r_pop.lease_seconds := queen._lease_seconds(r_pop.lease_seconds, v_lease_time);
     RETURN r_pop;
 END $$;
 REVOKE ALL ON FUNCTION queen._load_queue(queen._pop_request, text) FROM PUBLIC;
@@ -47,17 +45,24 @@ BEGIN
     END IF;
     PERFORM queen._check_name(p_queue, 'queue'), queen._check_pop(r_pop, p_conflation);
     r_pop.subscription_mode := coalesce(r_pop.subscription_mode, 'all');
-    r_pop.new_since := least(r_pop.new_since, queen._wait_start(p_waited_ms));
+    IF p_waited_ms > 0 THEN
+        -- Starting at the head would skip the push that created the partition during the wait. An extra 30 s allows for
+        -- delay between the caller and the database. This delivers nothing older, because partitions that existed at
+        -- the first call already have cursors.
+        r_pop.new_since := least(r_pop.new_since,
+            clock_timestamp() - make_interval(secs => 30 + least(p_waited_ms, 86400000) / 1000.0));
+    END IF;
     IF r_loaded.conflates IS NULL AND (CASE WHEN r_loaded.queue_id IS NULL
         THEN NOT p_one_partition AND p_waited_ms IS NULL ELSE NOT p_one_partition OR p_conflation END) THEN
         -- A first pop that rolled back left no cursor, but its registration locked the queue row.
         r_pop.random_order := (SELECT queen._rolled_back(q.xmax) FROM queen.queues q WHERE q.id = r_loaded.queue_id);
-        PERFORM queen._register_unless_busy(p_queue, r_pop.tenant_id, r_pop.consumer_group, r_pop.subscription_mode,
-            r_pop.subscription_from, p_conflation IS TRUE, r_loaded.queue_id, r_pop.new_since);
+        r_pop.queue_id := r_loaded.queue_id;
+        PERFORM queen._register_unless_busy(r_pop, p_queue, p_conflation IS TRUE);
         r_loaded := queen._load_queue(r_pop, p_queue);
     END IF;
     IF r_loaded.conflates <> (p_conflation IS TRUE) THEN
-        PERFORM queen._report_conflation_conflict(r_pop.consumer_group, r_loaded.conflates);
+        RAISE NOTICE 'group "%" was registered % conflation, and keeps to it', r_pop.consumer_group,
+            CASE WHEN r_loaded.conflates THEN 'with' ELSE 'without' END;
     END IF;
     r_loaded.subscription_mode := r_pop.subscription_mode;
     r_loaded.new_since := r_pop.new_since;

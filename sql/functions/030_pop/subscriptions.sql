@@ -31,17 +31,6 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION queen._subscription(text, text, text) FROM PUBLIC;
 
--- Returns the time from which messages are new to a pop that has been waiting for p_waited_ms, or NULL if it has not
--- waited. That is when the wait began; otherwise the push that created the partition would be skipped. An extra 30 s
--- allows for delay between the caller and the database. This delivers nothing older, because partitions that existed at
--- the first call already have cursors.
-CREATE OR REPLACE FUNCTION queen._wait_start(p_waited_ms integer) RETURNS timestamptz
-LANGUAGE sql VOLATILE AS $$
-    SELECT CASE WHEN p_waited_ms > 0
-        THEN clock_timestamp() - make_interval(secs => 30 + least(p_waited_ms, 86400000) / 1000.0) END
-$$;
-REVOKE ALL ON FUNCTION queen._wait_start(integer) FROM PUBLIC;
-
 -- Returns the initial cursor of a partition: before the log start (all), at the head (new), or before the first segment
 -- written at or after p_since (timestamp). Returns NULL if the partition does not exist.
 CREATE OR REPLACE FUNCTION queen._seed_cursor(

@@ -22,16 +22,15 @@ SET enable_sort = off
 SET jit = off
 AS $$
 DECLARE
-    r_pop queen._pop_request := queen._load_queue(
-        queen._new_pop(p_tenant_id, p_consumer_group, NULL, NULL, NULL, false), p_queue);
-    r_round record;
+    r_pop queen._pop_request := queen._load_queue(queen._new_pop(p_tenant_id, p_consumer_group), p_queue);
+    r_round queen._round;
     v_now timestamptz;
 BEGIN
     PERFORM queen._require_read_committed();
     IF r_pop.conflates IS NULL THEN
         RETURN;
     END IF;
-    r_round := queen._round_position(r_pop.queue_id, r_pop.consumer_group, true);
+    r_round := queen._load_round(r_pop, p_restart => true);
     PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group);
     v_now := clock_timestamp();
     RETURN QUERY
