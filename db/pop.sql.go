@@ -19,7 +19,7 @@ SELECT partition_id, partition, head_offset, skipped, lease_id, lease_expires_at
     p_partition_ids => $3::uuid[],
     p_ready_seconds => $4::double precision[],
     p_batch => $5::integer,
-    p_max_partitions => nullif($6::integer, -1),
+    p_max_partitions => $6::integer,
     p_lease_mode => $7::text,
     p_lease_seconds => $8::integer,
     p_may_wait => $9::boolean,
@@ -40,7 +40,6 @@ type ClaimParams struct {
 }
 
 // Claim leases messages for a registered group from the given partitions, or from any if there are none.
-// MaxPartitions -1 selects the default.
 func (q *Queries) Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error) {
 	rows, err := q.db.Query(ctx, claim,
 		arg.Queue,

@@ -38,7 +38,6 @@ type Querier interface {
 	// CheckPartitions returns the (partition, group) pairs that have pending messages, and when each will be ready.
 	CheckPartitions(ctx context.Context, partitionIds []uuid.UUID, consumerGroups []string) ([]PendingPartitionRow, error)
 	// Claim leases messages for a registered group from the given partitions, or from any if there are none.
-	// MaxPartitions -1 selects the default.
 	Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error)
 	// ClaimTask tries to claim a task and returns no row if it is unavailable. The caller must renew the claim.
 	ClaimTask(ctx context.Context, task string, holder string) ([]TaskClaimRow, error)

@@ -137,14 +137,13 @@ SELECT * FROM queen.log_subscribe_v1(
 
 -- name: Claim :many
 -- Claim leases messages for a registered group from the given partitions, or from any if there are none.
--- MaxPartitions -1 selects the default.
 SELECT * FROM queen.log_claim_v1(
     p_queue => @queue::text,
     p_consumer_group => @consumer_group::text,
     p_partition_ids => @partition_ids::uuid[],
     p_ready_seconds => @ready_seconds::double precision[],
     p_batch => @batch::integer,
-    p_max_partitions => nullif(@max_partitions::integer, -1),
+    p_max_partitions => @max_partitions::integer,
     p_lease_mode => @lease_mode::text,
     p_lease_seconds => sqlc.narg('lease_seconds')::integer,
     p_may_wait => @may_wait::boolean,
