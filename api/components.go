@@ -22,29 +22,29 @@ import (
 
 // openResources creates the components that can fail or must be closed.
 func (s *Server) openResources() (err error) {
-	c := s.cfg
+	c, p := s.cfg, &s.parts
 	if c.TLSCert != "" {
 		s.certificate = &certificate{certFile: c.TLSCert, keyFile: c.TLSKey}
 	}
-	if s.keyring, err = encryption.NewKeyring(c.EncryptionKey, c.EncryptionKeys, s.log); err != nil {
+	if p.Keyring, err = encryption.NewKeyring(c.EncryptionKey, c.EncryptionKeys, s.log); err != nil {
 		return err
 	}
-	s.auth, err = auth.New(auth.Config{
+	p.Auth, err = auth.New(auth.Config{
 		JWT: c.JWT, APIKeys: c.APIKeys, SkipPaths: c.SkipPaths, TenancyHeader: c.TenancyHeader,
 		RateLimit: c.RateLimit, RateBurst: c.RateBurst,
-	}, s.pool, s.log)
+	}, p.Pool, s.log)
 	if err == nil && c.BufferDir != "" {
-		s.spool, err = spool.Open(spool.Config{Dir: c.BufferDir, MaxBytes: c.BufferMaxBytes, MessagesPerFile: c.BufferEvents}, s.log)
+		p.Spool, err = spool.Open(spool.Config{Dir: c.BufferDir, MaxBytes: c.BufferMaxBytes, MessagesPerFile: c.BufferEvents}, s.log)
 	}
 	return err
 }
 
 func (s *Server) closeResources() error {
-	if s.auth != nil {
-		s.auth.Close()
+	if s.parts.Auth != nil {
+		s.parts.Auth.Close()
 	}
-	if s.spool != nil {
-		if err := s.spool.Close(); err != nil {
+	if s.parts.Spool != nil {
+		if err := s.parts.Spool.Close(); err != nil {
 			return fmt.Errorf("close the spool: %w", err)
 		}
 	}
@@ -54,89 +54,91 @@ func (s *Server) closeResources() error {
 // observeCall receives the result of every database call.
 func (s *Server) observeCall(err error) {
 	if err == nil {
-		s.keyring.Queues.NoteResponse()
+		s.parts.Keyring.Queues.NoteResponse()
 	}
-	s.counters.CountDBResult(err)
+	s.parts.Counters.CountDBResult(err)
 }
 
 // buildMessagePath creates the components that push, pop and ack.
 func (s *Server) buildMessagePath() {
-	c := s.cfg
-	s.waiters, s.notifier = longpoll.NewRegistry(), notify.New(s.pool, s.log)
-	s.pause = pause.New(pause.Hooks{
-		BeforeRead:          s.keyring.Queues.Load,
-		ReadFailed:          s.keyring.Queues.LoadFailed,
-		DatabaseUnavailable: func() bool { return s.producer.DatabaseUnavailable() },
-		PopChanged:          func() { s.waiters.Notified("") },
-	}, s.pool, s.log)
-	s.ready = ready.New(ready.Deps{Pool: s.pool, Waiters: s.waiters, Counters: s.counters, Log: s.log, Tasks: &s.tasks})
-	s.watcher = longpoll.NewWatcher(longpoll.WatcherConfig{
+	c, p := s.cfg, &s.parts
+	p.Waiters, p.Notifier = longpoll.NewRegistry(), notify.New(p.Pool, s.log)
+	p.Pause = pause.New(pause.Hooks{
+		BeforeRead:          p.Keyring.Queues.Load,
+		ReadFailed:          p.Keyring.Queues.LoadFailed,
+		DatabaseUnavailable: func() bool { return p.Producer.DatabaseUnavailable() },
+		PopChanged:          func() { p.Waiters.Notified("") },
+	}, p.Pool, s.log)
+	p.Ready = ready.New(ready.Deps{Pool: p.Pool, Waiters: p.Waiters, Counters: p.Counters, Log: s.log, Tasks: &s.tasks})
+	p.Watcher = longpoll.NewWatcher(longpoll.WatcherConfig{
 		Initial: c.PopWaitInitial, Max: c.PopWaitMax, Threshold: c.PopWaitThreshold, Factor: c.PopWaitFactor,
-		BeforePoll: s.pause.Refresh, Skip: s.ready.IsListed,
-	}, s.waiters, s.pool, s.log)
+		BeforePoll: p.Pause.Refresh, Skip: p.Ready.IsListed,
+	}, p.Waiters, p.Pool, s.log)
 	batching := batch.Config{
-		Flushers: c.Flushers, WaitSlots: s.pool.WaitSlots(), Timeout: c.AcquireTimeout,
+		Flushers: c.Flushers, WaitSlots: p.Pool.WaitSlots(), Timeout: c.AcquireTimeout,
 		Traffic: batch.NewTraffic(max(c.Flushers, runtime.GOMAXPROCS(0))), Tasks: &s.tasks,
 	}
-	s.producer = produce.New(produce.Config{
+	p.Producer = produce.New(produce.Config{
 		AcquireTimeout: c.AcquireTimeout, ReplayBatch: c.BufferBatch, BehindPooler: c.ExecMode != "cache_statement",
 	}, produce.Deps{
-		Pool: s.pool, Batch: batching, Keyring: s.keyring, Spool: s.spool, Pause: s.pause, Waiters: s.waiters,
-		Ready: s.ready, Notifier: s.notifier, Counters: s.counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping,
+		Pool: p.Pool, Batch: batching, Keyring: p.Keyring, Spool: p.Spool, Pause: p.Pause, Waiters: p.Waiters,
+		Ready: p.Ready, Notifier: p.Notifier, Counters: p.Counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping,
 	})
-	s.committer = transact.New(transact.Config{
+	p.Committer = transact.New(transact.Config{
 		AckRequireLease: c.AckRequireLease,
 		Timers: transact.TimerLimits{
 			MaxOperations: c.TimerMaxOps, MaxPayloadBytes: c.TimerMaxPayloadBytes, MaxTotalBytes: c.MaxBodyBytes, Horizon: c.TimerHorizon,
 		},
 	}, transact.Deps{
-		Pool: s.pool, Producer: s.producer, Keyring: s.keyring, KV: s.kv, Quota: s.quota, Waiters: s.waiters,
-		Ready: s.ready, Counters: s.counters,
+		Pool: p.Pool, Producer: p.Producer, Keyring: p.Keyring, KV: p.KV, Quota: p.Quota, Waiters: p.Waiters,
+		Ready: p.Ready, Counters: p.Counters,
 	})
-	s.consumer = consume.New(consume.Config{AcquireTimeout: c.AcquireTimeout, AckRequireLease: c.AckRequireLease}, consume.Deps{
-		Pool: s.pool, Batch: batching, Keyring: s.keyring, Pause: s.pause, Waiters: s.waiters,
-		Ready: s.ready, Counters: s.counters, Log: s.log, Stopping: s.stopping,
+	p.Consumer = consume.New(consume.Config{AcquireTimeout: c.AcquireTimeout, AckRequireLease: c.AckRequireLease}, consume.Deps{
+		Pool: p.Pool, Batch: batching, Keyring: p.Keyring, Pause: p.Pause, Waiters: p.Waiters,
+		Ready: p.Ready, Counters: p.Counters, Log: s.log, Stopping: s.stopping,
 	})
 }
 
 func (s *Server) buildMetrics() {
-	s.collector = metrics.NewCollector(metrics.CollectorConfig{
-		Port: s.cfg.Port, Waiting: s.waiters.Waiting, PoolStat: s.pool.Pgx().Stat,
-	}, s.counters)
-	s.exporter = metrics.NewExporter(metrics.ExporterConfig{
-		MaxLagSeries: s.cfg.MetricsLimit, PushPaused: s.pause.PushPaused, AdmissionStats: s.budget.Stats,
-		DatabaseUnavailable: s.producer.DatabaseUnavailable, SpoolStats: s.spool.Stats, Go: s.tasks.Go,
-	}, s.collector, s.pool, s.log)
+	p := &s.parts
+	p.Collector = metrics.NewCollector(metrics.CollectorConfig{
+		Port: s.cfg.Port, Waiting: p.Waiters.Waiting, PoolStat: p.Pool.Pgx().Stat,
+	}, p.Counters)
+	p.Exporter = metrics.NewExporter(metrics.ExporterConfig{
+		MaxLagSeries: s.cfg.MetricsLimit, PushPaused: p.Pause.PushPaused, AdmissionStats: p.Budget.Stats,
+		DatabaseUnavailable: p.Producer.DatabaseUnavailable, SpoolStats: p.Spool.Stats, Go: s.tasks.Go,
+	}, p.Collector, p.Pool, s.log)
 }
 
 func (s *Server) buildHandler() (err error) {
-	c := s.cfg
-	s.handler, s.openAPI, err = httpapi.New(httpapi.Config{
+	c, p := s.cfg, &s.parts
+	s.handler, p.OpenAPI, err = httpapi.New(httpapi.Config{
 		Version: c.Version, MaxBodyBytes: c.MaxBodyBytes, BodyTimeout: c.BodyTimeout, AcquireTimeout: c.AcquireTimeout,
 		PopTimeout: c.PopTimeout, SubscriptionMode: c.SubscriptionMode, MaxItems: c.MaxItems,
 		CORSOrigins: c.CORSOrigins, AuthRequired: c.Guarded(), Loopback: c.local(), ReadOnly: c.ReadOnly, MaxReplicaLag: c.MaxReplicaLag,
 	}, httpapi.Deps{
-		KV: s.kv, Quota: s.quota,
-		Pool: s.pool, Auth: s.auth, Producer: s.producer, Committer: s.committer, Consumer: s.consumer, Keyring: s.keyring, Spool: s.spool,
-		Pause: s.pause, Waiters: s.waiters, Notifier: s.notifier, Collector: s.collector, Exporter: s.exporter,
-		Budget: s.budget, Counters: s.counters, Log: s.log, Stopping: s.stopping,
+		KV: p.KV, Quota: p.Quota,
+		Pool: p.Pool, Auth: p.Auth, Producer: p.Producer, Committer: p.Committer, Consumer: p.Consumer, Keyring: p.Keyring, Spool: p.Spool,
+		Pause: p.Pause, Waiters: p.Waiters, Notifier: p.Notifier, Collector: p.Collector, Exporter: p.Exporter,
+		Budget: p.Budget, Counters: p.Counters, Log: s.log, Stopping: s.stopping,
 	})
 	return err
 }
 
 // listen passes notifications to the components until ctx ends.
 func (s *Server) listen(ctx context.Context) {
-	s.notifier.Listen(ctx, s.cfg.ListenURL, notify.Handlers{
+	p := &s.parts
+	p.Notifier.Listen(ctx, s.cfg.ListenURL, notify.Handlers{
 		Connected: func() {
-			s.waiters.Notified("")
-			s.pause.Invalidate()
-			s.producer.ListenerConnected()
+			p.Waiters.Notified("")
+			p.Pause.Invalidate()
+			p.Producer.ListenerConnected()
 		},
 		Pushed: func(hash string) {
-			s.ready.Poke()
-			s.waiters.Notified(hash)
+			p.Ready.Poke()
+			p.Waiters.Notified(hash)
 		},
-		Deleted:   s.waiters.Deleted,
-		Encrypted: func(hash string) { s.producer.QueueEncrypted(ctx, hash) },
+		Deleted:   p.Waiters.Deleted,
+		Encrypted: func(hash string) { p.Producer.QueueEncrypted(ctx, hash) },
 	})
 }

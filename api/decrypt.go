@@ -10,7 +10,7 @@ import (
 // DecryptPayload returns a stored payload of the default tenant as it was sent. It fails for an envelope that none of
 // the server's keys decrypts.
 func (s *Server) DecryptPayload(stored string) (string, error) {
-	text := s.keyring.For(ident.DefaultTenant).Decrypt(stored)
+	text := s.parts.Keyring.For(ident.DefaultTenant).Decrypt(stored)
 	if text == stored && encryption.IsEnvelope(stored) {
 		return "", errors.New("its key is in neither QUEEN_ENCRYPTION_KEY nor REGENT_ENCRYPTION_KEYS")
 	}

@@ -1,4 +1,4 @@
-package api
+package api_test
 
 import (
 	"errors"
@@ -9,57 +9,59 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/apitest"
 )
 
 // Extreme values for every timestamp column and every numeric option.
 var (
-	absurdTimestamps = []string{"infinity", "-infinity", "99999-01-01 UTC", "0044-03-15 BC"}
-	absurdNumbers    = []string{"-1", "-2147483648", "2147483647"}
+	extremeTimestamps = []string{"infinity", "-infinity", "99999-01-01 UTC", "0044-03-15 BC"}
+	extremeOptions    = []string{"-1", "-2147483648", "2147483647"}
 )
 
-// absurdRows are manual updates. {partitions} stands for the affected partitions and {absurd} for an extreme value.
-var absurdRows = map[string][]string{
-	`UPDATE queen.log_segments SET created_at = '{absurd}' WHERE partition_id IN {partitions} AND base_offset = 1`:                                                              absurdTimestamps,
-	`UPDATE queen.log_segments SET created_at = '{absurd}' WHERE partition_id IN {partitions} AND base_offset = 2`:                                                              absurdTimestamps,
-	`UPDATE queen.log_txns SET created_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                                                      absurdTimestamps,
-	`UPDATE queen.log_partitions SET last_stamp = '{absurd}', last_offset = 2, settled = true WHERE id IN {partitions}`:                                                         absurdTimestamps,
-	`UPDATE queen.log_partitions SET last_write_at = '{absurd}' WHERE id IN {partitions}`:                                                                                       absurdTimestamps,
-	`UPDATE queen.log_partitions SET oldest_live_at = '{absurd}', oldest_txn_at = '{absurd}' WHERE id IN {partitions}`:                                                          absurdTimestamps,
-	`UPDATE queen.log_partitions SET created_at = '{absurd}' WHERE id IN {partitions}`:                                                                                          absurdTimestamps,
-	`UPDATE queen.log_consumers SET lease_expires_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                                           absurdTimestamps,
-	`UPDATE queen.log_consumers SET lease_acquired_at = '{absurd}', created_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                 absurdTimestamps,
-	`UPDATE queen.log_dlq SET failed_at = '{absurd}' WHERE partition_id IN {partitions}`:                                                                                        absurdTimestamps,
-	`UPDATE queen.group_activity SET last_active_at = '{absurd}', leased_until = '{absurd}' WHERE queue_id = {queue}`:                                                           absurdTimestamps,
-	`UPDATE queen.consumer_groups_metadata SET subscription_timestamp = '{absurd}', created_at = '{absurd}' WHERE queue_id = {queue}`:                                           absurdTimestamps,
-	`UPDATE queen.queues SET created_at = '{absurd}' WHERE id = {queue}`:                                                                                                        absurdTimestamps,
-	`UPDATE queen.queues SET lease_time = {absurd}, retry_limit = {absurd}, retry_delay = {absurd}, delayed_processing = {absurd}, window_buffer = {absurd} WHERE id = {queue}`: absurdNumbers,
-	`UPDATE queen.queues SET retention_seconds = {absurd}, completed_retention_seconds = {absurd}, max_wait_time_seconds = {absurd}, dedup_window_seconds = {absurd},
-		retention_bytes = {absurd}, retention_messages = {absurd}, group_idle_seconds = {absurd}, dead_letter_retention_seconds = {absurd}, delete_retention_seconds = {absurd},
-		min_compaction_lag_seconds = {absurd}, retention_sink_hold = 's', retention_sink_hold_max_seconds = {absurd} WHERE id = {queue}`: absurdNumbers,
-	`UPDATE queen.log_consumers SET {absurd} WHERE partition_id IN {partitions}`: {"batch_end = NULL", "worker_id = NULL", "lease_expires_at = NULL", "lease_acquired_at = NULL, attempt_offset = NULL",
+// extremeUpdates are manual updates. {partitions} stands for the affected partitions and {extreme} for an extreme value.
+var extremeUpdates = map[string][]string{
+	`UPDATE queen.log_segments SET created_at = '{extreme}' WHERE partition_id IN {partitions} AND base_offset = 1`:                                                                  extremeTimestamps,
+	`UPDATE queen.log_segments SET created_at = '{extreme}' WHERE partition_id IN {partitions} AND base_offset = 2`:                                                                  extremeTimestamps,
+	`UPDATE queen.log_txns SET created_at = '{extreme}' WHERE partition_id IN {partitions}`:                                                                                          extremeTimestamps,
+	`UPDATE queen.log_partitions SET last_stamp = '{extreme}', last_offset = 2, settled = true WHERE id IN {partitions}`:                                                             extremeTimestamps,
+	`UPDATE queen.log_partitions SET last_write_at = '{extreme}' WHERE id IN {partitions}`:                                                                                           extremeTimestamps,
+	`UPDATE queen.log_partitions SET oldest_live_at = '{extreme}', oldest_txn_at = '{extreme}' WHERE id IN {partitions}`:                                                             extremeTimestamps,
+	`UPDATE queen.log_partitions SET created_at = '{extreme}' WHERE id IN {partitions}`:                                                                                              extremeTimestamps,
+	`UPDATE queen.log_consumers SET lease_expires_at = '{extreme}' WHERE partition_id IN {partitions}`:                                                                               extremeTimestamps,
+	`UPDATE queen.log_consumers SET lease_acquired_at = '{extreme}', created_at = '{extreme}' WHERE partition_id IN {partitions}`:                                                    extremeTimestamps,
+	`UPDATE queen.log_dlq SET failed_at = '{extreme}' WHERE partition_id IN {partitions}`:                                                                                            extremeTimestamps,
+	`UPDATE queen.group_activity SET last_active_at = '{extreme}', leased_until = '{extreme}' WHERE queue_id = {queue}`:                                                              extremeTimestamps,
+	`UPDATE queen.consumer_groups_metadata SET subscription_timestamp = '{extreme}', created_at = '{extreme}' WHERE queue_id = {queue}`:                                              extremeTimestamps,
+	`UPDATE queen.queues SET created_at = '{extreme}' WHERE id = {queue}`:                                                                                                            extremeTimestamps,
+	`UPDATE queen.queues SET lease_time = {extreme}, retry_limit = {extreme}, retry_delay = {extreme}, delayed_processing = {extreme}, window_buffer = {extreme} WHERE id = {queue}`: extremeOptions,
+	`UPDATE queen.queues SET retention_seconds = {extreme}, completed_retention_seconds = {extreme}, max_wait_time_seconds = {extreme}, dedup_window_seconds = {extreme},
+		retention_bytes = {extreme}, retention_messages = {extreme}, group_idle_seconds = {extreme}, dead_letter_retention_seconds = {extreme}, delete_retention_seconds = {extreme},
+		min_compaction_lag_seconds = {extreme}, retention_sink_hold = 's', retention_sink_hold_max_seconds = {extreme} WHERE id = {queue}`: extremeOptions,
+	`UPDATE queen.log_consumers SET {extreme} WHERE partition_id IN {partitions}`: {"batch_end = NULL", "worker_id = NULL", "lease_expires_at = NULL", "lease_acquired_at = NULL, attempt_offset = NULL",
 		"committed = 9223372036854775806, batch_end = NULL, worker_id = NULL", "committed = -9223372036854775807", "batch_end = 9223372036854775806",
 		"batch_retry_count = 2147483647, attempt_count = 2147483647, total_consumed = 9223372036854775807"},
-	`UPDATE queen.log_segments SET created_at = created_at - base_offset * interval '{absurd}' WHERE partition_id IN {partitions}`: {"1 day", "400 years"},
+	`UPDATE queen.log_segments SET created_at = created_at - base_offset * interval '{extreme}' WHERE partition_id IN {partitions}`: {"1 day", "400 years"},
 }
 
 // Extreme values in a row break no maintenance step or route. Values that would are rejected on write.
-func TestAbsurdRows(t *testing.T) {
+func TestExtremeStoredValuesBreakNoRouteOrMaintenanceStep(t *testing.T) {
 	t.Parallel()
-	ts := newTestServer(t)
+	ts := apitest.NewServer(t)
 	cases := map[string]string{}
-	for statement, values := range absurdRows {
+	for statement, values := range extremeUpdates {
 		for _, value := range values {
 			queue := fmt.Sprintf("q%d", len(cases))
-			sql := strings.ReplaceAll(statement, "{absurd}", value)
+			sql := strings.ReplaceAll(statement, "{extreme}", value)
 			cases[queue] = sql
-			ts.sql(`SELECT queen.configure_queue_v1($1, '{"retentionEnabled": true, "retentionSeconds": 3600, "completedRetentionSeconds": 60, "groupIdleSeconds": 300, "deadLetterRetentionSeconds": 60, "cleanupPolicy": "compact,delete"}')`, queue)
-			ts.sql(`SELECT count(*) FROM generate_series(1, 3) i, queen.push_v1($1, to_json(i), 'p', NULL, 'k')`, queue)
-			ts.sql(`SELECT count(*) FROM queen.pop_v1($1, 1, 'g', p_subscription_mode => 'all')`, queue)
-			ts.sql(`INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload) SELECT p.id, 'g', 0, gen_random_uuid(), 'x', '1'
+			ts.Exec(`SELECT queen.configure_queue_v1($1, '{"retentionEnabled": true, "retentionSeconds": 3600, "completedRetentionSeconds": 60, "groupIdleSeconds": 300, "deadLetterRetentionSeconds": 60, "cleanupPolicy": "compact,delete"}')`, queue)
+			ts.Exec(`SELECT count(*) FROM generate_series(1, 3) i, queen.push_v1($1, to_json(i), 'p', NULL, 'k')`, queue)
+			ts.Exec(`SELECT count(*) FROM queen.pop_v1($1, 1, 'g', p_subscription_mode => 'all')`, queue)
+			ts.Exec(`INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload) SELECT p.id, 'g', 0, gen_random_uuid(), 'x', '1'
 				FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = $1`, queue)
 			sql = strings.NewReplacer("{partitions}", "(SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = '"+queue+"')",
 				"{queue}", "(SELECT id FROM queen.queues WHERE name = '"+queue+"')").Replace(sql)
-			_, err := ts.db.Pool.Exec(t.Context(), sql)
+			_, err := ts.DB.Pool.Exec(t.Context(), sql)
 			var refused *pgconn.PgError
 			if err != nil && (!errors.As(err, &refused) || refused.Code != "23514") {
 				require.NoError(t, err, sql)
@@ -68,7 +70,7 @@ func TestAbsurdRows(t *testing.T) {
 	}
 	bad := map[string]string{}
 	look := func(queue, method, target, body string) {
-		r, err := ts.try(t.Context(), method, target, body)
+		r, err := ts.Try(t.Context(), method, target, body)
 		if err != nil || r.Status >= http.StatusInternalServerError {
 			bad[method+" "+target+"\n"+cases[queue]] = fmt.Sprintf("%d %s %v", r.Status, r.Body, err)
 		}
@@ -95,7 +97,7 @@ func TestAbsurdRows(t *testing.T) {
 			`SELECT count(*) FROM queen.log_retention_cutoffs_v1()`, `SELECT count(*) FROM queen.log_partitions p, queen.log_compact_step_v1(p.id)`,
 			`SELECT count(*) FROM queen.log_walk_watermarks_step_v1()`, `SELECT count(*) FROM queen.log_cleanup_partitions_step_v1()`,
 			`SELECT count(*) FROM queen.doctor_v1()`, `SELECT count(*) FROM queen.verify_v1()`} {
-			if _, err := ts.db.Pool.Exec(t.Context(), sql); err != nil {
+			if _, err := ts.DB.Pool.Exec(t.Context(), sql); err != nil {
 				bad[sql] = err.Error()
 			}
 		}

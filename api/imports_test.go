@@ -1,4 +1,4 @@
-package api
+package api_test
 
 import (
 	"os/exec"
@@ -10,31 +10,36 @@ import (
 )
 
 // Imports run one way: cmd → api, workers → db → sql. Inside api, a component may import db, ident,
-// wire and the components listed for it.
+// wire and the components listed for it. The test server may import anything.
 func TestImportRules(t *testing.T) {
 	t.Parallel()
 	const services = "codec pool batch encryption longpoll notify pause metrics quota kv ready"
+	const all = services + " spool auth admission produce transact consume"
 	layers := map[string]string{"cmd": "cmd api workers db sql", "api": "api db", "workers": "workers db", "db": "db sql", "sql": "sql"}
 	components := map[string]string{
 		"quota": "pool", "ready": "pool metrics", "kv": "codec pool quota",
 		"longpoll": "pool", "notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
 		"consume": services, "produce": services + " spool", "transact": services + " produce",
-		"httpapi": services + " spool auth admission produce transact consume",
+		"httpapi": all, "components": all,
 	}
 	list := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../...")
 	out, err := list.Output()
 	require.NoError(t, err)
-	const module = "regent.local/regent/"
+	const module, testServer = "regent.local/regent/", "api/internal/apitest"
 	require.Contains(t, string(out), module+"api/internal/produce")
 	layer := func(pkg string) string { return strings.Split(pkg, "/")[0] }
 	for line := range strings.Lines(string(out)) {
 		names := strings.Fields(line)
 		pkg := strings.TrimPrefix(names[0], module)
+		if pkg == testServer {
+			continue
+		}
 		for _, name := range names[1:] {
 			dep, ours := strings.CutPrefix(name, module)
 			if !ours {
 				continue
 			}
+			require.NotEqual(t, testServer, dep, "only tests may import it, not %s", pkg)
 			require.NotEqual(t, "api/internal/ident", pkg, "it imports %s", dep)
 			require.Contains(t, strings.Fields(layers[layer(pkg)]), layer(dep), "%s imports %s", pkg, dep)
 			if layer(dep) == "api" && (pkg == "api/wire" || strings.HasPrefix(pkg, "api/internal/")) {

@@ -69,12 +69,12 @@ func readKV(env *environment, c *KVConfig, tenancyHeader bool) {
 // buildKV creates the quota gate and the key-value store.
 func (s *Server) buildKV() {
 	c := cmp.Or(s.cfg.KV, defaultKV())
-	s.quota = quota.New(c.Quota, s.pool, s.log)
-	s.kv = kv.New(c.Limits, s.cfg.AcquireTimeout, s.pool, s.quota, s.log)
+	s.parts.Quota = quota.New(c.Quota, s.parts.Pool, s.log)
+	s.parts.KV = kv.New(c.Limits, s.cfg.AcquireTimeout, s.parts.Pool, s.parts.Quota, s.log)
 }
 
 // Sweep describes one step of the loops that fire timers, delete expired keys and measure usage.
 type Sweep = metrics.Sweep
 
 // ObserveSweep records a step in the queen_sweeper series.
-func (s *Server) ObserveSweep(sweep Sweep) { s.exporter.ObserveSweep(sweep) }
+func (s *Server) ObserveSweep(sweep Sweep) { s.parts.Exporter.ObserveSweep(sweep) }

@@ -1,4 +1,4 @@
-package api
+package api_test
 
 import (
 	"fmt"
@@ -7,6 +7,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api"
+	"regent.local/regent/api/internal/apitest"
 )
 
 func jsonArray(element string, n int) string {
@@ -21,8 +24,9 @@ func jsonMembers(n int) string {
 	return strings.Join(members, ",")
 }
 
-func TestOversizedInputIsRefusedInLittleMemory(t *testing.T) {
-	s, _ := newTestStream(t, func(c *Config) { c.MaxItems = 20_000 })
+func TestOversizedInputIsRejectedInLittleMemory(t *testing.T) {
+	t.Parallel()
+	s, _ := apitest.NewStream(t, func(c *api.Config) { c.MaxItems = 20_000 })
 	const put = `{"op":"put","ns":"n","key":"k","forever":true,`
 	exponents, zeros, members := jsonArray("1e131071", 5000), jsonArray("0", 1_500_000), jsonMembers(30_000)
 	for _, c := range []struct {
@@ -50,20 +54,21 @@ func TestOversizedInputIsRefusedInLittleMemory(t *testing.T) {
 		{"POST", "/api/v1/dlq/redrive", `{"other":` + zeros + `}`, 413, "body"},
 	} {
 		var e struct{ Invalid string }
-		r := s.send(c.method, c.path, c.body)
-		r.into(t, &e)
+		r := s.Send(c.method, c.path, c.body)
+		r.Decode(t, &e)
 		assert.Equal(t, []any{c.status, c.field}, []any{r.Status, e.Invalid}, "%s %.80s: %.200s", c.path, c.body, r.Body)
 	}
-	require.Less(t, s.count(`SELECT max(substring(pg_read_file('/proc/' || pid || '/status', 0, 9999, true) FROM 'VmHWM:\s*(\d+)')::integer) / 1024
+	require.Less(t, s.QueryInt(`SELECT max(substring(pg_read_file('/proc/' || pid || '/status', 0, 9999, true) FROM 'VmHWM:\s*(\d+)')::integer) / 1024
 		FROM pg_stat_activity WHERE datname = current_database()`), 120, "peak memory of a backend in MiB")
 }
 
 func TestLongValuesWithinTheLimitsAreAccepted(t *testing.T) {
-	s, _ := newTestStream(t, func(c *Config) { c.MaxItems = 20_000 })
-	s.kvKey("PUT", "k", `{"forever":true,"value":`+jsonArray("0", 65536/len("0, "))+`}`)
-	s.kvKey("PUT", "k", `{"forever":true,"value":`+jsonArray("[[[[[[[]]]]]]]", 65536/16)+`}`)
+	t.Parallel()
+	s, _ := apitest.NewStream(t, func(c *api.Config) { c.MaxItems = 20_000 })
+	s.SendKey("PUT", "k", `{"forever":true,"value":`+jsonArray("0", 65536/len("0, "))+`}`)
+	s.SendKey("PUT", "k", `{"forever":true,"value":`+jsonArray("[[[[[[[]]]]]]]", 65536/16)+`}`)
 	long := `{` + jsonMembers(30_000) + `,"list":` + jsonArray("0", 30_000) + `}`
-	s.commit(`"state_ops":[{"type":"upsert","key":"k","value":` + long + `}],` +
+	s.Commit(`"state_ops":[{"type":"upsert","key":"k","value":` + long + `}],` +
 		`"push_items":[{"queue":"out","Payload":` + long + `},{"queue":"out","data":` + long + `}]`)
-	require.Equal(t, 201, s.post("/api/v1/traces", `{"transactionId":"a","partitionId":"`+s.partition+`","data":`+long+`}`).Status)
+	require.Equal(t, 201, s.Post("/api/v1/traces", `{"transactionId":"a","partitionId":"`+s.PartitionID+`","data":`+long+`}`).Status)
 }

@@ -14,19 +14,19 @@ import (
 // Start runs the server's goroutines until Stop is called or ctx ends.
 func (s *Server) Start(ctx context.Context) {
 	ctx, s.cancel = context.WithCancel(ctx)
-	s.tasks.Go(func() { s.collector.Run(ctx) })
-	s.tasks.Go(func() { s.ready.Run(ctx) })
-	s.tasks.Go(func() { s.watcher.Run(ctx) })
+	s.tasks.Go(func() { s.parts.Collector.Run(ctx) })
+	s.tasks.Go(func() { s.parts.Ready.Run(ctx) })
+	s.tasks.Go(func() { s.parts.Watcher.Run(ctx) })
 	if s.cfg.Listen && !s.cfg.ReadOnly { // a standby does not support LISTEN
 		s.tasks.Go(func() { s.listen(ctx) })
-		s.tasks.Go(func() { s.notifier.Send(ctx) })
+		s.tasks.Go(func() { s.parts.Notifier.Send(ctx) })
 	}
 }
 
 // Stop ends waiting pops, fails the readiness probe and waits for the server's goroutines and
 // database calls, or for ctx. Run shows how to combine it with stopping an http.Server.
 func (s *Server) Stop(ctx context.Context) error {
-	s.drain()
+	s.parts.Drain()
 	if s.cancel != nil {
 		s.cancel()
 	}
@@ -47,7 +47,7 @@ func (s *Server) Stop(ctx context.Context) error {
 // and other requests get Config.StopTimeout to finish.
 func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 	if at, ok := listener.Addr().(*net.TCPAddr); ok {
-		s.collector.SetPort(at.Port)
+		s.parts.Collector.SetPort(at.Port)
 	}
 	s.Start(context.WithoutCancel(ctx))
 	web := s.httpServer()
@@ -58,7 +58,7 @@ func (s *Server) Run(ctx context.Context, listener net.Listener) error {
 	case err = <-failed:
 	case <-ctx.Done():
 	}
-	s.drain()
+	s.parts.Drain()
 	grace, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.StopTimeout)
 	defer cancel()
 	if shut := web.Shutdown(grace); shut != nil {

@@ -22,7 +22,7 @@ func OpenAPI(version, path string) ([]byte, error) {
 	}
 	for _, document := range Documents() {
 		if document.Path == path {
-			return document.Make(s.openAPI)
+			return document.Make(s.parts.OpenAPI)
 		}
 	}
 	return nil, fmt.Errorf("there is no document %q", path)

@@ -1,4 +1,4 @@
-package api
+package api_test
 
 import (
 	"bytes"
@@ -12,26 +12,29 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api"
+	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/api/internal/components"
 	"regent.local/regent/api/internal/httpapi"
 )
 
-func TestCommittedDocumentIsTheServers(t *testing.T) {
+func TestCommittedOpenAPIDocumentIsCurrent(t *testing.T) {
 	t.Parallel()
-	made, err := OpenAPI("dev", "/openapi.yaml")
+	made, err := api.OpenAPI("dev", "/openapi.yaml")
 	require.NoError(t, err)
 	committed, err := os.ReadFile("openapi.yaml")
 	require.NoError(t, err)
 	require.Equal(t, string(bytes.TrimSpace(committed)), string(bytes.TrimSpace(made)), "run make generate")
 
-	ts := newTestServer(t, func(c *Config) { c.Version = "dev" })
-	require.Equal(t, string(bytes.TrimSuffix(made, []byte{'\n'})), string(ts.get("/openapi.yaml").Body))
+	ts := apitest.NewServer(t, func(c *api.Config) { c.Version = "dev" })
+	require.Equal(t, string(bytes.TrimSuffix(made, []byte{'\n'})), string(ts.Get("/openapi.yaml").Body))
 }
 
 func TestEveryOperationIsDescribed(t *testing.T) {
 	t.Parallel()
-	s, err := New(DefaultConfig(), nil, nil)
+	s, err := api.New(api.DefaultConfig(), nil, nil)
 	require.NoError(t, err)
-	for path, item := range s.openAPI.Paths {
+	for path, item := range components.Of(s).OpenAPI.Paths {
 		for _, op := range httpapi.Operations(item) {
 			require.NotEmpty(t, op.Summary, path)
 			require.NotEmpty(t, op.Tags, path)
@@ -48,16 +51,16 @@ func TestEveryOperationIsDescribed(t *testing.T) {
 	}
 }
 
-func TestDocumentsSatisfyAValidatorThatIsNotOurs(t *testing.T) {
+func TestOpenAPIDocumentsAreValid(t *testing.T) {
 	t.Parallel()
-	for _, document := range Documents() {
-		text, err := OpenAPI("dev", document.Path)
+	for _, document := range api.Documents() {
+		text, err := api.OpenAPI("dev", document.Path)
 		require.NoError(t, err)
 		parsed, err := libopenapi.NewDocument(text)
 		require.NoError(t, err)
 		_, err = parsed.BuildV3Model()
 		require.NoError(t, err)
-		// What its Validator does, without compiling every schema first, for requests.
+		// This is what the library's Validator does, without compiling the schemas of all requests first.
 		valid, findings := schema_validation.ValidateOpenAPIDocument(parsed)
 		for _, finding := range findings {
 			t.Log(document.Path, finding.Message, finding.Reason)
@@ -69,11 +72,10 @@ func TestDocumentsSatisfyAValidatorThatIsNotOurs(t *testing.T) {
 	}
 }
 
-// Every body of the document, asked or answered, has an example that fits its
-// schema, formats included.
+// Every request and response body has an example that is valid for its schema, including formats.
 func TestEveryBodyHasAnExample(t *testing.T) {
 	t.Parallel()
-	document := theContract().document
+	document := apitest.Document()
 	compiler := jsonschema.NewCompiler()
 	compiler.DefaultDraft(jsonschema.Draft2020)
 	compiler.AssertFormat()
@@ -83,7 +85,7 @@ func TestEveryBodyHasAnExample(t *testing.T) {
 		content, _ := body.(map[string]any)["content"].(map[string]any)
 		for kind, each := range content {
 			media := each.(map[string]any)
-			where := at + "/content/" + escape(kind) + "/schema"
+			where := at + "/content/" + apitest.EscapePointer(kind) + "/schema"
 			example, known := media["example"]
 			if !known {
 				require.Contains(t, media, "examples", where)
@@ -102,7 +104,7 @@ func TestEveryBodyHasAnExample(t *testing.T) {
 	for path, item := range document["paths"].(map[string]any) {
 		for method, each := range item.(map[string]any) {
 			op := each.(map[string]any)
-			at := "#/paths/" + escape(path) + "/" + method
+			at := "#/paths/" + apitest.EscapePointer(path) + "/" + method
 			if body, ok := op["requestBody"]; ok {
 				checkBodies(at+"/requestBody", "", body)
 			}

@@ -1,21 +1,35 @@
-//go:build unix
-
-package api
+package api_test
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"log/slog"
+	"net"
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api"
+	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/db/dbtest"
 )
+
+func TestCacheDescribeModeServesRequests(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, func(c *api.Config) { c.ExecMode = "cache_describe" })
+	got := ts.PushAndPop("q", 3)
+	require.True(t, ts.AckAll(got, "completed")[2].Success)
+	require.Equal(t, "duplicate", ts.Push(`{"items":[{"queue":"q","payload":1,"transactionId":"m1"}]}`)[0].Status)
+}
 
 // startPooler runs pgbouncer before the database, and returns the connection
 // string through it.
@@ -24,9 +38,9 @@ func startPooler(t *testing.T, db *dbtest.Database) string {
 	return dbtest.StartPooler(t, db.Pool.Config().ConnConfig).DSN(db.Name)
 }
 
-// pooled is how a server is set up behind a transaction-mode pooler.
-func pooled(dsn string) func(*Config) {
-	return func(c *Config) { c.DatabaseURL, c.ExecMode, c.PoolSize = dsn, "cache_describe", 20 }
+// withPooler configures a server for a pooler in transaction mode.
+func withPooler(dsn string) func(*api.Config) {
+	return func(c *api.Config) { c.DatabaseURL, c.ExecMode, c.PoolSize = dsn, "cache_describe", 20 }
 }
 
 // Everything works with far fewer server connections than the pool has, though
@@ -35,15 +49,15 @@ func TestWorksBehindATransactionPooler(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
 	dsn := startPooler(t, db)
-	one, two := newTestServerOn(t, db, pooled(dsn), withoutListener), newTestServerOn(t, db, pooled(dsn), withoutListener)
-	one.configure(`{"queue":"q","options":{"leaseTime":60,"retryLimit":1}}`)
+	one, two := apitest.NewServerOn(t, db, withPooler(dsn), apitest.WithoutListener), apitest.NewServerOn(t, db, withPooler(dsn), apitest.WithoutListener)
+	one.Configure(`{"queue":"q","options":{"leaseTime":60,"retryLimit":1}}`)
 	var calls sync.WaitGroup
-	for i, ts := range []*testServer{one, two} {
+	for i, ts := range []*apitest.Server{one, two} {
 		for worker := range 12 {
 			calls.Go(func() {
 				for n := range 10 {
 					body := fmt.Sprintf(`{"items":[{"queue":"q","partition":"p%d","transactionId":"%d-%d-%d","payload":{"n":%d}}]}`, worker%4, i, worker, n, n)
-					if r, err := ts.try(context.Background(), "POST", "/api/v1/push", body); err != nil || r.Status != http.StatusCreated {
+					if r, err := ts.Try(context.Background(), "POST", "/api/v1/push", body); err != nil || r.Status != http.StatusCreated {
 						t.Errorf("push: %v %d %s", err, r.Status, r.Body)
 					}
 				}
@@ -51,25 +65,25 @@ func TestWorksBehindATransactionPooler(t *testing.T) {
 		}
 	}
 	calls.Wait()
-	require.Equal(t, 240, one.count(`SELECT sum(frames)::int FROM queen.log_segments`))
+	require.Equal(t, 240, one.QueryInt(`SELECT sum(frames)::int FROM queen.log_segments`))
 	seen := map[string]bool{}
 	for i := 0; len(seen) < 240 && i < 100; i++ {
-		ts := []*testServer{one, two}[i%2]
-		got := ts.pop("q", "batch=40&partitions=0&subscriptionMode=all&consumerGroup=g")
+		ts := []*apitest.Server{one, two}[i%2]
+		got := ts.Pop("q", "batch=40&partitions=0&subscriptionMode=all&consumerGroup=g")
 		for _, m := range got.Messages {
 			seen[m.TransactionID] = true
 		}
-		for _, r := range ts.ackAll(got, "completed") {
+		for _, r := range ts.AckAll(got, "completed") {
 			require.True(t, r.Success)
 		}
 	}
 	require.Len(t, seen, 240)
-	got := one.pop("q", "batch=1&subscriptionMode=all&consumerGroup=h")
-	require.Contains(t, string(two.post("/api/v1/lease/"+got.LeaseID+"/extend", `{"seconds":600}`).Body), `"success":true`)
-	require.Equal(t, http.StatusOK, one.get("/api/v1/resources/queues/q").Status)
-	require.Equal(t, http.StatusOK, two.get("/health").Status)
-	require.LessOrEqual(t, one.count(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name LIKE 'regent%'`), 5)
-	require.Equal(t, http.StatusOK, two.send("DELETE", "/api/v1/resources/queues/q", "").Status)
+	got := one.Pop("q", "batch=1&subscriptionMode=all&consumerGroup=h")
+	require.Contains(t, string(two.Post("/api/v1/lease/"+got.LeaseID+"/extend", `{"seconds":600}`).Body), `"success":true`)
+	require.Equal(t, http.StatusOK, one.Get("/api/v1/resources/queues/q").Status)
+	require.Equal(t, http.StatusOK, two.Get("/health").Status)
+	require.LessOrEqual(t, one.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name LIKE 'regent%'`), 5)
+	require.Equal(t, http.StatusOK, two.Send("DELETE", "/api/v1/resources/queues/q", "").Status)
 }
 
 // A pooler's backend continues a push after the pooler has exited. The push must not commit once the server has sent
@@ -92,39 +106,39 @@ ignore_startup_parameters = client_min_messages,default_transaction_isolation,st
 			t.Parallel()
 			db := dbtest.New(t)
 			pooler := dbtest.StartPoolerWith(t, db.Pool.Config().ConnConfig, c.settings)
-			ts := newTestServerOn(t, db, withoutListener, func(cfg *Config) {
+			ts := apitest.NewServerOn(t, db, apitest.WithoutListener, func(cfg *api.Config) {
 				cfg.DatabaseURL, cfg.ExecMode, cfg.PoolSize, cfg.AcquireTimeout = pooler.DSN(db.Name), c.execMode, 8, time.Minute
 				if c.spool {
 					cfg.BufferDir = t.TempDir()
 				}
 			})
-			ts.pushOne("q", "p", "0")
-			release := sync.OnceFunc(ts.holdPartition("q", "p"))
+			ts.PushOne("q", "p", "0")
+			release := sync.OnceFunc(ts.LockPartition("q", "p"))
 			defer release()
-			answer := make(chan reply, 1)
+			response := make(chan apitest.Response, 1)
 			go func() {
-				r, _ := ts.try(t.Context(), "POST", "/api/v1/push", `{"items":[{"queue":"q","partition":"p","payload":1}]}`)
-				answer <- r
+				r, _ := ts.Try(t.Context(), "POST", "/api/v1/push", `{"items":[{"queue":"q","partition":"p","payload":1}]}`)
+				response <- r
 			}()
-			first := ts.blocked()
+			first := ts.WaitForBlockedSession()
 			pooler.Kill()
 			pooler.Start()
 			if c.spool {
-				require.Contains(t, string((<-answer).Body), "buffered")
+				require.Contains(t, string((<-response).Body), "buffered")
 				go func() {
-					for t.Context().Err() == nil && ts.maintenance().BufferedMessages > 0 {
+					for t.Context().Err() == nil && ts.Maintenance().BufferedMessages > 0 {
 						_, _, _ = ts.DrainSpool(t.Context())
 					}
-					answer <- reply{Status: http.StatusCreated}
+					response <- apitest.Response{Status: http.StatusCreated}
 				}()
 			}
-			ts.await("the push is sent again", func() bool { return ts.blocked() != first })
+			ts.Await("the push is sent again", func() bool { return ts.WaitForBlockedSession() != first })
 			release()
-			require.Equal(t, http.StatusCreated, (<-answer).Status)
-			ts.await("the first push ends", func() bool {
-				return ts.count(fmt.Sprintf(`SELECT count(*) FROM pg_stat_activity WHERE pid = %d`, first)) == 0
+			require.Equal(t, http.StatusCreated, (<-response).Status)
+			ts.Await("the first push ends", func() bool {
+				return ts.QueryInt(fmt.Sprintf(`SELECT count(*) FROM pg_stat_activity WHERE pid = %d`, first)) == 0
 			})
-			require.Equal(t, []string{"0", `"held"`, "1"}, ts.storedIn("q"))
+			require.Equal(t, []string{"0", `"held"`, "1"}, ts.StoredByPartition("q"))
 		})
 	}
 }
@@ -135,23 +149,24 @@ func TestWakeUpsBehindATransactionPooler(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
 	dsn := startPooler(t, db)
-	withoutPolling := func(c *Config) { c.PopWaitInitial, c.PopWaitMax = time.Hour, time.Hour }
-	for name, change := range map[string]func(*Config){
-		"direct":  func(c *Config) { c.ListenURL = db.DSN },
-		"watcher": withoutListener,
-		"mistake": func(*Config) {},
+	withoutPolling := func(c *api.Config) { c.PopWaitInitial, c.PopWaitMax = time.Hour, time.Hour }
+	for name, change := range map[string]func(*api.Config){
+		"direct listener":              func(c *api.Config) { c.ListenURL = db.DSN },
+		"without a listener":           apitest.WithoutListener,
+		"listening through the pooler": func(*api.Config) {},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			one, two := newTestServerOn(t, db, pooled(dsn), withoutPolling, change), newTestServerOn(t, db, pooled(dsn), change)
-			if name == "direct" {
-				require.Eventually(t, func() bool { return one.notifier.Peers() >= 1 && two.notifier.Peers() >= 1 }, 10*time.Second, 5*time.Millisecond)
+			one, two := apitest.NewServerOn(t, db, withPooler(dsn), withoutPolling, change), apitest.NewServerOn(t, db, withPooler(dsn), change)
+			if name == "direct listener" {
+				require.Eventually(t, func() bool { return one.Notifier.Peers() >= 1 && two.Notifier.Peers() >= 1 }, 10*time.Second, 5*time.Millisecond)
 			}
-			for _, source := range []string{name, name + "/partition/p"} {
-				waiting := one.popLater("/api/v1/pop/queue/" + source + "?wait=true&timeout=60000&autoAck=true")
-				one.waitForWaiters(1)
-				one.asked(2) // the pop has made its first attempt
-				two.pushOne(name, "p", `1`)
+			queue := strings.ReplaceAll(name, " ", "-")
+			for _, source := range []string{queue, queue + "/partition/p"} {
+				waiting := one.PopLater("/api/v1/pop/queue/" + source + "?wait=true&timeout=60000&autoAck=true")
+				one.WaitForWaiters(1)
+				one.WaitForCalls(2) // the pop has made its first attempt
+				two.PushOne(queue, "p", `1`)
 				require.Equal(t, http.StatusOK, (<-waiting).Status, source)
 			}
 		})
@@ -163,15 +178,15 @@ func TestListeningThroughAPoolerIsReported(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
 	dsn := startPooler(t, db)
-	warned := func(change ...func(*Config)) func() bool {
-		var out lockedBuffer
-		cfg := DefaultConfig()
-		for _, c := range append([]func(*Config){pooled(dsn)}, change...) {
+	warned := func(change ...func(*api.Config)) func() bool {
+		var out apitest.LogBuffer
+		cfg := api.DefaultConfig()
+		for _, c := range append([]func(*api.Config){withPooler(dsn)}, change...) {
 			c(&cfg)
 		}
-		pool, err := OpenPool(context.Background(), cfg)
+		pool, err := api.OpenPool(context.Background(), cfg)
 		require.NoError(t, err)
-		s, err := New(cfg, pool, slog.New(slog.NewTextHandler(&out, nil)))
+		s, err := api.New(cfg, pool, slog.New(slog.NewTextHandler(&out, nil)))
 		require.NoError(t, err)
 		s.Start(context.Background())
 		t.Cleanup(func() {
@@ -182,8 +197,54 @@ func TestListeningThroughAPoolerIsReported(t *testing.T) {
 		})
 		return func() bool { return strings.Contains(out.String(), "set REGENT_LISTEN to a direct one") }
 	}
-	direct, mistake := warned(func(c *Config) { c.ListenURL = db.DSN }), warned()
+	direct, mistake := warned(func(c *api.Config) { c.ListenURL = db.DSN }), warned()
 	require.Eventually(t, mistake, time.Minute, 20*time.Millisecond)
 	time.Sleep(time.Second) // both began together
 	require.False(t, direct())
+}
+
+// startLossyProxy forwards connections to PostgreSQL. While drop is set, it closes the next
+// connection whose response contains "queued" instead of forwarding that response.
+func startLossyProxy(t *testing.T, target *pgx.ConnConfig, drop *atomic.Bool) *pgx.ConnConfig {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	t.Cleanup(func() { listener.Close() })
+	forward := func(client net.Conn) {
+		defer client.Close()
+		network, address := pgconn.NetworkAddress(target.Host, target.Port)
+		server, err := net.Dial(network, address)
+		if err != nil {
+			return
+		}
+		go func() { _, _ = io.Copy(server, client); server.Close() }()
+		for buf := make([]byte, 64<<10); ; {
+			n, err := server.Read(buf)
+			if err != nil || bytes.Contains(buf[:n], []byte("queued")) && drop.Swap(false) {
+				return
+			}
+			_, _ = client.Write(buf[:n])
+		}
+	}
+	go func() {
+		for client, err := listener.Accept(); err == nil; client, err = listener.Accept() {
+			go forward(client)
+		}
+	}()
+	proxy := target.Copy()
+	proxy.Host, proxy.Port = "127.0.0.1", uint16(listener.Addr().(*net.TCPAddr).Port)
+	return proxy
+}
+
+// pgbouncer reports a lost server connection as an error of its own, even after the commit.
+func TestPushIsStoredOnceWhenThePoolerLosesTheResponse(t *testing.T) {
+	t.Parallel()
+	var drop atomic.Bool
+	database := dbtest.New(t)
+	pooler := dbtest.StartPooler(t, startLossyProxy(t, database.Pool.Config().ConnConfig, &drop))
+	ts := apitest.NewServerOn(t, database, withPooler(pooler.DSN(database.Name)), func(c *api.Config) { c.BufferDir, c.Listen = t.TempDir(), false })
+	drop.Store(true)
+	ts.Push(`{"items":[{"queue":"q","payload":1}]}`)
+	require.False(t, drop.Load(), "the response was dropped")
+	ts.ReplaySpool()
+	require.Equal(t, []string{"1"}, ts.StoredByPartition("q"))
 }

@@ -1,4 +1,4 @@
-package api
+package api_test
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/db/dbtest"
 )
 
@@ -21,21 +22,21 @@ func TestReadRoutesRespondAtScale(t *testing.T) {
 	require.NoError(t, err)
 	for queues, partitions := range map[int]int{1: 100_000, 10_000: 1} {
 		t.Run(fmt.Sprintf("%d queues", queues), func(t *testing.T) {
-			ts := newTestServer(t)
-			ts.sql(fmt.Sprintf("%s SELECT pg_temp.fill(%d, %d)", script, queues, partitions))
-			ts.refreshStats()
-			letter := ts.deadLetters("?limit=1").Messages[0]
-			names := things{"queue": "q1", "partition": "p1", "group": "g", "id": letter.ID,
+			ts := apitest.NewServer(t)
+			ts.Exec(fmt.Sprintf("%s SELECT pg_temp.fill(%d, %d)", script, queues, partitions))
+			ts.RefreshStats()
+			letter := ts.DeadLetters("?limit=1").Messages[0]
+			names := tenantObjects{"queue": "q1", "partition": "p1", "group": "g", "id": letter.ID,
 				"partitionId": letter.PartitionID, "transactionId": letter.TransactionID}
-			for path, item := range ts.openAPI.Paths {
+			for path, item := range ts.OpenAPI.Paths {
 				if item.Get == nil || strings.HasPrefix(path, "/api/v1/pop") {
 					continue
 				}
-				target, start := filled(names.in(path))+"?minLagSeconds=0", time.Now()
+				target, start := apitest.FillPath(names.expand(path))+"?minLagSeconds=0", time.Now()
 				if strings.HasSuffix(path, "/dlq-signatures") {
 					target += "&queue=q1"
 				}
-				response, err := ts.web.Client().Get(ts.web.URL + target)
+				response, err := ts.Web.Client().Get(ts.Web.URL + target)
 				require.NoError(t, err)
 				size, err := io.Copy(io.Discard, response.Body)
 				require.NoError(t, err)

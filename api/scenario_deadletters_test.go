@@ -1,4 +1,4 @@
-package api
+package api_test
 
 import (
 	"context"
@@ -10,7 +10,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/wire"
 )
 
 // deadLetterDriver is the part of a driver that is about dead letters.
@@ -31,7 +33,7 @@ func (f httpDriver) dead(a scenarioArgs) any {
 	if a.Group != nil {
 		q.Set("consumerGroup", *a.Group)
 	}
-	r := f.get("/api/v1/dlq?" + q.Encode())
+	r := f.Get("/api/v1/dlq?" + q.Encode())
 	if r.Status != http.StatusOK {
 		return f.tree(r)
 	}
@@ -43,7 +45,7 @@ func (f httpDriver) dead(a scenarioArgs) any {
 			Data                                               rawText
 		}
 	}
-	r.into(f.t, &list)
+	r.Decode(f.T, &list)
 	out := []any{}
 	for _, m := range list.Messages {
 		data := any(string(m.Data))
@@ -87,20 +89,20 @@ func outcome(result, queue, partition, txn string, offset any, reason string) ma
 	return map[string]any{"_": result, "queue": queue, "partition": partition, "transactionId": txn, "offset": offset, "error": reason}
 }
 
-func (f httpDriver) outcome(r reply) any {
-	f.t.Helper()
+func (f httpDriver) outcome(r apitest.Response) any {
+	f.T.Helper()
 	switch r.Status {
 	case http.StatusOK:
-		var got ReplayResponse
-		r.into(f.t, &got)
-		require.Equal(f.t, got.Result == "moved", got.DlqRowRemoved)
-		require.NotNil(f.t, got.ReplayedAs.Offset)
+		var got wire.ReplayResponse
+		r.Decode(f.T, &got)
+		require.Equal(f.T, got.Result == "moved", got.DlqRowRemoved)
+		require.NotNil(f.T, got.ReplayedAs.Offset)
 		return outcome(got.Result, got.Queue, got.Partition, got.OriginalTransactionID, int(*got.ReplayedAs.Offset), "")
 	case http.StatusNotFound:
 		return map[string]any{"_": "gone"}
 	case http.StatusInternalServerError:
-		require.Equal(f.t, false, parsed(f.t, string(r.Body))["dlqRowRemoved"])
-		return map[string]any{"_": "failed", "error": r.failure(f.t).Text}
+		require.Equal(f.T, false, apitest.ParseObject(f.T, string(r.Body))["dlqRowRemoved"])
+		return map[string]any{"_": "failed", "error": r.Failure(f.T).Text}
 	}
 	return f.tree(r)
 }
@@ -108,20 +110,20 @@ func (f httpDriver) outcome(r reply) any {
 func (f httpDriver) replay(a scenarioArgs) any {
 	members := []string{}
 	if a.Queue != "" {
-		members = append(members, `"queue":`+quoted(a.Queue))
+		members = append(members, `"queue":`+apitest.Quote(a.Queue))
 	}
 	if a.Partition != nil {
-		members = append(members, `"partition":`+quoted(*a.Partition))
+		members = append(members, `"partition":`+apitest.Quote(*a.Partition))
 	}
-	return f.outcome(f.post("/api/v1/dlq/"+a.Letter+"/replay", "{"+strings.Join(members, ",")+"}"))
+	return f.outcome(f.Post("/api/v1/dlq/"+a.Letter+"/replay", "{"+strings.Join(members, ",")+"}"))
 }
 
 func (f httpDriver) retry(a scenarioArgs, partitionID string) any {
-	return f.outcome(f.post("/api/v1/messages/"+partitionID+"/"+url.PathEscape(a.Letter)+"/retry", ""))
+	return f.outcome(f.Post("/api/v1/messages/"+partitionID+"/"+url.PathEscape(a.Letter)+"/retry", ""))
 }
 
 func (f sqlDriver) outcome(sql string, args ...any) any {
-	f.t.Helper()
+	f.T.Helper()
 	rows := f.rows(func(row pgx.CollectableRow) (map[string]any, error) {
 		var result, queue, partition, txn string
 		var offset *int
@@ -154,11 +156,11 @@ func (f sqlDriver) retry(a scenarioArgs, partitionID string) any {
 }
 
 func (f httpDriver) forget(a scenarioArgs, partitionID string) any {
-	r := f.send("DELETE", "/api/v1/messages/"+partitionID+"/"+url.PathEscape(a.Letter), "")
+	r := f.Send("DELETE", "/api/v1/messages/"+partitionID+"/"+url.PathEscape(a.Letter), "")
 	if r.Status == http.StatusNotFound {
 		return "0"
 	}
-	return strings.TrimPrefix(parsed(f.t, string(r.Body))["message"].(string), "dead letters deleted: ")
+	return strings.TrimPrefix(apitest.ParseObject(f.T, string(r.Body))["message"].(string), "dead letters deleted: ")
 }
 
 func (f sqlDriver) forget(a scenarioArgs, partitionID string) any {
@@ -170,10 +172,10 @@ func (f httpDriver) deleteDeadLetters(a scenarioArgs) any {
 	if a.Group != nil {
 		q.Set("consumerGroup", *a.Group)
 	}
-	r := f.send("DELETE", "/api/v1/dlq?"+q.Encode(), "")
-	require.Equal(f.t, http.StatusOK, r.Status)
+	r := f.Send("DELETE", "/api/v1/dlq?"+q.Encode(), "")
+	require.Equal(f.T, http.StatusOK, r.Status)
 	var got struct{ Deleted rawText }
-	r.into(f.t, &got)
+	r.Decode(f.T, &got)
 	return string(got.Deleted)
 }
 
@@ -182,14 +184,14 @@ func (f sqlDriver) deleteDeadLetters(a scenarioArgs) any {
 }
 
 func (f sqlDriver) number(sql string, args ...any) string {
-	f.t.Helper()
+	f.T.Helper()
 	var text string
-	require.NoError(f.t, f.db.Pool.QueryRow(context.Background(), sql, args...).Scan(&text))
+	require.NoError(f.T, f.DB.Pool.QueryRow(context.Background(), sql, args...).Scan(&text))
 	return text
 }
 
-// stand is where a message stands; its short form is its transactionId.
-func stand(txn, status, data string, reason any, retries int) map[string]any {
+// messageState returns the state of a message. Its short form is the transaction id.
+func messageState(txn, status, data string, reason any, retries int) map[string]any {
 	return map[string]any{"_": txn, "status": status, "data": data, "error": reason, "retries": retries}
 }
 
@@ -198,7 +200,7 @@ func (f httpDriver) browse(a scenarioArgs) any {
 	if a.Mode != nil {
 		q.Set("status", *a.Mode)
 	}
-	r := f.get("/api/v1/messages?" + q.Encode())
+	r := f.Get("/api/v1/messages?" + q.Encode())
 	if r.Status != http.StatusOK {
 		return f.tree(r)
 	}
@@ -208,10 +210,10 @@ func (f httpDriver) browse(a scenarioArgs) any {
 			Data                  rawText
 		}
 	}
-	r.into(f.t, &list)
+	r.Decode(f.T, &list)
 	out := []any{}
 	for _, m := range list.Messages {
-		out = append(out, stand(m.TransactionID, m.Status, string(m.Data), nil, 0))
+		out = append(out, messageState(m.TransactionID, m.Status, string(m.Data), nil, 0))
 	}
 	return out
 }
@@ -220,12 +222,12 @@ func (f sqlDriver) browse(a scenarioArgs) any {
 	return f.rows(func(row pgx.CollectableRow) (map[string]any, error) {
 		var txn, status, data string
 		err := row.Scan(&txn, &status, &data)
-		return stand(txn, status, data, nil, 0), err
+		return messageState(txn, status, data, nil, 0), err
 	}, "SELECT transaction_id, status, payload FROM queen.list_messages_v1($1, p_status => $2)", a.Queue, a.Mode)
 }
 
 func (f httpDriver) look(a scenarioArgs, partitionID string) any {
-	r := f.get("/api/v1/messages/" + partitionID + "/" + url.PathEscape(a.Letter))
+	r := f.Get("/api/v1/messages/" + partitionID + "/" + url.PathEscape(a.Letter))
 	if r.Status != http.StatusOK {
 		return f.tree(r)
 	}
@@ -235,8 +237,8 @@ func (f httpDriver) look(a scenarioArgs, partitionID string) any {
 		ErrorMessage          any
 		RetryCount            int
 	}
-	r.into(f.t, &d)
-	return stand(d.TransactionID, d.Status, string(d.Data), d.ErrorMessage, d.RetryCount)
+	r.Decode(f.T, &d)
+	return messageState(d.TransactionID, d.Status, string(d.Data), d.ErrorMessage, d.RetryCount)
 }
 
 func (f sqlDriver) look(a scenarioArgs, partitionID string) any {
@@ -246,9 +248,9 @@ func (f sqlDriver) look(a scenarioArgs, partitionID string) any {
 		var retries int
 		err := row.Scan(&txn, &status, &data, &reason, &retries)
 		if reason == nil {
-			return stand(txn, status, data, nil, retries), err
+			return messageState(txn, status, data, nil, retries), err
 		}
-		return stand(txn, status, data, *reason, retries), err
+		return messageState(txn, status, data, *reason, retries), err
 	}, "SELECT transaction_id, status, payload, error, retry_count FROM queen.get_message_v1($1, $2)", partitionID, a.Letter)
 	if list, ok := rows.([]any); ok && len(list) == 1 {
 		return list[0]
@@ -257,8 +259,8 @@ func (f sqlDriver) look(a scenarioArgs, partitionID string) any {
 }
 
 func (f httpDriver) trace(a scenarioArgs, partitionID string) any {
-	r := f.post("/api/v1/traces", `{"transactionId":`+quoted(a.Letter)+`,"partitionId":`+quoted(partitionID)+`,"data":`+a.Options+`,"traceNames":`+quoted(a.Queue)+`}`)
-	require.Equal(f.t, http.StatusCreated, r.Status)
+	r := f.Post("/api/v1/traces", `{"transactionId":`+apitest.Quote(a.Letter)+`,"partitionId":`+apitest.Quote(partitionID)+`,"data":`+a.Options+`,"traceNames":`+apitest.Quote(a.Queue)+`}`)
+	require.Equal(f.T, http.StatusCreated, r.Status)
 	return nil
 }
 
@@ -278,7 +280,7 @@ func tracesOf(document any) any {
 }
 
 func (f httpDriver) traces(a scenarioArgs) any {
-	return tracesOf(f.tree(f.get("/api/v1/traces/by-name/" + url.PathEscape(a.Queue))))
+	return tracesOf(f.tree(f.Get("/api/v1/traces/by-name/" + url.PathEscape(a.Queue))))
 }
 
 func (f sqlDriver) traces(a scenarioArgs) any {

@@ -1,4 +1,4 @@
-package api
+package api_test
 
 import (
 	"context"
@@ -14,75 +14,68 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
 // scenarioTenant is the tenant of a server without tenancy.
 var scenarioTenant = uuid.MustParse("00000000-0000-0000-0000-000000000001")
 
-// quoted is a JSON string.
-func quoted(text string) string {
-	raw, err := json.Marshal(text)
-	if err != nil {
-		panic(err)
-	}
-	return string(raw)
-}
-
-// httpDriver reaches the engine through the REST API.
-type httpDriver struct{ *testServer }
+// httpDriver calls the HTTP API.
+type httpDriver struct{ *apitest.Server }
 
 // tree decodes a response; an error becomes its code and text.
-func (f httpDriver) tree(r reply) any {
-	f.t.Helper()
+func (f httpDriver) tree(r apitest.Response) any {
+	f.T.Helper()
 	if r.Status >= http.StatusBadRequest {
-		e := r.failure(f.t)
-		require.Less(f.t, r.Status, http.StatusInternalServerError, "%s", r.Body)
+		e := r.Failure(f.T)
+		require.Less(f.T, r.Status, http.StatusInternalServerError, "%s", r.Body)
 		return map[string]any{"code": e.Code, "error": e.Text}
 	}
 	var value any
-	r.into(f.t, &value)
+	r.Decode(f.T, &value)
 	return value
 }
 
 func (f httpDriver) configure(a scenarioArgs) any {
-	body := `{"queue":` + quoted(a.Queue)
+	body := `{"queue":` + apitest.Quote(a.Queue)
 	if a.Options != "" {
 		body += `,"options":` + a.Options
 	}
 	if a.Mode != nil {
-		body += `,"mode":` + quoted(*a.Mode)
+		body += `,"mode":` + apitest.Quote(*a.Mode)
 	}
-	return f.tree(f.post("/api/v1/configure", body+"}"))
+	return f.tree(f.Post("/api/v1/configure", body+"}"))
 }
 
 func (f httpDriver) push(a scenarioArgs) any {
 	items := make([]string, 0, len(a.Items))
 	for _, item := range a.Items {
-		text := `{"queue":` + quoted(a.Queue) + `,"payload":` + item.Payload
+		text := `{"queue":` + apitest.Quote(a.Queue) + `,"payload":` + item.Payload
 		if item.Partition != nil {
-			text += `,"partition":` + quoted(*item.Partition)
+			text += `,"partition":` + apitest.Quote(*item.Partition)
 		}
 		if item.ID != nil {
-			text += `,"transactionId":` + quoted(*item.ID)
+			text += `,"transactionId":` + apitest.Quote(*item.ID)
 		}
 		items = append(items, text+"}")
 	}
-	r := f.post("/api/v1/push", `{"items":[`+strings.Join(items, ",")+"]}")
+	r := f.Post("/api/v1/push", `{"items":[`+strings.Join(items, ",")+"]}")
 	if r.Status != http.StatusCreated {
 		refused := f.tree(r).(map[string]any)
 		text := refused["error"].(string)
-		if strings.HasPrefix(text, "items[") { // the function says no more than what is wrong
+		if strings.HasPrefix(text, "items[") { // the stored function does not report the index of the item
 			_, refused["error"], _ = strings.Cut(text, ".")
 		}
 		return refused
 	}
-	var results []pushed
-	r.into(f.t, &results)
+	var results []apitest.PushResult
+	r.Decode(f.T, &results)
 	out := make([]any, 0, len(results))
 	for i, p := range results {
-		require.Equal(f.t, i, p.Index)
-		require.Equal(f.t, a.Queue, p.QueueName)
+		require.Equal(f.T, i, p.Index)
+		require.Equal(f.T, a.Queue, p.QueueName)
 		out = append(out, map[string]any{"_": p.Status, "id": p.MessageID, "transactionId": p.TransactionID})
 	}
 	return out
@@ -116,7 +109,7 @@ func (f httpDriver) pop(a scenarioArgs) any {
 	if a.Partition != nil {
 		path += "/partition/" + url.PathEscape(*a.Partition)
 	}
-	r := f.get(path + "?" + q.Encode())
+	r := f.Get(path + "?" + q.Encode())
 	if r.Status == http.StatusNoContent {
 		return []any{}
 	}
@@ -126,7 +119,7 @@ func (f httpDriver) pop(a scenarioArgs) any {
 	return f.messages(a, r)
 }
 
-func (f httpDriver) messages(a scenarioArgs, r reply) []any {
+func (f httpDriver) messages(a scenarioArgs, r apitest.Response) []any {
 	var got struct {
 		Success           bool
 		Queue, Partition  string
@@ -140,21 +133,21 @@ func (f httpDriver) messages(a scenarioArgs, r reply) []any {
 			DeliveryAttempt                                                              int
 		}
 	}
-	r.into(f.t, &got)
-	require.True(f.t, got.Success)
-	require.Equal(f.t, a.Queue, got.Queue)
-	if len(got.Messages) == 0 { // there is a word about conflation only
+	r.Decode(f.T, &got)
+	require.True(f.T, got.Success)
+	require.Equal(f.T, a.Queue, got.Queue)
+	if len(got.Messages) == 0 { // the response only reports the conflation policy
 		return []any{}
 	}
-	require.Equal(f.t, a.AutoAck, got.LeaseID == "")
+	require.Equal(f.T, a.AutoAck, got.LeaseID == "")
 	group := "__QUEUE_MODE__"
 	if a.Group != nil {
 		group = *a.Group
 	}
-	require.Equal(f.t, group, got.ConsumerGroup)
+	require.Equal(f.T, group, got.ConsumerGroup)
 	out := make([]any, 0, len(got.Messages))
 	for _, m := range got.Messages {
-		require.Equal(f.t, [2]string{got.LeaseID, group}, [2]string{m.LeaseID, m.ConsumerGroup})
+		require.Equal(f.T, [2]string{got.LeaseID, group}, [2]string{m.LeaseID, m.ConsumerGroup})
 		out = append(out, map[string]any{"_": m.TransactionID, "id": m.ID, "transactionId": m.TransactionID, "partition": m.Partition,
 			"partitionId": m.PartitionID, "lease": m.LeaseID, "createdAt": m.CreatedAt, "data": string(m.Data), "attempt": m.DeliveryAttempt})
 	}
@@ -164,29 +157,29 @@ func (f httpDriver) messages(a scenarioArgs, r reply) []any {
 func (f httpDriver) ack(a scenarioArgs) any {
 	items := make([]string, 0, len(a.Acks))
 	for _, ack := range a.Acks {
-		text := `{"transactionId":` + quoted(ack.ID) + `,"partitionId":` + quoted(ack.Partition) + `,"status":` + quoted(ack.Status)
+		text := `{"transactionId":` + apitest.Quote(ack.ID) + `,"partitionId":` + apitest.Quote(ack.Partition) + `,"status":` + apitest.Quote(ack.Status)
 		if ack.Lease != "" {
-			text += `,"leaseId":` + quoted(ack.Lease)
+			text += `,"leaseId":` + apitest.Quote(ack.Lease)
 		}
 		if ack.Error != nil {
-			text += `,"error":` + quoted(*ack.Error)
+			text += `,"error":` + apitest.Quote(*ack.Error)
 		}
 		items = append(items, text+"}")
 	}
 	group := "null"
 	if a.Group != nil {
-		group = quoted(*a.Group)
+		group = apitest.Quote(*a.Group)
 	}
-	r := f.post("/api/v1/ack/batch", `{"consumerGroup":`+group+`,"acknowledgments":[`+strings.Join(items, ",")+"]}")
+	r := f.Post("/api/v1/ack/batch", `{"consumerGroup":`+group+`,"acknowledgments":[`+strings.Join(items, ",")+"]}")
 	if r.Status != http.StatusOK {
 		return f.tree(r)
 	}
-	var results []AckResult
-	r.into(f.t, &results)
+	var results []wire.AckResult
+	r.Decode(f.T, &results)
 	out := make([]any, 0, len(results))
 	for i, v := range results {
-		require.Equal(f.t, a.Acks[i].ID, v.TransactionID)
-		out = append(out, retiring(ackOutcome(v.Success, v.Error, v.LeaseReleased, v.DLQ, v.Noop), v.Conflated))
+		require.Equal(f.T, a.Acks[i].ID, v.TransactionID)
+		out = append(out, withConflated(ackOutcome(v.Success, v.Error, v.LeaseReleased, v.DLQ, v.Noop), v.Conflated))
 	}
 	return out
 }
@@ -212,8 +205,8 @@ func ackOutcome(success bool, text *string, released, dlq, noop bool) map[string
 	return v
 }
 
-// retiring adds what an ack of a conflating group retired, where it says so.
-func retiring(outcome map[string]any, conflated *int64) map[string]any {
+// withConflated adds the number of messages that an ack conflated, if it reports one.
+func withConflated(outcome map[string]any, conflated *int64) map[string]any {
 	if conflated != nil {
 		outcome["conflated"] = *conflated
 	}
@@ -221,16 +214,16 @@ func retiring(outcome map[string]any, conflated *int64) map[string]any {
 }
 
 func (f httpDriver) extend(a scenarioArgs) any {
-	r := f.post("/api/v1/lease/"+url.PathEscape(a.Lease)+"/extend", fmt.Sprintf(`{"seconds":%d}`, a.Seconds))
-	require.Equal(f.t, http.StatusOK, r.Status)
+	r := f.Post("/api/v1/lease/"+url.PathEscape(a.Lease)+"/extend", fmt.Sprintf(`{"seconds":%d}`, a.Seconds))
+	require.Equal(f.T, http.StatusOK, r.Status)
 	var got struct {
 		Success   bool
 		Renewed   int
 		ExpiresAt *string `json:"expiresAt"`
 	}
-	r.into(f.t, &got)
-	require.Equal(f.t, got.Renewed > 0, got.Success)
-	require.Equal(f.t, got.Success, got.ExpiresAt != nil)
+	r.Decode(f.T, &got)
+	require.Equal(f.T, got.Renewed > 0, got.Success)
+	require.Equal(f.T, got.Success, got.ExpiresAt != nil)
 	return map[string]any{"renewed": got.Renewed}
 }
 
@@ -239,53 +232,53 @@ func (f httpDriver) depth(a scenarioArgs) any {
 	if a.Group != nil {
 		path += "?" + url.Values{"group": {*a.Group}}.Encode()
 	}
-	return f.tree(f.get(path))
+	return f.tree(f.Get(path))
 }
 
 func (f httpDriver) detail(a scenarioArgs) any {
-	return f.tree(f.get("/api/v1/resources/queues/" + url.PathEscape(a.Queue)))
+	return f.tree(f.Get("/api/v1/resources/queues/" + url.PathEscape(a.Queue)))
 }
 
-// list shows numbers that are stored now and then, so they are counted first.
+// list shows stored statistics, so it refreshes them first.
 func (f httpDriver) list() any {
-	f.post("/api/v1/stats/refresh", "")
-	f.sql("SELECT queen.log_refresh_retained_bytes_v1()")
-	return f.tree(f.get("/api/v1/resources/queues"))
+	f.Post("/api/v1/stats/refresh", "")
+	f.Exec("SELECT queen.log_refresh_retained_bytes_v1()")
+	return f.tree(f.Get("/api/v1/resources/queues"))
 }
 
 func (f httpDriver) remove(a scenarioArgs) any {
-	return f.tree(f.send("DELETE", "/api/v1/resources/queues/"+url.PathEscape(a.Queue), ""))
+	return f.tree(f.Send("DELETE", "/api/v1/resources/queues/"+url.PathEscape(a.Queue), ""))
 }
 
-// sqlDriver reaches the engine as a person in psql does.
-type sqlDriver struct{ *testServer }
+// sqlDriver calls the stored functions, as a user of psql does.
+type sqlDriver struct{ *apitest.Server }
 
 // refusal is the code and text of an error that the functions raised.
 func (f sqlDriver) refusal(err error) any {
-	f.t.Helper()
+	f.T.Helper()
 	var pgErr *pgconn.PgError
-	require.True(f.t, errors.As(err, &pgErr), "%v", err)
-	require.True(f.t, strings.HasPrefix(pgErr.Code, "QN"), "%+v", pgErr)
+	require.True(f.T, errors.As(err, &pgErr), "%v", err)
+	require.True(f.T, strings.HasPrefix(pgErr.Code, "QN"), "%+v", pgErr)
 	return map[string]any{"code": pgErr.Code, "error": pgErr.Message}
 }
 
 // document is the response of a function that returns one.
 func (f sqlDriver) document(sql string, args ...any) any {
-	f.t.Helper()
+	f.T.Helper()
 	var text string
-	if err := f.db.Pool.QueryRow(context.Background(), sql, args...).Scan(&text); err != nil {
+	if err := f.DB.Pool.QueryRow(context.Background(), sql, args...).Scan(&text); err != nil {
 		return f.refusal(err)
 	}
 	var value any
-	require.NoError(f.t, json.Unmarshal([]byte(text), &value))
+	require.NoError(f.T, json.Unmarshal([]byte(text), &value))
 	return value
 }
 
 // rows collects the rows of a function, or its error.
 func (f sqlDriver) rows(each func(row pgx.CollectableRow) (map[string]any, error), sql string, args ...any) any {
-	f.t.Helper()
-	rows, err := f.db.Pool.Query(context.Background(), sql, args...)
-	require.NoError(f.t, err)
+	f.T.Helper()
+	rows, err := f.DB.Pool.Query(context.Background(), sql, args...)
+	require.NoError(f.T, err)
 	got, err := pgx.CollectRows(rows, each)
 	if err != nil {
 		return f.refusal(err)
@@ -360,7 +353,7 @@ func (f sqlDriver) ack(a scenarioArgs) any {
 		var text *string
 		var conflated *int64
 		err := row.Scan(&success, &text, &released, &dlq, &noop, &conflated)
-		return retiring(ackOutcome(success, text, released, dlq, noop), conflated), err
+		return withConflated(ackOutcome(success, text, released, dlq, noop), conflated), err
 	}, `SELECT success, error, lease_released, dlq, noop, conflated FROM queen.ack_v1($1, $2, nullif($3, ''), $4, $5) ORDER BY item`,
 		first.Partition, ids, first.Lease, a.Group, first.Status)
 }
@@ -379,20 +372,20 @@ func (f sqlDriver) ackMixed(a scenarioArgs) any {
 		arg.Counts[len(arg.Counts)-1]++
 		arg.TransactionIds, arg.Statuses, arg.Errors = append(arg.TransactionIds, ack.ID), append(arg.Statuses, ack.Status), append(arg.Errors, ack.Error)
 	}
-	rows, err := db.New(f.db.Pool).Ack(context.Background(), arg)
+	rows, err := db.New(f.DB.Pool).Ack(context.Background(), arg)
 	if err != nil {
 		return f.refusal(err)
 	}
 	out := make([]any, len(a.Acks))
 	for _, row := range rows {
-		out[row.Item] = retiring(ackOutcome(row.Success, row.Error, row.LeaseReleased, row.Dlq, row.Noop), row.Conflated)
+		out[row.Item] = withConflated(ackOutcome(row.Success, row.Error, row.LeaseReleased, row.Dlq, row.Noop), row.Conflated)
 	}
 	return out
 }
 
 func (f sqlDriver) extend(a scenarioArgs) any {
-	row, err := db.New(f.db.Pool).ExtendLease(context.Background(), db.ExtendLeaseParams{LeaseID: a.Lease, Seconds: int32(a.Seconds), TenantID: scenarioTenant})
-	require.NoError(f.t, err)
+	row, err := db.New(f.DB.Pool).ExtendLease(context.Background(), db.ExtendLeaseParams{LeaseID: a.Lease, Seconds: int32(a.Seconds), TenantID: scenarioTenant})
+	require.NoError(f.T, err)
 	return map[string]any{"renewed": int(row.Renewed)}
 }
 

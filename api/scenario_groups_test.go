@@ -1,4 +1,4 @@
-package api
+package api_test
 
 import (
 	"fmt"
@@ -6,6 +6,8 @@ import (
 	"net/url"
 
 	"github.com/jackc/pgx/v5"
+
+	"regent.local/regent/api/internal/apitest"
 )
 
 // groupDriver is what a driver can do with consumer groups.
@@ -19,7 +21,7 @@ type groupDriver interface {
 	leave(a scenarioArgs) any
 }
 
-// actOnGroup does the act of a step that is about groups.
+// actOnGroup performs the action of a step if it is about groups.
 func (r *scenarioRun) actOnGroup(step scenarioStep) (any, bool) {
 	switch {
 	case step.Discover != nil:
@@ -50,7 +52,7 @@ func (f httpDriver) discover(a scenarioArgs) any {
 	if a.Partitions != nil {
 		q.Set("partitions", fmt.Sprint(*a.Partitions))
 	}
-	r := f.get("/api/v1/pop?" + q.Encode())
+	r := f.Get("/api/v1/pop?" + q.Encode())
 	switch r.Status {
 	case http.StatusNoContent:
 		return []any{}
@@ -60,18 +62,18 @@ func (f httpDriver) discover(a scenarioArgs) any {
 	return f.tree(r)
 }
 
-func (f httpDriver) groups() any { return f.tree(f.get("/api/v1/consumer-groups")) }
+func (f httpDriver) groups() any { return f.tree(f.Get("/api/v1/consumer-groups")) }
 
 func (f httpDriver) lagging(a scenarioArgs) any {
-	return f.tree(f.get(fmt.Sprintf("/api/v1/consumer-groups/lagging?minLagSeconds=%d", a.Seconds)))
+	return f.tree(f.Get(fmt.Sprintf("/api/v1/consumer-groups/lagging?minLagSeconds=%d", a.Seconds)))
 }
 
 func (f httpDriver) group(a scenarioArgs) any {
-	return f.tree(f.get("/api/v1/consumer-groups/" + url.PathEscape(*a.Group)))
+	return f.tree(f.Get("/api/v1/consumer-groups/" + url.PathEscape(*a.Group)))
 }
 
 func (f httpDriver) subscribe(a scenarioArgs) any {
-	return f.tree(f.post("/api/v1/consumer-groups/"+url.PathEscape(*a.Group)+"/subscription", `{"subscriptionTimestamp":`+quoted(a.From)+`}`))
+	return f.tree(f.Post("/api/v1/consumer-groups/"+url.PathEscape(*a.Group)+"/subscription", `{"subscriptionTimestamp":`+apitest.Quote(a.From)+`}`))
 }
 
 func (f httpDriver) seek(a scenarioArgs) any {
@@ -79,7 +81,7 @@ func (f httpDriver) seek(a scenarioArgs) any {
 	if a.Partition != nil {
 		path += "/partitions/" + url.PathEscape(*a.Partition)
 	}
-	return f.tree(f.post(path+"/seek", fmt.Sprintf(`{"toEnd":%t,"timestamp":%s}`, a.ToEnd, quoted(a.From))))
+	return f.tree(f.Post(path+"/seek", fmt.Sprintf(`{"toEnd":%t,"timestamp":%s}`, a.ToEnd, apitest.Quote(a.From))))
 }
 
 func (f httpDriver) leave(a scenarioArgs) any {
@@ -87,7 +89,7 @@ func (f httpDriver) leave(a scenarioArgs) any {
 	if a.Queue != "" {
 		path += "/queues/" + url.PathEscape(a.Queue)
 	}
-	return f.tree(f.send("DELETE", fmt.Sprintf("%s?deleteMetadata=%t", path, !a.Keep), ""))
+	return f.tree(f.Send("DELETE", fmt.Sprintf("%s?deleteMetadata=%t", path, !a.Keep), ""))
 }
 
 func (f sqlDriver) discover(a scenarioArgs) any {

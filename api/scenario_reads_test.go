@@ -1,4 +1,4 @@
-package api
+package api_test
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/consume"
 	"regent.local/regent/db"
@@ -21,18 +22,18 @@ import (
 func (f httpDriver) fetch(a scenarioArgs) any {
 	entries := make([]string, 0, len(a.Reads))
 	for _, read := range a.Reads {
-		text := fmt.Sprintf(`{"queue":%s,"offset":%d`, quoted(read.Queue), read.Offset)
+		text := fmt.Sprintf(`{"queue":%s,"offset":%d`, apitest.Quote(read.Queue), read.Offset)
 		if read.Partition != "" {
-			text += `,"partition":` + quoted(read.Partition)
+			text += `,"partition":` + apitest.Quote(read.Partition)
 		}
 		if read.MaxBytes != 0 {
 			text += fmt.Sprintf(`,"maxBytes":%d`, read.MaxBytes)
 		}
 		entries = append(entries, text+"}")
 	}
-	r := f.post("/api/v1/fetch", `{"entries":[`+strings.Join(entries, ",")+"]}")
+	r := f.Post("/api/v1/fetch", `{"entries":[`+strings.Join(entries, ",")+"]}")
 	if r.Status != http.StatusOK {
-		return withoutPlace(f.tree(r))
+		return withoutEntryIndex(f.tree(r))
 	}
 	out := []any{}
 	for _, entry := range f.tree(r).(map[string]any)["entries"].([]any) {
@@ -50,10 +51,10 @@ func (f httpDriver) fetch(a scenarioArgs) any {
 func (f httpDriver) changed(a scenarioArgs) any {
 	entries := make([]string, 0, len(a.Reads))
 	for _, read := range a.Reads {
-		text := `{"queue":` + quoted(read.Queue)
+		text := `{"queue":` + apitest.Quote(read.Queue)
 		for name, value := range map[string]*string{"since": read.Since, "after": read.After} {
 			if value != nil {
-				text += `,"` + name + `":` + quoted(*value)
+				text += `,"` + name + `":` + apitest.Quote(*value)
 			}
 		}
 		if read.Limit != 0 {
@@ -61,9 +62,9 @@ func (f httpDriver) changed(a scenarioArgs) any {
 		}
 		entries = append(entries, text+"}")
 	}
-	r := f.post("/api/v1/partitions/changed", `{"entries":[`+strings.Join(entries, ",")+"]}")
+	r := f.Post("/api/v1/partitions/changed", `{"entries":[`+strings.Join(entries, ",")+"]}")
 	if r.Status != http.StatusOK {
-		return withoutPlace(f.tree(r))
+		return withoutEntryIndex(f.tree(r))
 	}
 	out := []any{}
 	for _, entry := range f.tree(r).(map[string]any)["entries"].([]any) {
@@ -86,8 +87,8 @@ func readEntry(fault any, entry map[string]any) map[string]any {
 	return entry
 }
 
-// withoutPlace cuts an error down to what the functions say, which know no body.
-func withoutPlace(refused any) any {
+// withoutEntryIndex removes the prefix "entries[N]." from an error, because the stored functions do not report it.
+func withoutEntryIndex(refused any) any {
 	m := refused.(map[string]any)
 	if text := m["error"].(string); strings.HasPrefix(text, "entries[") {
 		_, m["error"], _ = strings.Cut(text, ".")
@@ -108,7 +109,7 @@ func (f sqlDriver) fetch(a scenarioArgs) any {
 		args.Queues, args.Partitions = append(args.Queues, read.Queue), append(args.Partitions, partition)
 		args.Offsets, args.MaxBytes = append(args.Offsets, read.Offset), append(args.MaxBytes, size)
 	}
-	rows, err := db.New(f.db.Pool).Fetch(context.Background(), args)
+	rows, err := db.New(f.DB.Pool).Fetch(context.Background(), args)
 	if err != nil {
 		return f.refusal(err)
 	}
@@ -120,7 +121,7 @@ func (f sqlDriver) fetch(a scenarioArgs) any {
 			slice := &db.SliceRow{IDBase: row.IDBase, SegmentBase: row.SegmentBase, FirstOffset: row.FirstOffset, TransactionIds: row.TransactionIds, Offsets: row.Offsets}
 			for k, text := range row.Payloads {
 				payload := any(nil)
-				reply{Body: []byte(text)}.into(f.t, &payload)
+				apitest.Response{Body: []byte(text)}.Decode(f.T, &payload)
 				records = append(records, map[string]any{"_": payload, "payload": payload, "offset": float64(consume.OffsetOf(slice, k)),
 					"transactionId": consume.TransactionID(slice, k), "ts": row.CreatedAt.UTC().Format(codec.TimeLayout)})
 			}
@@ -145,11 +146,11 @@ func (f sqlDriver) changed(a scenarioArgs) any {
 		}
 		args.Limits = append(args.Limits, limit)
 	}
-	rows, err := db.New(f.db.Pool).PartitionsChanged(context.Background(), args)
+	rows, err := db.New(f.DB.Pool).PartitionsChanged(context.Background(), args)
 	if err != nil {
 		return f.refusal(err)
 	}
-	require.Equal(f.t, int32(-1), rows[0].Entry)
+	require.Equal(f.T, int32(-1), rows[0].Entry)
 	out := []any{}
 	for entry := range a.Reads {
 		var fault, next any

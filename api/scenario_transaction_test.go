@@ -1,4 +1,4 @@
-package api
+package api_test
 
 import (
 	"context"
@@ -35,8 +35,8 @@ func (f httpDriver) transact(a scenarioArgs) any {
 			"consumerGroup": a.Group, "status": ack.Status, "leaseId": ack.Lease, "error": ack.Error})
 	}
 	body, err := json.Marshal(map[string]any{"operations": operations})
-	require.NoError(f.t, err)
-	got := f.testServer.transact(string(body))
+	require.NoError(f.T, err)
+	got := f.Server.Transact(string(body))
 	if !got.Success {
 		text, _, _ := strings.Cut(got.Error, " (operations")
 		return map[string]any{"reason": got.Reason, "error": text}
@@ -64,7 +64,7 @@ func (f sqlDriver) transact(a scenarioArgs) any {
 			partitions[partition] = len(partitions)
 			arg.Queues, arg.Partitions, arg.Counts = append(arg.Queues, a.Queue), append(arg.Partitions, partition), append(arg.Counts, 0)
 		}
-		require.Equal(f.t, len(partitions)-1, partitions[partition], "items of a partition stand together")
+		require.Equal(f.T, len(partitions)-1, partitions[partition], "items of a partition stand together")
 		arg.Counts[len(arg.Counts)-1]++
 		arg.Payloads, arg.TransactionIds = append(arg.Payloads, item.Payload), append(arg.TransactionIds, item.ID)
 	}
@@ -78,12 +78,12 @@ func (f sqlDriver) transact(a scenarioArgs) any {
 		arg.AckTransactionIds, arg.AckStatuses = append(arg.AckTransactionIds, ack.ID), append(arg.AckStatuses, ack.Status)
 		arg.AckErrors = append(arg.AckErrors, ack.Error)
 	}
-	rows, err := db.New(f.db.Pool).Transaction(context.Background(), arg)
+	rows, err := db.New(f.DB.Pool).Transaction(context.Background(), arg)
 	var pgErr *pgconn.PgError
 	if errors.As(err, &pgErr) {
 		return map[string]any{"reason": map[string]string{"23505": "duplicate", "QN409": "ack_rejected"}[pgErr.Code], "error": pgErr.Message}
 	}
-	require.NoError(f.t, err)
+	require.NoError(f.T, err)
 	pushes, acks := make([]any, len(a.Items)), make([]any, len(a.Acks))
 	for _, row := range rows {
 		if row.Kind == "ack" {

@@ -1,4 +1,4 @@
-package api
+package api_test
 
 import (
 	"context"
@@ -11,6 +11,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
+
+	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/db/dbtest"
 )
 
 // A scenario arranges, acts and expects. It runs once through HTTP and once
@@ -27,9 +30,8 @@ type scenario struct {
 	Steps []scenarioStep
 }
 
-// scenarioStep is one act. Only restricts it to one driver, "http" or "sql"; loose says that the two drivers
-// need not answer alike, and why stands in the note. SQL runs a statement past both drivers, Query returns one
-// text.
+// scenarioStep is one action. Only restricts it to one driver, "http" or "sql". Loose allows the drivers' results to
+// differ, for the reason given in Note. SQL runs a statement directly, and Query one that returns a text.
 type scenarioStep struct {
 	Note   string
 	Only   string
@@ -70,7 +72,7 @@ type scenarioStep struct {
 	Leave     *scenarioArgs // deletes the group, on a queue where one is named
 }
 
-// scenarioArgs are the arguments of every act.
+// scenarioArgs are the arguments of every action.
 type scenarioArgs struct {
 	Queue        string
 	Group        *string
@@ -157,7 +159,7 @@ func TestScenarios(t *testing.T) {
 			overSQL := runScenario(t, s, "sql")
 			for i := range s.Steps {
 				if s.Steps[i].Only == "" && !s.Steps[i].Loose {
-					require.Equal(t, overHTTP[i], overSQL[i], "step %d answers unlike over HTTP and in SQL: %s", i+1, s.Steps[i].Note)
+					require.Equal(t, overHTTP[i], overSQL[i], "step %d has different results over HTTP and in SQL: %s", i+1, s.Steps[i].Note)
 				}
 			}
 		})
@@ -167,26 +169,28 @@ func TestScenarios(t *testing.T) {
 // scenarioRun is one run through one driver.
 type scenarioRun struct {
 	t      *testing.T
-	ts     *testServer
+	ts     *apitest.Server
 	driver driver
 	vars   map[string]string
 	// from is the partition of a delivered id; "" is that of the last one.
 	from map[string]string
 }
 
-// runScenario returns what every step answered, with what must differ between two runs taken out.
+// runScenario returns the normalized result of every step.
 func runScenario(t *testing.T, s scenario, name string) []any {
-	ts := newTestServer(t)
-	r := &scenarioRun{t: t, ts: ts, vars: map[string]string{}, from: map[string]string{}}
-	r.driver = httpDriver{ts}
+	r := &scenarioRun{t: t, vars: map[string]string{}, from: map[string]string{}}
 	if name == "sql" {
-		r.driver = sqlDriver{ts}
+		r.ts = &apitest.Server{T: t, DB: dbtest.New(t)} // This driver needs no running server.
+		r.driver = sqlDriver{r.ts}
+	} else {
+		r.ts = apitest.NewServer(t)
+		r.driver = httpDriver{r.ts}
 	}
 	values := s.Each
 	if len(values) == 0 {
 		values = []string{""}
 	}
-	answers := make([]any, 0, len(s.Steps))
+	responses := make([]any, 0, len(s.Steps))
 	for i, step := range s.Steps {
 		var all []any
 		for _, each := range values {
@@ -199,22 +203,22 @@ func runScenario(t *testing.T, s scenario, name string) []any {
 			if step.Expect != nil {
 				r.match(step.Expect, got, what)
 			}
-			all = append(all, settled(got))
+			all = append(all, normalized(got))
 		}
-		answers = append(answers, all)
+		responses = append(responses, all)
 	}
-	return answers
+	return responses
 }
 
-// act does the one act of a step.
+// act performs the action of a step.
 func (r *scenarioRun) act(step scenarioStep) any {
 	switch {
 	case step.SQL != "":
-		r.ts.sql(r.fill(step.SQL))
+		r.ts.Exec(r.fill(step.SQL))
 		return nil
 	case step.Query != "":
 		var text string
-		require.NoError(r.t, r.ts.db.Pool.QueryRow(context.Background(), step.Query).Scan(&text), step.Query)
+		require.NoError(r.t, r.ts.DB.Pool.QueryRow(context.Background(), step.Query).Scan(&text), step.Query)
 		return text
 	case step.Configure != nil:
 		return r.driver.configure(r.args(step.Configure))
@@ -264,7 +268,7 @@ func (r *scenarioRun) act(step scenarioStep) any {
 	if got, done := r.actOnGroup(step); done {
 		return got
 	}
-	require.FailNow(r.t, "a step without an act", "%+v", step)
+	require.FailNow(r.t, "a step without an action", "%+v", step)
 	return nil
 }
 
@@ -291,7 +295,7 @@ func (r *scenarioRun) fill(text string) string {
 	return text
 }
 
-func (r *scenarioRun) fillIn(text *string) *string {
+func (r *scenarioRun) fillOptional(text *string) *string {
 	if text == nil {
 		return nil
 	}
@@ -303,15 +307,15 @@ func (r *scenarioRun) fillIn(text *string) *string {
 func (r *scenarioRun) args(given *scenarioArgs) scenarioArgs {
 	a := *given
 	a.Queue, a.Lease, a.Letter = r.fill(a.Queue), r.fill(a.Lease), r.fill(a.Letter)
-	a.Group, a.Partition = r.fillIn(a.Group), r.fillIn(a.Partition)
+	a.Group, a.Partition = r.fillOptional(a.Group), r.fillOptional(a.Partition)
 	a.From = r.fill(a.From)
 	a.Items, a.Acks, a.Reads = slices.Clone(a.Items), slices.Clone(a.Acks), slices.Clone(a.Reads)
 	for i := range a.Reads {
-		a.Reads[i].Since, a.Reads[i].After = r.fillIn(a.Reads[i].Since), r.fillIn(a.Reads[i].After)
+		a.Reads[i].Since, a.Reads[i].After = r.fillOptional(a.Reads[i].Since), r.fillOptional(a.Reads[i].After)
 	}
 	for i := range a.Items {
 		item := &a.Items[i]
-		item.Partition, item.ID = r.fillIn(item.Partition), r.fillIn(item.ID)
+		item.Partition, item.ID = r.fillOptional(item.Partition), r.fillOptional(item.ID)
 		if item.Payload == "" {
 			item.Payload = fmt.Sprintf(`{"n":%d}`, i)
 		}
@@ -335,7 +339,7 @@ func (r *scenarioRun) args(given *scenarioArgs) scenarioArgs {
 	return a
 }
 
-// match holds a response against an expectation.
+// match checks a response against an expectation.
 func (r *scenarioRun) match(want, got any, path string) {
 	r.t.Helper()
 	switch want := want.(type) {
@@ -386,18 +390,18 @@ func (r *scenarioRun) matchText(want string, got any, path string) {
 	}
 }
 
-// drawn are the keys whose values two runs need not have in common. Bytes as stored
-// are among them: a small array takes 3 more when a push of the same second made it.
-var drawn = []string{"lagSeconds", "id", "partitionId", "queueId", "lease", "createdAt", "oldestMessage", "newestMessage", "ts", "next", "lastWriteAt", "retainedBytes",
+// varyingKeys have values that may differ between two runs. The stored size is one of them: a small array can take
+// three more bytes if a push in the same second created it.
+var varyingKeys = []string{"lagSeconds", "id", "partitionId", "queueId", "lease", "createdAt", "oldestMessage", "newestMessage", "ts", "next", "lastWriteAt", "retainedBytes",
 	"subscriptionTimestamp", "subscriptionCreatedAt", "partition_id", "oldest_unconsumed_at", "workerId", "worker_id", "time_lag_seconds", "timeLagSeconds", "maxTimeLag"}
 
-// settled replaces every value that was drawn, so that returns can be compared.
-func settled(answer any) any {
-	switch value := answer.(type) {
+// normalized replaces the values that vary between runs, so that results can be compared.
+func normalized(response any) any {
+	switch value := response.(type) {
 	case []any:
 		out := make([]any, 0, len(value))
 		for _, v := range value {
-			out = append(out, settled(v))
+			out = append(out, normalized(v))
 		}
 		return out
 	case map[string]any:
@@ -405,19 +409,19 @@ func settled(answer any) any {
 		id := value["id"]
 		for key, v := range value {
 			switch {
-			case slices.Contains(drawn, key) && v != nil && v != "":
-				out[key] = "drawn"
-			case id != nil && v == id: // a minted transaction id
-				out[key] = "drawn"
+			case slices.Contains(varyingKeys, key) && v != nil && v != "":
+				out[key] = "varying"
+			case id != nil && v == id: // a generated transaction id
+				out[key] = "varying"
 			default:
-				out[key] = settled(v)
+				out[key] = normalized(v)
 			}
 		}
 		return out
 	case string:
-		if strings.HasPrefix(value, "dlq:") { // the id of a dead letter is drawn
-			return "dlq:drawn"
+		if strings.HasPrefix(value, "dlq:") { // the id of a dead letter is random
+			return "dlq:varying"
 		}
 	}
-	return answer
+	return response
 }

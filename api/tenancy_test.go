@@ -1,10 +1,8 @@
-package api
+package api_test
 
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"regexp"
@@ -13,9 +11,10 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api"
+	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/httpapi"
 	"regent.local/regent/db/dbtest"
@@ -24,13 +23,12 @@ import (
 
 const tenantC = "c0000000-0000-4000-8000-00000000000c"
 
-// things are the names and ids of a tenant's objects, by the placeholder that
-// stands for them.
-type things map[string]string
+// tenantObjects holds the names and ids of a tenant's objects, by placeholder.
+type tenantObjects map[string]string
 
-// missing are things of the same length that do not exist.
-func (of things) missing() things {
-	none := things{}
+// missing returns names and ids of the same lengths that do not exist.
+func (of tenantObjects) missing() tenantObjects {
+	none := tenantObjects{}
 	for name, value := range of {
 		none[name] = strings.Map(func(r rune) rune {
 			if r >= 'a' && r <= 'e' || r >= '1' && r <= '8' {
@@ -42,8 +40,8 @@ func (of things) missing() things {
 	return none
 }
 
-// in puts the things in their places.
-func (of things) in(text string) string {
+// expand replaces the placeholders in text.
+func (of tenantObjects) expand(text string) string {
 	for name, value := range of {
 		text = strings.ReplaceAll(text, "{"+name+"}", value)
 	}
@@ -51,13 +49,14 @@ func (of things) in(text string) string {
 }
 
 var anyID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
+
 var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d(:\d\d)?)?`)
 
-// anyNumber is what differs without telling anything: a number of one sequence for all tenants, and the age of one's own message.
+// anyNumber matches numbers that differ without revealing anything: versions, which all tenants share, and ages.
 var anyNumber = regexp.MustCompile(`\\?"(version|[a-z_]*(lag|age|overdue)_seconds)\\?": \d+`)
 
-// out takes them out again, with every id and time.
-func (of things) out(text string) string {
+// normalize replaces the names, ids and times in text with placeholders.
+func (of tenantObjects) normalize(text string) string {
 	names := slices.Collect(maps.Keys(of))
 	slices.SortFunc(names, func(a, b string) int { return cmp.Or(len(of[b])-len(of[a]), cmp.Compare(a, b)) }) // one may hold another
 	for _, name := range names {
@@ -67,31 +66,31 @@ func (of things) out(text string) string {
 }
 
 // populate gives a tenant one of everything.
-func populate(ts *testServer, tenant string) things {
-	if tenant != tenantA {
-		ts = ts.by("x-queen-tenant", tenant)
+func populate(ts *apitest.Server, tenant string) tenantObjects {
+	if tenant != apitest.TenantA {
+		ts = ts.WithHeader("x-queen-tenant", tenant)
 	}
-	ts.configure(`{"queue":"kka1.nn","options":{"retryLimit":3}}`)
-	ts.push(`{"items":[{"queue":"kka1.nn","partition":"kka3","transactionId":"kka4","payload":1,"key":"kk7","headers":{"h":"v"}},{"queue":"kka1.nn","partition":"kka3","payload":2},{"queue":"kka1.nn","partition":"kka3","payload":3}]}`)
-	ts.sql("SELECT queen.kv_put_v1('kka1', 'kk7', '5', NULL, $1), queen.set_kv_quota_v1($1)", tenant)
-	dead := ts.pop("kka1.nn", "subscriptionMode=all&consumerGroup=kka2&batch=1")
-	ts.sql("INSERT INTO queen_streams.quota (tenant_id) VALUES ($1)", tenant)
-	stream := testStream{ts, ts.registerStream(`"name":"kka6","config_hash":"v1"`).QueryID, dead.PartitionID}
-	stream.commit(`"state_ops":[{"type":"upsert","key":"kk7"}]`)
-	ts.ackAll(dead, "dlq")
-	letter := ts.deadLetters("?queue=kka1.nn").Messages[0]
-	require.Equal(ts.t, 201, ts.post("/api/v1/traces", `{"partitionId":"`+dead.PartitionID+`","transactionId":"kka4","data":{"a":1},"traceNames":["kka5"]}`).Status)
-	leased := ts.pop("kka1.nn", "consumerGroup=kka2&batch=1")
-	ts.sql(`SELECT queen.log_apply_timers_v1('[{"queue":"kka1.nn","timer_key":"kka8","partition":"p","payload":"1","headers":"{\"h\":\"v\"}","delay_ms":1e9}]', p_tenant_id => $1)`, tenant)
-	ts.sql(`SELECT queen.log_set_schedule_v1('kka1.nn', 'kka6', '@yearly', '1', p_tenant_id => $1)`, tenant)
-	ts.sql(`SELECT queen.set_group_controls_v1('kka1.nn', 'kka2', '{"maxConcurrency":5}', $1)`, tenant)
-	ts.sql("SELECT queen.create_api_key_v1('kka6', 'admin', sha256('a'), $1)", tenant)
-	return things{"ns": "kka1", "key": "kk7", "queue": "kka1.nn", "namespace": "kka1", "partition": "kka3", "group": "kka2", "partitionId": dead.PartitionID, "transactionId": "kka4",
-		"leaseId": leased.LeaseID, "messageId": dead.Messages[0].ID, "id": letter.ID, "traceName": "kka5", "timerKey": "kka8", "queryId": stream.query, "name": "kka6"}
+	ts.Configure(`{"queue":"kka1.nn","options":{"retryLimit":3}}`)
+	ts.Push(`{"items":[{"queue":"kka1.nn","partition":"kka3","transactionId":"kka4","payload":1,"key":"kk7","headers":{"h":"v"}},{"queue":"kka1.nn","partition":"kka3","payload":2},{"queue":"kka1.nn","partition":"kka3","payload":3}]}`)
+	ts.Exec("SELECT queen.kv_put_v1('kka1', 'kk7', '5', NULL, $1), queen.set_kv_quota_v1($1)", tenant)
+	dead := ts.Pop("kka1.nn", "subscriptionMode=all&consumerGroup=kka2&batch=1")
+	ts.Exec("INSERT INTO queen_streams.quota (tenant_id) VALUES ($1)", tenant)
+	stream := apitest.Stream{Server: ts, QueryID: ts.RegisterStream(`"name":"kka6","config_hash":"v1"`).QueryID, PartitionID: dead.PartitionID}
+	stream.Commit(`"state_ops":[{"type":"upsert","key":"kk7"}]`)
+	ts.AckAll(dead, "dlq")
+	letter := ts.DeadLetters("?queue=kka1.nn").Messages[0]
+	require.Equal(ts.T, 201, ts.Post("/api/v1/traces", `{"partitionId":"`+dead.PartitionID+`","transactionId":"kka4","data":{"a":1},"traceNames":["kka5"]}`).Status)
+	leased := ts.Pop("kka1.nn", "consumerGroup=kka2&batch=1")
+	ts.Exec(`SELECT queen.log_apply_timers_v1('[{"queue":"kka1.nn","timer_key":"kka8","partition":"p","payload":"1","headers":"{\"h\":\"v\"}","delay_ms":1e9}]', p_tenant_id => $1)`, tenant)
+	ts.Exec(`SELECT queen.log_set_schedule_v1('kka1.nn', 'kka6', '@yearly', '1', p_tenant_id => $1)`, tenant)
+	ts.Exec(`SELECT queen.set_group_controls_v1('kka1.nn', 'kka2', '{"maxConcurrency":5}', $1)`, tenant)
+	ts.Exec("SELECT queen.create_api_key_v1('kka6', 'admin', sha256('a'), $1)", tenant)
+	return tenantObjects{"ns": "kka1", "key": "kk7", "queue": "kka1.nn", "namespace": "kka1", "partition": "kka3", "group": "kka2", "partitionId": dead.PartitionID, "transactionId": "kka4",
+		"leaseId": leased.LeaseID, "messageId": dead.Messages[0].ID, "id": letter.ID, "traceName": "kka5", "timerKey": "kka8", "queryId": stream.QueryID, "name": "kka6"}
 }
 
-// state is everything that a tenant has, as one text.
-func state(t *testing.T, on *dbtest.Database, tenant string) string {
+// tenantState returns all rows of a tenant as one text.
+func tenantState(t *testing.T, on *dbtest.Database, tenant string) string {
 	t.Helper()
 	var all strings.Builder
 	for _, query := range []string{
@@ -118,9 +117,8 @@ func state(t *testing.T, on *dbtest.Database, tenant string) string {
 	return all.String()
 }
 
-// bodies of the routes that take one; the others are asked with their path and
-// every query parameter that names something.
-var walkBodies = map[string]string{
+// routeBodies holds a request body for each operation that takes one, by operation id.
+var routeBodies = map[string]string{
 	"redrive-dead-letters":  `{"all":true}`,
 	"purge-dead-letters":    `{"all":true}`,
 	"register-stream-query": `{"name":"{name}","source_queue":"{queue}","config_hash":"v2","reset":true}`,
@@ -152,122 +150,62 @@ var walkBodies = map[string]string{
 	"retry-message":       `{}`,
 }
 
-// namingQuery are the query parameters that name something.
-var namingQuery = map[string]string{"queue": "{queue}", "partition": "{partition}", "consumerGroup": "{group}", "group": "{group}", "namespace": "{namespace}", "subscriptionMode": "all"}
+// routeParameters holds values for the query parameters that select objects.
+var routeParameters = map[string]string{"queue": "{queue}", "partition": "{partition}", "consumerGroup": "{group}", "group": "{group}", "namespace": "{namespace}", "subscriptionMode": "all"}
 
 // For another tenant, every route returns the same bytes as on an empty database, and changes nothing.
 func TestAnotherTenantSeesNothingOverHTTP(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ owner, stranger string }{
-		"of the default tenant": {tenantA, tenantB}, "the default tenant of another": {tenantB, tenantA}, "of another": {tenantB, tenantC},
+		"the owner is the default tenant": {apitest.TenantA, apitest.TenantB}, "the caller is the default tenant": {apitest.TenantB, apitest.TenantA}, "neither is the default tenant": {apitest.TenantB, tenantC},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			walkRoutes(t, c.owner, c.stranger)
+			compareRoutes(t, c.owner, c.stranger)
 		})
 	}
 }
 
-func walkRoutes(t *testing.T, owner, stranger string) {
-	withHeader := func(cfg *Config) { cfg.TenancyHeader, cfg.TrustedProxy = true, true }
-	ts := newTestServer(t, withHeader)
+func compareRoutes(t *testing.T, owner, stranger string) {
+	withHeader := func(cfg *api.Config) { cfg.TenancyHeader, cfg.TrustedProxy = true, true }
+	ts := apitest.NewServer(t, withHeader)
 	there := populate(ts, owner)
 	missing := there.missing()
-	before := state(t, ts.db, owner)
-	b, c := ts.by("x-queen-tenant", stranger), newTestServer(t, withHeader).by("X-Queen-Tenant", strings.ToUpper(stranger))
-	walked := 0
-	for _, path := range slices.Sorted(maps.Keys(ts.openAPI.Paths)) {
-		for _, op := range httpapi.Operations(ts.openAPI.Paths[path]) {
+	before := tenantState(t, ts.DB, owner)
+	b, c := ts.WithHeader("x-queen-tenant", stranger), apitest.NewServer(t, withHeader).WithHeader("X-Queen-Tenant", strings.ToUpper(stranger))
+	compared := 0
+	for _, path := range slices.Sorted(maps.Keys(ts.OpenAPI.Paths)) {
+		for _, op := range httpapi.Operations(ts.OpenAPI.Paths[path]) {
 			rule := httpapi.RuleOf(op)
 			// The overview of the default tenant is that of the whole server.
-			if rule.IsServerWide() || rule == auth.Public || path == "/api/v1/resources/overview" && stranger == tenantA {
+			if rule.IsServerWide() || rule == auth.Public || path == "/api/v1/resources/overview" && stranger == apitest.TenantA {
 				continue
 			}
-			body, known := walkBodies[op.OperationID]
-			require.True(t, known || op.RequestBody == nil, "give %s a body in walkBodies, so that it is walked", op.OperationID)
+			body, known := routeBodies[op.OperationID]
+			require.True(t, known || op.RequestBody == nil, "give %s a body in walkBodies, so that it is tested", op.OperationID)
 			var query []string
 			for _, p := range op.Parameters {
-				if value := namingQuery[p.Name]; p.In == "query" && value != "" {
+				if value := routeParameters[p.Name]; p.In == "query" && value != "" {
 					query = append(query, p.Name+"="+value)
 				}
 			}
 			for _, target := range slices.Compact([]string{path, path + "?" + strings.Join(query, "&")}) {
-				got, want := b.send(op.Method, there.in(target), there.in(body)), c.send(op.Method, missing.in(target), missing.in(body))
+				got, want := b.Send(op.Method, there.expand(target), there.expand(body)), c.Send(op.Method, missing.expand(target), missing.expand(body))
 				require.Equal(t, want.Status, got.Status, "%s %s: %s", op.Method, target, got.Body)
-				require.Equal(t, missing.out(string(want.Body)), there.out(string(got.Body)), "%s %s", op.Method, target)
-				walked++
+				require.Equal(t, missing.normalize(string(want.Body)), there.normalize(string(got.Body)), "%s %s", op.Method, target)
+				compared++
 			}
 		}
 	}
-	require.Greater(t, walked, 60)
-	require.Equal(t, before, state(t, ts.db, owner), "nothing of the other tenant has changed")
+	require.Greater(t, compared, 60)
+	require.Equal(t, before, tenantState(t, ts.DB, owner), "nothing of the other tenant has changed")
 	// Control: the owner's responses differ.
-	require.Equal(t, 200, ts.by("x-queen-tenant", owner).get("/api/v1/messages/"+there["partitionId"]+"/kka4").Status)
+	require.Equal(t, 200, ts.WithHeader("x-queen-tenant", owner).Get("/api/v1/messages/"+there["partitionId"]+"/kka4").Status)
 }
 
-func TestTenantHeader(t *testing.T) {
-	t.Parallel()
-	ts := newTestServer(t, func(cfg *Config) { cfg.TenancyHeader, cfg.TrustedProxy, cfg.APIKeys = true, true, true })
-	key, foreign := ts.key("k", "admin", ""), ts.key("k", "admin", tenantB)
-	own := ts.bearer(key)
-	own.configure(`{"queue":"q"}`)
-	names := func(as *testServer) string {
-		r := as.get("/api/v1/resources/queues")
-		require.Equal(t, 200, r.Status, "%s", r.Body)
-		return string(r.Body)
-	}
-	require.Contains(t, names(own), `"q"`)
-	for _, same := range []string{"", "  ", tenantA} {
-		require.Contains(t, names(own.by("x-queen-tenant", same)), `"q"`)
-	}
-	for _, bad := range []string{"x", "default", "{" + tenantB + "}", "urn:uuid:" + tenantB, strings.ReplaceAll(tenantB, "-", ""), tenantB + "0"} {
-		r := own.by("x-queen-tenant", bad).get("/api/v1/resources/queues")
-		require.Equal(t, 400, r.Status, bad)
-		require.JSONEq(t, `{"error":"invalid x-queen-tenant header (must be a UUID)","code":"QN400","retryable":false}`, string(r.Body))
-		require.Equal(t, 200, own.by("x-queen-tenant", bad).get("/api/v1/system/maintenance").Status, "not read where no tenant matters")
-	}
-	// A key cannot name a tenant that is not its own, the nil one included.
-	for _, other := range []string{tenantB, "00000000-0000-0000-0000-000000000000"} {
-		require.Equal(t, 403, own.by("x-queen-tenant", other).get("/api/v1/resources/queues").Status)
-	}
-	require.NotContains(t, names(ts.bearer(foreign)), `"q"`)
-	require.NotContains(t, names(ts.bearer(foreign).by("x-queen-tenant", tenantB)), `"q"`)
-	require.Equal(t, 403, ts.bearer(foreign).by("x-queen-tenant", tenantA).get("/api/v1/resources/queues").Status)
-	two := *own
-	two.as = own.as.Clone()
-	two.as["X-Queen-Tenant"] = []string{tenantA, tenantB}
-	require.Equal(t, 400, two.get("/api/v1/resources/queues").Status)
-
-	// The nil tenant is one of its own, and the header is not read unless that was asked for.
-	open := newTestServerOn(t, ts.db, func(cfg *Config) { cfg.TenancyHeader, cfg.TrustedProxy = true, true })
-	require.NotContains(t, names(open.by("x-queen-tenant", "00000000-0000-0000-0000-000000000000")), `"q"`)
-	off := newTestServerOn(t, ts.db)
-	require.Contains(t, names(off.by("x-queen-tenant", "nonsense")), `"q"`)
-	// Two tenants of one server push and pop side by side, also through one flush.
-	for _, tenant := range []string{tenantA, tenantB} {
-		open.by("x-queen-tenant", tenant).push(`{"items":[{"queue":"same","payload":"` + tenant + `"}]}`)
-	}
-	for _, tenant := range []string{tenantA, tenantB} {
-		got := open.by("x-queen-tenant", tenant).pop("same", "subscriptionMode=all&batch=10")
-		require.Len(t, got.Messages, 1)
-		require.Equal(t, tenant, got.Messages[0].Data)
-		require.Equal(t, "completed", open.by("x-queen-tenant", tenant).ackStatus(got))
-	}
-}
-
-// ackStatus acks all and says completed when that went well.
-func (ts *testServer) ackStatus(got PopResponse) string {
-	for _, r := range ts.ackAll(got, "completed") {
-		if !r.Success {
-			return fmt.Sprint(r)
-		}
-	}
-	return "completed"
-}
-
-// arguments of the functions for people, by parameter. A parameter without a
-// default must be here.
-var walkArguments = map[string]string{
+// functionArguments holds arguments for the stored functions, by parameter name. Every parameter without a default
+// needs one.
+var functionArguments = map[string]string{
 	"log_purge_many_hashes_step_v1.p_before": "ARRAY[now()]",
 
 	"p_queue": `'{queue}'`, "p_partition": `'{partition}'`, "p_group": `'{group}'`, "p_consumer_group": `'{group}'`, "p_partition_id": `'{partitionId}'`,
@@ -284,9 +222,8 @@ var walkArguments = map[string]string{
 	"p_before": `now()`, "p_from": `'2030-01-01'`, "p_to": `'2030-01-02'`, "p_offset": `0`, "p_task": `'t'`, "p_period_ms": `1`, "p_holder": `'h'`, "p_fence": `1`, "p_succeeded": `true`,
 }
 
-// wholeServer are functions that no session of a tenant may call: they work for
-// all at once, with clocks and cut-offs as arguments.
-var wholeServer = []string{"log_retention_step_v1", "log_evict_max_wait_step_v1", "log_purge_hashes_step_v1",
+// serverWideFunctions work on all tenants, so a tenant's session must not call them.
+var serverWideFunctions = []string{"log_retention_step_v1", "log_evict_max_wait_step_v1", "log_purge_hashes_step_v1",
 	"log_fire_timers_step_v1", "get_timer_backlog_v1", "get_schedule_backlog_v1", "delete_sink_v1",
 	"log_compact_step_v1", "log_purge_dead_letters_step_v1", "get_maintenance_v1", "set_maintenance_v1", "log_expire_stream_state_step_v1",
 	"set_kv_quota_v1", "get_kv_switches_v1", "set_kv_switches_v1", "get_kv_backlog_v1", "log_expire_kv_step_v1", "log_refresh_kv_usage_step_v1",
@@ -295,66 +232,65 @@ var wholeServer = []string{"log_retention_step_v1", "log_evict_max_wait_step_v1"
 	"log_reclaim_step_v1", "log_forget_groups_step_v1", "log_retention_due_v1", "log_cleanup_partitions_step_v1", "log_purge_metrics_step_v1",
 	"log_walk_watermarks_step_v1", "get_system_metrics_v1", "get_worker_metrics_v1", "get_postgres_stats_v1", "get_status_v1"}
 
-// walkNot are steps that take no name and answer how much they did, of anything.
-var walkNot = []string{"log_settle_heads_step_v1", "log_mark_clock_v1", "log_fold_partition_events_step_v1"}
+// skippedFunctions take no name and report work done for all tenants.
+var skippedFunctions = []string{"log_settle_heads_step_v1", "log_mark_clock_v1", "log_fold_partition_events_step_v1"}
 
-// The same for SQL users whose role is mapped to a tenant: every function that
-// any role of people may call, and every view.
+// A role that is mapped to a tenant sees nothing of another tenant, through any function or view that it may use.
 func TestAnotherTenantSeesNothingInSQL(t *testing.T) {
 	t.Parallel()
-	ts := newTestServer(t)
-	require.NoError(t, migrate.Roles(t.Context(), ts.db.DSN, nil))
-	there := populate(ts, tenantA)
+	ts := apitest.NewServer(t)
+	require.NoError(t, migrate.Roles(t.Context(), ts.DB.DSN, nil))
+	there := populate(ts, apitest.TenantA)
 	missing := there.missing()
-	before := state(t, ts.db, tenantA)
+	before := tenantState(t, ts.DB, apitest.TenantA)
 	as := func(tenant string) (*pgx.Conn, string) {
-		name, dsn := login(t, ts.db, "queen_reader, queen_writer, queen_admin")
-		ts.sql("INSERT INTO queen.tenant_roles (role, tenant_id) VALUES ($1::regrole, $2)", name, tenant)
+		name, dsn := apitest.CreateLogin(t, ts.DB, "queen_reader, queen_writer, queen_admin")
+		ts.Exec("INSERT INTO queen.tenant_roles (role, tenant_id) VALUES ($1::regrole, $2)", name, tenant)
 		conn, err := pgx.Connect(t.Context(), dsn)
 		require.NoError(t, err)
 		t.Cleanup(func() { require.NoError(t, conn.Close(context.WithoutCancel(t.Context()))) })
 		return conn, name
 	}
-	b, name := as(tenantB)
+	b, name := as(apitest.TenantB)
 	c, _ := as(tenantC)
-	walked := 0
+	compared := 0
 	for _, call := range applicationCalls(t, ts, name) {
-		if function, _, _ := strings.Cut(strings.TrimPrefix(call, "SELECT to_jsonb(r)::text FROM queen."), "("); slices.Contains(wholeServer, function) {
-			require.Contains(t, resultOf(t, b, there.in(call)), "QN403", call)
+		if function, _, _ := strings.Cut(strings.TrimPrefix(call, "SELECT to_jsonb(r)::text FROM queen."), "("); slices.Contains(serverWideFunctions, function) {
+			require.Contains(t, apitest.ResultOf(t, b, there.expand(call)), "QN403", call)
 			continue
 		}
-		got, want := resultOf(t, b, there.in(call)), resultOf(t, c, missing.in(call))
-		require.Equal(t, missing.out(want), there.out(got), "%s", there.in(call))
-		walked++
+		got, want := apitest.ResultOf(t, b, there.expand(call)), apitest.ResultOf(t, c, missing.expand(call))
+		require.Equal(t, missing.normalize(want), there.normalize(got), "%s", there.expand(call))
+		compared++
 	}
-	require.Greater(t, walked, 40)
-	require.Equal(t, before, state(t, ts.db, tenantA), "nothing of the other tenant has changed")
+	require.Greater(t, compared, 40)
+	require.Equal(t, before, tenantState(t, ts.DB, apitest.TenantA), "nothing of the other tenant has changed")
 	// A tenant's session can neither select another tenant nor pause the server.
-	for _, call := range []string{"queen.list_queues_v1('" + tenantA + "')", "queen.get_queue_v1('kka1.nn', '" + tenantA + "')"} {
-		require.Contains(t, resultOf(t, b, "SELECT r::text FROM "+call+" r"), "QN403", call)
+	for _, call := range []string{"queen.list_queues_v1('" + apitest.TenantA + "')", "queen.get_queue_v1('kka1.nn', '" + apitest.TenantA + "')"} {
+		require.Contains(t, apitest.ResultOf(t, b, "SELECT r::text FROM "+call+" r"), "QN403", call)
 	}
 	_, err := b.Exec(t.Context(), "SET ROLE queen_admin")
 	require.NoError(t, err)
-	require.Contains(t, resultOf(t, b, "SELECT r::text FROM queen.get_queue_v1('kka1.nn', '"+tenantA+"') r"), "QN403")
-	require.Contains(t, resultOf(t, b, "SET SESSION AUTHORIZATION postgres"), "42501")
-	require.Contains(t, resultOf(t, b, "UPDATE queen.tenant_roles SET tenant_id = '"+tenantA+"'"), "42501")
+	require.Contains(t, apitest.ResultOf(t, b, "SELECT r::text FROM queen.get_queue_v1('kka1.nn', '"+apitest.TenantA+"') r"), "QN403")
+	require.Contains(t, apitest.ResultOf(t, b, "SET SESSION AUTHORIZATION postgres"), "42501")
+	require.Contains(t, apitest.ResultOf(t, b, "UPDATE queen.tenant_roles SET tenant_id = '"+apitest.TenantA+"'"), "42501")
 	// Renaming the role moves nobody.
 	_, err = b.Exec(t.Context(), "RESET ROLE")
 	require.NoError(t, err)
-	ts.sql("ALTER ROLE " + name + " RENAME TO " + name + "_r")
-	defer ts.sql("ALTER ROLE " + name + "_r RENAME TO " + name)
-	require.Contains(t, resultOf(t, b, "SELECT r::text FROM queen.list_queues_v1('"+tenantA+"') r"), "QN403")
+	ts.Exec("ALTER ROLE " + name + " RENAME TO " + name + "_r")
+	defer ts.Exec("ALTER ROLE " + name + "_r RENAME TO " + name)
+	require.Contains(t, apitest.ResultOf(t, b, "SELECT r::text FROM queen.list_queues_v1('"+apitest.TenantA+"') r"), "QN403")
 	// Control: the owner's result differs.
-	owner, err := pgx.Connect(t.Context(), ts.db.DSN)
+	owner, err := pgx.Connect(t.Context(), ts.DB.DSN)
 	require.NoError(t, err)
 	defer owner.Close(context.WithoutCancel(t.Context()))
-	require.Contains(t, resultOf(t, owner, "SELECT r::text FROM queen.get_queue_v1('kka1.nn') r"), "retryLimit")
+	require.Contains(t, apitest.ResultOf(t, owner, "SELECT r::text FROM queen.get_queue_v1('kka1.nn') r"), "retryLimit")
 }
 
 // applicationCalls are calls of every function and view that a role may use.
-func applicationCalls(t *testing.T, ts *testServer, role string) (calls []string) {
+func applicationCalls(t *testing.T, ts *apitest.Server, role string) (calls []string) {
 	t.Helper()
-	rows, err := ts.db.Pool.Query(t.Context(), `
+	rows, err := ts.DB.Pool.Query(t.Context(), `
 		SELECT p.proname, coalesce(p.proargnames[1:p.pronargs], '{}'), (p.pronargs - p.pronargdefaults)::integer
 		FROM pg_proc p WHERE p.pronamespace = 'queen'::regnamespace AND p.prokind = 'f' AND has_function_privilege($1, p.oid, 'EXECUTE')
 		ORDER BY p.proname`, role)
@@ -363,17 +299,17 @@ func applicationCalls(t *testing.T, ts *testServer, role string) (calls []string
 	var names []string
 	var required int
 	_, err = pgx.ForEachRow(rows, []any{&name, &names, &required}, func() error {
-		if slices.Contains(walkNot, name) {
+		if slices.Contains(skippedFunctions, name) {
 			return nil
 		}
 		var least, most []string
 		for i, parameter := range names {
-			value, known := walkArguments[name+"."+parameter]
+			value, known := functionArguments[name+"."+parameter]
 			if !known {
-				value, known = walkArguments[parameter]
+				value, known = functionArguments[parameter]
 			}
 			if !known && i < required {
-				return fmt.Errorf("%s: give %s a value in walkArguments, so that it is walked", name, parameter)
+				return fmt.Errorf("%s: give %s a value in walkArguments, so that it is tested", name, parameter)
 			}
 			if i < required {
 				least = append(least, parameter+" => "+value)
@@ -388,35 +324,10 @@ func applicationCalls(t *testing.T, ts *testServer, role string) (calls []string
 		return nil
 	})
 	require.NoError(t, err)
-	views, err := ts.db.Pool.Query(t.Context(), `SELECT 'SELECT to_jsonb(r)::text FROM queen.' || c.relname || ' r' FROM pg_class c
+	views, err := ts.DB.Pool.Query(t.Context(), `SELECT 'SELECT to_jsonb(r)::text FROM queen.' || c.relname || ' r' FROM pg_class c
 		WHERE c.relnamespace = 'queen'::regnamespace AND has_table_privilege($1, c.oid, 'SELECT') AND c.relname <> 'maintenance_status' ORDER BY 1`, role)
 	require.NoError(t, err)
 	more, err := pgx.CollectRows(views, pgx.RowTo[string])
 	require.NoError(t, err)
 	return append(calls, more...)
-}
-
-// resultOf is what a statement returns, or its error.
-func resultOf(t *testing.T, conn *pgx.Conn, statement string) string {
-	t.Helper()
-	rows, err := conn.Query(t.Context(), statement, pgx.QueryExecModeSimpleProtocol)
-	var lines []string
-	if err == nil {
-		lines, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (text string, err error) {
-			var value *string
-			if err := row.Scan(&value); err != nil || value == nil {
-				return "null", err
-			}
-			return *value, nil
-		})
-	}
-	var pg *pgconn.PgError
-	if errors.As(err, &pg) {
-		require.NotEqual(t, "42883", pg.Code, "%s: %s", statement, pg.Message)
-		return strings.Join([]string{pg.Code, pg.Message, pg.Detail, pg.Hint}, "|")
-	}
-	require.NoError(t, err, statement)
-	text, err := json.Marshal(lines)
-	require.NoError(t, err)
-	return string(text)
 }

@@ -1,0 +1,274 @@
+package api_test
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api"
+	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db/dbtest"
+)
+
+func TestSaturatedPoolResponds503AndRecovers(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, func(c *api.Config) { c.PoolSize, c.AcquireTimeout = 2, 300*time.Millisecond })
+	ts.PushOne("q", "p", `1`)
+	var held []interface{ Release() }
+	for range 2 {
+		conn, err := ts.Pool.Pgx().Acquire(context.Background())
+		require.NoError(t, err)
+		held = append(held, conn)
+	}
+	for _, call := range []func() apitest.Response{
+		func() apitest.Response { return ts.Post("/api/v1/push", `{"items":[{"queue":"q","payload":1}]}`) },
+		func() apitest.Response { return ts.Get("/api/v1/pop/queue/q") },
+		func() apitest.Response { return ts.Get("/api/v1/pop/queue/q?wait=true&timeout=5000") },
+		func() apitest.Response {
+			return ts.Post("/api/v1/ack", `{"transactionId":"x","partitionId":"00000000-0000-0000-0000-000000000009"}`)
+		},
+		func() apitest.Response { return ts.Post("/api/v1/lease/x/extend", ``) },
+		func() apitest.Response { return ts.Get("/api/v1/resources/queues") },
+	} {
+		apitest.CheckLatency(t, 4*time.Second, func() time.Duration { // the acquire timeout
+			began := time.Now()
+			r := call()
+			require.Equal(t, http.StatusServiceUnavailable, r.Status)
+			require.Equal(t, "1", r.Header.Get("Retry-After"))
+			require.True(t, r.Failure(t).Retryable)
+			return time.Since(began)
+		})
+	}
+	require.Equal(t, http.StatusOK, ts.Get("/livez").Status)
+	for _, conn := range held {
+		conn.Release()
+	}
+	require.Equal(t, "queued", ts.PushOne("q", "p", `2`).Status)
+}
+
+// countUnexpected sends a request, and increments unexpected unless its status is one of want.
+func countUnexpected(unexpected *atomic.Int64, ts *apitest.Server, method, target, body string, want ...int) {
+	r, err := ts.Try(context.Background(), method, target, body)
+	for _, status := range want {
+		if err == nil && r.Status == status {
+			return
+		}
+	}
+	unexpected.Add(1)
+}
+
+func TestSmallPoolServesManyConcurrentRequests(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, func(c *api.Config) { c.PoolSize = 2 })
+	var calls sync.WaitGroup
+	var unexpected atomic.Int64
+	for i := range 100 {
+		calls.Go(func() {
+			for round := range 3 {
+				switch (i + round) % 3 {
+				case 0:
+					countUnexpected(&unexpected, ts, "POST", "/api/v1/push", fmt.Sprintf(`{"items":[{"queue":"q","partition":"p%d","payload":1}]}`, i), 201)
+				case 1:
+					countUnexpected(&unexpected, ts, "GET", "/api/v1/pop/queue/q?autoAck=true", "", 200, 204)
+				default:
+					countUnexpected(&unexpected, ts, "GET", "/api/v1/pop/queue/q?wait=true&timeout=50", "", 200, 204)
+				}
+			}
+		})
+	}
+	calls.Wait()
+	require.Zero(t, unexpected.Load())
+}
+
+func TestCancelledRequestsDoNotChurnConnections(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, func(c *api.Config) { c.PoolSize = 4 })
+	ts.PushOne("q", "p", `1`)
+	opened := ts.Pool.Pgx().Stat().NewConnsCount()
+	var calls sync.WaitGroup
+	for i := range 20 {
+		calls.Go(func() {
+			for range 15 {
+				ctx, cancel := context.WithTimeout(context.Background(), time.Duration(1+i%5)*time.Millisecond)
+				if i%2 == 0 {
+					_, _ = ts.Try(ctx, "POST", "/api/v1/push", `{"items":[{"queue":"q","partition":"p","payload":1}]}`)
+				} else {
+					_, _ = ts.Try(ctx, "GET", "/api/v1/pop/queue/q", "")
+				}
+				cancel()
+			}
+		})
+	}
+	calls.Wait()
+	require.LessOrEqual(t, ts.Pool.Pgx().Stat().NewConnsCount()-opened, int64(8))
+	require.Equal(t, "queued", ts.PushOne("q", "p", `2`).Status, "no error leaks into the next call")
+}
+
+func TestLockedTableGives503(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, func(c *api.Config) { c.LockTimeout = 400 * time.Millisecond })
+	got := ts.PushAndPop("q", 1)
+	m := got.Messages[0]
+	tx, err := ts.DB.Pool.Begin(context.Background())
+	require.NoError(t, err)
+	_, err = tx.Exec(context.Background(), `LOCK TABLE queen.log_segments, queen.log_consumers, queen.log_partitions, queen.queues IN ACCESS EXCLUSIVE MODE`)
+	require.NoError(t, err)
+	var calls sync.WaitGroup
+	for range 5 {
+		for _, c := range [][3]string{
+			{"POST", "/api/v1/push", `{"items":[{"queue":"q","payload":1},{"queue":"r","payload":1}]}`},
+			{"GET", "/api/v1/pop/queue/q", ""},
+			{"POST", "/api/v1/ack", fmt.Sprintf(`{"transactionId":"m0","partitionId":%q,"leaseId":%q}`, m.PartitionID, m.LeaseID)},
+			{"POST", "/api/v1/lease/" + m.LeaseID + "/extend", ""},
+			{"POST", "/api/v1/fetch", `{"entries":[{"queue":"q","partition":"p","offset":0}]}`},
+			{"POST", "/api/v1/partitions/changed", `{"entries":[{"queue":"q"}]}`},
+		} {
+			calls.Go(func() {
+				began := time.Now()
+				r, err := ts.Try(context.Background(), c[0], c[1], c[2])
+				if err != nil || r.Status != http.StatusServiceUnavailable || dbtest.IsLong() && time.Since(began) > 4*time.Second {
+					t.Errorf("%s: %d after %v, %v: %s", c[1], r.Status, time.Since(began), err, r.Body)
+				}
+			})
+		}
+	}
+	calls.Wait()
+	require.NoError(t, tx.Rollback(context.Background()))
+	require.Eventually(t, func() bool { return ts.Pool.Pgx().Stat().AcquiredConns() == 0 }, 20*time.Second, 10*time.Millisecond, "nothing leaked")
+	require.True(t, ts.AckAll(got, "completed")[0].Success)
+	require.Equal(t, "queued", ts.PushOne("q", "p", `2`).Status)
+}
+
+func TestOutageGives503AndKeepsWaitingPops(t *testing.T) {
+	t.Parallel()
+	ts, link := apitest.NewServerWithLink(t)
+	ts.PushOne("q", "p", `1`)
+	// A reconnecting listener wakes waiting pops, and a pop that is woken during the outage gets 503.
+	require.Eventually(t, func() bool { return ts.Notifier.Echoes() > 0 }, 20*time.Second, time.Millisecond)
+	waiting := ts.PopLater("/api/v1/pop/queue/parked?wait=true&timeout=60000")
+	ts.WaitForWaiters(1)
+
+	link.SetDown(true)
+	for range 3 {
+		r := ts.Post("/api/v1/push", `{"items":[{"queue":"q","payload":1}]}`)
+		require.Equal(t, http.StatusServiceUnavailable, r.Status, "%s", r.Body)
+		require.Equal(t, "1", r.Header.Get("Retry-After"))
+		require.Equal(t, "the database is not available", r.Failure(t).Text)
+		require.Equal(t, http.StatusServiceUnavailable, ts.Get("/api/v1/pop/queue/q").Status)
+		require.Equal(t, http.StatusServiceUnavailable, ts.Get("/health").Status)
+	}
+	require.Equal(t, http.StatusOK, ts.Get("/livez").Status)
+
+	link.SetDown(false)
+	require.Eventually(t, func() bool {
+		return ts.Post("/api/v1/push", `{"items":[{"queue":"parked","payload":1}]}`).Status == http.StatusCreated
+	}, 20*time.Second, 50*time.Millisecond)
+	got := <-waiting
+	require.Equal(t, http.StatusOK, got.Status, "a waiting pop survives the outage")
+}
+
+// terminateSessions ends every pooled session of the server and waits until all are gone.
+func terminateSessions(ts *apitest.Server) {
+	ts.T.Helper()
+	const pooled = `FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'regent'`
+	// The timeout waits for the process to exit. A session leaves pg_stat_activity before its socket closes.
+	ts.Exec(`SELECT pg_terminate_backend(pid, 20000) ` + pooled)
+}
+
+// Idle sessions that PostgreSQL terminated cause no errors.
+func TestDeadConnectionsAreReplacedWithoutErrors(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, apitest.WithoutListener)
+	for i := range 5 {
+		var calls sync.WaitGroup
+		for range 4 { // so that several connections are open, and idle for less than a second
+			calls.Go(func() {
+				_, _ = ts.Try(context.Background(), "POST", "/api/v1/push", `{"items":[{"queue":"q","payload":1}]}`)
+			})
+		}
+		calls.Wait()
+		terminateSessions(ts)
+		switch i % 3 {
+		case 0:
+			ts.PushOne("q", "p", `1`)
+		case 1:
+			require.Equal(t, http.StatusNoContent, ts.Get("/api/v1/pop/queue/none").Status)
+		default:
+			require.Equal(t, http.StatusOK, ts.Get("/api/v1/resources/queues").Status)
+		}
+	}
+}
+
+// When a session ends during a call, reads are retried and the outcome of a push is checked. Other writes are
+// not retried.
+func TestTerminatedSessionRetriesOnlySafeCalls(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, apitest.WithoutListener)
+	ts.PushOne("q", "p", `1`)
+	for _, c := range []struct {
+		method, target, body string
+		status               int
+	}{
+		{"GET", "/api/v1/resources/queues", "", http.StatusOK},
+		{"GET", "/api/v1/resources/queues/q", "", http.StatusOK},
+		{"POST", "/api/v1/push", `{"items":[{"queue":"q","partition":"p","payload":2}]}`, http.StatusCreated},
+		{"GET", "/api/v1/pop/queue/q/partition/p", "", http.StatusServiceUnavailable},
+		{"POST", "/api/v1/configure", `{"queue":"q"}`, http.StatusServiceUnavailable},
+	} {
+		tx, err := ts.DB.Pool.Begin(context.Background())
+		require.NoError(t, err)
+		_, err = tx.Exec(context.Background(), `LOCK TABLE queen.queues IN ACCESS EXCLUSIVE MODE`)
+		require.NoError(t, err)
+		response := make(chan apitest.Response, 1)
+		go func() {
+			r, _ := ts.Try(context.Background(), c.method, c.target, c.body)
+			response <- r
+		}()
+		blocked := func() int {
+			return ts.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'regent' AND wait_event_type = 'Lock'`)
+		}
+		require.Eventually(t, func() bool { return blocked() == 1 }, 20*time.Second, time.Millisecond, c.target)
+		first := ts.WaitForBlockedSession() // only this session, because the retry may start immediately
+		ts.Exec(`SELECT pg_terminate_backend($1)`, first)
+		require.Eventually(t, func() bool { return ts.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE pid = $1`, first) == 0 }, 20*time.Second, time.Millisecond)
+		if c.status != http.StatusServiceUnavailable {
+			require.Eventually(t, func() bool { return blocked() == 1 }, 20*time.Second, time.Millisecond, "it asks again")
+		}
+		require.NoError(t, tx.Rollback(context.Background()))
+		require.Equal(t, c.status, (<-response).Status, c.target)
+	}
+	require.Equal(t, 2, ts.StoredCount(), "the push was found not to have happened before it was repeated")
+}
+
+func TestDefaultIsolationLevelDoesNotMatter(t *testing.T) {
+	t.Parallel()
+	database := dbtest.New(t)
+	_, err := database.Pool.Exec(context.Background(), `ALTER DATABASE `+database.Name+` SET default_transaction_isolation = 'serializable'`)
+	require.NoError(t, err)
+	ts := apitest.NewServerOn(t, database)
+	var calls sync.WaitGroup
+	for i := range 8 {
+		calls.Go(func() {
+			for round := range 5 {
+				r, err := ts.Try(context.Background(), "POST", "/api/v1/push", fmt.Sprintf(`{"items":[{"queue":"q","partition":"p%d","payload":%d}]}`, i%2, round))
+				if err != nil || r.Status != http.StatusCreated {
+					t.Errorf("%d %s %v", r.Status, r.Body, err)
+				}
+				if r, err := ts.Try(context.Background(), "GET", "/api/v1/pop/queue/q?autoAck=true", ""); err != nil || r.Status > 204 {
+					t.Errorf("%d %s %v", r.Status, r.Body, err)
+				}
+			}
+		})
+	}
+	calls.Wait()
+	require.Equal(t, 40, ts.StoredCount())
+	changed := apitest.DecodeOK[wire.ChangedResponse](t, ts.Post("/api/v1/partitions/changed", `{"entries":[{"queue":"q"}]}`))
+	require.Len(t, changed.Entries[0].Partitions, 2, "the server reads at its own level")
+}

@@ -1,0 +1,69 @@
+package apitest
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/dbtest"
+)
+
+// Await waits up to a minute for a condition.
+func (ts *Server) Await(what string, condition func() bool) {
+	ts.T.Helper()
+	require.Eventually(ts.T, condition, time.Minute, 20*time.Millisecond, what)
+}
+
+// WaitingPops returns the number of waiting pops, and of those that found nothing and were not woken since.
+func (ts *Server) WaitingPops() (all, idle int) {
+	for _, n := range ts.Waiters.Waiting() {
+		all += n
+	}
+	return all, ts.Waiters.Idle()
+}
+
+// WaitForWaiters waits until exactly n pops are waiting, and all have found nothing.
+func (ts *Server) WaitForWaiters(n int) {
+	ts.T.Helper()
+	require.Eventually(ts.T, func() bool {
+		all, idle := ts.WaitingPops()
+		return all == n && idle == n
+	}, time.Minute, time.Millisecond, "%d waiting pops", n)
+}
+
+// WaitUntilListed waits until the server has a ready list for the group.
+func (ts *Server) WaitUntilListed(queue, group string) {
+	ts.T.Helper()
+	require.Eventually(ts.T, func() bool { return ts.Ready.IsListed(QueueKey(queue), group) }, time.Minute, time.Millisecond)
+}
+
+// WaitForCalls waits until the server has made n more database calls.
+func (ts *Server) WaitForCalls(n int64) {
+	ts.T.Helper()
+	before := ts.Pool.Pgx().Stat().AcquireCount()
+	require.Eventually(ts.T, func() bool { return ts.Pool.Pgx().Stat().AcquireCount() >= before+n }, 10*time.Second, 5*time.Millisecond)
+}
+
+// CheckLatency runs measure for its assertions. Under make test-long it also requires that one of six measurements is
+// below limit.
+func CheckLatency(t *testing.T, limit time.Duration, measure func() time.Duration) {
+	t.Helper()
+	var late []time.Duration
+	for range 6 {
+		took := measure()
+		if took < limit || !dbtest.IsLong() {
+			return
+		}
+		late = append(late, took)
+	}
+	t.Fatalf("never under %s: %s", limit, late)
+}
+
+// Size returns long under make test-long, and short otherwise.
+func Size[T any](short, long T) T {
+	if dbtest.IsLong() {
+		return long
+	}
+	return short
+}

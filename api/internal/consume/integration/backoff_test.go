@@ -1,0 +1,89 @@
+package integration
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/api/wire"
+)
+
+func ackJSON(m wire.PoppedMessage, fields string) string {
+	return fmt.Sprintf(`{"transactionId":%q,"partitionId":%q,"leaseId":%q,%s}`, m.TransactionID, m.PartitionID, m.LeaseID, fields)
+}
+
+func TestAckDelayPrecedence(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	for i, c := range []struct {
+		queueMs int
+		fields  string
+		waits   bool
+	}{
+		{0, `"status":"failed"`, false},
+		{0, `"status":"failed","retryAfterMs":3600000`, true},
+		{0, `"status":"retry","retryAfterMs":3600000`, true},
+		{0, `"status":"dlq","retryAfterMs":3600000`, false},
+		{0, `"status":"failed","defaultRetryAfterMs":3600000`, true},
+		{0, `"status":"failed","defaultRetryAfterMs":3600000,"retryAfterMs":0`, false},
+		{3600000, `"status":"failed","retryAfterMs":null,"defaultRetryAfterMs":0`, true},
+		{3600000, `"status":"failed","retryAfterMs":0`, false},
+	} {
+		queue := fmt.Sprint("q", i)
+		ts.Configure(fmt.Sprintf(`{"queue":%q,"options":{"retryBackoffMs":%d}}`, queue, c.queueMs))
+		m := ts.PushAndPop(queue, 3).Messages
+		r := ts.Post("/api/v1/ack/batch", fmt.Sprintf(`{"acknowledgments":[%s,%s,%s]}`,
+			ackJSON(m[0], `"status":"completed"`), ackJSON(m[1], c.fields), ackJSON(m[2], `"status":"retry"`)))
+		require.Contains(t, string(r.Body), `"leaseReleased":true`)
+		require.Equal(t, c.waits, ts.Get("/api/v1/pop/queue/"+queue).Status == http.StatusNoContent, "%+v", c)
+	}
+}
+
+func TestWaitingPopWakesWhenBackoffEnds(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	require.True(t, ts.Ack(ackJSON(ts.PushAndPop("q", 1).Messages[0], `"status":"failed","retryAfterMs":400`)).Success)
+	r := ts.Get("/api/v1/pop/queue/q?wait=true&timeout=60000")
+	require.Contains(t, string(r.Body), `"deliveryAttempt":2`)
+}
+
+func TestInvalidRetrySettingsNameTheField(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	for _, value := range []string{`-1`, `1.5`, `"soon"`, `2147483648`} {
+		rejected := func(path, body string, fields ...string) {
+			for _, field := range fields {
+				r := ts.Post(path, fmt.Sprintf(body, field, value))
+				require.Equal(t, http.StatusBadRequest, r.Status, "%s: %s", field, value)
+				require.Contains(t, string(r.Body), field)
+			}
+		}
+		rejected("/api/v1/ack", `{"status":"failed",%q:%s}`, "retryAfterMs", "defaultRetryAfterMs")
+		rejected("/api/v1/configure", `{"queue":"q","options":{%q:%s}}`, "retryBackoffMs", "retryBackoffMaxMs", "maxDeliveries")
+	}
+}
+
+func TestPopReportsOffsetsAndSkippedMessages(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Configure(`{"queue":"q","options":{"retentionEnabled":true,"retentionMessages":3}}`)
+	for range 7 {
+		ts.Exec(`SELECT queen.push_v1('q', '1')`)
+	}
+	pop := func(batch int) (offsetsAndSkipped string) {
+		var got wire.PopResponse
+		ts.Get(fmt.Sprint("/api/v1/pop/queue/q?autoAck=true&batch=", batch)).Decode(t, &got)
+		var offsets []int64
+		for _, m := range got.Messages {
+			offsets = append(offsets, m.Offset)
+		}
+		return fmt.Sprint(offsets, got.Skipped)
+	}
+	require.Equal(t, "[0] 0", pop(1))
+	ts.Exec(`CALL queen.run_maintenance_v1()`)
+	require.Equal(t, "[4 5] 3", pop(2))
+	require.Equal(t, "[6] 0", pop(1))
+}

@@ -1,0 +1,165 @@
+package integration
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/apitest"
+)
+
+func TestWaitingPopsContinueWhenTheControlsAllow(t *testing.T) {
+	t.Parallel()
+	pops := map[string]string{"queue": "/queue/q?", "partition": "/queue/q/partition/p1?", "labels": "?namespace=q&"}
+	causes := map[string]struct{ hold, release string }{
+		"group pause": {`set_group_controls_v1('q', 'g', '{"paused": true}')`, `queen.set_group_controls_v1('q', 'g', '{"paused": false}')`},
+		"queue pause": {`pause_queue_v1('q')`, `queen.resume_queue_v1('q')`},
+		"concurrency": {`set_group_controls_v1('q', 'g', '{"maxConcurrency": 1}')`,
+			`queen.ack_lease_v1(worker_id, 'g') FROM queen.log_consumers WHERE worker_id IS NOT NULL`},
+		"rate": {`set_group_controls_v1('q', 'g', '{"rateLimit": {"messages": 1, "perSeconds": 3600}}')`,
+			`queen.set_group_controls_v1('q', 'g', '{"rateLimit": {"messages": 1, "perSeconds": 1}}')`},
+	}
+	for kind, pop := range pops {
+		for name, cause := range causes {
+			t.Run(kind+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				ts := apitest.NewServer(t)
+				ts.Fill("q", 3, 1)
+				ts.Exec(`SELECT queen.` + cause.hold)
+				ts.Exec(`SELECT queen.pop_v1('q', 1, 'g', 'p0')`)
+				waiting := ts.PopLater("/api/v1/pop" + pop + "consumerGroup=g&subscriptionMode=all&wait=true&timeout=60000")
+				ts.Await("the pop waits", func() bool { _, idle := ts.WaitingPops(); return idle == 1 })
+				ts.PushOne("q", "p1", "1")
+				require.Equal(t, http.StatusNoContent, ts.Get("/api/v1/pop"+pop+"consumerGroup=g&subscriptionMode=all").Status)
+				require.Empty(t, waiting)
+
+				ts.Exec(`SELECT ` + cause.release)
+
+				require.Equal(t, http.StatusOK, (<-waiting).Status)
+			})
+		}
+	}
+}
+
+func TestPausedGroupMakesNoClaimsWhileItWaits(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Fill("q", 200, 1)
+	require.Equal(t, http.StatusOK, ts.Post("/api/v1/resources/queues/q/pause", "").Status)
+	waiting := ts.PopLater("/api/v1/pop/queue/q?consumerGroup=g&subscriptionMode=all&wait=true&timeout=60000")
+	ts.WaitUntilListed("q", "g")
+	before := popCalls(ts)
+	for i := range 50 {
+		ts.PushOne("q", fmt.Sprint("new", i), "1")
+	}
+	require.Less(t, popCalls(ts)-before, int64(10))
+	require.Equal(t, http.StatusOK, ts.Post("/api/v1/resources/queues/q/resume", "").Status)
+	require.Equal(t, http.StatusOK, (<-waiting).Status)
+}
+
+// deliveryLog records what the workers of a group observe.
+type deliveryLog struct {
+	running, done atomic.Int32
+
+	mu      sync.Mutex
+	highest int32
+	pops    []observedPop
+}
+
+// observedPop is a pop that the database served at some time between began and ended.
+type observedPop struct {
+	began, ended time.Time
+	messages     int
+}
+
+// work records a pop, and holds its partitions for a moment.
+func (l *deliveryLog) work(began time.Time, partitions, messages int) {
+	running := l.running.Add(int32(partitions))
+	l.mu.Lock()
+	l.highest, l.pops = max(l.highest, running), append(l.pops, observedPop{began, time.Now(), messages})
+	l.mu.Unlock()
+	time.Sleep(10 * time.Millisecond)
+	l.running.Add(-int32(partitions))
+	l.done.Add(int32(messages))
+}
+
+// burst returns the most messages that any period delivered beyond the given rate.
+func (l *deliveryLog) burst(perSecond float64) (most float64) {
+	slices.SortFunc(l.pops, func(a, b observedPop) int { return a.ended.Compare(b.ended) })
+	for _, first := range l.pops {
+		messages := 0
+		for _, last := range l.pops {
+			if !last.began.Before(first.began) {
+				messages += last.messages
+				most = max(most, float64(messages)-perSecond*last.ended.Sub(first.began).Seconds())
+			}
+		}
+	}
+	return most
+}
+
+// drainWithLimits consumes total messages with eight workers on two servers, and two that use SQL transactions.
+func drainWithLimits(t *testing.T, total int32, controls string) *deliveryLog {
+	first := apitest.NewServer(t)
+	servers, log := []*apitest.Server{first, apitest.NewServerOn(t, first.DB)}, &deliveryLog{}
+	first.Fill("q", int(total)/3, 3)
+	first.SetControls(controls)
+	var workers sync.WaitGroup
+	loop := func(step func(began time.Time)) {
+		workers.Go(func() {
+			for log.done.Load() < total && !t.Failed() {
+				step(time.Now())
+			}
+		})
+	}
+	for i := range 8 {
+		ts, width := servers[i%2], []string{"leases=2", "partitions=2", "partitions=1", "leases=1"}[i/2]
+		loop(func(began time.Time) {
+			if got := ts.Pop("q", "consumerGroup=g&subscriptionMode=all&wait=true&timeout=200&batch=2&"+width); len(got.Messages) > 0 {
+				log.work(began, got.PartitionsClaimed, len(got.Messages))
+				ts.AckAll(got, "completed")
+			}
+		})
+	}
+	for range 2 {
+		loop(func(began time.Time) {
+			require.NoError(t, pgx.BeginFunc(context.Background(), first.DB.Pool, func(tx pgx.Tx) error {
+				var messages int
+				var lease *string
+				err := tx.QueryRow(t.Context(), `SELECT count(*), min(lease_id) FROM queen.pop_v1('q', 2, 'g')`).Scan(&messages, &lease)
+				if err == nil && messages > 0 {
+					log.work(began, 1, messages)
+					_, err = tx.Exec(t.Context(), `SELECT queen.ack_lease_v1($1, 'g')`, lease)
+				}
+				return err
+			}))
+			time.Sleep(30 * time.Millisecond)
+		})
+	}
+	workers.Wait()
+	require.Equal(t, total, log.done.Load())
+	return log
+}
+
+func TestConcurrencyLimitHoldsAcrossServersAndSQL(t *testing.T) {
+	t.Parallel()
+	log := drainWithLimits(t, apitest.Size[int32](240, 600), `{"maxConcurrency":3}`)
+	t.Logf("at most %d partitions were leased at once", log.highest)
+	require.EqualValues(t, 3, log.highest)
+}
+
+func TestRateLimitHoldsAcrossServersAndSQL(t *testing.T) {
+	t.Parallel()
+	log := drainWithLimits(t, 180, `{"rateLimit":{"messages":30,"perSeconds":1}}`)
+	burst, took := log.burst(30), log.pops[len(log.pops)-1].ended.Sub(log.pops[0].began)
+	t.Logf("180 messages in %s; no period had more than %.1f above the rate", took, burst)
+	require.LessOrEqual(t, burst, 30.0)
+}

@@ -1,0 +1,161 @@
+package integration
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api"
+	"regent.local/regent/api/internal/apitest"
+)
+
+func TestBrokenListenerReconnectsAndRechecks(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	other := apitest.NewServerOn(t, ts.DB)
+	heard := func() bool { return ts.Notifier.Peers() == 1 && other.Notifier.Peers() == 1 }
+	require.Eventually(t, heard, 20*time.Second, 10*time.Millisecond, "servers know each other")
+
+	apitest.CheckLatency(t, 2*time.Second, func() time.Duration {
+		waiting := ts.PopLater("/api/v1/pop/queue/q?wait=true&timeout=20000&autoAck=true")
+		ts.WaitForWaiters(1)
+		ts.Exec(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'regent listen'`)
+		other.PushOne("q", "p", `1`)
+		pushed := time.Now()
+		got := <-waiting
+		require.NoError(t, got.Err)
+		require.Equal(t, http.StatusOK, got.Status)
+		return got.EndedAt.Sub(pushed)
+	})
+	require.Eventually(t, func() bool {
+		return ts.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'regent listen'`) == 2
+	}, 20*time.Second, 20*time.Millisecond, "both listen again")
+}
+
+func TestPushNotifiesAnotherServer(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	other := apitest.NewServerOn(t, ts.DB)
+	require.Eventually(t, func() bool { return ts.Notifier.Peers() == 1 && other.Notifier.Peers() == 1 }, 20*time.Second, 10*time.Millisecond)
+	name := strings.Repeat("ü", 255) // never in the payload, which is limited
+	for range 3 {
+		apitest.CheckLatency(t, 200*time.Millisecond, func() time.Duration { // faster than the watcher
+			waiting := ts.PopLater("/api/v1/pop/queue/" + strings.Repeat("%C3%BC", 255) + "?wait=true&timeout=10000&autoAck=true")
+			ts.WaitForWaiters(1)
+			time.Sleep(120 * time.Millisecond) // past the throttle
+			other.PushOne(name, "p", `1`)
+			pushed := time.Now()
+			got := <-waiting
+			require.Equal(t, http.StatusOK, got.Status)
+			return got.EndedAt.Sub(pushed)
+		})
+	}
+}
+
+func TestSingleServerSendsNoPushNotifications(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	conn, err := ts.DB.Pool.Acquire(context.Background())
+	require.NoError(t, err)
+	defer conn.Release()
+	_, err = conn.Exec(context.Background(), `LISTEN queen_wake`)
+	require.NoError(t, err)
+	for range 5 {
+		ts.PushOne("q", "p", `1`)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 400*time.Millisecond)
+	defer cancel()
+	for {
+		note, err := conn.Conn().WaitForNotification(ctx)
+		if err != nil {
+			break
+		}
+		require.NotContains(t, note.Payload, "push"+" ")
+	}
+	_, err = conn.Exec(context.Background(), `UNLISTEN *`)
+	require.NoError(t, err)
+}
+
+// A push on one server wakes a waiting pop on another, with or without notifications.
+func TestPushWakesAPopOnAnotherServer(t *testing.T) {
+	t.Parallel()
+	for name, change := range map[string][]func(*api.Config){"listening": nil, "without a listener": {apitest.WithoutListener}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			one, two := apitest.TwoServers(t, change...)
+			one.Configure(`{"queue":"q"}`)
+			for _, target := range []string{
+				"/api/v1/pop/queue/q?wait=true&timeout=20000&autoAck=true&consumerGroup=all",
+				"/api/v1/pop/queue/q/partition/p?wait=true&timeout=20000&autoAck=true&consumerGroup=pinned",
+			} {
+				for _, pair := range [][2]*apitest.Server{{one, two}, {two, one}} {
+					apitest.CheckLatency(t, 500*time.Millisecond, func() time.Duration {
+						waiting := pair[0].PopLater(target)
+						pair[0].WaitForWaiters(1)
+						pair[1].PushOne("q", "p", `1`)
+						pushed := time.Now()
+						got := <-waiting
+						require.Equal(t, http.StatusOK, got.Status, target)
+						one.Exec(`UPDATE queen.log_consumers c SET committed = h.head_offset FROM queen.partition_head h WHERE h.id = c.partition_id`)
+						return got.EndedAt.Sub(pushed)
+					})
+				}
+			}
+		})
+	}
+}
+
+// Deleting a queue ends the pops that wait on another server, and they do not recreate it. Without notifications they
+// continue to wait.
+func TestPopsOnAnotherServerDoNotRecreateADeletedQueue(t *testing.T) {
+	t.Parallel()
+	t.Run("listening", func(t *testing.T) {
+		t.Parallel()
+		one, two := apitest.TwoServers(t)
+		waiting := two.PopLater("/api/v1/pop/queue/q?wait=true&timeout=20000")
+		pinned := two.PopLater("/api/v1/pop/queue/q/partition/p?wait=true&timeout=20000")
+		two.WaitForWaiters(2)
+		require.Equal(t, http.StatusOK, one.Send("DELETE", "/api/v1/resources/queues/q", "").Status)
+		for _, ended := range []<-chan apitest.PopResult{waiting, pinned} {
+			got := <-ended
+			require.NoError(t, got.Err)
+			require.Equal(t, http.StatusNoContent, got.Status)
+			require.Less(t, got.Duration, 10*time.Second, "waiting pops end")
+		}
+		require.Zero(t, one.QueryInt(`SELECT count(*) FROM queen.queues WHERE deleted_at IS NULL`))
+	})
+	t.Run("without a listener", func(t *testing.T) {
+		t.Parallel()
+		one, two := apitest.TwoServers(t, apitest.WithoutListener, func(c *api.Config) { c.SubscriptionMode = "new" })
+		waiting := two.PopLater("/api/v1/pop/queue/q?wait=true&timeout=20000&batch=10&consumerGroup=g")
+		two.WaitForWaiters(1)
+		require.Equal(t, http.StatusOK, one.Send("DELETE", "/api/v1/resources/queues/q", "").Status)
+		two.WaitForCalls(3)
+		two.Waiters.Notified("") // as after a notification
+		two.WaitForCalls(2)
+		require.Zero(t, one.QueryInt(`SELECT count(*) FROM queen.queues WHERE deleted_at IS NULL`), "a recheck does not create the queue")
+		one.PushOne("q", "p", `1`)
+		got := <-waiting
+		require.Equal(t, http.StatusOK, got.Status, "the new queue has a message for whoever still waits")
+	})
+}
+
+func TestWaitingPopGetsThePushThatCreatesItsPartition(t *testing.T) {
+	t.Parallel()
+	one, two := apitest.TwoServers(t)
+	one.Configure(`{"queue":"q"}`)
+	for _, c := range []struct{ partition, query string }{{"a", "subscriptionMode=new"}, {"b", "subscriptionFrom=now"}, {"c", ""}} {
+		waiting := one.PopLater("/api/v1/pop/queue/q/partition/" + c.partition + "?wait=true&timeout=5000&consumerGroup=g&" + c.query)
+		one.WaitForWaiters(1)
+		two.PushOne("q", c.partition, `"made it"`)
+		got := <-waiting
+		require.Equal(t, http.StatusOK, got.Status, c.query)
+		require.Contains(t, string(got.Body), "made it")
+	}
+	two.PushOne("q", "old", `1`)
+	require.Equal(t, http.StatusNoContent, one.Get("/api/v1/pop/queue/q/partition/old?wait=true&timeout=300&consumerGroup=g").Status, "what was there is not new")
+}

@@ -1,0 +1,248 @@
+package integration
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api"
+	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/longpoll"
+	"regent.local/regent/api/internal/ready"
+	"regent.local/regent/api/wire"
+)
+
+func TestWaitingPopTimesOutWith204(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	apitest.CheckLatency(t, 450*time.Millisecond, func() time.Duration {
+		began := time.Now()
+		require.Equal(t, http.StatusNoContent, ts.Get("/api/v1/pop/queue/q?wait=true&timeout=300").Status)
+		took := time.Since(began)
+		require.GreaterOrEqual(t, took, 290*time.Millisecond)
+		return took
+	})
+}
+
+func TestDisconnectedWaitingPopTakesNoMessage(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ctx, leave := context.WithCancel(t.Context())
+	defer leave()
+	waiting := ts.PopUntil(ctx, "/api/v1/pop/queue/q?wait=true&timeout=30000&leaseSeconds=30")
+	ts.WaitForWaiters(1)
+	leave()
+	require.ErrorIs(t, (<-waiting).Err, context.Canceled)
+	ts.WaitForWaiters(0)
+	ts.PushOne("q", "p", `1`)
+	got := ts.Pop("q", "")
+	require.Len(t, got.Messages, 1, "a normal pop gets it at once")
+	require.Equal(t, 1, got.Messages[0].DeliveryAttempt)
+}
+
+// A disconnect is also detected for a GET with a body.
+func TestDisconnectIsDetectedForAPopWithABody(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	for _, body := range []string{"", "null"} {
+		ctx, leave := context.WithCancel(t.Context())
+		defer leave()
+		ended := make(chan error, 1)
+		go func() {
+			_, err := ts.Try(ctx, "GET", "/api/v1/pop/queue/q?consumerGroup=g&autoAck=true&wait=true&timeout=60000", body)
+			ended <- err
+		}()
+		waits := func() bool {
+			return len(ts.Waiters.Keys()) == 1
+		}
+		require.Eventually(t, waits, 20*time.Second, time.Millisecond)
+		leave()
+		require.Error(t, <-ended)
+		require.Eventually(t, func() bool { return !waits() }, 20*time.Second, time.Millisecond, "%q", body)
+	}
+}
+
+func TestWaitingPopsHoldNoConnection(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, func(c *api.Config) { c.PoolSize = 4 })
+	ctx, leave := context.WithCancel(t.Context())
+	var waiting []<-chan apitest.PopResult
+	for i := range 200 {
+		waiting = append(waiting, ts.PopUntil(ctx, fmt.Sprintf("/api/v1/pop/queue/idle%d?wait=true&timeout=60000", i%20)))
+	}
+	ts.WaitForWaiters(200)
+	for range 4 {
+		apitest.CheckLatency(t, 800*time.Millisecond, func() time.Duration { // four calls
+			began := time.Now()
+			ts.PushOne("busy", "p", `1`)
+			ts.AckAll(ts.Pop("busy", ""), "completed")
+			require.Equal(t, http.StatusOK, ts.Get("/health").Status)
+			return time.Since(began)
+		})
+	}
+	require.LessOrEqual(t, ts.Pool.Pgx().Stat().TotalConns(), int32(4))
+	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle in transaction'`))
+	ts.WaitForWaiters(200)
+	leave()
+	for _, w := range waiting {
+		require.ErrorIs(t, (<-w).Err, context.Canceled)
+	}
+	ts.WaitForWaiters(0)
+}
+
+func TestIdleWaitingPopsShareOnePoll(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ctx, leave := context.WithCancel(t.Context())
+	var waiting []<-chan apitest.PopResult
+	for i := range 10 {
+		waiting = append(waiting, ts.PopUntil(ctx, fmt.Sprintf("/api/v1/pop/queue/idle%d?wait=true&timeout=60000&consumerGroup=g", i)))
+	}
+	ts.WaitForWaiters(10)
+	for i := range 10 {
+		ts.WaitUntilListed(fmt.Sprint("idle", i), "g")
+	}
+	began, before := time.Now(), ts.Pool.Pgx().Stat().AcquireCount()
+	time.Sleep(2 * time.Second)
+	cost := ts.Pool.Pgx().Stat().AcquireCount() - before
+	require.LessOrEqual(t, cost, int64(30+time.Since(began)/ready.PollInterval), "one query every 20 ms for all of them")
+	leave()
+	for _, w := range waiting {
+		require.ErrorIs(t, (<-w).Err, context.Canceled)
+	}
+	ts.WaitForWaiters(0)
+	require.Eventually(t, func() bool { // until the server has forgotten the groups
+		before = ts.Pool.Pgx().Stat().AcquireCount()
+		time.Sleep(4 * longpoll.PollInterval)
+		return !ts.Ready.IsSubscribed(apitest.QueueKey("idle0"), "g") && ts.Pool.Pgx().Stat().AcquireCount() == before
+	}, time.Minute, time.Millisecond)
+	time.Sleep(600 * time.Millisecond)
+	require.Equal(t, before, ts.Pool.Pgx().Stat().AcquireCount(), "no queries while no pop waits")
+}
+
+func TestMinPopWaitTimeWaitsForAFullerBatch(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	require.Equal(t, http.StatusOK, ts.Post("/api/v1/configure", `{"queue":"q","options":{"minPopWaitTime":600}}`).Status)
+	ts.PushOne("q", "p", `1`)
+	require.Len(t, ts.Pop("q", "").Messages, 1, "only with wait=true")
+	ts.Exec(`UPDATE queen.log_consumers SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL`)
+
+	for params, took := range map[string][2]time.Duration{
+		"batch=10":             {550 * time.Millisecond, 800 * time.Millisecond}, // the window
+		"batch=10&timeout=100": {0, 400 * time.Millisecond},                      // never past the caller's timeout
+		"batch=1":              {0, 300 * time.Millisecond},                      // not for a batch of one
+	} {
+		apitest.CheckLatency(t, took[1], func() time.Duration {
+			began := time.Now()
+			require.Len(t, ts.Pop("q", "wait=true&"+params).Messages, 1, params)
+			held := time.Since(began)
+			require.GreaterOrEqual(t, held, took[0], params)
+			ts.Exec(`UPDATE queen.log_consumers SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL`)
+			return held
+		})
+	}
+
+	ts.Pop("q", "batch=10&autoAck=true")
+	ts.Configure(`{"queue":"q","options":{"minPopWaitTime":60000}}`)
+	apitest.CheckLatency(t, 500*time.Millisecond, func() time.Duration { // a full batch ends the hold
+		ts.PushOne("q", "p", `1`)
+		waiting := ts.PopLater("/api/v1/pop/queue/q?wait=true&batch=3&autoAck=true")
+		require.Eventually(t, func() bool { all, _ := ts.WaitingPops(); return all == 1 }, time.Minute, time.Millisecond)
+		time.Sleep(50 * time.Millisecond) // lets the pop begin to wait; the test also passes if it has not
+		ts.Push(`{"items":[{"queue":"q","partition":"p","payload":2},{"queue":"q","partition":"p","payload":3}]}`)
+		got := <-waiting
+		var full wire.PopResponse
+		got.Decode(t, &full)
+		require.Len(t, full.Messages, 3)
+		return got.Duration
+	})
+}
+
+// Messages that are pushed while a group's first pop waits for a fuller batch are new to that group.
+func TestGroupIsSubscribedDuringMinPopWaitTime(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Configure(`{"queue":"q","options":{"minPopWaitTime":60000}}`)
+	ts.PushOne("q", "p", `"old"`)
+	got := ts.PopLater("/api/v1/pop/queue/q?consumerGroup=g&subscriptionMode=new&batch=2&wait=true&timeout=60000")
+	require.Eventually(t, func() bool {
+		return ts.QueryInt(`SELECT count(*)::int FROM queen.consumer_groups_metadata`) == 1
+	}, 20*time.Second, time.Millisecond)
+	// Both go in one push, because a pop that found no message does not wait for a fuller batch.
+	ts.Push(`{"items":[{"queue":"q","partition":"p","payload":"new"},{"queue":"q","partition":"p","payload":"newer"}]}`)
+	r := <-got
+	require.Equal(t, 200, r.Status, "%s", r.Body)
+	require.Contains(t, string(r.Body), `"new"`)
+	require.Contains(t, string(r.Body), `"newer"`)
+	require.NotContains(t, string(r.Body), `"old"`)
+}
+
+func waiterKey(group string) longpoll.Key {
+	return longpoll.Key{QueueKey: apitest.QueueKey("q"), Group: group}
+}
+
+// A waiting pop makes no database calls, so the server reports its group as active.
+func TestWaitingPopsKeepTheirGroupsActive(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Configure(`{"queue":"q","options":{"namespace":"n"}}`)
+	ts.Get("/api/v1/pop/queue/q?consumerGroup=named&wait=false")
+	ts.Get("/api/v1/pop?namespace=n&consumerGroup=found&wait=false")
+	active := func() int {
+		return ts.QueryInt(`SELECT count(*) FROM queen.group_activity WHERE last_active_at > now() - interval '30 minutes'`)
+	}
+	require.EqualValues(t, 2, active(), "an empty pop is activity")
+	ts.Exec(`UPDATE queen.group_activity SET last_active_at = last_active_at - interval '1 hour'`)
+	require.Zero(t, active())
+	discovery := longpoll.Key{QueueKey: apitest.QueueKey(ident.DiscoveryQueue), Labels: ident.Labels{Namespace: "n"}, Group: "found"}
+	require.NoError(t, ts.Watcher.TouchGroups(t.Context(), []longpoll.Key{waiterKey("named"), discovery, waiterKey("named")}))
+	require.EqualValues(t, 2, active(), "waiting pops by queue and by labels are activity")
+	require.NoError(t, ts.Watcher.TouchGroups(t.Context(), nil))
+}
+
+func TestDeletingAQueueEndsWaitingPops(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	require.Len(t, ts.PushAndPop("q", 2).Messages, 2, "an open lease")
+	var waiting []<-chan apitest.PopResult
+	for i := range 5 {
+		waiting = append(waiting, ts.PopLater(fmt.Sprintf("/api/v1/pop/queue/q?wait=true&timeout=60000&consumerGroup=g%d", i)))
+	}
+	ts.WaitForWaiters(5)
+	require.Equal(t, http.StatusOK, ts.Send("DELETE", "/api/v1/resources/queues/q", "").Status)
+	for _, w := range waiting {
+		got := <-w
+		require.Equal(t, http.StatusNoContent, got.Status)
+		require.Less(t, got.Duration, 30*time.Second)
+	}
+	time.Sleep(2 * longpoll.PollInterval)
+	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM queen.queues WHERE deleted_at IS NULL`), "nobody made it again")
+	got := ts.PushAndPop("q", 1)
+	require.Equal(t, 1, got.Messages[0].DeliveryAttempt)
+	require.Zero(t, ts.QueryInt(`SELECT base_offset FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.deleted_at IS NULL`))
+}
+
+// A consumer's wait ends with the deletion of its queue, and the pushes can arrive before it pops again.
+func TestConsumerOfNewMessagesMissesNothingWhenItsQueueIsRecreated(t *testing.T) {
+	t.Parallel()
+	for _, path := range []string{"/api/v1/pop/queue/q?", "/api/v1/pop/queue/q/partition/p?"} {
+		ts := apitest.NewServer(t)
+		pop := path + "wait=true&batch=100&consumerGroup=g&subscriptionMode=new&timeout="
+		ts.PushOne("q", "p", `"old"`)
+		require.Equal(t, http.StatusNoContent, ts.Get(pop+"1").Status)
+		waiting := ts.PopLater(pop + "60000")
+		ts.WaitForWaiters(1)
+		require.Equal(t, http.StatusOK, ts.Send("DELETE", "/api/v1/resources/queues/q", "").Status)
+		require.Equal(t, http.StatusNoContent, (<-waiting).Status)
+		ts.PushSeries("q", "p", 50)
+		got := ts.Get(pop + "1000")
+		require.Equal(t, http.StatusOK, got.Status, path)
+		require.Len(t, apitest.DecodeOK[struct{ Messages []any }](t, got).Messages, 50, path)
+	}
+}

@@ -1,0 +1,74 @@
+package httpapi_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/apitest"
+)
+
+func TestTimesAndParametersAreAcceptedInSeveralForms(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Push(`{"items":[{"queue":"q","payload":1}]}`)
+	for _, query := range []string{
+		"consumerGroup=a&subscriptionFrom=2020-01-01T00:00:00+02:00", "consumerGroup=b&subscriptionFrom=1+hour+ago",
+		"consumerGroup=c&subscriptionFrom=earliest", "consumer_group=d&subscription_mode=ALL",
+	} {
+		require.Len(t, ts.Pop("q", query).Messages, 1, query)
+	}
+	require.Equal(t, 4, ts.QueryInt(`SELECT count(*) FROM queen.log_consumers WHERE length(consumer_group) = 1`))
+	require.Contains(t, ts.Get("/api/v1/pop/queue/q?consumerGroup=e&subscriptonMode=all").Failure(t).Text, "did you mean subscriptionMode?")
+	require.Equal(t, `unknown parameter "limt"; did you mean limit?`, ts.Get("/api/v1/dlq?limt=1").Header.Get("Regent-Warning"))
+	require.Equal(t, 200, ts.Get("/api/v1/messages?from=2020-01-01T00:00:00+02:00&status=Dead-Letter").Status)
+	require.Equal(t, 200, ts.Post("/api/v1/partitions/changed", `{"entries":[{"queue":"q","since":"2020-01-01"}]}`).Status)
+
+	require.Equal(t, 200, ts.Post("/api/v1/consumer-groups/a/queues/q/seek", `{"to_end":true}`).Status)
+	require.Empty(t, ts.Pop("q", "consumerGroup=a").Messages)
+	require.Equal(t, 200, ts.Post("/api/v1/consumer-groups/a/queues/q/seek", `{"timestamp":"2h ago"}`).Status)
+	require.Len(t, ts.Pop("q", "consumerGroup=a").Messages, 1)
+
+	for _, path := range []string{"/dlq?queue=q&consumerGroup=", "/dlq?queue=q&group=a", "/consumer-groups/a?deleteMetadata=", "/resources/queues/q?dryRun=true"} {
+		require.Equal(t, 400, ts.Send("DELETE", "/api/v1"+path, "").Status, path)
+	}
+}
+
+func TestMembersAreAcceptedInAnySpelling(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	require.Equal(t, "queued", ts.Push(`{"items":[{"queue":"q","transaction_id":"a","payload":{"transaction_id":1}}]}`)[0].Status)
+	require.Equal(t, "duplicate", ts.Push(`{"Items":[{"queue":"q","transaction_id":"a","transactionId":"a","payload":1}]}`)[0].Status)
+	require.Equal(t, 400, ts.Post("/api/v1/push", `{"items":[{"queue":"q","transaction_id":"a","transactionId":"b","payload":1}]}`).Status)
+	typo := ts.Post("/api/v1/push", `{"items":[{"queue":"other","transactonId":"a","payload":1}]}`)
+	require.Equal(t, `unknown member "transactonId"; did you mean transactionId?`, typo.Header.Get("Regent-Warning"))
+	got := ts.Pop("q", "")
+	require.Equal(t, 200, ts.Post("/api/v1/ack", `{"transaction_id":"a","partition_id":"`+got.PartitionID+`","status":"COMPLETED"}`).Status)
+	require.Equal(t, 0, ts.QueryInt(`SELECT committed FROM queen.log_consumers`))
+}
+
+func TestTruncatedAckErrorTextIsRepaired(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	for route, body := range map[string]string{"ack": `{ACK}`, "ack/batch": `{"acknowledgments":[{ACK}]}`, "transaction": `{"operations":[{"type":"ack",ACK}]}`} {
+		ts.Push(`{"items":[{"queue":"q","transactionId":"` + route + `","payload":1}]}`)
+		ack := `"error":"cut \ud83d","transactionId":"` + route + `","partitionId":"` + ts.Pop("q", "").PartitionID + `","status":"dlq"`
+		require.Equal(t, 200, ts.Post("/api/v1/"+route, strings.Replace(body, "ACK", ack, 1)).Status, route)
+	}
+	require.Equal(t, 3, ts.QueryInt("SELECT count(*) FROM queen.log_dlq WHERE error = 'cut \ufffd'"))
+	payload := `{"operations":[{"type":"push","items":[{"queue":"q","payload":{"error":"\ud83d"}}]}]}`
+	require.Equal(t, 400, ts.Post("/api/v1/transaction", payload).Status, "a payload is never altered")
+}
+
+func TestEveryNameIsAddressableInAPath(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	for name, segment := range map[string]string{"": "", "/": "%2F", "..": "%2E%2E"} {
+		ts.Push(`{"items":[{"queue":"` + name + `","partition":"` + name + `","payload":1}]}`)
+		for _, call := range [][2]string{{"GET", "/pop/queue/N/partition/N"}, {"GET", "/resources/queues/N/depth"}, {"DELETE", "/resources/queues/N"}} {
+			require.Equal(t, 200, ts.Send(call[0], "/api/v1"+strings.ReplaceAll(call[1], "N", segment), "").Status, "%q %s", name, call)
+		}
+	}
+	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM queen.queues WHERE deleted_at IS NULL`))
+}

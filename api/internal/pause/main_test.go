@@ -1,0 +1,9 @@
+package pause_test
+
+import (
+	"testing"
+
+	"regent.local/regent/api/internal/apitest"
+)
+
+func TestMain(m *testing.M) { apitest.Main(m) }

@@ -1,0 +1,10 @@
+// Package integration tests package ready as part of a running server.
+package integration
+
+import (
+	"testing"
+
+	"regent.local/regent/api/internal/apitest"
+)
+
+func TestMain(m *testing.M) { apitest.Main(m) }

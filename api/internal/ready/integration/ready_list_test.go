@@ -1,0 +1,213 @@
+package integration
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/api/wire"
+)
+
+// startListing makes the server follow queue q for group g, which has nothing pending.
+func startListing(ts *apitest.Server) {
+	ts.T.Helper()
+	require.Empty(ts.T, ts.Pop("q", apitest.GroupG).Messages)
+	ts.WaitUntilListed("q", "g")
+}
+
+// rowsRead returns the rows and index entries that all sessions have read in the tables of the log.
+// Each of the server's connections reports its counts first.
+func rowsRead(ts *apitest.Server) int {
+	ts.T.Helper()
+	for range 3 { // a connection that is busy in one pass is free in another
+		for _, conn := range ts.Pool.Pgx().AcquireAllIdle(context.Background()) {
+			_, err := conn.Exec(context.Background(), `SELECT pg_stat_force_next_flush()`)
+			conn.Release()
+			require.NoError(ts.T, err)
+		}
+	}
+	return ts.QueryInt(`SELECT sum(pg_stat_get_tuples_returned(c.oid))::int FROM pg_class c
+		WHERE c.relnamespace = 'queen'::regnamespace AND c.relname ~ '^log_(partitions|consumers|segments|txns)'`)
+}
+
+// A search would read each of the 3,000 partitions on every pop, because an open transaction holds
+// the scan watermark back.
+func TestPopCostDoesNotDependOnRecentWrites(t *testing.T) {
+	t.Parallel()
+	const partitions, rounds = 3000, 10
+	ts, other := apitest.TwoServers(t)
+	old, err := ts.DB.Pool.Begin(t.Context())
+	require.NoError(t, err)
+	defer old.Rollback(t.Context())
+	_, err = old.Exec(t.Context(), `SELECT pg_current_xact_id()`)
+	require.NoError(t, err)
+	conn := ts.DB.Conn(t)
+	_, err = conn.Exec(t.Context(), `SELECT queen.push_many_v1('q', array_agg('0'::json), array_agg('p' || i)) FROM generate_series(1, $1::int) i`, partitions)
+	require.NoError(t, err)
+	_, err = conn.Exec(t.Context(), `SELECT queen.pop_v1('q', 1, 'g', p_subscription_mode => 'new'), pg_stat_force_next_flush()`)
+	require.NoError(t, err)
+	startListing(ts)
+
+	before := rowsRead(ts)
+	ctx, leave := context.WithCancel(t.Context())
+	defer leave()
+	responses := make(chan apitest.PopResult)
+	wait := func() {
+		go func() {
+			select {
+			case responses <- <-ts.PopUntil(ctx, "/api/v1/pop/queue/q?"+apitest.GroupG+"wait=true&timeout=60000"):
+			case <-ctx.Done():
+			}
+		}()
+	}
+	for range 50 {
+		wait()
+	}
+	pushers := []func(partition string){
+		func(p string) { ts.PushOne("q", p, "1") },
+		func(p string) { other.PushOne("q", p, "1") },
+		func(p string) { ts.Exec(`SELECT queen.push_v1('q', '1', $1)`, p) },
+	}
+	for i := range rounds * len(pushers) {
+		ts.WaitForWaiters(50)
+		pushers[i%len(pushers)](fmt.Sprint("p", i+1))
+		var got wire.PopResponse
+		(<-responses).Decode(t, &got)
+		require.Equal(t, fmt.Sprint("p", i+1), got.Partition)
+		ts.AckAll(got, "completed")
+		require.Empty(t, ts.Pop("q", apitest.GroupG).Messages)
+		wait()
+	}
+	// On a slow machine, a periodic listing or two may fall into the test. Each reads about four
+	// rows per partition, while searching would read that many in each of more than 100 pops.
+	require.Less(t, rowsRead(ts)-before, 10*partitions)
+}
+
+// A pop that does not wait sees whatever was committed before it, by any route.
+func TestPopSeesChangesMadeInSQL(t *testing.T) {
+	t.Parallel()
+	const push = `SELECT queen.push_v1('q', '1', 'p');`
+	const lease = push + `SELECT queen.pop_v1('q', 1, 'g');`
+	const consumed = push + `SELECT queen.pop_v1('q', 1, 'g', p_auto_ack => true);`
+	for name, c := range map[string]struct{ before, change string }{
+		"push":             {`SELECT`, push},
+		"ack":              {lease + push, `SELECT queen.ack_lease_v1(worker_id, 'g') FROM queen.log_consumers`},
+		"lease expiry":     {lease, `UPDATE queen.log_consumers SET lease_expires_at = now()`},
+		"seek":             {consumed, `SELECT queen.seek_consumer_group_v1('q', 'g', p_timestamp => '2000-01-01')`},
+		"deleted cursors":  {consumed, `SELECT queen.delete_consumer_group_v1('g', p_delete_metadata => false)`},
+		"deleted group":    {consumed, `SELECT queen.delete_consumer_group_v1('g')`},
+		"recreated queue":  {consumed, `SELECT queen.delete_queue_v1('q');` + push},
+		"shortened delay":  {`SELECT queen.configure_queue_v1('q', '{"delayedProcessing": 3600}');` + push, `SELECT queen.configure_queue_v1('q', '{"delayedProcessing": 0}')`},
+		"savepoint's push": {`SELECT`, `BEGIN; SAVEPOINT s;` + push + `RELEASE s; COMMIT`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			ts := apitest.NewServer(t)
+			startListing(ts)
+			ts.Exec(c.before)
+			startListing(ts)
+			ts.Exec(c.change)
+			require.Len(t, ts.Pop("q", apitest.GroupG).Messages, 1)
+		})
+	}
+}
+
+// A transaction that commits long after later ones is still reported, once it is visible.
+func TestWaitingPopGetsALateCommit(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	startListing(ts)
+	late, err := ts.DB.Pool.Begin(t.Context())
+	require.NoError(t, err)
+	defer late.Rollback(t.Context())
+	_, err = late.Exec(t.Context(), `SELECT queen.push_v1('q', '1', 'late')`)
+	require.NoError(t, err)
+	ts.Exec(`SELECT queen.push_v1('q', '1', 'early')`)
+	require.Equal(t, "early", ts.Pop("q", apitest.GroupG+"autoAck=true").Partition)
+	require.Empty(t, ts.Pop("q", apitest.GroupG).Messages)
+	require.NoError(t, late.Commit(t.Context()))
+	require.Equal(t, "late", ts.Pop("q", apitest.GroupG+"wait=true&timeout=5000").Partition)
+}
+
+// Nothing reports a cursor that is moved by hand. The periodic listing finds it.
+func TestPeriodicListingRepairsTheList(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.PushOne("q", "p", "1")
+	require.Len(t, ts.Pop("q", apitest.GroupG+"autoAck=true").Messages, 1)
+	startListing(ts)
+	ts.Exec(`UPDATE queen.log_consumers SET committed = -1`)
+	require.Len(t, ts.Pop("q", apitest.GroupG+"wait=true&timeout=120000").Messages, 1)
+}
+
+// With P ready partitions and one consumer, each is served within 2P pops, whichever servers the
+// pops and acks go to and whether or not the backlog fits into their lists.
+func TestEveryReadyPartitionIsServedInTurn(t *testing.T) {
+	t.Parallel()
+	const partitions = 12
+	for name, c := range map[string]struct {
+		capacity   int32
+		pops, acks string // the servers that they go to, in turns
+	}{
+		"one server":                {100, "0", "0"},
+		"three servers":             {100, "012", "012"},
+		"acks go elsewhere":         {100, "0", "001"},
+		"larger than the lists":     {5, "01", "10"},
+		"larger than one list":      {0, "01", "0"},
+		"larger, in runs of pops":   {5, "0000011111", "01"},
+		"listed, in runs of pops":   {100, "0000011111", "01"},
+		"one list, in runs of pops": {0, "0000011111", "01"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			first := apitest.NewServer(t, apitest.WithoutListener)
+			servers := []*apitest.Server{first}
+			for len(servers) < 2 || strings.Contains(c.pops, fmt.Sprint(len(servers))) {
+				servers = append(servers, apitest.NewServerOn(t, first.DB, apitest.WithoutListener))
+			}
+			for i, ts := range servers {
+				if c.capacity > 0 {
+					ts.Ready.SetCapacity(c.capacity)
+				} else if i == 0 {
+					ts.Ready.SetCapacity(5)
+				}
+				startListing(ts)
+			}
+			first.Fill("q", partitions, 20)
+			servedAt := map[string]int{}
+			for i := 1; i <= 6*partitions; i++ {
+				got := servers[c.pops[i%len(c.pops)]-'0'].Pop("q", apitest.GroupG+"batch=1")
+				require.Len(t, got.Messages, 1)
+				require.True(t, servers[c.acks[i%len(c.acks)]-'0'].AckWith("", got.Messages...)[0].Success)
+				for p := range partitions {
+					require.LessOrEqual(t, i-servedAt[fmt.Sprint("p", p)], 2*partitions, "p%d at pop %d", p, i)
+				}
+				servedAt[got.Partition] = i
+				first.PushOne("q", fmt.Sprint("p", i%3), "1")
+			}
+			require.Equal(t, c.capacity == 100, first.Ready.IsListed(apitest.QueueKey("q"), "g"))
+		})
+	}
+}
+
+// After an overflow the group searches, and gets a list again when it has caught up.
+func TestListOverflowLosesNoMessage(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Ready.SetCapacity(5)
+	startListing(ts)
+	ts.Fill("q", 40, 1)
+	for received := 0; received < 40; {
+		r := ts.Get("/api/v1/pop/queue/q?" + apitest.GroupG + "partitions=3&autoAck=true&wait=true&timeout=5000")
+		require.Equal(t, http.StatusOK, r.Status)
+		var got wire.PopResponse
+		r.Decode(t, &got)
+		received += len(got.Messages)
+	}
+	startListing(ts)
+}

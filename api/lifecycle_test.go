@@ -1,0 +1,120 @@
+package api_test
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api"
+	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/api/internal/components"
+)
+
+func TestStopEndsWaitingPops(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	waiting := ts.PopLater("/api/v1/pop/queue/q?wait=true&timeout=60000")
+	ts.WaitForWaiters(1)
+	ts.Drain()
+	got := <-waiting
+	require.NoError(t, got.Err)
+	require.Equal(t, http.StatusNoContent, got.Status)
+	require.Less(t, got.Duration, 30*time.Second)
+}
+
+func TestRunStopsGracefully(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	s, err := api.New(ts.Config, ts.Pool.Pgx(), apitest.Log())
+	require.NoError(t, err)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	ctx, cancel := context.WithCancel(context.Background())
+	ended := make(chan error, 1)
+	go func() { ended <- s.Run(ctx, listener) }()
+	client := &http.Client{Transport: &http.Transport{}}
+	defer client.CloseIdleConnections()
+	var calls sync.WaitGroup
+	calls.Go(func() {
+		response, err := client.Get("http://" + listener.Addr().String() + "/api/v1/pop/queue/q?wait=true&timeout=20000")
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		defer response.Body.Close()
+		_, _ = io.Copy(io.Discard, response.Body)
+		if response.StatusCode != http.StatusNoContent {
+			t.Error(response.Status)
+		}
+	})
+	require.Eventually(t, func() bool { return len(components.Of(s).Waiters.Keys()) > 0 }, 20*time.Second, time.Millisecond)
+	cancel()
+	calls.Wait()
+	require.NoError(t, <-ended)
+}
+
+// A client that sends its headers or its body slowly is disconnected, and delays no other client.
+func TestSlowClientsAreDisconnected(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, func(cfg *api.Config) {
+		cfg.HeaderTimeout, cfg.BodyTimeout = 300*time.Millisecond, 300*time.Millisecond
+	})
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	web := ts.HTTPServer()
+	served := make(chan error, 1)
+	go func() { served <- web.Serve(listener) }()
+	t.Cleanup(func() { web.Close(); <-served })
+	dial := func(text string) net.Conn {
+		conn, err := net.Dial("tcp", listener.Addr().String())
+		require.NoError(t, err)
+		t.Cleanup(func() { conn.Close() })
+		require.NoError(t, conn.SetDeadline(time.Now().Add(20*time.Second)))
+		_, err = io.WriteString(conn, text)
+		require.NoError(t, err)
+		return conn
+	}
+	var heads []net.Conn
+	for range 50 {
+		heads = append(heads, dial("GET /livez HTTP/1.1\r\nHost: x\r\nX-Slow: "))
+	}
+	body := dial("POST /api/v1/push HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n{")
+	drip := dial("POST /api/v1/push HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n")
+	go func() {
+		for {
+			if _, err := io.WriteString(drip, "1\r\n \r\n"); err != nil {
+				return
+			}
+			time.Sleep(20 * time.Millisecond)
+		}
+	}()
+	response, err := http.Get("http://" + listener.Addr().String() + "/livez")
+	require.NoError(t, err)
+	response.Body.Close()
+	require.Equal(t, 200, response.StatusCode)
+	for _, conn := range []net.Conn{body, drip} {
+		got, err := http.ReadResponse(bufio.NewReader(conn), nil)
+		require.NoError(t, err)
+		require.Equal(t, http.StatusRequestTimeout, got.StatusCode)
+		got.Body.Close()
+	}
+	for _, conn := range heads {
+		_, err := io.ReadAll(conn)
+		require.NoError(t, err, "the server hangs up")
+	}
+	require.Zero(t, ts.StoredCount())
+	// Headers without an end are rejected as too large.
+	huge := dial("GET /livez HTTP/1.1\r\nHost: x\r\nX-Huge: " + strings.Repeat("x", 200<<10))
+	got, err := http.ReadResponse(bufio.NewReader(huge), nil)
+	require.NoError(t, err)
+	require.Equal(t, http.StatusRequestHeaderFieldsTooLarge, got.StatusCode)
+	got.Body.Close()
+}
