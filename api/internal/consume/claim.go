@@ -22,7 +22,8 @@ const (
 // short, it therefore catches up with the database, and so sees everything committed before it began.
 func (c *Consumer) claim(r *PopRequest) (result PopResult, full bool, err error) {
 	ctx := context.Background() // the pop's own timeout applies only while it is in line
-	for current := r.repeated; ; {
+	upToDate := r.repeated      // a waiting pop is woken for whatever this server has not seen yet
+	for {
 		group, fresh, err := c.ready.Subscribe(ctx, db.SubscribeParams{
 			Queue: r.Queue.Queue, ConsumerGroup: r.Group, SubscriptionMode: r.SubscriptionMode, Conflation: r.Conflation,
 			SubscriptionFrom: codec.NilIfEmpty(r.SubscriptionFrom), WaitedMs: r.waitedMs(), TenantID: r.Queue.Tenant,
@@ -32,11 +33,12 @@ func (c *Consumer) claim(r *PopRequest) (result PopResult, full bool, err error)
 		}
 		settings := group.Subscription()
 		result = PopResult{conflation: settings.Conflation, conflict: settings.Conflation != r.Conflation}
-		if result.hold = settings.MinPopWaitTime > 0 && r.mayHold(); result.hold {
+		if settings.MinPopWaitTime > 0 && r.mayWaitForBatch() {
+			result.waitForBatch = true
 			return result, false, nil
 		}
-		if r.repeated && !r.immediate() && !r.AutoAck && group.IsHeld() {
-			return result, false, nil // the pop is woken when the hold ends
+		if r.repeated && !r.immediate() && !r.AutoAck && group.IsRefused() {
+			return result, false, nil // the pop is woken when the group's controls allow it
 		}
 		args, wanted := c.claimArguments(r, group)
 		if r.Autopilot && !settings.Conflation {
@@ -48,9 +50,10 @@ func (c *Consumer) claim(r *PopRequest) (result PopResult, full bool, err error)
 			enough, wanted = wanted, wanted+spareCandidates
 		}
 		n, listed := group.Ready(enough)
-		if current = current || fresh; current || !listed || n >= enough {
+		upToDate = upToDate || fresh
+		if upToDate || !listed || n >= enough {
 			result.Rows, err = group.Claim(ctx, args, wanted)
-			if err != nil || len(result.Rows) > 0 || current {
+			if err != nil || len(result.Rows) > 0 || upToDate {
 				return result, ready.IsFull(args, result.Rows), err
 			}
 		}
@@ -58,7 +61,7 @@ func (c *Consumer) claim(r *PopRequest) (result PopResult, full bool, err error)
 		if _, nowListed := group.Ready(0); err != nil || valid && !listed && !nowListed {
 			return result, false, err // the search was already up to date
 		}
-		current = true
+		upToDate = true
 	}
 }
 
@@ -66,7 +69,7 @@ func (c *Consumer) claim(r *PopRequest) (result PopResult, full bool, err error)
 func (c *Consumer) claimArguments(r *PopRequest, group *ready.Group) (args db.ClaimParams, wanted int) {
 	args = db.ClaimParams{
 		Queue: r.Queue.Queue, ConsumerGroup: r.Group, Batch: r.Batch, MaxPartitions: r.Partitions, LeaseMode: ready.SharedLease,
-		LeaseSeconds: r.leaseSeconds(), MayWait: r.mayHold(), TenantID: r.Queue.Tenant,
+		LeaseSeconds: r.leaseSeconds(), MayWait: r.mayWaitForBatch(), TenantID: r.Queue.Tenant,
 	}
 	switch {
 	case r.Leases > 0:

@@ -52,8 +52,9 @@ func (c *Consumer) wait(ctx context.Context, r *PopRequest) (last PopResult, err
 		if last = result; err != nil || len(result.Rows) > 0 {
 			return result, err
 		}
-		if r.held = result.hold; r.held {
-			if err := c.hold(ctx, waiting, r, w); err != nil {
+		r.waitedForBatch = result.waitForBatch
+		if result.waitForBatch {
+			if err := c.waitForBatch(ctx, waiting, r, w); err != nil {
 				return last, err
 			}
 			continue
@@ -113,9 +114,9 @@ func (c *Consumer) Release(r *PopRequest, rows []db.SliceRow) {
 	}
 }
 
-// hold waits for a fuller batch, without a lease or a connection. It ends when the batch is full,
-// when no message is available, after minPopWaitTime, or at the pop's timeout.
-func (c *Consumer) hold(ctx, waiting context.Context, r *PopRequest, w *longpoll.Waiter) error {
+// waitForBatch waits for a fuller batch, without a lease or a connection. It ends when the batch is
+// full, when no message is available, after minPopWaitTime, or at the pop's timeout.
+func (c *Consumer) waitForBatch(ctx, waiting context.Context, r *PopRequest, w *longpoll.Waiter) error {
 	began := time.Now()
 	defer func() {
 		c.counters.Add(metrics.FillWaits, 1)

@@ -5,12 +5,11 @@ import (
 
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/longpoll"
-	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/db"
 )
 
 // DefaultPartitions as Partitions means 1, or for a group with conflation the batch size, up to 64.
-const DefaultPartitions = ready.DefaultPartitions
+const DefaultPartitions = -1
 
 // PopOptions are the options that pops must have in common to share a database call.
 type PopOptions struct {
@@ -37,19 +36,19 @@ type PopRequest struct {
 	Leases  int32
 	Timeout time.Duration
 
-	began    time.Time // start of the wait
-	repeated bool      // an earlier attempt succeeded and found nothing
-	held     bool      // it has waited for a fuller batch
+	began          time.Time // start of the wait
+	repeated       bool      // an earlier attempt succeeded and found nothing
+	waitedForBatch bool      // it has waited for a fuller batch
 }
 
 // PopResult is the outcome of a pop, or of one attempt.
 type PopResult struct {
 	Rows []db.SliceRow
 
-	conflation bool  // the group conflates
-	conflict   bool  // the pop asked for the opposite
-	partitions int32 // the limit that autopilot chose, or 0
-	hold       bool  // the queue has minPopWaitTime, and nothing was claimed
+	conflation   bool  // the group conflates
+	conflict     bool  // the pop asked for the opposite
+	partitions   int32 // the limit that autopilot chose, or 0
+	waitForBatch bool  // the queue has minPopWaitTime, and nothing was claimed
 }
 
 // HasBody reports whether there is anything to tell the client.
@@ -63,8 +62,8 @@ func (r *PopRequest) wholeQueue() bool { return r.Partition == nil && !r.byLabel
 // immediate reports whether the pop makes only one attempt.
 func (r *PopRequest) immediate() bool { return !r.Wait || r.Timeout == 0 }
 
-// mayHold reports whether the pop would wait for a fuller batch on a queue with minPopWaitTime.
-func (r *PopRequest) mayHold() bool { return r.Wait && r.Batch > 1 && !r.held }
+// mayWaitForBatch reports whether the pop would wait for a fuller batch on a queue with minPopWaitTime.
+func (r *PopRequest) mayWaitForBatch() bool { return r.Wait && r.Batch > 1 && !r.waitedForBatch }
 
 // waitKey returns what the pop waits for.
 func (r *PopRequest) waitKey() longpoll.Key {
@@ -81,7 +80,7 @@ func (r *PopRequest) waitedMs() *int32 {
 	switch {
 	case r.repeated:
 		return new(int32(time.Since(r.began).Milliseconds() + 1))
-	case r.held:
+	case r.waitedForBatch:
 		return new(int32)
 	}
 	return nil

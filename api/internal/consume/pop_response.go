@@ -6,6 +6,7 @@ import (
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/ready"
 	"regent.local/regent/db"
 )
 
@@ -49,18 +50,15 @@ func renderPop(r *PopRequest, result *PopResult) []byte {
 	out = append(out, `,"consumerGroup":`...)
 	out = append(out, group...)
 	out = append(out, `,"messages":[`...)
-	claimed, skipped := 0, int64(0)
+	var skipped int64
 	for i := range rows {
-		if i == 0 || rows[i].PartitionID != rows[i-1].PartitionID {
-			claimed++
-		}
 		out = appendSlice(out, &rows[i], group, i > 0)
 		if rows[i].Skipped != nil {
 			skipped += *rows[i].Skipped
 		}
 	}
 	out = append(out, `],"partitionsClaimed":`...)
-	out = strconv.AppendInt(out, int64(claimed), 10)
+	out = strconv.AppendInt(out, int64(ready.Partitions(rows)), 10)
 	if skipped > 0 {
 		out = strconv.AppendInt(append(out, `,"skipped":`...), skipped, 10)
 	}

@@ -55,7 +55,7 @@ func (c *Consumer) line(r *PopRequest) ident.PartitionKey {
 	}
 	o := &r.PopOptions
 	name := fmt.Sprint(line, o.Batch, o.Partitions, o.LeaseSeconds, o.Conflation, o.AutoAck, o.LeaseAhead, o.Autopilot, o.Wait,
-		r.sharesCalls(), r.immediate(), r.repeated, r.held)
+		r.sharesCalls(), r.immediate(), r.repeated, r.waitedForBatch)
 	return ident.PartitionKey{Tenant: o.Queue.Tenant, Queue: o.Queue.Queue, Name: name + o.SubscriptionMode + o.SubscriptionFrom + "\x00" + o.Group}
 }
 
@@ -102,7 +102,9 @@ func (c *Consumer) awaitTurn(ctx context.Context, r *PopRequest, entry *turnEntr
 
 // mayExpire reports whether the pop may time out in line with an empty response. A pop that does
 // not wait, or that waited for a fuller batch, must claim once.
-func (r *PopRequest) mayExpire() bool { return r.Wait && !r.held && (r.Timeout > 0 || r.repeated) }
+func (r *PopRequest) mayExpire() bool {
+	return r.Wait && !r.waitedForBatch && (r.Timeout > 0 || r.repeated)
+}
 
 // expiryError returns the error of a pop that timed out in line, or nil if it must keep waiting. An
 // empty response implies that the group is subscribed. Until that is known, the pop waits for the

@@ -184,7 +184,7 @@ func TestWhenAPopLeavesTheQueue(t *testing.T) {
 			"an earlier call, and no timeout": {func(r *PopRequest) { r.repeated, r.Timeout = true, 0 }, errLate},
 			"no group to subscribe":           {func(r *PopRequest) { r.Group = ident.QueueMode }, errLate},
 			"does not wait":                   {func(r *PopRequest) { r.Group, r.Wait = ident.QueueMode, false }, batch.ErrBusy},
-			"held back after an earlier call": {func(r *PopRequest) { r.repeated, r.held = true, true }, batch.ErrBusy},
+			"held back after an earlier call": {func(r *PopRequest) { r.repeated, r.waitedForBatch = true, true }, batch.ErrBusy},
 			"no timeout":                      {func(r *PopRequest) { r.Group, r.Timeout = ident.QueueMode, 0 }, batch.ErrBusy},
 		} {
 			state, err := await(t.Context(), turnOpen, tc.change)

@@ -10,8 +10,8 @@ import (
 	"regent.local/regent/db"
 )
 
-// MaxCandidates is the number of partitions that the stored function tries in one call.
-const MaxCandidates = 1024
+// maxCandidates is the number of partitions that the stored function tries in one call.
+const maxCandidates = 1024
 
 // Claim leases messages from the group's ready partitions, of which it offers the database up to
 // the given number. Without a complete list, the database searches. If the list has no ready
@@ -19,9 +19,9 @@ const MaxCandidates = 1024
 func (g *Group) Claim(ctx context.Context, args db.ClaimParams, candidates int) ([]db.SliceRow, error) {
 	// A failed attempt removes or postpones the partitions that it tried. The limit matters only
 	// while other servers keep taking them first.
-	for range 1 + DefaultCapacity/MaxCandidates {
+	for range 1 + DefaultCapacity/maxCandidates {
 		g.claiming.RLock()
-		tried, listed := g.take(min(candidates, MaxCandidates))
+		tried, listed := g.take(min(candidates, maxCandidates))
 		if len(tried.candidates) == 0 {
 			g.claiming.RUnlock()
 			if listed {
@@ -30,12 +30,12 @@ func (g *Group) Claim(ctx context.Context, args db.ClaimParams, candidates int) 
 			return g.search(ctx, args)
 		}
 		rows, err := g.tracker.claim(ctx, withCandidates(args, tried.candidates))
-		held := false
+		refused := false
 		if err == nil && len(rows) == 0 {
-			held, err = g.checkControls(ctx, args)
+			refused, err = g.checkControls(ctx, args)
 		}
-		missed := g.settle(tried, rows, err != nil || held)
-		if err != nil || len(rows) > 0 || held {
+		missed := g.recordClaim(tried, rows, err != nil || refused)
+		if err != nil || len(rows) > 0 || refused {
 			g.finishLater(missed)
 			return rows, err
 		}
@@ -44,7 +44,7 @@ func (g *Group) Claim(ctx context.Context, args db.ClaimParams, candidates int) 
 		if err != nil {
 			return nil, err
 		}
-		candidates = min(4*candidates, MaxCandidates)
+		candidates = min(4*candidates, maxCandidates)
 	}
 	return nil, nil
 }
@@ -90,10 +90,10 @@ func (t *Tracker) claim(ctx context.Context, args db.ClaimParams) (rows []db.Sli
 	return rows, nil
 }
 
-// settle records the outcome of a claim, whose rows are in the order of its candidates. It returns
-// the candidates that the claim passed over. Those after the last delivery may not have been tried,
-// and none was if the whole claim was refused.
-func (g *Group) settle(tried checkSet, rows []db.SliceRow, refused bool) (missed checkSet) {
+// recordClaim records the outcome of a claim, whose rows are in the order of its candidates. It
+// returns the candidates that the claim passed over. Those after the last delivery may not have been
+// tried, and none was if the whole claim was refused.
+func (g *Group) recordClaim(tried checkSet, rows []db.SliceRow, refused bool) (missed checkSet) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	missed, missed.candidates = tried, nil

@@ -11,25 +11,22 @@ import (
 // the wait at once.
 const slotPoll = 50 * time.Millisecond
 
-// hold is the time for which a group's pause or limits are known to allow no delivery. Like a list, it only spares
-// waiting pops useless attempts. A change of the controls discards the group, and the hold with it.
-type hold struct {
+// refusal is the time for which a group's pause or limits are known to allow no delivery. Like a list, it only spares
+// waiting pops useless attempts. A change of the controls discards the group, and the refusal with it.
+type refusal struct {
 	until   time.Time
-	forSlot bool // the end of any lease ends the hold
+	forSlot bool // the end of any lease ends the refusal
 }
 
-// isHeld reports whether the group is on hold. The caller has locked the group.
-func (g *Group) isHeld() bool { return !g.hold.until.IsZero() && time.Now().Before(g.hold.until) }
-
-// IsHeld reports whether the group's pause or limits have just refused a claim.
-func (g *Group) IsHeld() bool {
+// IsRefused reports whether the group's pause or limits have just refused a claim.
+func (g *Group) IsRefused() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.isHeld()
+	return !g.refusal.until.IsZero() && time.Now().Before(g.refusal.until)
 }
 
-// checkControls reports whether a claim came back empty because of the group's controls, and if so puts it on hold.
-func (g *Group) checkControls(ctx context.Context, claim db.ClaimParams) (held bool, err error) {
+// checkControls reports whether a claim came back empty because of the group's controls, and records for how long.
+func (g *Group) checkControls(ctx context.Context, claim db.ClaimParams) (refused bool, err error) {
 	if !g.Subscription().HasControls {
 		return false, nil
 	}
@@ -49,20 +46,21 @@ func (g *Group) checkControls(ctx context.Context, claim db.ClaimParams) (held b
 	defer g.mu.Unlock()
 	switch {
 	case seconds > 0:
-		g.hold = hold{until: time.Now().Add(time.Duration(min(seconds, listInterval.Seconds()) * float64(time.Second)))}
-	case g.releases == releases:
-		g.hold = hold{until: time.Now().Add(slotPoll), forSlot: true}
+		g.refusal = refusal{until: time.Now().Add(time.Duration(min(seconds, listInterval.Seconds()) * float64(time.Second)))}
+	case g.releases == releases: // a lease that ended during the call may have freed a slot
+		g.refusal = refusal{until: time.Now().Add(slotPoll), forSlot: true}
 	}
 	return true, nil
 }
 
-// leaseEnded ends a hold for a slot, and reports whether there was one.
-func (g *Group) leaseEnded() (wasHeld bool) {
+// leaseEnded ends a refusal for lack of a slot, and reports whether there was one.
+func (g *Group) leaseEnded() (wasRefused bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.releases++
-	if wasHeld = g.hold.forSlot; wasHeld {
-		g.hold = hold{}
+	wasRefused = g.refusal.forSlot
+	if wasRefused {
+		g.refusal = refusal{}
 	}
-	return wasHeld
+	return wasRefused
 }

@@ -28,7 +28,7 @@ type Group struct {
 	complete  bool  // the list has every pending partition
 	forgotten bool  // the Tracker no longer updates the group
 	hurried   bool  // listAt has been brought forward
-	hold      hold
+	refusal   refusal
 	releases  uint64 // counts the leases that have ended through this server
 	usedAt    time.Time
 	listedAt  time.Time // end of the last listing
@@ -45,7 +45,8 @@ func (g *Group) update(change func(*list)) {
 	if g.list == nil {
 		return
 	}
-	if change(g.list); len(g.list.entries) > int(g.tracker.capacity.Load()) {
+	change(g.list)
+	if len(g.list.entries) > int(g.tracker.capacity.Load()) {
 		g.list, g.complete = nil, false
 	}
 }
@@ -92,7 +93,7 @@ func (g *Group) blocked(n int, all bool) checkSet {
 
 // wakeReady wakes a waiting pop for each ready partition, up to a few. Each wakes more after its claim.
 func (g *Group) wakeReady() {
-	if g.IsHeld() {
+	if g.IsRefused() {
 		return
 	}
 	if n, _ := g.Ready(128); n > 0 {

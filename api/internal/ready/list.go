@@ -150,7 +150,7 @@ func (l *list) released(id uuid.UUID, lease string, completed bool, now time.Tim
 	case e == nil:
 		l.add(id, queued, now)
 	case e.state == taken:
-		e.version++
+		e.version++ // the running claim may have seen the lease, so its answer must not be applied
 	case completed && e.lease == lease && e.head <= e.delivered:
 		l.remove(e)
 	default:
@@ -193,7 +193,8 @@ func (l *list) delivered(c candidate, last *db.SliceRow, now time.Time) {
 	e.head, e.lease, e.delivered, e.misses = max(e.head, last.HeadOffset), last.LeaseID, last.LastOffset, 0
 	switch more := e.head > e.delivered; {
 	case e.lease != "":
-		if l.move(e, leased, now); more {
+		l.move(e, leased, now)
+		if more {
 			l.unfinished = append(l.unfinished, leasePeriod{e, now})
 		}
 	case more:
@@ -226,17 +227,18 @@ func (l *list) blocked(n int, all bool, now time.Time) (found []candidate) {
 func (l *list) observed(c candidate, row *db.PendingPartitionRow, now time.Time, wasTaken bool) {
 	e := c.entry
 	switch {
-	case !c.current():
+	case !c.current(): // the answer is out of date
 		if wasTaken {
 			l.move(e, queued, c.since)
 		}
 	case row == nil:
 		l.remove(e)
 	case row.Leased:
-		if e.raiseHead(row.HeadOffset); e.state != leased {
+		e.raiseHead(row.HeadOffset)
+		if e.state != leased {
 			l.move(e, leased, now)
 		}
-	case wasTaken && !readyAt(row, now).After(c.since):
+	case wasTaken && !readyAt(row, now).After(c.since): // it was ready, but the claim did not get it
 		l.move(e, queued, now.Add(min(firstRetry<<e.misses, recheckInterval)))
 		e.misses = min(e.misses+1, 8)
 	default:

@@ -70,7 +70,8 @@ func (g *Group) relist(ctx context.Context) error {
 	g.listedAt, g.hurried = time.Now(), false
 	g.listAt = g.listedAt.Add(max(listInterval, listCostFactor*g.listedAt.Sub(began)))
 	switch {
-	case l == nil || g.list != l || err != nil && g.complete:
+	case l == nil || g.list != l: // the list was discarded meanwhile
+	case err != nil && g.complete: // the feed keeps the list current without this repair
 	case err != nil || len(rows) > int(capacity):
 		g.list, g.complete = nil, false
 	default:

@@ -35,16 +35,11 @@ const (
 	LeasesAhead    = "ahead"    // like SeparateLeases, but the consumer may not start them at once
 )
 
-// DefaultPartitions as MaxPartitions means 1, or for a group with conflation the batch size, up to 64.
-const DefaultPartitions = -1
-
 // IsFull reports whether a claim reached its limit on partitions or messages.
 func IsFull(args db.ClaimParams, rows []db.SliceRow) bool {
-	switch {
-	case len(rows) == 0:
+	if len(rows) == 0 {
 		return false
-	case args.MaxPartitions == DefaultPartitions, Partitions(rows) == int(args.MaxPartitions):
-		return true
 	}
-	return (args.LeaseMode == SharedLease || args.LeaseMode == NoLease) && Messages(rows) >= int(args.Batch)
+	sharesBatch := args.LeaseMode == SharedLease || args.LeaseMode == NoLease
+	return Partitions(rows) == int(args.MaxPartitions) || sharesBatch && Messages(rows) >= int(args.Batch)
 }

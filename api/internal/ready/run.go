@@ -53,7 +53,8 @@ func (t *Tracker) Run(ctx context.Context) {
 		if err != nil && !failing && ctx.Err() == nil {
 			t.Log.WarnContext(ctx, "cannot look for new messages", "error", wire.Clip(err.Error(), 300))
 		}
-		if failing = err != nil || failing && !t.feed.following.Load(); !failing {
+		failing = err != nil || failing && !t.feed.following.Load()
+		if !failing {
 			t.serve(ctx, groups)
 		}
 		// A pop may start to wait at any time, so the timer runs at the short interval.
@@ -100,7 +101,8 @@ func (t *Tracker) serve(ctx context.Context, groups []*Group) {
 	var due []*Group
 	now := time.Now()
 	for _, g := range groups {
-		if g.wakeReady(); g.needsListing(now) {
+		g.wakeReady()
+		if g.needsListing(now) {
 			due = append(due, g)
 		}
 	}

@@ -177,7 +177,8 @@ func (t *Tracker) groups() (all []*Group) {
 func (t *Tracker) forget(g *Group) {
 	t.mu.Lock()
 	if t.queues[g.queue][g.name] == g {
-		if delete(t.queues[g.queue], g.name); len(t.queues[g.queue]) == 0 {
+		delete(t.queues[g.queue], g.name)
+		if len(t.queues[g.queue]) == 0 {
 			delete(t.queues, g.queue)
 		}
 	}
