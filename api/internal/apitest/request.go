@@ -95,6 +95,13 @@ func (ts *Server) WithHeader(name, value string) *Server {
 	return &other
 }
 
+// For returns a client of the same server that reports failures to a subtest.
+func (ts *Server) For(t testing.TB) *Server {
+	other := *ts
+	other.T = t
+	return &other
+}
+
 // WithToken returns a client of the same server that sends a token or key.
 func (ts *Server) WithToken(token string) *Server {
 	return ts.WithHeader("Authorization", "Bearer "+token)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -18,30 +19,32 @@ import (
 
 func TestWaitingPopsContinueWhenTheControlsAllow(t *testing.T) {
 	t.Parallel()
-	pops := map[string]string{"queue": "/queue/q?", "partition": "/queue/q/partition/p1?", "labels": "?namespace=q&"}
+	pops := map[string]string{"queue": "/queue/{q}?", "partition": "/queue/{q}/partition/p1?", "labels": "?namespace={q}&"}
 	causes := map[string]struct{ hold, release string }{
-		"group pause": {`set_group_controls_v1('q', 'g', '{"paused": true}')`, `queen.set_group_controls_v1('q', 'g', '{"paused": false}')`},
-		"queue pause": {`pause_queue_v1('q')`, `queen.resume_queue_v1('q')`},
-		"concurrency": {`set_group_controls_v1('q', 'g', '{"maxConcurrency": 1}')`,
+		"group pause": {`set_group_controls_v1('{q}', 'g', '{"paused": true}')`, `queen.set_group_controls_v1('{q}', 'g', '{"paused": false}')`},
+		"queue pause": {`pause_queue_v1('{q}')`, `queen.resume_queue_v1('{q}')`},
+		"concurrency": {`set_group_controls_v1('{q}', 'g', '{"maxConcurrency": 1}')`,
 			`queen.ack_lease_v1(worker_id, 'g') FROM queen.log_consumers WHERE worker_id IS NOT NULL`},
-		"rate": {`set_group_controls_v1('q', 'g', '{"rateLimit": {"messages": 1, "perSeconds": 3600}}')`,
-			`queen.set_group_controls_v1('q', 'g', '{"rateLimit": {"messages": 1, "perSeconds": 1}}')`},
+		"rate": {`set_group_controls_v1('{q}', 'g', '{"rateLimit": {"messages": 1, "perSeconds": 3600}}')`,
+			`queen.set_group_controls_v1('{q}', 'g', '{"rateLimit": {"messages": 1, "perSeconds": 1}}')`},
 	}
-	for kind, pop := range pops {
+	server := apitest.NewServer(t)
+	for kind, path := range pops {
 		for name, cause := range causes {
 			t.Run(kind+"/"+name, func(t *testing.T) {
-				t.Parallel()
-				ts := apitest.NewServer(t)
-				ts.Fill("q", 3, 1)
-				ts.Exec(`SELECT queen.` + cause.hold)
-				ts.Exec(`SELECT queen.pop_v1('q', 1, 'g', 'p0')`)
+				ts, queue := server.For(t), kind+strings.ReplaceAll(name, " ", "")
+				named := strings.NewReplacer("{q}", queue).Replace
+				pop := named(path)
+				ts.Fill(queue, 3, 1)
+				ts.Exec(`SELECT queen.` + named(cause.hold))
+				ts.Exec(`SELECT queen.pop_v1($1, 1, 'g', 'p0')`, queue)
 				waiting := ts.PopLater("/api/v1/pop" + pop + "consumerGroup=g&subscriptionMode=all&wait=true&timeout=60000")
 				ts.Await("the pop waits", func() bool { _, idle := ts.WaitingPops(); return idle == 1 })
-				ts.PushOne("q", "p1", "1")
+				ts.PushOne(queue, "p1", "1")
 				require.Equal(t, http.StatusNoContent, ts.Get("/api/v1/pop"+pop+"consumerGroup=g&subscriptionMode=all").Status)
 				require.Empty(t, waiting)
 
-				ts.Exec(`SELECT ` + cause.release)
+				ts.Exec(`SELECT ` + named(cause.release))
 
 				require.Equal(t, http.StatusOK, (<-waiting).Status)
 			})

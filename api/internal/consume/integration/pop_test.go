@@ -321,6 +321,8 @@ func TestUndeliverableResponseReleasesItsMessages(t *testing.T) {
 
 func TestCorruptedMessagesAreReportedOrSkipped(t *testing.T) {
 	t.Parallel()
+	server := apitest.NewServer(t)
+	const ofQueue = `partition_id IN (SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = $1)`
 	for name, c := range map[string]struct {
 		damage string
 		want   []string // of the damaged partition and its later messages
@@ -336,22 +338,24 @@ func TestCorruptedMessagesAreReportedOrSkipped(t *testing.T) {
 		"a wrong count":        {`frames = 9`, []string{"0", "1", "2", "later"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			ts := apitest.NewServer(t)
-			ts.Push(apitest.Items(`{"queue":"q","partition":"bad","payload":0,"transactionId":"m0"}`, `{"queue":"q","partition":"bad","payload":1,"transactionId":"m1"}`,
-				`{"queue":"q","partition":"bad","payload":2,"transactionId":"m2"}`))
-			ts.Exec(`UPDATE queen.log_segments SET ` + c.damage)
-			ts.PushOne("q", "bad", `"later"`)
-			ts.PushOne("q", "good", `"fine"`)
+			ts, queue := server.For(t), name
+			items := make([]string, 3)
+			for i := range items {
+				items[i] = fmt.Sprintf(`{"queue":%q,"partition":"bad","payload":%d,"transactionId":"m%[2]d"}`, queue, i)
+			}
+			ts.Push(apitest.Items(items...))
+			ts.Exec(`UPDATE queen.log_segments SET `+c.damage+` WHERE `+ofQueue, queue)
+			ts.PushOne(queue, "bad", `"later"`)
+			ts.PushOne(queue, "good", `"fine"`)
 
-			got := ts.Pop("q", "partitions=0")
+			got := ts.Pop(queue, "partitions=0")
 			require.ElementsMatch(t, append([]string{"fine"}, c.want...), apitest.Payloads(got), "over HTTP")
 			for _, outcome := range ts.AckAll(got, "completed") {
 				require.True(t, outcome.Success || name == "too few ids", "an id that is lost cannot be acked by itself")
 			}
-			require.Empty(t, ts.Pop("q", "partitions=0").Messages)
-			require.Equal(t, 2, ts.QueryInt(`SELECT count(*) FROM queen.log_consumers WHERE worker_id IS NULL AND batch_end IS NULL`), "the whole batch is done")
-			require.Equal(t, len(c.want)+1, ts.QueryInt(`SELECT count(payload) FROM queen.pop_v1('q', 100, 'psql', p_max_partitions => 0)`), "from psql")
+			require.Empty(t, ts.Pop(queue, "partitions=0").Messages)
+			require.Equal(t, 2, ts.QueryInt(`SELECT count(*) FROM queen.log_consumers WHERE worker_id IS NULL AND batch_end IS NULL AND `+ofQueue, queue), "the whole batch is done")
+			require.Equal(t, len(c.want)+1, ts.QueryInt(`SELECT count(payload) FROM queen.pop_v1($1, 100, 'psql', p_max_partitions => 0)`, queue), "from psql")
 		})
 	}
 }

@@ -13,11 +13,11 @@ import (
 	"regent.local/regent/api/wire"
 )
 
-// startListing makes the server follow queue q for group g, which has nothing pending.
-func startListing(ts *apitest.Server) {
+// startListing makes the server follow a queue for group g, which has nothing pending.
+func startListing(ts *apitest.Server, queue string) {
 	ts.T.Helper()
-	require.Empty(ts.T, ts.Pop("q", apitest.GroupG).Messages)
-	ts.WaitUntilListed("q", "g")
+	require.Empty(ts.T, ts.Pop(queue, apitest.GroupG).Messages)
+	ts.WaitUntilListed(queue, "g")
 }
 
 // rowsRead returns the rows and index entries that all sessions have read in the tables of the log.
@@ -51,7 +51,7 @@ func TestPopCostDoesNotDependOnRecentWrites(t *testing.T) {
 	require.NoError(t, err)
 	_, err = conn.Exec(t.Context(), `SELECT queen.pop_v1('q', 1, 'g', p_subscription_mode => 'new'), pg_stat_force_next_flush()`)
 	require.NoError(t, err)
-	startListing(ts)
+	startListing(ts, "q")
 
 	before := rowsRead(ts)
 	ctx, leave := context.WithCancel(t.Context())
@@ -108,9 +108,9 @@ func TestPopSeesChangesMadeInSQL(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ts := apitest.NewServer(t)
-			startListing(ts)
+			startListing(ts, "q")
 			ts.Exec(c.before)
-			startListing(ts)
+			startListing(ts, "q")
 			ts.Exec(c.change)
 			require.Len(t, ts.Pop("q", apitest.GroupG).Messages, 1)
 		})
@@ -121,7 +121,7 @@ func TestPopSeesChangesMadeInSQL(t *testing.T) {
 func TestWaitingPopGetsALateCommit(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
-	startListing(ts)
+	startListing(ts, "q")
 	late, err := ts.DB.Pool.Begin(t.Context())
 	require.NoError(t, err)
 	defer late.Rollback(t.Context())
@@ -140,7 +140,7 @@ func TestPeriodicListingRepairsTheList(t *testing.T) {
 	ts := apitest.NewServer(t)
 	ts.PushOne("q", "p", "1")
 	require.Len(t, ts.Pop("q", apitest.GroupG+"autoAck=true").Messages, 1)
-	startListing(ts)
+	startListing(ts, "q")
 	ts.Exec(`UPDATE queen.log_consumers SET committed = -1`)
 	require.Len(t, ts.Pop("q", apitest.GroupG+"wait=true&timeout=120000").Messages, 1)
 }
@@ -150,6 +150,8 @@ func TestPeriodicListingRepairsTheList(t *testing.T) {
 func TestEveryReadyPartitionIsServedInTurn(t *testing.T) {
 	t.Parallel()
 	const partitions = 12
+	one := apitest.NewServer(t, apitest.WithoutListener)
+	all := []*apitest.Server{one, apitest.NewServerOn(t, one.DB, apitest.WithoutListener), apitest.NewServerOn(t, one.DB, apitest.WithoutListener)}
 	for name, c := range map[string]struct {
 		capacity   int32
 		pops, acks string // the servers that they go to, in turns
@@ -164,33 +166,34 @@ func TestEveryReadyPartitionIsServedInTurn(t *testing.T) {
 		"one list, in runs of pops": {0, "0000011111", "01"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			first := apitest.NewServer(t, apitest.WithoutListener)
-			servers := []*apitest.Server{first}
-			for len(servers) < 2 || strings.Contains(c.pops, fmt.Sprint(len(servers))) {
-				servers = append(servers, apitest.NewServerOn(t, first.DB, apitest.WithoutListener))
-			}
-			for i, ts := range servers {
-				if c.capacity > 0 {
-					ts.Ready.SetCapacity(c.capacity)
-				} else if i == 0 {
-					ts.Ready.SetCapacity(5)
+			queue := name
+			var servers []*apitest.Server
+			for i, ts := range all {
+				if i >= 2 && !strings.Contains(c.pops, fmt.Sprint(i)) {
+					break
 				}
-				startListing(ts)
+				capacity := c.capacity
+				if capacity == 0 { // only the first server's list is too small
+					capacity = []int32{5, 50_000}[i]
+				}
+				ts.Ready.SetCapacity(capacity)
+				servers = append(servers, ts.For(t))
+				startListing(servers[i], queue)
 			}
-			first.Fill("q", partitions, 20)
+			first := servers[0]
+			first.Fill(queue, partitions, 20)
 			servedAt := map[string]int{}
 			for i := 1; i <= 6*partitions; i++ {
-				got := servers[c.pops[i%len(c.pops)]-'0'].Pop("q", apitest.GroupG+"batch=1")
+				got := servers[c.pops[i%len(c.pops)]-'0'].Pop(queue, apitest.GroupG+"batch=1")
 				require.Len(t, got.Messages, 1)
 				require.True(t, servers[c.acks[i%len(c.acks)]-'0'].AckWith("", got.Messages...)[0].Success)
 				for p := range partitions {
 					require.LessOrEqual(t, i-servedAt[fmt.Sprint("p", p)], 2*partitions, "p%d at pop %d", p, i)
 				}
 				servedAt[got.Partition] = i
-				first.PushOne("q", fmt.Sprint("p", i%3), "1")
+				first.PushOne(queue, fmt.Sprint("p", i%3), "1")
 			}
-			require.Equal(t, c.capacity == 100, first.Ready.IsListed(apitest.QueueKey("q"), "g"))
+			require.Equal(t, c.capacity == 100, first.Ready.IsListed(apitest.QueueKey(queue), "g"))
 		})
 	}
 }
@@ -200,7 +203,7 @@ func TestListOverflowLosesNoMessage(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	ts.Ready.SetCapacity(5)
-	startListing(ts)
+	startListing(ts, "q")
 	ts.Fill("q", 40, 1)
 	for received := 0; received < 40; {
 		r := ts.Get("/api/v1/pop/queue/q?" + apitest.GroupG + "partitions=3&autoAck=true&wait=true&timeout=5000")
@@ -209,5 +212,5 @@ func TestListOverflowLosesNoMessage(t *testing.T) {
 		r.Decode(t, &got)
 		received += len(got.Messages)
 	}
-	startListing(ts)
+	startListing(ts, "q")
 }

@@ -90,6 +90,11 @@ func TestReplayRecoversIntactRecordsOfACorruptedFile(t *testing.T) {
 		}
 	}
 	const inBody, inHead = headLen + 20, 8
+	writer, _ := apitest.NewSpoolServer(t, t.TempDir())
+	writer.SetPaused(apitest.PushSwitch, true)
+	writer.PushBuffered("q", "p", "1", "2", "3")
+	path := apitest.Glob(t, writer.Config.BufferDir, "*.spool")[0]
+	writer.Shutdown()
 	for name, c := range map[string]struct {
 		damage func([]byte) []byte
 		stored []string
@@ -111,21 +116,16 @@ func TestReplayRecoversIntactRecordsOfACorruptedFile(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			ts, _ := apitest.NewSpoolServer(t, t.TempDir())
-			ts.SetPaused(apitest.PushSwitch, true)
-			ts.PushBuffered("q", "p", "1", "2", "3")
-			ts.Exec(`SELECT queen.set_maintenance_v1(false)`)
-			path := apitest.Glob(t, ts.Config.BufferDir, "*.spool")[0]
-			ts.Shutdown()
+			dir := t.TempDir()
 			text, err := os.ReadFile(path)
 			require.NoError(t, err)
-			require.NoError(t, os.WriteFile(path, c.damage(text), 0o600))
-			again := apitest.NewServerOn(t, ts.DB, func(conf *api.Config) { conf.BufferDir, conf.Listen = ts.Config.BufferDir, false })
-			again.ReplaySpool()
-			require.Equal(t, c.stored, again.StoredByPartition("q"))
-			require.Len(t, apitest.Glob(t, ts.Config.BufferDir, "failed/*"), c.kept)
-			require.EqualValues(t, c.kept, again.Maintenance().BufferStats.FailedFiles.Count)
-			again.PushOne("q", "p", "4")
+			require.NoError(t, os.WriteFile(filepath.Join(dir, filepath.Base(path)), c.damage(text), 0o600))
+			ts, _ := apitest.NewSpoolServer(t, dir)
+			ts.ReplaySpool()
+			require.Equal(t, c.stored, ts.StoredByPartition("q"))
+			require.Len(t, apitest.Glob(t, dir, "failed/*"), c.kept)
+			require.EqualValues(t, c.kept, ts.Maintenance().BufferStats.FailedFiles.Count)
+			ts.PushOne("q", "p", "4")
 		})
 	}
 }
