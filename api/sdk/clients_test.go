@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -28,7 +29,7 @@ import (
 
 func TestMain(m *testing.M) {
 	if config := os.Getenv(workerEnv); config == "" {
-		dbtest.Main(m)
+		dbtest.Main(m, dbtest.WithParallelism(4))
 	} else if err := runGoWorker(config); err != nil {
 		log.Fatal(err)
 	}
@@ -83,23 +84,33 @@ var regentCommand = sync.OnceValues(func() (string, error) {
 // once, recording a failed installation in missing and a failed build in broken.
 type toolChain struct {
 	dir             string // of the client
-	fetch           [][]string
-	build           []string
+	fetch, build    []string
 	once            sync.Once
 	missing, broken string
 }
 
 var (
-	node = toolChain{dir: "ts", build: []string{"npm", "run", "--silent", "pretest"},
-		fetch: [][]string{{"npm", "ci", "--prefer-offline", "--no-audit", "--no-fund", "--ignore-scripts"}}}
+	node = toolChain{dir: "ts", build: []string{"npm", "run", "--silent", "pretest"}, fetch: []string{tool("install-node"), "."}}
 	// Without bytecode, which the environment may keep Python from writing, each worker takes seconds to start.
-	python = toolChain{dir: "python", build: []string{pythonProgram, "-m", "compileall", "-q", "regent"}, fetch: [][]string{
-		{"python3", "-c", "import sys; assert sys.version_info >= (3, 11)"},
-		{"python3", "-m", "venv", filepath.Dir(filepath.Dir(pythonProgram))},
-		{pythonProgram, "-m", "pip", "install", "--quiet", "-r", "test/requirements.txt"}}}
+	python = toolChain{dir: "python", build: []string{pythonProgram, "-m", "compileall", "-q", "regent"}, fetch: []string{tool("install-python")}}
 	// pythonProgram is the virtual environment's interpreter, relative to the client's directory.
 	pythonProgram = filepath.Join("..", "..", "..", ".cache", "python", "bin", "python")
 )
+
+// clientEnv returns the environment of a client program. It has no root certificates, which httpx would spend a fifth of
+// a second loading for each client.
+func clientEnv(variables ...string) []string {
+	return slices.Concat(os.Environ(), []string{"SSL_CERT_FILE=", "SSL_CERT_DIR=/nonexistent", "NODE_EXTRA_CA_CERTS="}, variables)
+}
+
+// tool returns the absolute path of a script in .tools.
+func tool(name string) string {
+	path, err := filepath.Abs("../../.tools/" + name)
+	if err != nil {
+		panic(err)
+	}
+	return path
+}
 
 // run runs a program in the client's directory and returns its output, or the reason why the
 // toolchain is unavailable.
@@ -112,7 +123,7 @@ func (c *toolChain) run(t *testing.T, url, program string, args ...string) (out,
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = c.dir
-	cmd.Env = append(os.Environ(), "REGENT_URL="+url)
+	cmd.Env = clientEnv("REGENT_URL=" + url)
 	printed, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", printed)
 	return string(printed), ""
@@ -127,12 +138,7 @@ func (c *toolChain) ready(t *testing.T) (missing string) {
 }
 
 func (c *toolChain) prepare() {
-	for _, command := range c.fetch {
-		if c.missing = c.try(command); c.missing != "" {
-			return
-		}
-	}
-	if c.build != nil {
+	if c.missing = c.try(c.fetch); c.missing == "" {
 		c.broken = c.try(c.build)
 	}
 }

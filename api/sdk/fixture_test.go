@@ -127,7 +127,7 @@ func (f *fixture) start(cfg workerConfig) {
 	if f.tools != nil {
 		worker.Dir = f.tools.dir
 	}
-	worker.Env = append(os.Environ(), workerEnv+"="+string(config), "PYTHONPATH=.")
+	worker.Env = clientEnv(workerEnv+"="+string(config), "PYTHONPATH=.")
 	worker.Stdout, worker.Stderr = &f.output, &f.output
 	f.Cleanup(func() {
 		cancel()

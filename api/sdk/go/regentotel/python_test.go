@@ -15,16 +15,11 @@ import (
 func sharePythonTrace(f *fixture) {
 	client, err := filepath.Abs("../../python")
 	require.NoError(f, err)
-	environment := filepath.Join(client, "../../../.cache/python") // the one that the Python client's own tests use
-	python := filepath.Join(environment, "bin/python")
-	for _, step := range [][]string{
-		{"python3", "-m", "venv", environment},
-		{python, "-m", "pip", "install", "--quiet", "-r", filepath.Join(client, "test/requirements.txt")},
-	} {
-		if out, err := exec.CommandContext(f.ctx, step[0], step[1:]...).CombinedOutput(); err != nil {
-			prerequisite.Missing(f.T, "%v: %v\n%s", step, err, out)
-		}
+	root := filepath.Join(client, "../../..")
+	if out, err := exec.CommandContext(f.ctx, filepath.Join(root, ".tools/install-python")).CombinedOutput(); err != nil {
+		prerequisite.Missing(f.T, "installing the Python environment: %v\n%s", err, out)
 	}
+	python := filepath.Join(root, ".cache/python/bin/python")
 	producer := exec.CommandContext(f.ctx, python, filepath.Join(client, "test/traced_producer.py"), f.URL, f.DSN, f.queue)
 	producer.Env, producer.Stderr = append(os.Environ(), "PYTHONPATH="+client), f.Output()
 	out, err := producer.Output()
