@@ -6,27 +6,31 @@ import { button, link, loaded, test } from './fixtures.js';
 
 const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
 
-/** Checks the current view in both themes, at 320 pixels and at desktop width. */
+const themes: ('dark' | 'light')[] = ['dark', 'light'];
+
+/**
+ * Checks the current view at 320 pixels in one theme, and at desktop width in the other. The themes change places for
+ * each view, so that the elements of each layout are seen in both.
+ */
 async function check(page: Page, name: string): Promise<void> {
   await loaded(page);
-  await page.evaluate(axe.source);
-  for (const width of [320, 1360]) {
+  if (!await page.evaluate(() => 'axe' in window)) await page.evaluate(axe.source);
+  themes.reverse();
+  for (const [width, colorScheme] of [[320, themes[0]], [1360, themes[1]]] as const) {
     await page.setViewportSize({ width, height: 860 });
-    for (const colorScheme of ['dark', 'light'] as const) {
-      await page.emulateMedia({ colorScheme });
-      const view = `${name}-${width}-${colorScheme}`;
-      const options: axe.RunOptions = { runOnly: tags, resultTypes: ['violations'], preload: false };
-      const { violations, passes } = await page.evaluate<axe.AxeResults>(`axe.run(${JSON.stringify(options)})`);
-      expect(passes.map((rule) => rule.id), view).toContain('color-contrast');
-      expect.soft(violations.map((v) => `${v.id}: ${v.nodes[0].html} ${v.nodes[0].failureSummary}`), view).toEqual([]);
-      expect.soft(await page.evaluate(() => document.documentElement.scrollWidth), view).toBeLessThanOrEqual(width);
-      const cutOff = await page.locator('.table').evaluateAll((tables) => tables
-        .filter((table) => table.checkVisibility() && table.scrollWidth > table.clientWidth).map((table) => table.ariaLabel));
-      expect.soft(cutOff, `${view}: tables that scroll sideways`).toEqual([]);
-      if (process.env.SCREENSHOTS) {
-        const fullPage = await page.getByRole('dialog').isHidden();
-        await page.screenshot({ path: `${process.env.SCREENSHOTS}/${view}.png`, fullPage, caret: 'initial' });
-      }
+    await page.emulateMedia({ colorScheme });
+    const view = `${name}-${width}-${colorScheme}`;
+    const options: axe.RunOptions = { runOnly: tags, resultTypes: ['violations'], preload: false };
+    const { violations, passes } = await page.evaluate<axe.AxeResults>(`axe.run(${JSON.stringify(options)})`);
+    expect(passes.map((rule) => rule.id), view).toContain('color-contrast');
+    expect.soft(violations.map((v) => `${v.id}: ${v.nodes[0].html} ${v.nodes[0].failureSummary}`), view).toEqual([]);
+    expect.soft(await page.evaluate(() => document.documentElement.scrollWidth), view).toBeLessThanOrEqual(width);
+    const cutOff = await page.locator('.table').evaluateAll((tables) => tables
+      .filter((table) => table.checkVisibility() && table.scrollWidth > table.clientWidth).map((table) => table.ariaLabel));
+    expect.soft(cutOff, `${view}: tables that scroll sideways`).toEqual([]);
+    if (process.env.SCREENSHOTS) {
+      const fullPage = await page.getByRole('dialog').isHidden();
+      await page.screenshot({ path: `${process.env.SCREENSHOTS}/${view}.png`, fullPage, caret: 'initial' });
     }
   }
 }

@@ -1,14 +1,35 @@
 // Gives each test its own server, and fails it on a script error, a CSP violation or a request to another host.
+import { execFileSync } from 'node:child_process';
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test as base, expect, type Locator, type Page } from '@playwright/test';
 import { Server } from './server.js';
 
-export const test = base.extend<{ settings: Record<string, string>; server: Server }>({
+async function withDirectory(use: (dir: string) => Promise<void>): Promise<void> {
+  const dir = mkdtempSync(join(tmpdir(), 'regent-browser-'));
+  try {
+    chmodSync(dir, 0o755); // PostgreSQL runs as another user when the tests run as root
+    await use(dir);
+  } finally {
+    rmSync(dir, { recursive: true, force: true });
+  }
+}
+
+export const test = base.extend<{ settings: Record<string, string>; server: Server }, { emptyData: string }>({
   settings: [{}, { option: true }],
-  server: async ({ settings }, use) => {
-    const server = await Server.start(settings);
+  // Copying a data directory is much quicker than creating and migrating one.
+  // eslint-disable-next-line no-empty-pattern -- Playwright requires the pattern
+  emptyData: [({}, use) => withDirectory(async (dir) => {
+    await (await Server.start(dir, {})).stop();
+    await use(join(dir, 'data'));
+  }), { scope: 'worker' }],
+  server: ({ settings, emptyData }, use) => withDirectory(async (dir) => {
+    execFileSync('cp', ['-a', emptyData, dir]); // unlike cpSync, it keeps the owner
+    const server = await Server.start(dir, settings);
     await use(server);
     await server.stop();
-  },
+  }),
   baseURL: ({ server }, use) => use(`${server.url}/console/`),
   page: async ({ page }, use) => {
     const problems: string[] = [];

@@ -1,9 +1,7 @@
 // Runs bin/regent with its own PostgreSQL, and calls its API.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 
@@ -31,9 +29,8 @@ export class Server {
     readonly stop: () => Promise<void>,
   ) {}
 
-  static async start(settings: Record<string, string>): Promise<Server> {
-    const dir = mkdtempSync(join(tmpdir(), 'regent-browser-'));
-    chmodSync(dir, 0o755); // PostgreSQL runs as another user when the tests run as root
+  /** Starts a server whose data directory is dir/data. It keeps the directory when it stops. */
+  static async start(dir: string, settings: Record<string, string>): Promise<Server> {
     const env = { ...process.env, PORT: '0', STATS_INTERVAL_MS: '1000', RETAINED_BYTES_INTERVAL_MS: '1000',
       METRICS_FLUSH_MS: '1000', RETENTION_INTERVAL: '500', ...settings };
     const child = spawn(binary, ['dev', '--data-dir', 'data'], { cwd: dir, env });
@@ -41,7 +38,6 @@ export class Server {
     const stop = async () => {
       child.kill();
       await exited;
-      rmSync(dir, { recursive: true, force: true });
     };
     let log = '';
     child.stderr.on('data', (chunk: Buffer) => (log += chunk.toString()));
