@@ -255,6 +255,9 @@ func TestVerifyWhileOthersWrite(t *testing.T) {
 			if err == nil && n%5 == 0 {
 				_, err = writer.Exec(ctx, `SELECT queen._move_log_start(p.id, p.log_start + 3) FROM queen.log_partitions p WHERE p.name = 'p1' FOR NO KEY UPDATE`)
 			}
+			if err == nil && n%50 == 0 { // otherwise each verification has more to read, and takes longer than the one before
+				_, err = writer.Exec(ctx, `SELECT queen._move_log_start(p.id, $1) FROM queen.log_partitions p ORDER BY p.id FOR NO KEY UPDATE`, n*7/3-300)
+			}
 		}
 		if writer != nil {
 			_ = writer.Close(context.Background())

@@ -92,7 +92,7 @@ func preparePython(_ *testing.T, client *tree, sources ...string) (programs []pr
 	for _, source := range sources {
 		programs = append(programs, program{
 			source: source,
-			argv:   []string{client.path(".cache/client-python/bin/python"), "-u", source},
+			argv:   []string{current.path(".cache/python/bin/python"), "-u", source},
 			// Without cached bytecode, importing the generated models takes more than a second.
 			env: []string{"PYTHONPATH=" + client.path("api/sdk/python"), "PYTHONDONTWRITEBYTECODE="},
 		})
