@@ -120,7 +120,7 @@ func TestSeekAgainstScanWatermark(t *testing.T) {
 }
 
 // A seek and a pop that both create a cursor do not conflict.
-func TestSeekAgainstFirstContact(t *testing.T) {
+func TestSeekAgainstRegistration(t *testing.T) {
 	t.Parallel()
 	t.Run("the seek is first", func(t *testing.T) {
 		r := newRace(t, pushNext)

@@ -26,7 +26,7 @@ var crowded = []string{
 }
 
 // Frequent statements touch about as many buffers with generic plans as with custom plans, on small and large queues.
-func TestPlansDoNotFlip(t *testing.T) {
+func TestGenericPlansCostAsMuchAsCustomPlans(t *testing.T) {
 	t.Parallel()
 	db := dbtest.New(t)
 	loader := db.Conn(t)
@@ -70,7 +70,7 @@ func TestPlansDoNotFlip(t *testing.T) {
 
 // A connection keeps the plans that it made while the tables were nearly empty. They must still use keys when queues,
 // partitions and groups have multiplied.
-func TestEarlyPlansGoByKeys(t *testing.T) {
+func TestPlansMadeOnEmptyTablesUseIndexes(t *testing.T) {
 	t.Parallel()
 	const apart = `queen.log_pop_lanes_v1('q', '$partitions', 'g', 1, 3) p`
 	const one = `queen.log_pop_v1('q', 'x', 'g', 1) p`

@@ -42,7 +42,7 @@ func TestLeaseIsMeasuredFromTheClaim(t *testing.T) {
 
 // One of fifty concurrent pops gets the message and the others return no rows and no error. The same holds after the
 // lease expires.
-func TestOneWinnerOfFiftyPops(t *testing.T) {
+func TestOnlyOneOfFiftyPopsGetsTheMessage(t *testing.T) {
 	r := newRace(t, pushNext)
 	var won atomic.Int64
 	together(t, r.db, 50, 12, func(conn *pgx.Conn, client, round int) error {
@@ -91,7 +91,7 @@ func TestEveryMessageToOneConsumer(t *testing.T) {
 }
 
 // The call that registers a group creates its cursors. Concurrent calls wait for it and then see its result.
-func TestFirstContactOfAGroup(t *testing.T) {
+func TestConcurrentRegistrationsOfAGroup(t *testing.T) {
 	t.Parallel()
 	t.Run("the winner commits", func(t *testing.T) {
 		r := newRace(t, longRegistrationWait, pushNext, "SELECT queen.push_v1('q', '1', 'r')")

@@ -31,8 +31,17 @@ const (
 	reclaimAll     = `SELECT worked FROM queen.log_reclaim_step_v1(10000)`
 	lockPartitionP = `SELECT id FROM queen.log_partitions WHERE name = 'p' FOR NO KEY UPDATE`
 	dropUpTo       = `SELECT queen._move_log_start((SELECT id FROM queen.log_partitions WHERE name = 'p'), $1)`
-	// keepFresh lets the next pushes leave the partition row alone.
-	keepFresh = `UPDATE queen.log_partitions SET last_write_at = date_trunc('second', clock_timestamp()) + interval '1 minute'`
+	// keepFresh lets the next pushes leave the partition row alone. They count as following each other closely, however
+	// slowly the test runs.
+	keepFresh = `DO $$
+		DECLARE
+			v_source text := pg_get_functiondef('queen._write_segments'::regproc);
+			v_limits text := $q$interval '0.2 s' ELSE '2 s'$q$;
+		BEGIN
+			ASSERT strpos(v_source, v_limits) > 0;
+			EXECUTE replace(v_source, v_limits, $q$interval '1 h' ELSE '1 h'$q$);
+			UPDATE queen.log_partitions SET last_write_at = date_trunc('second', clock_timestamp()) + interval '1 minute';
+		END $$`
 	endLeases = `UPDATE queen.log_consumers SET lease_expires_at = clock_timestamp() - interval '1 s' WHERE worker_id IS NOT NULL`
 )
 

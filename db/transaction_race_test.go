@@ -205,7 +205,7 @@ func TestKilledTransactionStoresNothing(t *testing.T) {
 }
 
 // A transaction that idles after a push blocks only pushes to its own partitions.
-func TestIdleApplicationHoldsUpItsOwnPartitionsOnly(t *testing.T) {
+func TestIdleTransactionDelaysOnlyItsOwnPartitions(t *testing.T) {
 	r := newRace(t)
 	r.leasedPartitions(2)
 	r.a.Exec(t, begin)
@@ -224,7 +224,7 @@ func TestIdleApplicationHoldsUpItsOwnPartitionsOnly(t *testing.T) {
 
 // Of two identical concurrent transactions one commits and the other is a duplicate, even if both create the queue. If
 // the first rolls back, the second succeeds.
-func TestOneOfTwoEqualTransactions(t *testing.T) {
+func TestOnlyOneOfTwoEqualTransactionsCommits(t *testing.T) {
 	t.Parallel()
 	const same = `SELECT message_id::text FROM queen.log_transaction_v1('{q,z}', '{p,p}', '{1,1}', '{1,1}', '{x,y}', '{}', '{}', '{}', '{}', '{}', '{}')`
 	for name, end := range map[string]string{"committed": commit, "rolled back": rollBack} {

@@ -152,7 +152,7 @@ func TestWatermarkRecordsClockMarks(t *testing.T) {
 }
 
 // Only one session advances the watermark. Other sessions and pops do not wait for it.
-func TestWatermarkIsAdvancedByOne(t *testing.T) {
+func TestOnlyOneSessionAdvancesTheWatermark(t *testing.T) {
 	r := newRace(t, pushNext)
 	r.wants(r.b, popWide, int64(0)) // registers
 	r.exec(endLeases)

@@ -150,7 +150,7 @@ func TestSteppedDeadlockIsReported(t *testing.T) {
 	require.Equal(t, 1, failures)
 }
 
-func TestBlockedIsNotAssumed(t *testing.T) {
+func TestFinishedStatementIsNotReportedAsBlocked(t *testing.T) {
 	t.Parallel()
 	s := New(t).Session(t, "free")
 	s.Go("SELECT 1")

@@ -446,7 +446,7 @@ func TestWriteDSN(t *testing.T) {
 	require.Empty(t, left)
 }
 
-func TestRefusedOptions(t *testing.T) {
+func TestInvalidOptionsAreRejected(t *testing.T) {
 	t.Parallel()
 	for name, o := range map[string]Options{
 		"no data directory":                       {},
