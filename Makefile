@@ -9,10 +9,13 @@ VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(shell git rev-parse --short=12 HEAD 2>/dev/null)
 # The race detector needs cgo, which Go turns off where there is no C compiler.
 RACE    := $(if $(filter 1,$(shell $(GO) env CGO_ENABLED)),-race)
-# The tests of ./db and ./db/migrate exercise SQL, where the race detector sees nothing.
-RACE_PACKAGES := ./api/... ./cmd/... ./workers/... ./db/embedded ./db/session
-# Nor does it see into the clients in other languages. The scenarios exercise the same server code with the Go client.
-RACE_SKIP := TestScenarios//(TypeScript|Python|asyncio)|TestTypeScript|TestPython|TestQueenMQClient
+# These packages are tested without it, because it makes them several times as slow. They start few goroutines, or their
+# tests exercise SQL or other programs, which the detector cannot see.
+PLAIN_PACKAGES := $(addprefix regent.local/regent/,api/sdk db db/migrate api/internal/httpapi api/console sql \
+	$(addprefix cmd/internal/,cluster compat deploy doctest records))
+RACE_PACKAGES = $(filter-out $(PLAIN_PACKAGES),$(shell $(GO) list ./...))
+# These tests of api/sdk do use it.
+GO_SCENARIOS := ^TestScenarios$$//^Go$$
 PREFIX  ?= $(HOME)/.local
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 # The architecture of the image; empty means this machine's. A variable of this name in the environment is ignored.
@@ -27,6 +30,8 @@ MATRIX  := 16 17 18
 
 # With the same flag everywhere, builds, tests and linters share compiled packages.
 export GOFLAGS += -trimpath
+# By default, every process that is built with the race detector sleeps for a second before it exits.
+export GORACE += atexit_sleep_ms=0
 
 .DEFAULT_GOAL := help
 .PHONY: help run build install dist image test test-race test-compat test-cluster test-dist test-deploy test-packages test-sink test-browser test-long test-model test-matrix test-newest generate sdk verify lint bench extension
@@ -54,12 +59,14 @@ image: ## Write a container image to bin/image.tar, without Docker; ARCH=arm64 c
 # Test databases are kept in memory if there is enough of it and TMPDIR is not set.
 test test-race test-compat test-cluster test-deploy test-browser test-long test-model test-matrix test-newest: export TMPDIR := $(shell .tools/scratch)
 
-test: ## Run the tests; they start their own PostgreSQL
-	$(TEST) -timeout 40m ./...
+test: test-race ## Run the tests; they start their own PostgreSQL
+	$(TEST) -timeout 40m -skip '$(GO_SCENARIOS)' $(PLAIN_PACKAGES)
 	for m in cmd/peers $(SDK_MODULES); do (cd $$m && $(TEST) .) || exit 1; done
 
-test-race: ## Run the tests of concurrent Go code with the race detector
-	$(if $(RACE),$(TEST) -race -timeout 40m -skip '$(RACE_SKIP)' $(RACE_PACKAGES),@.tools/missing 'the race detector needs a C compiler')
+test-race: ## Run the part of "make test" that uses the race detector
+	@$(if $(RACE),,.tools/missing 'the race detector needs a C compiler')
+	$(TEST) $(RACE) -timeout 40m $(RACE_PACKAGES)
+	$(TEST) $(RACE) -run '$(GO_SCENARIOS)' ./api/sdk
 
 # These tests mostly wait for leases and archive windows, so more of them run at once than there are cores.
 test-compat: build extension ## Check that programs and data of every release still work (needs npm and python3)
@@ -95,7 +102,7 @@ test-matrix: ## Run all tests on PostgreSQL 16, 17 and 18 (needs micromamba)
 	.tools/with-postgresql '$(MATRIX)' $(TEST) -count=1 -timeout 30m ./...
 
 test-newest: ## Run the SQL tests on the newest supported PostgreSQL (needs micromamba)
-	.tools/with-postgresql $(lastword $(MATRIX)) $(TEST) -count=1 -run 'TestSQL|TestChanges' ./db
+	.tools/with-postgresql $(lastword $(MATRIX)) $(TEST) -count=1 -run 'TestSQL$$|TestChanges' ./db
 
 generate: ## Generate package db, the console's templates, the OpenAPI document and the SQL and CLI references
 	$(TOOL) sqlc generate
@@ -125,7 +132,7 @@ verify: ## Check that generated files and module files are current; changes noth
 	@for m in $(MODULES); do echo "$(GO) -C $$m mod tidy -diff"; $(GO) -C "$$m" mod tidy -diff || exit 1; done
 
 lint: ## Run gofmt, vet, staticcheck, plpgsql_check, the function rules, ruff, mypy, eslint, tsc and spectral
-	@bad=$$(find . -name '*.go' -not -path './.[a-z]*/*' -exec gofmt -l {} +); test -z "$$bad" || { echo "gofmt: $$bad" >&2; exit 1; }
+	@bad=$$(find . \( -path './.[a-z]*' -o -path ./bin -o -name node_modules \) -prune -o -name '*.go' -exec gofmt -l {} +); test -z "$$bad" || { echo "gofmt: $$bad" >&2; exit 1; }
 	$(GO) vet ./... $(COMPAT_PROGRAMS)
 	$(TOOL) staticcheck ./... $(COMPAT_PROGRAMS)
 	@for m in $(MODULES); do \

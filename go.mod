@@ -2,6 +2,11 @@ module regent.local/regent
 
 go 1.26.0
 
+ignore (
+	./bin
+	node_modules
+)
+
 require (
 	github.com/MicahParks/jwkset v0.11.4
 	github.com/VictoriaMetrics/metricsql v0.87.3
