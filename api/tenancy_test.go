@@ -53,7 +53,7 @@ var anyID = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-
 var anyTime = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d(:\d\d)?)?`)
 
 // anyNumber matches numbers that differ without revealing anything: versions, which all tenants share, and ages.
-var anyNumber = regexp.MustCompile(`\\?"(version|[a-z_]*(lag|age|overdue)_seconds)\\?": \d+`)
+var anyNumber = regexp.MustCompile(`\\?"(version|\w*(?i:(lag|age|overdue)_?seconds))\\?" ?: ?\d+`)
 
 // normalize replaces the names, ids and times in text with placeholders.
 func (of tenantObjects) normalize(text string) string {
@@ -182,7 +182,7 @@ func compareRoutes(t *testing.T, owner, stranger string) {
 				continue
 			}
 			body, known := routeBodies[op.OperationID]
-			require.True(t, known || op.RequestBody == nil, "give %s a body in walkBodies, so that it is tested", op.OperationID)
+			require.True(t, known || op.RequestBody == nil, "give %s a body in routeBodies, so that it is tested", op.OperationID)
 			var query []string
 			for _, p := range op.Parameters {
 				if value := routeParameters[p.Name]; p.In == "query" && value != "" {
