@@ -12,7 +12,7 @@ RACE    := $(if $(filter 1,$(shell $(GO) env CGO_ENABLED)),-race)
 # These packages are tested without it, because it makes them several times as slow. They start few goroutines, or their
 # tests exercise SQL or other programs, which the detector cannot see.
 PLAIN_PACKAGES := $(addprefix regent.local/regent/,api/sdk db db/migrate api/internal/httpapi api/console sql \
-	$(addprefix cmd/internal/,cluster compat deploy doctest records))
+	$(addprefix cmd/internal/,cli cluster compat deploy doctest records))
 RACE_PACKAGES = $(filter-out $(PLAIN_PACKAGES),$(shell $(GO) list ./...))
 # These tests of api/sdk do use it.
 GO_SCENARIOS := ^TestScenarios$$//^Go$$
