@@ -2,8 +2,9 @@
 
 GO      ?= go
 TOOL    := $(GO) tool -modfile=$(CURDIR)/.tools/go.mod
-# Prints a line for each package, and then every skipped test with its reason and every failure.
-TEST    := $(TOOL) gotestsum --format pkgname --format-icons text -- -vet=off
+# Prints a line for each package, and then every skipped test with its reason and every failure. CI uses no cached
+# results, because Go does not notice when PostgreSQL or another program that a test starts has changed.
+TEST    := $(TOOL) gotestsum --format pkgname --format-icons text -- -vet=off $(if $(filter true,$(CI)),-count=1)
 TEMPL   := $(TOOL) templ generate -path api/console/internal/ui
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(shell git rev-parse --short=12 HEAD 2>/dev/null)
@@ -64,7 +65,7 @@ test: test-race ## Run the tests; they start their own PostgreSQL
 	for m in cmd/peers $(SDK_MODULES); do (cd $$m && $(TEST) .) || exit 1; done
 
 test-race: ## Run the part of "make test" that uses the race detector
-	@$(if $(RACE),,.tools/missing 'the race detector needs a C compiler')
+	@$(if $(RACE),,.tools/missing 'the race detector, which is turned off or has no C compiler')
 	$(TEST) $(RACE) -timeout 40m $(RACE_PACKAGES)
 	$(TEST) $(RACE) -run '$(GO_SCENARIOS)' ./api/sdk
 
