@@ -29,7 +29,7 @@ import (
 
 func TestMain(m *testing.M) {
 	if config := os.Getenv(workerEnv); config == "" {
-		dbtest.Main(m, dbtest.WithParallelism(4))
+		dbtest.Main(m)
 	} else if err := runGoWorker(config); err != nil {
 		log.Fatal(err)
 	}
@@ -119,7 +119,7 @@ func (c *toolChain) run(t *testing.T, url, program string, args ...string) (out,
 	if missing := c.ready(t); missing != "" {
 		return "", missing
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = c.dir

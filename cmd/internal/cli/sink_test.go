@@ -48,7 +48,7 @@ func TestSinkCommands(t *testing.T) {
 	expect(0, "restored 0 messages.*earlier run", restore+"--to copy")
 	expect(0, `"total":42\.50`, "pop copy --url URL")
 	expect(term.ExitUser, "is not empty.*without --restart.*--append", restore+"--to copy --restart")
-	expect(0, "copy", "queue configure copy --set retentionEnabled=true --set retentionSeconds=1 --url URL")
+	expect(0, "copy", "queue configure copy --set retentionEnabled=true --set retentionSeconds=1 --yes --url URL")
 	require.Eventually(t, func() bool {
 		return clitest.Call(t, "", "sink", "restore", "orders", "--to", "copy", "--dir", dir, "--dsn", dsn).Code != 0
 	}, 2*time.Minute, 200*time.Millisecond, "retention empties the target")
