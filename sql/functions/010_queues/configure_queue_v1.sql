@@ -104,6 +104,9 @@ BEGIN
 
     r_before := r_queue;
     r_queue := queen._store_options(r_queue, v_columns);
+    IF r_queue.spread_partitions > 0 AND NOT r_queue.ever_spread THEN
+        UPDATE queen.queues q SET ever_spread = true WHERE q.id = r_queue.id;
+    END IF;
     IF v_is_new OR (r_queue.namespace, r_queue.task) IS DISTINCT FROM (r_before.namespace, r_before.task) THEN
         PERFORM queen._register_label_groups(r_queue, v_is_new);
     END IF;

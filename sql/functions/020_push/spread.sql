@@ -13,6 +13,30 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 REVOKE ALL ON FUNCTION queen._spread_number(text, integer) FROM PUBLIC;
 
+-- Returns the partition for a message with a key or transaction id (p_text) in a queue with p_partitions as its option.
+CREATE OR REPLACE FUNCTION queen._spread_target(p_partition text, p_text text, p_partitions integer) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT CASE WHEN p_partition = 'Default' AND p_partitions > 0
+        THEN queen._spread_name(queen._spread_number(p_text, p_partitions)) ELSE p_partition END
+$$;
+REVOKE ALL ON FUNCTION queen._spread_target(text, text, integer) FROM PUBLIC;
+
+CREATE OR REPLACE FUNCTION queen._is_default_or_spread(p_partition text) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT p_partition ~ '^Default(-[0-9]{1,4})?$'
+$$;
+REVOKE ALL ON FUNCTION queen._is_default_or_spread(text) FROM PUBLIC;
+
+-- Raises the error for a read of a spread queue that has no partition to read.
+CREATE OR REPLACE FUNCTION queen._raise_spread_read(p_code text, p_queue text, p_partitions integer) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    PERFORM queen._raise(p_code, format('partition is required: queue %s has spreadPartitions, so new messages are in '
+        '%s to %s, not in Default', to_json(p_queue), queen._spread_name(0), queen._spread_name(p_partitions - 1)),
+        'partition');
+END $$;
+REVOKE ALL ON FUNCTION queen._raise_spread_read(text, text, integer) FROM PUBLIC;
+
 -- Returns the partitions of a queue that have a name of _spread_name. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._spread_partitions(p_queue_id uuid) RETURNS TABLE (id uuid, number integer)
 LANGUAGE sql STABLE AS $$

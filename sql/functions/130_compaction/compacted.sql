@@ -1,7 +1,7 @@
 /*
  * Builds the compacted form of the next segments, without writing them. Drops frames superseded by a newer frame with
  * the same key, and expired tombstones that are the newest frame of their key. Keeps frames that have no key or are
- * not in the key index.
+ * not in the key index. The tombstones of _needed_tombstones are kept like values, so they cause no further work.
  *
  * Only segments below p_upto (the base of the newest) and not newer than p_compact_until (NULL: no limit) are
  * considered. Tombstones older than p_expire_before (NULL: all) have expired. Also returns examined_to, the new
@@ -10,7 +10,7 @@
  *
  * Locks:     none; the caller locks and rechecks.
  * Isolation: READ COMMITTED.
- * Bounds:    p_max_frames frames or 16 MiB, in whole segments.
+ * Bounds:    p_max_frames frames or 16 MiB, in whole segments; with siblings, 200,000 frames divided by their number.
  */
 CREATE OR REPLACE FUNCTION queen._compacted(
     r_at queen.log_compaction,
@@ -31,6 +31,9 @@ DECLARE
     v_bases bigint[] := '{}'::bigint[];
     v_bytes bigint := 0;
     v_frames bigint := 0;
+    v_siblings uuid[] := queen._spread_siblings(r_at.partition_id);
+    v_max_frames integer := least(p_max_frames, 200000 / cardinality(v_siblings));
+    v_needed bigint[];
 BEGIN
     examined_to := greatest(r_at.compacted_to, p_from);
     examined := 0;
@@ -58,7 +61,7 @@ BEGIN
            AND s.created_at <= coalesce(p_compact_until, 'infinity')
          ORDER BY s.base_offset)
     LOOP
-        IF v_frames >= p_max_frames OR v_bytes >= 16777216 OR examined >= 10000 THEN
+        IF v_frames >= v_max_frames OR v_bytes >= 16777216 OR examined >= 10000 THEN
             more := true;
             EXIT;
         END IF;
@@ -77,6 +80,7 @@ BEGIN
     IF v_bases = '{}' THEN
         RETURN;
     END IF;
+    v_needed := queen._needed_tombstones(r_at.partition_id, v_bases, v_siblings, coalesce(p_expire_before, 'infinity'));
 
     SELECT array_agg(ROW(s.base_offset, s.end_offset, s.frames, s.bytes, f.frames, f.bytes, coalesce(f.payloads, '{}'),
         CASE WHEN s.transaction_ids IS NOT NULL THEN queen._unless_all_null(f.txns) END, queen._unless_all_null(f.keys),
@@ -112,7 +116,8 @@ BEGIN
             SELECT f.*, k."offset" = f.at AS latest, v.buried,
                    NOT (f.gone OR v.buried OR f.unsure AND coalesce(k."offset" > f.at, false)) AS kept
             FROM (
-                SELECT g.*, queen._is_tombstone(g.payload) AS dead, d.gone IS NULL AS unsure,
+                SELECT g.*, queen._is_tombstone(g.payload) AND g.at NOT IN (SELECT unnest(v_needed)) AS dead,
+                       d.gone IS NULL AS unsure,
                        d.gone IS NOT NULL AND get_bit(d.gone, (g.at - s.base_offset)::integer) = 1 AS gone
                 FROM (
                     SELECT u.payload, u.txn, u.key, u.trace, u.sub, u.headers,

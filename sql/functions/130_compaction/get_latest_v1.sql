@@ -40,7 +40,7 @@ BEGIN
         SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = r_queue.id AND p.name = p_partition
         UNION ALL
         SELECT p.id FROM queen._spread_partitions(r_queue.id) p
-        WHERE p_partition = 'Default' AND r_queue.spread_partitions > 0
+        WHERE p_partition = 'Default' AND r_queue.ever_spread
     ) p
     CROSS JOIN LATERAL queen._latest_segment(p.id, p_key) s
     ORDER BY s.created_at DESC NULLS LAST
